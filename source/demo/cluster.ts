@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Millis } from '../base/time.ts';
 import type { Faults } from '../ports.ts';
 import type { Blueprint } from '../snapshot/blueprint.ts';
-import { addCopies, restoreCopiedState } from './copy.ts';
+import { addCopies, type Copies, restoreCopiedState } from './copy.ts';
 import { createFaultMenu } from './faults.ts';
 import type { HostNaming } from './host-names.ts';
 import { createStatusPort } from './http.ts';
@@ -18,7 +18,7 @@ import { openSpool } from './sandbox/spool.ts';
 import type { ScenarioName } from './scenario-names.ts';
 import { setUpScenario } from './scenarios.ts';
 import { createHostShell } from './shell.ts';
-import { createSshServer, newKey, type SshServer } from './ssh-server.ts';
+import { createSshServer, type KeyPair, newKey } from './ssh-server.ts';
 import { loopbackAddress, movedAddress, Stage, startRealTimeClock } from './stage.ts';
 import { seededRandom } from './world/random.ts';
 
@@ -72,174 +72,234 @@ export type DemoCluster = {
 };
 
 /**
- * Returns the address on which a host's SSH server listens. Linux answers on all of 127.0.0.0/8, so each host has its own.
+ * Returns the address on which a host's SSH server listens.
+ * Linux answers on all of 127.0.0.0/8, so each host has its own.
  * Elsewhere only the ports differ.
  */
 const listenAddress = ({ host }: Machine): string =>
   process.platform === 'linux' ? loopbackAddress(host.id) : '127.0.0.1';
 
-/** Whether a scenario has moved a host. The config and known_hosts still have its old address, as they would in real life. */
+/**
+ * Whether a scenario has moved a host.
+ * The config and known_hosts still have its old address, as they would in real life.
+ */
 const hasMoved = ({ host }: Machine): boolean => host.address === movedAddress(host.id);
 
-/** Starts a simulated cluster behind real SSH servers on loopback. All its files are in one temporary folder. */
-export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
-  const {
-    scenario,
-    user = userInfo().username,
-    release = '2.8.1',
-    speed = 1,
-    seed = Math.floor(Math.random() * 2 ** 31),
-    interval,
-  } = options;
-  const folder = makeDemoFolder();
-  const path = process.env.PATH ?? '/usr/bin:/bin';
-  const cleanUps: (() => void | Promise<void>)[] = [() => removeDemoFolder(folder)];
-  const cleanUp = async () => {
-    for (const one of cleanUps.splice(0).toReversed()) await one();
+/** Collects the tasks that end a demo. They run in reverse order, once, and also if the program exits first. */
+const createCleanUp = () => {
+  const tasks: (() => void | Promise<void>)[] = [];
+  const runAll = async () => {
+    for (const task of tasks.splice(0).toReversed()) await task();
   };
   // In case the program crashes. Nothing asynchronous runs then.
   const onExit = () => {
-    for (const one of cleanUps.toReversed()) void one();
+    for (const task of tasks.toReversed()) void task();
   };
   process.once('exit', onExit);
-  let stopped: Promise<void> | null = null;
-  const stop = () => {
-    process.removeListener('exit', onExit);
-    stopped ??= cleanUp();
-    return stopped;
+  let finished: Promise<void> | null = null;
+  return {
+    add: (task: (typeof tasks)[number]): void => {
+      tasks.push(task);
+    },
+    run: (): Promise<void> => {
+      process.removeListener('exit', onExit);
+      finished ??= runAll();
+      return finished;
+    },
   };
+};
+
+/** What the steps of `startDemo` share. */
+type Context = {
+  readonly options: DemoOptions;
+  readonly stage: Stage;
+  readonly copies: Copies;
+  readonly user: string;
+  /** The PATH of this machine. */
+  readonly path: string;
+  readonly clientKey: KeyPair;
+  /** Brings simulated time up to date. */
+  readonly tick: () => void;
+};
+
+/** Creates the simulated hosts with their files and programs. Weave doesn't run on them yet. */
+const createHosts = (
+  options: DemoOptions,
+  folder: string,
+  path: string,
+): Pick<Context, 'stage' | 'copies'> => {
+  const { scenario, release = '2.8.1', seed = Math.floor(Math.random() * 2 ** 31) } = options;
+  writePrograms(join(folder, 'bin'), path, release);
+  const stage = new Stage(seededRandom(seed), Date.now() - 10 * 60_000, folder);
+  stage.containersPerPeer = options.containers ?? null;
+  if (typeof scenario !== 'string') return { stage, copies: addCopies(stage, scenario, path) };
+
+  const peers = options.peers ?? (scenario === 'big' ? 100 : 5);
+  // All fresh hosts become peers of the new cluster, so there are no spares.
+  const spares = scenario === 'fresh-hosts' ? 0 : 2;
+  stage.populate(peers, spares, release, options.names);
+  return { stage, copies: new Map() };
+};
+
+/** Starts to answer the calls of simulated programs, such as `docker`, on all hosts. */
+const servePrograms = ({ options, stage, tick }: Context) =>
+  openSpool(
+    join(stage.folder, 'requests'),
+    (host) => join(stage.folder, 'hosts', host, '.world'),
+    async (id, name, args) => {
+      tick();
+      const machine = stage.machine(id);
+      options.onProgram?.(machine.host.address, name, args);
+      const standIn = standIns[name];
+      if (standIn === undefined) throw new Error(`no stand-in for ${name}`);
+      return standIn(machine, args);
+    },
+  );
+
+/** Creates the sshd of a host, which goes down and comes up with the host. It doesn't listen yet. */
+const createSshd = (machine: Machine, { options, stage, user, path, clientKey, tick }: Context) => {
+  const { host, files } = machine;
+  const weavePort = createStatusPort(stage.world, host, tick);
+  const commands = createHostShell(files.root, loginEnvironment(files.root, user, path));
+  const hostKey = newKey(host.id);
+  const server = createSshServer({
+    user,
+    listen: () => (hasMoved(machine) && process.platform === 'linux' ? host.address : listenAddress(machine)),
+    hostKey,
+    clientKey,
+    delay: () => stage.delays.get(host.id) ?? 0,
+    exec: (command, channel) => {
+      options.onCommand?.(host.address, command);
+      return commands.exec(command, channel);
+    },
+    forward: (name, port, open) => name === '127.0.0.1' && port === 6782 && weavePort.accept(open),
+  });
+
+  let isUp = true;
+  stage.world.onChange((changed) => {
+    if (changed !== host || changed.up === isUp) return;
+    isUp = changed.up;
+    if (isUp) void server.listen();
+    else {
+      commands.killAll();
+      void server.down();
+    }
+  });
+
+  const close = () => {
+    weavePort.close();
+    commands.killAll();
+    return server.down();
+  };
+  return { machine, server, hostKey, close };
+};
+
+/** The sshd of a host, and the port that it has got. */
+type Endpoint = ReturnType<typeof createSshd> & { readonly port: number };
+
+const knownHostsLine = ({ machine, port, hostKey }: Endpoint): string => {
+  const [type, key] = hostKey.public.split(' ');
+  return `[${listenAddress(machine)}]:${port} ${type} ${key}\n`;
+};
+
+const configEntry = ({ machine, port }: Endpoint, copies: Copies) => {
+  const { host, files } = machine;
+  const original = copies.get(machine);
+  return {
+    address: original?.address ?? loopbackAddress(host.id),
+    host: listenAddress(machine),
+    port,
+    weave: files.path('bin/weave'),
+    environmentFile: files.path(original?.startup.environmentPath ?? hostPaths.environmentFile),
+    stateDir: files.path(hostPaths.stateDir),
+    runtimeDir: files.path(hostPaths.runtimeDir),
+    machineIdFile: files.path(hostPaths.machineId),
+    bootIdFile: files.path(hostPaths.bootId),
+  };
+};
+
+/** Writes the private key, the known_hosts file and the config with which a console reaches the hosts. */
+const writeClientFiles = (
+  endpoints: readonly Endpoint[],
+  { options, stage, copies, user, clientKey }: Context,
+) => {
+  const { scenario, speed = 1, interval } = options;
+  const identity = join(stage.folder, 'id_ed25519');
+  writeFileSync(identity, clientKey.private, { mode: 0o600 });
+  const knownHostsFile = join(stage.folder, 'known_hosts');
+  writeFileSync(knownHostsFile, endpoints.map(knownHostsLine).join(''));
+
+  const cluster = typeof scenario === 'string' ? `demo-${scenario}` : 'demo-copy';
+  const settings = {
+    user,
+    identity: [identity],
+    knownHosts: [knownHostsFile],
+    sudo: 'passwordless',
+    intervalMs: interval,
+    // No delay before dangerous keys if the demo runs faster than real weave.
+    quietMs: speed > 1 ? 0 : undefined,
+    hosts: endpoints.map((endpoint) => configEntry(endpoint, copies)),
+  };
+  const configFile = join(stage.folder, 'config.json');
+  const config = { schema: 1, clusters: { [cluster]: settings } };
+  writeFileSync(configFile, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
+  return { identity, configFile, cluster };
+};
+
+/** Starts a simulated cluster behind real SSH servers on loopback. All its files are in one temporary folder. */
+export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
+  const { scenario, user = userInfo().username, speed = 1 } = options;
+  const path = process.env.PATH ?? '/usr/bin:/bin';
+  const folder = makeDemoFolder();
+  const cleanUp = createCleanUp();
+  cleanUp.add(() => removeDemoFolder(folder));
 
   try {
-    writePrograms(join(folder, 'bin'), path, release);
-    const stage = new Stage(seededRandom(seed), Date.now() - 10 * 60_000, folder);
-    stage.containersPerPeer = options.containers ?? null;
-    const isCopy = typeof scenario !== 'string';
-    const copies = addCopies(stage, isCopy ? scenario : [], path);
-    // All fresh hosts become peers of the new cluster, so there are no spares.
-    const spares = scenario === 'fresh-hosts' ? 0 : 2;
-    if (!isCopy)
-      stage.populate(options.peers ?? (scenario === 'big' ? 100 : 5), spares, release, options.names);
-    const machines = [...stage.peers, ...stage.spares];
+    const { stage, copies } = createHosts(options, folder, path);
+    // Simulated time follows real time only once the scenario is set up.
+    let clock: ReturnType<typeof startRealTimeClock> | null = null;
+    const tick = () => clock?.tick();
+    const context: Context = { options, stage, copies, user, path, clientKey: newKey('demo'), tick };
 
-    let tick = () => {};
-    const spool = openSpool(
-      join(folder, 'requests'),
-      (host) => join(folder, 'hosts', host, '.world'),
-      async (id, name, args) => {
-        tick();
-        const machine = stage.machine(id);
-        options.onProgram?.(machine.host.address, name, args);
-        const standIn = standIns[name];
-        if (standIn === undefined) throw new Error(`no stand-in for ${name}`);
-        return standIn(machine, args);
-      },
-    );
-    cleanUps.push(() => spool.close());
+    const spool = servePrograms(context);
+    cleanUp.add(() => spool.close());
+    const sshds = [...stage.peers, ...stage.spares].map((machine) => createSshd(machine, context));
+    for (const sshd of sshds) cleanUp.add(sshd.close);
 
-    const clientKey = newKey('demo');
-    const servers = new Map<Machine, SshServer>();
-    const knownHosts = new Map<Machine, string>();
-    for (const machine of machines) {
-      const { host, files } = machine;
-      const weavePort = createStatusPort(stage.world, host, () => tick());
-      const commands = createHostShell(files.root, loginEnvironment(files.root, user, path));
-      const hostKey = newKey(host.id);
-      knownHosts.set(machine, hostKey.public.split(' ').slice(0, 2).join(' '));
-      const server = createSshServer({
-        user,
-        listen: () =>
-          hasMoved(machine) && process.platform === 'linux' ? host.address : listenAddress(machine),
-        hostKey,
-        clientKey,
-        delay: () => stage.delays.get(host.id) ?? 0,
-        exec: (command, channel) => {
-          options.onCommand?.(host.address, command);
-          return commands.exec(command, channel);
-        },
-        forward: (name, port, open) => name === '127.0.0.1' && port === 6782 && weavePort.accept(open),
-      });
-      servers.set(machine, server);
-      cleanUps.push(() => {
-        weavePort.close();
-        commands.killAll();
-        return server.down();
-      });
-      let up = true;
-      stage.world.onChange((changed) => {
-        if (changed !== host || changed.up === up) return;
-        up = changed.up;
-        if (up) void server.listen();
-        else {
-          commands.killAll();
-          void server.down();
-        }
-      });
-    }
+    if (typeof scenario === 'string') {
+      await setUpScenario(scenario, stage);
+      addPast(stage);
+    } else await restoreCopiedState(stage, copies);
 
-    await (isCopy ? restoreCopiedState(stage, copies) : setUpScenario(scenario, stage));
-    if (!isCopy) addPast(stage);
-    const ports = new Map<Machine, number>();
-    for (const [machine, server] of servers) {
-      ports.set(machine, await server.listen());
+    const endpoints: Endpoint[] = [];
+    for (const sshd of sshds) {
       // A host that is down needs a port, too, for when it boots.
-      if (!machine.host.up || copies.get(machine)?.hasSsh === false) await server.down();
+      endpoints.push({ ...sshd, port: await sshd.server.listen() });
+      if (!sshd.machine.host.up || copies.get(sshd.machine)?.hasSsh === false) await sshd.server.down();
     }
+    const { identity, configFile, cluster } = writeClientFiles(endpoints, context);
 
-    const identity = join(folder, 'id_ed25519');
-    writeFileSync(identity, clientKey.private, { mode: 0o600 });
-    const knownHostsFile = join(folder, 'known_hosts');
-    writeFileSync(
-      knownHostsFile,
-      machines.map((one) => `[${listenAddress(one)}]:${ports.get(one)} ${knownHosts.get(one)}\n`).join(''),
-    );
-    const login = (machine: Machine): DemoHost => ({
+    clock = startRealTimeClock(stage, speed);
+    cleanUp.add(clock.stop);
+
+    const logins = endpoints.map(({ machine, port }) => ({
       address: listenAddress(machine),
-      port: ports.get(machine) as number,
+      port,
       user,
       identity,
-    });
-    const entry = (machine: Machine) => ({
-      address: copies.get(machine)?.address ?? loopbackAddress(machine.host.id),
-      host: listenAddress(machine),
-      port: ports.get(machine),
-      weave: machine.files.path('bin/weave'),
-      environmentFile: machine.files.path(
-        copies.get(machine)?.startup.environmentPath ?? hostPaths.environmentFile,
-      ),
-      stateDir: machine.files.path(hostPaths.stateDir),
-      runtimeDir: machine.files.path(hostPaths.runtimeDir),
-      machineIdFile: machine.files.path(hostPaths.machineId),
-      bootIdFile: machine.files.path(hostPaths.bootId),
-    });
-    const cluster = `demo-${isCopy ? 'copy' : scenario}`;
-    const settings = {
-      user,
-      identity: [identity],
-      knownHosts: [knownHostsFile],
-      sudo: 'passwordless',
-      intervalMs: interval,
-      // No delay before dangerous keys if the demo runs faster than real weave.
-      ...(speed > 1 ? { quietMs: 0 } : {}),
-      hosts: machines.map(entry),
-    };
-    const configFile = join(folder, 'config.json');
-    const config = { schema: 1, clusters: { [cluster]: settings } };
-    writeFileSync(configFile, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
-
-    const driver = startRealTimeClock(stage, speed);
-    tick = driver.tick;
-    cleanUps.push(driver.stop);
+    }));
+    const servers = new Map(sshds.map(({ machine, server }) => [machine, server]));
     return {
       configFile,
       cluster,
-      peers: stage.peers.map(login),
-      spares: stage.spares.map(login),
+      peers: logins.slice(0, stage.peers.length),
+      spares: logins.slice(stage.peers.length),
       faults: createFaultMenu(stage, servers, tick),
       stage,
-      stop,
+      stop: cleanUp.run,
     };
   } catch (problem) {
-    await stop();
+    await cleanUp.run();
     throw problem;
   }
 };

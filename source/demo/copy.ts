@@ -89,6 +89,21 @@ const restoreContainers = ({ world, host }: Machine, { containers }: HostBluepri
   }
 };
 
+/** Launches weave on a copy, with the name, the ring and the peers that the real one has. */
+const launchCopy = (machine: Machine, weave: NonNullable<HostBlueprint['weave']>): void => {
+  const { world, host, files } = machine;
+  host.volume = { name: weave.name ?? derivePeerName(host), ring: buildRing(weave) };
+  // The blueprint has no other options of the running weave, so the copy runs with those of its files.
+  const unit = machine.readUnit();
+  const fromFiles = unit && unitLaunchOptions(files, unit, host.name);
+  const words = (fromFiles?.typed ?? []).map((text) => ({ text }));
+  const options = parseArguments(words)
+    .filter(({ option }) => option !== null)
+    .flatMap((argument) => argument.words.map(({ text }) => text));
+  const launch = { ...weave, variables: fromFiles?.variables, typed: [...options, ...weave.peers] };
+  world.launch(host.id, launch, nearestRelease(weave.version));
+};
+
 /** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
 export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
@@ -100,15 +115,7 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
     world.cut([host.id], cutIds);
     host.udpBlocked = isUdpBlocked;
     if (weave !== null) {
-      host.volume = { name: weave.name ?? derivePeerName(host), ring: buildRing(weave) };
-      // The blueprint has no other options of the running weave, so the copy runs with those of its files.
-      const own = machine.readUnit();
-      const { typed, variables } = (own && unitLaunchOptions(machine.files, own, host.name)) ?? {};
-      const options = parseArguments((typed ?? []).map((text) => ({ text }))).flatMap(({ option, words }) =>
-        option === null ? [] : words.map(({ text }) => text),
-      );
-      const launch = { ...weave, variables, typed: [...options, ...weave.peers] };
-      world.launch(host.id, launch, nearestRelease(weave.version));
+      launchCopy(machine, weave);
       restorePath(host, plan);
       restoreContainers(machine, plan);
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);

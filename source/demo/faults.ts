@@ -131,13 +131,18 @@ const repairs = ['start', 'start-docker', 'boot', 'resume', 'no-udp', 'unmute', 
 /** The faults that also make sense on a spare host without weave. */
 const forSpares = ['drop', 'mute', 'unmute', 'off', 'boot', 'reboot'];
 
-/** Formats a list of hosts by its first and last, as `h1-h3`. Names that have hyphens of their own are folded, as `worker-[01-03]`. */
+/**
+ * Formats a list of hosts by its first and last, as `h1-h3`.
+ * Names that have hyphens of their own are folded, as `worker-[01-03]`.
+ */
 const formatHostRange = (names: readonly string[]): string => {
   if (names.length < 2 || names.some((name) => name.includes('-'))) return foldNames(names).join(' ');
   return `${names[0]}-${names.at(-1)}`;
 };
 
-/** Creates the demo's menu of faults, which offers only what is possible now. `tick` brings simulated time up to date. */
+/**
+ * Creates the demo's menu of faults, which offers only what is possible now. `tick` brings simulated time up to date.
+ */
 export const createFaultMenu = (
   { world, peers, spares, sides }: Stage,
   servers: ReadonlyMap<Machine, SshServer>,
@@ -171,12 +176,12 @@ export const createFaultMenu = (
     },
   ];
   // In a large cluster only the first and the last peers.
-  const some = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
+  const listedPeers = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
   // To keep the menu short, it lists the faults of traffic for one peer. By their id they run on any.
   const victim = peers[1] ?? peers[0];
   const isListed = (verb: string, machine: Machine): boolean => {
     if (verb in trafficFaults) return machine === victim;
-    return verb in trafficCures || some.includes(machine) || spares.includes(machine);
+    return verb in trafficCures || listedPeers.includes(machine) || spares.includes(machine);
   };
   const onHosts = [...peers, ...spares].flatMap((machine) => {
     const server = servers.get(machine) as SshServer;

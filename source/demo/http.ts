@@ -14,21 +14,24 @@ const templates = new Map([
 ]);
 
 /** Returns the answer to `DNS_NAMES_TEMPLATE`. A removed name has the time of its removal. */
-const listNames = (world: World, { containers, path, weaver }: Host): string =>
-  [
-    ...containers.flatMap(({ id, dnsNames, removedDnsNames, addresses: [cidr = '0.0.0.0'] }) => [
-      ...dnsNames.map((name) => `${id} 0 ${name}. ${cidr.split('/')[0]}\n`),
-      ...removedDnsNames.map(
-        (name) => `${id} ${Math.floor(world.epoch / 1000)} ${name}. ${cidr.split('/')[0]}\n`,
-      ),
-    ]),
-    ...path.foreignNames.map(({ owner, name, address }) => `${owner} 0 ${name}. ${address}\n`),
-    ...[...(weaver?.ends ?? [])].flatMap((end) =>
-      path.hasFastdp && !usesFastdp(world, end) ? 'uses-sleeve\n' : [],
-    ),
-  ].join('');
+const listNames = (world: World, { containers, path, weaver }: Host): string => {
+  const removedAt = Math.floor(world.epoch / 1000);
+  let answer = '';
+  for (const { id, dnsNames, removedDnsNames, addresses } of containers) {
+    const [address] = (addresses[0] ?? '0.0.0.0').split('/');
+    for (const name of dnsNames) answer += `${id} 0 ${name}. ${address}\n`;
+    for (const name of removedDnsNames) answer += `${id} ${removedAt} ${name}. ${address}\n`;
+  }
+  for (const { owner, name, address } of path.foreignNames) answer += `${owner} 0 ${name}. ${address}\n`;
+  for (const end of weaver?.ends ?? [])
+    if (path.hasFastdp && !usesFastdp(world, end)) answer += 'uses-sleeve\n';
+  return answer;
+};
 
-/** Returns the answer to `/ip`: the addresses that weave keeps for containers. Those of the plugin are not under their id. */
+/**
+ * Returns the answer to `/ip`: the addresses that weave keeps for containers.
+ * Those of the plugin are not under their id.
+ */
 const listAllocations = ({ containers }: Host): string => {
   const owned = containers.flatMap(({ id, method, addresses }) =>
     addresses.length > 0 && method !== 'plugin' ? { containerid: id, addrs: addresses } : [],
@@ -37,7 +40,8 @@ const listAllocations = ({ containers }: Host): string => {
 };
 
 /**
- * Returns a simulated weave's answer to an HTTP GET. It knows `/ip`, and `/report` with the console's templates; the rest is 404.
+ * Returns a simulated weave's answer to an HTTP GET.
+ * It knows `/ip`, and `/report` with the console's templates; the rest is 404.
  * Tests compare it with recorded answers of real peers.
  */
 export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
@@ -58,7 +62,10 @@ const asSocket = (channel: Duplex): Duplex => {
   return Object.assign(channel, Object.fromEntries(methods.map((name) => [name, () => channel])));
 };
 
-/** Creates the status port of a simulated host, served on channels. `tick` brings simulated time up to date before each answer. */
+/**
+ * Creates the status port of a simulated host, served on channels.
+ * `tick` brings simulated time up to date before each answer.
+ */
 export const createStatusPort = (world: World, host: Host, tick: () => void) => {
   const channels = new Set<Duplex>();
   const server = createServer({ keepAliveTimeout: 0, requestTimeout: 0 }, (request, response) => {

@@ -30,13 +30,18 @@ const STARTED = 'Started weave.service - Weave Network.';
 const STOPPED = 'Stopped weave.service - Weave Network.';
 
 type Past = {
-  /** The ages of the boots, of systemd's earlier messages, and of the start of the weave that the scenario has launched. */
+  /**
+   * The ages of the boots, of systemd's earlier messages, and of the start of the weave that the scenario has launched.
+   */
   readonly boots: readonly Millis[];
   readonly messages: readonly (readonly [age: Millis, text: string])[];
   readonly lastStart: Millis;
 };
 
-/** Returns the past of a peer. All were restarted in turn, except the last, which was added later. The second was rebooted. */
+/**
+ * Returns the past of a peer. All were restarted in turn, except the last, which was added later.
+ * The second was rebooted.
+ */
 function pastOf(index: number, count: number): Past {
   if (index === count - 1 && count > 2)
     return { boots: [ADDITION + 25 * MINUTE], messages: [], lastStart: ADDITION + 20 * SECOND };
@@ -79,35 +84,33 @@ function pastNotes({ world, peers }: Stage): readonly LockNote[] {
   };
   const first = peers[0]?.host.address ?? null;
   const last = peers.at(-1)?.host.address ?? null;
-  return [
-    ...change(ROLLING_RESTART, (peers.length + 1) * RESTART_PACE, {
-      id: 'demo-restart',
-      who: 'anna@laptop',
-      procedure: restartAllPeers.kind,
-      target: null,
-      reason: 'OPS-398',
-    }),
-    ...(peers.length > 2
-      ? change(ADDITION, MINUTE, {
-          id: 'demo-add',
-          who: 'ops@bastion',
-          procedure: addPeer.kind,
-          target: last,
-          reason: 'OPS-412',
-        })
-      : []),
-    ...change(SYNC, MINUTE, {
-      id: 'demo-sync',
-      who: 'anna@laptop',
-      procedure: syncConfig.kind,
-      target: first,
-      reason: 'OPS-431',
-    }),
-  ];
+  const restart = change(ROLLING_RESTART, (peers.length + 1) * RESTART_PACE, {
+    id: 'demo-restart',
+    who: 'anna@laptop',
+    procedure: restartAllPeers.kind,
+    target: null,
+    reason: 'OPS-398',
+  });
+  const addition = change(ADDITION, MINUTE, {
+    id: 'demo-add',
+    who: 'ops@bastion',
+    procedure: addPeer.kind,
+    target: last,
+    reason: 'OPS-412',
+  });
+  const sync = change(SYNC, MINUTE, {
+    id: 'demo-sync',
+    who: 'anna@laptop',
+    procedure: syncConfig.kind,
+    target: first,
+    reason: 'OPS-431',
+  });
+  return peers.length > 2 ? [...restart, ...addition, ...sync] : [...restart, ...sync];
 }
 
 /**
- * Gives a primed demo cluster some weeks of boots, restarts and changes, so that the timeline and the uptimes show something.
+ * Gives a primed demo cluster some weeks of boots, restarts and changes, so that the timeline and the uptimes show
+ * something.
  * The past is the same in every run. A cluster that was never primed is new, and has none.
  */
 export function addPast(stage: Stage): void {

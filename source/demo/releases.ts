@@ -42,7 +42,9 @@ export type System = {
   curlRefused(host: string, port: string): string;
 };
 
-/** The packages of the hosts on which each release was recorded: Debian 12 with curl 7.88, and Debian 14 with curl 8.22. */
+/**
+ * The packages of the hosts on which each release was recorded: Debian 12 with curl 7.88, and Debian 14 with curl 8.22.
+ */
 export const systemByRelease: Readonly<Record<Release, System>> = {
   '2.8.1': {
     docker: '20.10.24+dfsg1',
@@ -86,4 +88,5 @@ export const dockerStoppedError =
 
 /** Returns the error with which Docker 25 and later refuse the API version that weave 2.8.1 asks for. */
 export const apiTooOldError = (asked: string): string =>
-  `API error (400): client version ${asked} is too old. Minimum supported API version is 1.24, please upgrade your client to a newer version`;
+  `API error (400): client version ${asked} is too old. ` +
+  'Minimum supported API version is 1.24, please upgrade your client to a newer version';

@@ -2,7 +2,10 @@ import type { ChildProcess } from 'node:child_process';
 import type { Faults } from '../ports.ts';
 
 type Items = ReturnType<Faults['items']>;
-/** A message to the demo's process: run the fault `run`, as call number `call`. Without `run` it only asks for the menu's items. */
+/**
+ * A message to the demo's process: run the fault `run`, as call number `call`.
+ * Without `run` it only asks for the menu's items.
+ */
 type Request = { readonly run?: string; readonly call?: number };
 type Reply = Request & { readonly items: Items; readonly result?: string; readonly failed?: string };
 
@@ -32,7 +35,10 @@ export const serveFaults = (channel: FaultsChannel, faults: Faults): void => {
   reply({});
 };
 
-/** Returns the menu of faults of a demo that runs in a child process. `items` returns the last reply, so it may lag a little. */
+/**
+ * Returns the menu of faults of a demo that runs in a child process.
+ * `items` returns the last reply, so it may lag a little.
+ */
 export const remoteFaults = (child: Pick<ChildProcess, 'send' | 'on' | 'connected'>): Faults => {
   let items: Items = [];
   const calls: { resolve: (result: string) => void; reject: (why: Error) => void }[] = [];
@@ -62,7 +68,9 @@ export const remoteFaults = (child: Pick<ChildProcess, 'send' | 'on' | 'connecte
   };
 };
 
-/** Joins the faults of several clusters, so that one channel serves them. Each id begins with its cluster and a space. */
+/**
+ * Joins the faults of several clusters, so that one channel serves them. Each id begins with its cluster and a space.
+ */
 export const combineFaults = (byCluster: ReadonlyMap<string, Faults>): Faults => ({
   items: () =>
     [...byCluster].flatMap(([name, faults]) =>

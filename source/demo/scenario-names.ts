@@ -1,4 +1,7 @@
-/** The demo's scenarios and what each shows. They have their own file, so that the command line needn't load the demo to list them. */
+/**
+ * The demo's scenarios and what each shows.
+ * They have their own file, so that the command line needn't load the demo to list them.
+ */
 export const scenarioDescriptions = {
   healthy: 'a healthy cluster without containers',
   idle: 'weave runs, but the cluster is not primed',

@@ -45,7 +45,7 @@ const healthy: Scenario = async (stage) => {
 };
 
 /** Returns a scenario in which something happens to a healthy cluster, five minutes before the demo starts. */
-const after =
+const healthyThen =
   (happens: (stage: Stage) => Promise<void> | void): Scenario =>
   async (stage) => {
     await healthy(stage);
@@ -66,14 +66,14 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   big: healthy,
   containers: withContainers(healthy),
   'cut-off': withContainers(
-    after(({ world, peers }) => {
+    healthyThen(({ world, peers }) => {
       const flushed = peers[1] ?? last(peers);
       flushed.host.path.hasWeaveRules = false;
       const [one, other] = peers.filter((machine) => machine !== flushed).slice(-2);
       if (one && other) world.loseLargePackets(one.host.id, other.host.id, true);
     }),
   ),
-  'old-weave': after(({ peers }) => {
+  'old-weave': healthyThen(({ peers }) => {
     for (const machine of peers) machine.dockerUpdate = systemByRelease['2.9.0'].docker;
     for (const machine of peers.slice(1).slice(-2)) machine.reachesRegistry = false;
   }),
@@ -88,10 +88,10 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await stage.start(stage.peers.slice(0, Math.max(1, Math.floor(stage.peers.length / 2))));
     primeOn(stage, stage.peers[0]);
   },
-  partition: after((stage) => stage.world.cut(...stage.sides)),
-  'dead-peer': after((stage) => stage.world.powerOff(last(stage.peers).host.id)),
-  'stopped-peer': after((stage) => stage.complete(last(stage.peers).stop())),
-  drift: after((stage) => {
+  partition: healthyThen((stage) => stage.world.cut(...stage.sides)),
+  'dead-peer': healthyThen((stage) => stage.world.powerOff(last(stage.peers).host.id)),
+  'stopped-peer': healthyThen((stage) => stage.complete(last(stage.peers).stop())),
+  drift: healthyThen((stage) => {
     const [, second, third, fourth] = stage.peers;
     second?.files.remove(hostPaths.wants);
     if (third !== undefined) stage.writeList(third, stage.addresses.slice(0, -1));
@@ -128,13 +128,13 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     for (const machine of single) stage.writeList(machine);
     await stage.start(alone);
   },
-  'moved-host': after(({ world, peers }) => {
+  'moved-host': healthyThen(({ world, peers }) => {
     const { id } = last(peers).host;
     if (peers.length > 1) world.move(id, movedAddress(id));
   }),
   // Hosts with docker and the weave script, but without unit and environment file.
   'fresh-hosts': async () => {},
-  'returned-peer': after(async (stage) => {
+  'returned-peer': healthyThen(async (stage) => {
     const [first] = stage.peers;
     const returned = last(stage.peers);
     const { host } = returned;

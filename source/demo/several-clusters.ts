@@ -16,7 +16,10 @@ export type DemoClusters = Pick<DemoCluster, 'configFile' | 'faults' | 'stop'> &
   readonly names: readonly string[];
 };
 
-/** Starts four demo clusters, one of which has a dead peer. Their hosts have the same addresses, and ports of their own. */
+/**
+ * Starts four demo clusters, one of which has a dead peer.
+ * Their hosts have the same addresses, and ports of their own.
+ */
 export const startSeveralDemos = async (
   options: Omit<DemoOptions, 'scenario' | 'peers'>,
 ): Promise<DemoClusters> => {

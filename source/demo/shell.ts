@@ -2,7 +2,9 @@ import { spawn } from 'node:child_process';
 import type { ServerChannel } from 'ssh2';
 import type { RunningCommand } from './ssh-server.ts';
 
-/** Sends a signal to a process, or to a process group if `pid` is negative. Returns false if no such process is left. */
+/**
+ * Sends a signal to a process, or to a process group if `pid` is negative. Returns false if no such process is left.
+ */
 export const sendSignal = (pid: number, signal: NodeJS.Signals | 0): boolean => {
   try {
     return process.kill(pid, signal);
@@ -32,7 +34,8 @@ export const createHostShell = (folder: string, environment: Readonly<Record<str
         channel.exit(127);
         channel.end();
       });
-      // Like sshd: the exit status is sent at once, but the channel stays open while a background process holds the output.
+      // Like sshd: the exit status is sent at once, but the channel stays open while a background process holds the
+      // output.
       child.once('exit', (code, signal) => {
         if (signal !== null) channel.exit(signal.replace(/^SIG/, ''), false, '');
         else channel.exit(code ?? 255);

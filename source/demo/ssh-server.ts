@@ -79,26 +79,26 @@ export const createSshServer = (options: SshServerOptions) => {
   const server = new ssh2.Server({ hostKeys: [options.hostKey.private], ident: 'demo' }, (client) =>
     serve(client, options),
   );
-  const wires = new Set<DelayedSocket>();
+  const sockets = new Set<DelayedSocket>();
   let port = 0;
   let frozen = false;
   let tcp: TcpServer | null = null;
 
   const dropConnections = () => {
-    for (const wire of wires) wire.destroy();
-    wires.clear();
+    for (const delayed of sockets) delayed.destroy();
+    sockets.clear();
   };
   return {
     /** Starts to listen, and returns the port. It is the same each time. */
     listen: () =>
       new Promise<number>((resolve, reject) => {
         const listener = createServer((socket) => {
-          const wire = new DelayedSocket(socket, options.delay);
-          wires.add(wire);
-          wire.on('error', () => {});
-          wire.once('close', () => wires.delete(wire));
-          wire.freeze(frozen);
-          server.injectSocket(wire as never);
+          const delayed = new DelayedSocket(socket, options.delay);
+          sockets.add(delayed);
+          delayed.on('error', () => {});
+          delayed.once('close', () => sockets.delete(delayed));
+          delayed.freeze(frozen);
+          server.injectSocket(delayed as never);
         });
         tcp = listener;
         listener.once('error', reject);
@@ -120,7 +120,7 @@ export const createSshServer = (options: SshServerOptions) => {
     /** Silently holds back all traffic until called with false. */
     freeze: (silent: boolean) => {
       frozen = silent;
-      for (const wire of wires) wire.freeze(silent);
+      for (const delayed of sockets) delayed.freeze(silent);
     },
     frozen: () => frozen,
   };

@@ -9,7 +9,10 @@ import type { HostId } from './world/host.ts';
 import type { Random } from './world/random.ts';
 import { World } from './world/world.ts';
 
-/** Returns the loopback address of host `hN`. That is also its address in the simulation, unless it copies a real host. */
+/**
+ * Returns the loopback address of host `hN`.
+ * That is also its address in the simulation, unless it copies a real host.
+ */
 export const loopbackAddress = (id: HostId): string => {
   const at = Number(id.slice(1)) + 10;
   return `127.77.${Math.floor(at / 250)}.${at % 250}`;
@@ -18,7 +21,9 @@ export const loopbackAddress = (id: HostId): string => {
 /** Returns the loopback address that host `hN` has after a move: `127.78.0.15` for `127.77.0.15`. */
 export const movedAddress = (id: HostId): string => loopbackAddress(id).replace('127.77.', '127.78.');
 
-/** The simulated hosts of a demo and their network, with the helpers by which scenarios install weave and let time pass. */
+/**
+ * The simulated hosts of a demo and their network, with the helpers by which scenarios install weave and let time pass.
+ */
 export class Stage {
   readonly world: World;
   readonly peers: Machine[] = [];
@@ -26,7 +31,9 @@ export class Stage {
   /** One-way delay between the console and a host. */
   readonly delays = new Map<HostId, Millis>();
   readonly folder: string;
-  /** How many containers a scenario starts on each peer that can give them addresses. Null leaves it to the scenario. */
+  /**
+   * How many containers a scenario starts on each peer that can give them addresses. Null leaves it to the scenario.
+   */
   containersPerPeer: number | null = null;
 
   constructor(random: Random, epoch: number, folder: string) {
@@ -116,7 +123,10 @@ export class Stage {
 /** The shortest real wait, in ms. Events that are closer together run at once. */
 const shortestSleep = 5;
 
-/** Starts to advance simulated time with real time, `speed` times as fast. Call `tick` to bring it up to date before acting on the world. */
+/**
+ * Starts to advance simulated time with real time, `speed` times as fast.
+ * Call `tick` to bring it up to date before acting on the world.
+ */
 export const startRealTimeClock = ({ world }: Stage, speed: number) => {
   const startedAt = performance.now();
   const offset = world.now;

@@ -20,7 +20,9 @@ const neighbourOf = ({ world, host }: Machine): Host | undefined => {
   return hosts.length > 1 ? hosts[(hosts.indexOf(host) + 1) % hosts.length] : undefined;
 };
 
-/** Returns the hosts further down the list with which a host loses large packets, so that the menu has each pair once. */
+/**
+ * Returns the hosts further down the list with which a host loses large packets, so that the menu has each pair once.
+ */
 const blackHolesOf = ({ world, host }: Machine): readonly Host[] => {
   const hosts = [...world.hosts.values()];
   return hosts.slice(hosts.indexOf(host)).filter(({ id }) => world.losesLargePackets(host.id, id));
@@ -55,16 +57,22 @@ export const trafficFaults = {
   },
   firewalld: {
     label: 'Start firewalld on *',
-    done: "firewalld on * has weave's ports open, but rejects the packets of containers. Only a traffic test shows that.",
+    done:
+      "firewalld on * has weave's ports open, but rejects the packets of containers. " +
+      'Only a traffic test shows that.',
     possible: (machine) => hasBridge(machine) && !isClosed(machine),
     run: changePath({ firewalld: { forwards: false, answersLookups: false } }),
   },
   vxlan: {
     label: 'Drop UDP port 6784 (VXLAN) on *',
-    done: 'Fast datapath to and from * is dropped. After a minute its links use sleeve, but running containers stay cut off.',
+    done:
+      'Fast datapath to and from * is dropped. ' +
+      'After a minute its links use sleeve, but running containers stay cut off.',
     possible: (machine) =>
       hasBridge(machine) && machine.host.path.hasFastdp && machine.host.vxlanBlockedAt === null,
-    run: ({ world, host }) => void Object.assign(host, { vxlanBlockedAt: world.now }),
+    run: ({ world, host }) => {
+      host.vxlanBlockedAt = world.now;
+    },
   },
   'bridge-down': {
     label: 'Take the bridge down on *',
@@ -157,7 +165,9 @@ export const trafficCures = {
     label: 'Open UDP port 6784 on *',
     done: 'The links of * use fast datapath again.',
     possible: ({ host }) => host.vxlanBlockedAt !== null,
-    run: ({ host }) => void Object.assign(host, { vxlanBlockedAt: null }),
+    run: ({ host }) => {
+      host.vxlanBlockedAt = null;
+    },
   },
   'bridge-up': {
     label: 'Bring the bridge up on *',

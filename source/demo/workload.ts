@@ -2,7 +2,10 @@ import { type ContainerSpec, runContainer } from './world/containers.ts';
 import type { Host } from './world/host.ts';
 import type { Network } from './world/network.ts';
 
-/** The containers of a demo host, in the order in which they start. The first three cover the ways onto the weave network. */
+/**
+ * The containers of a demo host, in the order in which they start.
+ * The first three cover the ways onto the weave network.
+ */
 const services: readonly ContainerSpec[] = [
   { name: 'web', method: 'proxy', restartPolicy: 'always' },
   { name: 'db', method: 'attach', restartPolicy: 'always' },
@@ -17,7 +20,8 @@ export const runWorkload = (world: Network, host: Host, count: number): void => 
   for (let at = 0; at < count; at++) {
     const service = services[at % services.length] as ContainerSpec;
     const round = Math.floor(at / services.length);
-    const name = [service.name, host.id.slice(1), ...(round > 0 ? [round] : [])].join('-');
+    const firstName = `${service.name}-${host.id.slice(1)}`;
+    const name = round === 0 ? firstName : `${firstName}-${round}`;
     runContainer(world, host, { ...service, name });
   }
 };

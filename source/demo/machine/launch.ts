@@ -57,8 +57,8 @@ export const unitValue = (unit: Unit | null, key: string): string | null =>
   unit?.directives.findLast((one) => one.key === key)?.value ?? null;
 
 /**
- * Expands variables and `%H` in the words of a command line. `$NAME` becomes one word for each word of its value, and the weave
- * script does the same to `${NAME}`. `$(…)` prints nothing.
+ * Expands variables and `%H` in the words of a command line. `$NAME` becomes one word for each word of its value,
+ * and the weave script does the same to `${NAME}`. `$(…)` prints nothing.
  */
 const expandWords = (
   words: readonly Word[],
@@ -83,6 +83,9 @@ export const parseWeaverOptions = (
   const value = (name: string) => all.findLast(({ option }) => option === name)?.value ?? null;
   const isForRouter = ({ option }: (typeof all)[number]) =>
     !['password', 'ipalloc-range', 'no-restart', 'port'].includes(option ?? '');
+  const variables = Object.fromEntries([...environment].filter(([name]) => name !== 'WEAVE_PASSWORD'));
+  const port = value('port');
+  if (port !== null) variables.WEAVE_PORT = port;
   return {
     peers: all.flatMap((one) => (one.option === null ? one.value : [])),
     name: value('name'),
@@ -92,14 +95,14 @@ export const parseWeaverOptions = (
     mtu: Number(value('mtu') ?? environment.get('WEAVE_MTU')) || undefined,
     restarts: value('no-restart') === null,
     typed: all.filter(isForRouter).flatMap(({ words }) => words.map(({ text }) => text)),
-    variables: Object.fromEntries([
-      ...[...environment].filter(([name]) => name !== 'WEAVE_PASSWORD'),
-      ...(value('port') === null ? [] : [['WEAVE_PORT', value('port')]]),
-    ]),
+    variables,
   };
 };
 
-/** Returns the files that a path stands for, sorted by name. As in systemd, a wildcard matches no name that begins with a dot. */
+/**
+ * Returns the files that a path stands for, sorted by name.
+ * As in systemd, a wildcard matches no name that begins with a dot.
+ */
 const expandWildcard = (files: HostFiles, pattern: string): readonly string[] => {
   if (!/[*?]/.test(pattern)) return [pattern];
   const folder = pattern.replace(/\/[^/]*$/, '');
@@ -109,7 +112,10 @@ const expandWildcard = (files: HostFiles, pattern: string): readonly string[] =>
     .filter((path) => matchesFilePattern(pattern, path));
 };
 
-/** Returns the options with which a unit launches weave. Null if it has no `weave launch` line, or a required file is missing. */
+/**
+ * Returns the options with which a unit launches weave.
+ * Null if it has no `weave launch` line, or a required file is missing.
+ */
 export const unitLaunchOptions = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
   const assigned = unit.directives.flatMap(({ key, value }) =>
     key === 'Environment' ? splitUnitWords(value) : [],

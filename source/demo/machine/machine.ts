@@ -25,7 +25,10 @@ type UnitState = {
 /** The state of a unit that is stopped and has not failed. */
 export const INACTIVE: UnitState = { active: 'inactive', sub: 'dead', result: 'success', mainStatus: 0 };
 
-/** A simulated host with its files, its Docker, and its systemd, which runs the unit of weave. `Host` is its part in the network. */
+/**
+ * A simulated host with its files, its Docker, and its systemd, which runs the unit of weave.
+ * `Host` is its part in the network.
+ */
 export class Machine {
   readonly world: World;
   readonly host: Host;
@@ -156,10 +159,9 @@ export class Machine {
       return false;
     }
     const isAttached = /\b(?:attach|logs|wait)\b/.test(unitValue(this.readUnit(), 'ExecStart') ?? '');
-    this.unit =
-      isAttached || this.#remains
-        ? { ...INACTIVE, active: 'active', sub: isAttached ? 'running' : 'exited' }
-        : INACTIVE;
+    if (isAttached) this.unit = { ...INACTIVE, active: 'active', sub: 'running' };
+    else if (this.#remains) this.unit = { ...INACTIVE, active: 'active', sub: 'exited' };
+    else this.unit = INACTIVE;
     this.#log('Started weave.service - Weave Network.');
     return true;
   }

@@ -43,11 +43,10 @@ export class ProcFiles {
     this.#set('sys/net/netfilter/nf_conntrack_count', String(path.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(path.conntrack.max));
     // Docker itself tells the addresses of the plugin's containers.
-    const now = new Map(
-      containers.flatMap((one) =>
-        one.pid === null || one.method === 'plugin' ? [] : [[one.pid, processText(one)] as const],
-      ),
-    );
+    const now = new Map<number, string>();
+    for (const container of containers)
+      if (container.pid !== null && container.method !== 'plugin')
+        now.set(container.pid, processText(container));
     for (const pid of this.#processes.keys()) if (!now.has(pid)) this.#files.remove(`proc/${pid}`);
     for (const [pid, text] of now) if (this.#processes.get(pid) !== text) this.#writeProcess(pid, text);
     this.#processes = now;
@@ -58,7 +57,10 @@ export class ProcFiles {
     this.#settings.set(place, value);
   }
 
-  /** One file has the lines of all four, since each reader skips the others' lines. A large demo has thousands of processes. */
+  /**
+   * Writes `cgroup`, `net/route`, `net/fib_trie` and `net/dev` of a process.
+   * They are links to one file, since each reader skips the others' lines, and a large demo has thousands of processes.
+   */
   #writeProcess(pid: number, text: string): void {
     const folder = this.#files.path(`proc/${pid}`);
     if (!this.#processes.has(pid)) {

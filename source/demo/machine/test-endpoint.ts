@@ -2,7 +2,10 @@ import { type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { lookUpName, sendPackets } from '../world/traffic.ts';
 import type { Machine } from './machine.ts';
 
-/** A script of a traffic test on a simulated host. It speaks as `traffic/endpoint.sh` or `trace.sh`, but only asks the simulation. */
+/**
+ * A script of a traffic test on a simulated host.
+ * It speaks as `traffic/endpoint.sh` or `trace.sh`, but only asks the simulation.
+ */
 export type TestScript = {
   /** The lines that it prints first. */
   readonly start: readonly string[];
@@ -27,25 +30,33 @@ export const endpointsOn = ({ weaver }: Host): readonly TestEndpoint[] =>
 
 const hostsByAddress = new WeakMap<Machine['world'], Map<string, Host>>();
 
+const iptablesDrop = (chain: string, rule: string): string =>
+  `iptables ip filter ${chain} ${chain} forward - - ${rule}`;
+
+const firewalldReject = (chain: string, hook: string): string =>
+  `nft inet firewalld ${chain} ${chain} ${hook} public, - reject with icmpx admin-prohibited`;
+
+/** Returns the rule that stops packets between containers, as a trace prints it; null if none does. */
+const forwardDrop = ({ blockingRule: rule, hasWeaveRules, firewalld }: Host['path']): string | null => {
+  if (rule) return iptablesDrop(rule.chain, `-A ${rule.chain} -j ${rule.target}`);
+  if (!hasWeaveRules) return iptablesDrop('FORWARD', 'policy');
+  if (firewalld?.forwards === false) return firewalldReject('filter_FORWARD', 'forward');
+  return null;
+};
+
 /** Returns the lines of a trace for the rules of a host that drop packets, whether or not any were sent. */
-const traceLines = ({ path: { blockingRule: rule, hasWeaveRules, firewalld } }: Host): readonly string[] => {
-  const rejected = (chain: string, hook: string) =>
-    `nft inet firewalld ${chain} ${chain} ${hook} public, - reject with icmpx admin-prohibited`;
-  const { chain = 'FORWARD', target } = rule ?? {};
-  const inIptables = `iptables ip filter ${chain} ${chain} forward - - ${rule ? `-A ${chain} -j ${target}` : 'policy'}`;
-  const forward =
-    rule || !hasWeaveRules
-      ? inIptables
-      : firewalld?.forwards === false && rejected('filter_FORWARD', 'forward');
-  return [
-    ...(forward ? [`drop ping 1 ${forward}`, `drop tcp 1 ${forward}`] : []),
-    ...(firewalld?.answersLookups === false ? [`drop lookup 1 ${rejected('filter_INPUT', 'input')}`] : []),
-  ];
+const traceLines = ({ path }: Host): readonly string[] => {
+  const lines: string[] = [];
+  const rule = forwardDrop(path);
+  if (rule !== null) lines.push(`drop ping 1 ${rule}`, `drop tcp 1 ${rule}`);
+  if (path.firewalld?.answersLookups === false)
+    lines.push(`drop lookup 1 ${firewalldReject('filter_INPUT', 'input')}`);
+  return lines;
 };
 
 /**
- * Starts the trace, or the end of the test with this number, on a host whose weave runs. Or it returns the line by which it
- * refuses. `isAlive` tells whether the process that asked for it is still there.
+ * Starts the trace, or the end of the test with this number, on a host whose weave runs.
+ * Or it returns the line by which it refuses. `isAlive` tells whether the process that asked for it is still there.
  */
 export const openTestScript = (
   machine: Machine,
@@ -71,7 +82,9 @@ export const openTestScript = (
     const isUp = other !== undefined && endpointsOn(other).some(({ address }) => address === target);
     const result = isUp ? sendPackets(world, host, other) : 'none';
     if (result === 'none') return `to ${target} none -`;
-    return `to ${target} ${!hasTcp && result === 'no-tcp' ? 'ok' : result} ${(world.latency + 0.412).toFixed(3)}`;
+    const reported = !hasTcp && result === 'no-tcp' ? 'ok' : result;
+    const roundTrip = (world.latency + 0.412).toFixed(3);
+    return `to ${target} ${reported} ${roundTrip}`;
   };
   const answer = async (line: string): Promise<readonly string[]> => {
     const [request, ...words] = line.split(' ');

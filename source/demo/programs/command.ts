@@ -12,7 +12,9 @@ export const failure = (code: number, message: string): Result => result(code, '
 /** A simulated program of a host, such as docker. It knows only the calls that the console makes. */
 export type StandIn = (machine: Machine, args: readonly string[]) => Promise<Result> | Result;
 
-/** Builds the failure for a call that the demo doesn't simulate, so that tests fail if the console uses a new option. */
+/**
+ * Builds the failure for a call that the demo doesn't simulate, so that tests fail if the console uses a new option.
+ */
 export const unknownCall = (name: string, args: readonly string[]): Result =>
   failure(64, `The demo has no answer to: ${name} ${args.join(' ')}`);
 

@@ -5,7 +5,10 @@ import { hasStaleFlows } from '../world/transport.ts';
 import { lines, result, type StandIn } from './command.ts';
 import { weaveIsNotRunning } from './docker-containers.ts';
 
-/** Where the demo's services listen, in the notation of /proc/net/tcp: ports 80, 5432, 6379 and 5672, and 127.0.0.1:8080. */
+/**
+ * Where the demo's services listen, in the notation of /proc/net/tcp: ports 80, 5432, 6379 and 5672, and
+ * 127.0.0.1:8080.
+ */
 const LISTENERS: Readonly<Record<string, string>> = {
   web: '00000000:0050',
   db: '00000000:1538',
@@ -38,6 +41,7 @@ const lookUp = ({ world, host }: Machine, name: string): string => {
     : 'lookup missing 172.17.0.1 172.17.0.2';
 };
 
+/** Returns `RESULT ARP` for an attempt to reach an address, in the words of `inside.sh`. The port `-` means a ping. */
 const reach = ({ world, host }: Machine, from: Container, address: string, port: string): string => {
   const to = linkedContainers(world.hosts.values()).find(({ container }) => addressOf(container) === address);
   if (to?.container.link !== 'ok' || from.link !== 'ok') return 'lost no';
@@ -49,9 +53,9 @@ const reach = ({ world, host }: Machine, from: Container, address: string, port:
   const answered = (word: string) => `${packets === 'no-large' ? packets : word} -`;
   if (port === '-') return answered('pinged');
   if (packets === 'no-tcp') return 'lost yes';
-  return Number(port) === Number(listenerOf(to.container).replace('00000000:', '0x'))
-    ? answered('open')
-    : 'refused yes';
+  // Only a service on all addresses can be reached. For any other, this is NaN or 0.
+  const openPort = Number(listenerOf(to.container).replace('00000000:', '0x'));
+  return Number(port) === openPort ? answered('open') : 'refused yes';
 };
 
 /** Answers as `connection/inside.sh` does, but only asks the simulation. No packet is sent. */
@@ -60,16 +64,11 @@ export const insideContainer: StandIn = (machine, [pid, request, first = '', ...
   if (from === undefined || runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
   if (request === 'lookup') return result(0, lines([lookUp(machine, first)]));
   if (request === 'listeners') return result(0, `listeners ${listenerOf(from)}\n`);
-  if (request === 'loss')
-    return result(
-      0,
-      lines(
-        addresses.map((to) => `loss ${to} ${reach(machine, from, to, '-').startsWith('lost') ? 60 : 0}/60`),
-      ),
-    );
+  if (request === 'loss') {
+    const lostPings = (to: string) => (reach(machine, from, to, '-').startsWith('lost') ? 60 : 0);
+    return result(0, lines(addresses.map((to) => `loss ${to} ${lostPings(to)}/60`)));
+  }
   if (request !== 'reach') return result(0);
-  return result(
-    0,
-    lines(addresses.map((to) => `to ${to} ${reach(machine, from, to, first)} ${addressOf(from)}`)),
-  );
+  const attempts = addresses.map((to) => `to ${to} ${reach(machine, from, to, first)} ${addressOf(from)}`);
+  return result(0, lines(attempts));
 };

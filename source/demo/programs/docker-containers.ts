@@ -39,8 +39,10 @@ const shortId = ({ id }: Listed): string => id.slice(0, 12);
 const listFormats: Readonly<Record<string, (container: Listed) => string>> = {
   '{{.Names}}': ({ name }) => name,
   '{{.ID}} {{.Names}}': (one) => `${shortId(one)} ${one.name}`,
-  [RUNNING_FORMAT]: (one) =>
-    `${shortId(one)} ${one.name} "${one.command}" ${one.pid ? 'Up 10 minutes' : 'Exited (0) 10 minutes ago'} on=bridge`,
+  [RUNNING_FORMAT]: (container) => {
+    const status = container.pid ? 'Up 10 minutes' : 'Exited (0) 10 minutes ago';
+    return `${shortId(container)} ${container.name} "${container.command}" ${status} on=bridge`;
+  },
 };
 
 /** The simulated `docker ps`. */
@@ -51,7 +53,8 @@ export const dockerPs: StandIn = (machine, args) => {
       : listFormats[optionValue(args, '--format') ?? '{{.Names}}'];
   if (print === undefined) return unknownCall('docker ps', args);
   const isAll = args.includes('-a') || args.includes('-aq');
-  return result(0, lines(listContainers(machine).flatMap((one) => (isAll || one.pid ? print(one) : []))));
+  const shown = listContainers(machine).filter(({ pid }) => isAll || pid);
+  return result(0, lines(shown.map(print)));
 };
 
 const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = {
@@ -68,7 +71,8 @@ export const inspectContainers: StandIn = (machine, args) => {
   const byId = new Map(listContainers(machine).map((one) => [shortId(one), print(one)]));
   const ids = args.slice(args.indexOf('container') + 1);
   const errors = ids.flatMap((id) => (byId.has(id) ? [] : `Error: No such container: ${id}`));
-  return result(Math.sign(errors.length), lines(ids.flatMap((id) => byId.get(id) ?? [])), lines(errors));
+  const found = ids.flatMap((id) => byId.get(id) ?? []);
+  return result(errors.length > 0 ? 1 : 0, lines(found), lines(errors));
 };
 
 /** The simulated `docker network`, which knows the network of weave's plugin. */
@@ -77,7 +81,10 @@ export const dockerNetwork: StandIn = ({ host }, args) => {
   // A reset can't remove the network while containers use it.
   if (args[0] === 'ls') return result(0, host.volume === null && linked.length === 0 ? '' : 'weave\n');
   if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
-  return result(0, `${lines(linked.map((one) => `${one.id} ${endpointId(one)} ${one.addresses[0]}`))}\n`);
+  const endpoints = linked.map(
+    (container) => `${container.id} ${endpointId(container)} ${container.addresses[0]}`,
+  );
+  return result(0, `${lines(endpoints)}\n`);
 };
 
 /** Builds the failure of `docker exec` in a weave that doesn't run. */
@@ -92,8 +99,8 @@ export const weaveIsNotRunning = (machine: Machine): Result => {
 const scriptsByPid = new WeakMap<Machine, Map<string, TestScript>>();
 
 /**
- * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test: `PID start ROLE ARGUMENT...`, and then
- * `PID LINE` for each line of input.
+ * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test:
+ * `PID start ROLE ARGUMENT...`, and then `PID LINE` for each line of input.
  */
 export const trafficScript: StandIn = async (machine, [pid = '', line = '', role = '', ...args]) => {
   const known = [...(scriptsByPid.get(machine) ?? [])];

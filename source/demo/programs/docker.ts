@@ -17,8 +17,8 @@ import {
 import { containerArguments, containerVariables } from './weave-container.ts';
 
 /**
- * Formats when weave was started, in nanoseconds as Docker does. The simulated hosts share a clock of milliseconds, so the
- * number of the host fills the rest: as on real hosts, no two starts have the same time.
+ * Formats when weave was started, in nanoseconds as Docker does. The simulated hosts share a clock of milliseconds,
+ * so the number of the host fills the rest: as on real hosts, no two starts have the same time.
  */
 const formatStart = ({ startedAt, host }: Weaver, world: World): string => {
   const nanoseconds = String([...world.hosts.keys()].indexOf(host.id)).padStart(6, '0');
@@ -76,6 +76,41 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
   },
 };
 
+/**
+ * The simulated `docker exec` in weave's container.
+ * Each of the console's calls is known by a word at a fixed position.
+ */
+const dockerExec: StandIn = (machine, args) => {
+  const { host } = machine;
+  if (args[10] === 'connection') return insideContainer(machine, args.slice(11));
+  if (args[2] === 'container-addrs') {
+    const rows = host.containers.map(
+      (container) => `${container.id} ethwe ${macOf(container)} ${container.addresses}`,
+    );
+    return result(0, lines(rows));
+  }
+  if (args[1] !== 'curl') return unknownCall('docker exec', args);
+  return runningWeaver(host) === null ? weaveIsNotRunning(machine) : curl(machine, args.slice(2));
+};
+
+/** The simulated `docker logs weave`. */
+const dockerLogs: StandIn = ({ host, world }, args) => {
+  if (host.weaver === null) return failure(1, 'Error: No such container: weave');
+  const requestedSince = optionValue(args, '--since') === '15s' ? world.now - 15_000 : 0;
+  const since = Math.max(host.weaver.startedAt, requestedSince);
+  const fallbacks = [...host.weaver.ends].flatMap((end) => {
+    const at = fellBackAt(world, end);
+    if (at === null) return [];
+    return { at, from: 'docker', text: `INFO: overlay_switch ->[${formatPeer(end.peer)}] using sleeve` };
+  });
+  const logged = [...host.log, ...fallbacks]
+    .filter(({ at, from }) => from === 'docker' && at >= since)
+    .slice(-Number(optionValue(args, '--tail')));
+  const timestamp = (at: number) =>
+    args.includes('-t') ? `${new Date(world.wallAt(at)).toISOString()} ` : '';
+  return result(0, '', lines(logged.map(({ at, text }) => timestamp(at) + text)));
+};
+
 /** The simulated docker, which knows containers and weave's images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
   const { host, files, system, world } = machine;
@@ -97,14 +132,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'traffic-script':
       return trafficScript(machine, args);
     case 'exec':
-      if (args[10] === 'connection') return insideContainer(machine, args.slice(11));
-      if (args[2] === 'container-addrs')
-        return result(
-          0,
-          lines(host.containers.map((one) => `${one.id} ethwe ${macOf(one)} ${one.addresses}`)),
-        );
-      if (args[1] !== 'curl') return unknownCall('docker exec', args);
-      return running ? curl(machine, args.slice(2)) : weaveIsNotRunning(machine);
+      return dockerExec(machine, args);
     case 'plugin':
       return result(0);
     case 'update':
@@ -115,25 +143,8 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       if (running || host.weaver === null) return result(1);
       host.weaver = null;
       return result(0, 'weave\n');
-    case 'logs': {
-      if (host.weaver === null) return failure(1, 'Error: No such container: weave');
-      const since = Math.max(
-        host.weaver.startedAt,
-        optionValue(args, '--since') === '15s' ? world.now - 15_000 : 0,
-      );
-      const fallbacks = [...host.weaver.ends].flatMap((end) => {
-        const at = fellBackAt(world, end);
-        return at === null
-          ? []
-          : { at, from: 'docker', text: `INFO: overlay_switch ->[${formatPeer(end.peer)}] using sleeve` };
-      });
-      const logged = [...host.log, ...fallbacks]
-        .filter(({ at, from }) => from === 'docker' && at >= since)
-        .slice(-Number(optionValue(args, '--tail')));
-      const time = (at: number) =>
-        args.includes('-t') ? `${new Date(world.wallAt(at)).toISOString()} ` : '';
-      return result(0, '', logged.map(({ at, text }) => `${time(at)}${text}\n`).join(''));
-    }
+    case 'logs':
+      return dockerLogs(machine, args);
     case 'version':
       if (args.includes('{{.Server.Arch}}')) return result(0, 'amd64\n');
       return result(0, `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}\n`);

@@ -26,7 +26,8 @@ export const journalctl: StandIn = (machine, args) => {
   const shown = journal.slice(-Number(optionValue(args, '-n'))).map(({ at, from, text }) => {
     if (optionValue(args, '-o') === 'cat') return text;
     const time = new Date(world.wallAt(at)).toISOString().slice(0, 19);
-    return `${time}${system.utcOffset} ${host.name} ${from}[${from === 'docker' ? (host.weaver?.pid ?? 1) : 1}]: ${text}`;
+    const pid = from === 'docker' ? (host.weaver?.pid ?? 1) : 1;
+    return `${time}${system.utcOffset} ${host.name} ${from}[${pid}]: ${text}`;
   });
   return result(0, lines(shown.length === 0 && !args.includes('-q') ? ['-- No entries --'] : shown));
 };

@@ -9,32 +9,41 @@ export const endpointId = ({ id }: Container): string => `${id.slice(7, 12)}${id
 export const linkName = (container: Container): string =>
   container.method === 'plugin' ? `vethwl${endpointId(container).slice(0, 7)}` : `vethwepl${container.pid}`;
 
+const LOOPBACK_LINK =
+  'lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN mode DEFAULT group default qlen 1000' +
+  '\\    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00';
+
 /** Returns the lines of `ip -o link show`. */
 const listLinks = (host: Host): readonly string[] => {
   const { bridge, path, containers } = host;
-  const link = (name: string, mtu: number, state: string, master = '') =>
-    `${name}: <BROADCAST,MULTICAST${state === 'down' ? '' : ',UP,LOWER_UP'}> mtu ${mtu} qdisc noqueue ${state === 'off-bridge' ? '' : master}` +
-    `state ${state === 'down' ? 'DOWN' : 'UP'} mode DEFAULT group default \\    link/ether ${bridge ?? '02:42:ac:11:00:01'} brd ff:ff:ff:ff:ff:ff`;
-  const port = (name: string, state: string) => link(name, path.mtu, state, 'master weave ');
-  const faultOf = (name: string) => path.routerLinkFaults.find((one) => one.link === name)?.fault ?? 'ok';
-  const toRouter = faultOf('vethwe-bridge');
-  const farEnd = path.hasFastdp ? 'vethwe-datapath' : 'vethwe-pcap';
-  return [
-    'lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue state UNKNOWN mode DEFAULT group default qlen 1000\\    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00',
-    link('eth0', 1500, 'ok'),
-    ...(bridge === null ? [] : [link('weave', path.mtu, path.isBridgeUp ? 'ok' : 'down')]),
-    ...(!path.hasRouterLink || toRouter === 'missing'
-      ? []
-      : [
-          link(`${farEnd}@vethwe-bridge`, path.mtu, faultOf(farEnd)),
-          port(`vethwe-bridge@${farEnd}`, bridge === null ? 'off-bridge' : toRouter),
-        ]),
-    ...(path.hasFastdp
-      ? [link('datapath', path.mtu, 'ok'), link('vxlan-6784', 65_535, 'ok', 'master datapath ')]
-      : []),
-    ...containers.flatMap((one) => (one.link === null ? [] : port(`${linkName(one)}@if2`, one.link))),
-    ...endpointsOn(host).map((one) => port(`vethwctest${one.test}@if2`, 'ok')),
-  ].map((line, index) => `${index + 1}: ${line}`);
+  const hardware = `link/ether ${bridge ?? '02:42:ac:11:00:01'} brd ff:ff:ff:ff:ff:ff`;
+  const links = [LOOPBACK_LINK];
+  const add = (name: string, mtu: number, state: string, master?: string) => {
+    const isUp = state !== 'down';
+    const flags = isUp ? 'BROADCAST,MULTICAST,UP,LOWER_UP' : 'BROADCAST,MULTICAST';
+    const words = [`${name}: <${flags}> mtu ${mtu} qdisc noqueue`];
+    if (master && state !== 'off-bridge') words.push(`master ${master}`);
+    words.push(isUp ? 'state UP' : 'state DOWN', `mode DEFAULT group default \\    ${hardware}`);
+    links.push(words.join(' '));
+  };
+  const addBridgePort = (name: string, state: string) => add(name, path.mtu, state, 'weave');
+  const stateOf = (name: string) => path.routerLinkFaults.find(({ link }) => link === name)?.fault ?? 'ok';
+
+  add('eth0', 1500, 'ok');
+  if (bridge !== null) add('weave', path.mtu, path.isBridgeUp ? 'ok' : 'down');
+  if (path.hasRouterLink && stateOf('vethwe-bridge') !== 'missing') {
+    const farEnd = path.hasFastdp ? 'vethwe-datapath' : 'vethwe-pcap';
+    add(`${farEnd}@vethwe-bridge`, path.mtu, stateOf(farEnd));
+    addBridgePort(`vethwe-bridge@${farEnd}`, bridge === null ? 'off-bridge' : stateOf('vethwe-bridge'));
+  }
+  if (path.hasFastdp) {
+    add('datapath', path.mtu, 'ok');
+    add('vxlan-6784', 65_535, 'ok', 'datapath');
+  }
+  for (const container of containers)
+    if (container.link !== null) addBridgePort(`${linkName(container)}@if2`, container.link);
+  for (const { test } of endpointsOn(host)) addBridgePort(`vethwctest${test}@if2`, 'ok');
+  return links.map((line, index) => `${index + 1}: ${line}`);
 };
 
 /** The simulated nsenter, which runs ip in a container. A simulated container has the MTU of its host's bridge. */
@@ -44,12 +53,8 @@ export const nsenter: StandIn = ({ host }, args) => {
   if (call === undefined) return unknownCall('nsenter', args);
   const container = host.containers.find((one) => one.pid === Number(pid) && one.link !== null);
   const at = container ? listLinks(host).findIndex((line) => line.includes(` ${linkName(container)}@`)) : -1;
-  return result(
-    0,
-    call === '-o link show' && at >= 0
-      ? `2: ethwe@if${at + 1}: <BROADCAST,MULTICAST,UP> mtu ${host.path.mtu}\n`
-      : '',
-  );
+  if (call !== '-o link show' || at < 0) return result(0);
+  return result(0, `2: ethwe@if${at + 1}: <BROADCAST,MULTICAST,UP> mtu ${host.path.mtu}\n`);
 };
 
 const listAddresses = (address: string): readonly string[] =>
@@ -59,7 +64,10 @@ const listAddresses = (address: string): readonly string[] =>
     '3: docker0    inet 172.17.0.1/16 brd 172.17.255.255 scope global docker0',
   ].map((line) => `${line}\\       valid_lft forever preferred_lft forever`);
 
-/** The simulated ip: the addresses, the routes and the links. Of the MTUs that it sets, only that of the bridge counts. */
+/**
+ * The simulated ip: the addresses, the routes and the links.
+ * Of the MTUs that it sets, only that of the bridge counts.
+ */
 export const ip: StandIn = ({ host, proc }, args) => {
   const call = args.join(' ');
   const [, device, mtu] = /^link set dev (\S+) mtu (\d+)$/.exec(call) ?? [];
@@ -95,21 +103,20 @@ const WEAVE_RULES = [
 ];
 
 /** The limit for the length of a chain, whose rules a rehearsal makes up from a number in a snapshot. */
-const MOST_RULES = 10_000;
+const MAX_RULES = 10_000;
 
 /** Returns the rules of the filter table of a host. */
 const listRules = ({ path: { blockingRule, hasWeaveRules } }: Host): readonly string[] => {
   const { chain = 'DOCKER-USER', position = 1, target } = blockingRule ?? {};
   const unrelated = Array.from(
-    { length: Math.min(position, MOST_RULES) - 1 },
+    { length: Math.min(position, MAX_RULES) - 1 },
     (_, at) => `-A ${chain} -i eth${at + 1} -j ACCEPT`,
   );
-  return [
-    ...(chain === 'FORWARD' ? [] : [`-A FORWARD -j ${chain}`]),
-    ...(target ? [...unrelated, `-A ${chain} -j ${target}`] : []),
-
-    ...(hasWeaveRules ? WEAVE_RULES : []),
-  ];
+  const rules: string[] = [];
+  if (chain !== 'FORWARD') rules.push(`-A FORWARD -j ${chain}`);
+  if (target) rules.push(...unrelated, `-A ${chain} -j ${target}`);
+  if (hasWeaveRules) rules.push(...WEAVE_RULES);
+  return rules;
 };
 
 /** The simulated iptables-save. The policy of FORWARD is DROP, as Docker sets it. */
@@ -122,18 +129,13 @@ export const iptablesSave: StandIn = ({ host, proc }, args) => {
 
 /** The simulated nft, which lists the table of firewalld. `stand-in.sh` answers for a host without one. */
 export const nft: StandIn = ({ host: { path } }, args) => {
-  const rules = args.includes('chains')
-    ? []
-    : [
-        ...(path.firewalld?.forwards ? ['iifname "weave" oifname "weave" accept'] : []),
-        ...(path.firewalld?.answersLookups ? ['udp dport 53 accept'] : []),
-        'reject with icmpx admin-prohibited',
-      ];
-  const chain = [
-    'chain filter_FORWARD {',
-    'type filter hook forward priority filter + 10; policy accept;',
-    ...rules,
-    '}',
-  ];
+  const chain = ['chain filter_FORWARD {', 'type filter hook forward priority filter + 10; policy accept;'];
+  const listsRules = !args.includes('chains');
+  if (listsRules) {
+    if (path.firewalld?.forwards) chain.push('iifname "weave" oifname "weave" accept');
+    if (path.firewalld?.answersLookups) chain.push('udp dport 53 accept');
+    chain.push('reject with icmpx admin-prohibited');
+  }
+  chain.push('}');
   return result(0, lines(['table inet firewalld {', ...chain.map((line) => `\t${line}`), '}']));
 };

@@ -35,8 +35,8 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
 const KERNEL_TIME = 2000;
 
 /**
- * Prints the times that the history of a host asks for, in microseconds since its kernel started. It reads the uptime next,
- * so that file is written here.
+ * Prints the times that the history of a host asks for, in microseconds since its kernel started.
+ * It reads the uptime next, so that file is written here.
  */
 const showTimes = ({ host, world, files }: Machine, wanted: readonly string[]): Result => {
   const bootedAt = host.boots.at(-1) ?? 0;
@@ -65,14 +65,14 @@ const show = (machine: Machine, args: readonly string[]): Result => {
   );
 };
 
-const start = async (machine: Machine, name: string): Promise<Result> =>
-  (await machine.start())
-    ? result(0)
-    : failure(
-        1,
-        `Job for ${name} failed because the control process exited with error code.\n` +
-          `See "systemctl status ${name}" and "journalctl -xeu ${name}" for details.`,
-      );
+const start = async (machine: Machine, name: string): Promise<Result> => {
+  if (await machine.start()) return result(0);
+  return failure(
+    1,
+    `Job for ${name} failed because the control process exited with error code.\n` +
+      `See "systemctl status ${name}" and "journalctl -xeu ${name}" for details.`,
+  );
+};
 
 /** Builds systemctl's error for a unit that doesn't exist. */
 const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
@@ -85,13 +85,16 @@ const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
 /** The simulated systemctl, for the unit of weave, and for the targets that it is enabled with. */
 export const systemctl: StandIn = async (machine, args) => {
   const { files, system, enabled } = machine;
-  const [verb = '', name = ''] = [args[0], args.at(-1)];
+  const verb = args[0] ?? '';
+  const name = args.at(-1) ?? '';
   if (verb === 'daemon-reload') return result(0);
   if (verb === '--version') return result(0, `systemd ${system.systemd} (${system.systemd}-1)\n`);
   if (verb === 'show') return show(machine, args);
   if (!name.endsWith('.service')) return unknownCall('systemctl', args);
   if (name !== machine.unitName || machine.readUnit() === null) return noUnit(machine, verb, name);
   const place = (unit: string) => `etc/systemd/system/${unit}`;
+  const linkPath = `/${wantsLink(name)}`;
+  const unitPath = `/${place(name)}`;
   switch (verb) {
     case 'start':
       return start(machine, name);
@@ -107,14 +110,14 @@ export const systemctl: StandIn = async (machine, args) => {
     case 'enable': {
       for (const unit of [name, ...args.filter((word) => word.endsWith('.target'))])
         files.link(wantsLink(unit), files.path(place(unit)));
-      const made = enabled ? '' : `${system.linkMade(`/${wantsLink(name)}`, `/${place(name)}`)}\n`;
+      const made = enabled ? '' : `${system.linkMade(linkPath, unitPath)}\n`;
       const { code, stderr } = args.includes('--now') ? await start(machine, name) : result(0);
       return result(code, '', made + stderr);
     }
     case 'disable':
       files.remove(wantsLink(name));
       if (args.includes('--now')) await machine.stop();
-      return result(0, '', enabled ? `${system.linkRemoved(`/${wantsLink(name)}`)}\n` : '');
+      return result(0, '', enabled ? `${system.linkRemoved(linkPath)}\n` : '');
     default:
       return unknownCall('systemctl', args);
   }

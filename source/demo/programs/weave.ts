@@ -30,7 +30,8 @@ const withWeaver = async (
 /** The failure of `weave reset` if Docker is too new for this weave. */
 const resetRefused = failure(
   1,
-  `unable to connect to docker: ${apiTooOldError('1.21')}\n\n${notRunning}unable to list containers: ${apiTooOldError('1.18')}\n`,
+  `unable to connect to docker: ${apiTooOldError('1.21')}\n\n` +
+    `${notRunning}unable to list containers: ${apiTooOldError('1.18')}\n`,
 );
 
 /** Returns the warning of `weave stop` and `weave reset` about containers of the plugin. */
@@ -39,7 +40,7 @@ const pluginWarning = ({ containers }: Host): string => {
   if (left.length === 0) return '';
   return lines([
     'WARNING: the following containers are still attached to network "weave":',
-    `  ${left.map(({ id }) => `${id.slice(0, 12)} `).join('')}`,
+    `  ${left.map(({ id }) => id.slice(0, 12)).join(' ')} `,
     'Docker operations involving those containers may pause or fail',
     'while Weave is not running',
   ]);
@@ -51,7 +52,8 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
     if (host.weaver !== null && !args.includes('--force'))
       return failure(
         1,
-        'ERROR: weave is not running; unable to remove from cluster.\nRe-launch weave before reset or use --force to override.',
+        'ERROR: weave is not running; unable to remove from cluster.\n' +
+          'Re-launch weave before reset or use --force to override.',
       );
     if (machine.dockerRefusesWeave) return resetRefused;
     await machine.sleep(500);
@@ -69,14 +71,14 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
 };
 
 /** Formats a peer and its connections as `weave status peers` does. */
-const peerWithLinks = (weaver: Weaver): string =>
-  [
-    `${formatPeer(weaver)}\n`,
-    ...[...weaver.ends].map(
-      ({ outbound, address, peer, link }) =>
-        `   ${outbound ? '->' : '<-'} ${address.padEnd(21)} ${formatPeer(peer).padEnd(37)} ${link.established ? 'established' : 'pending'}\n`,
-    ),
-  ].join('');
+const peerWithLinks = (weaver: Weaver): string => {
+  const links = [...weaver.ends].map(({ outbound, address, peer, link }) => {
+    const arrow = outbound ? '->' : '<-';
+    const state = link.established ? 'established' : 'pending';
+    return `   ${arrow} ${address.padEnd(21)} ${formatPeer(peer).padEnd(37)} ${state}`;
+  });
+  return lines([formatPeer(weaver), ...links]);
+};
 
 /** Returns the line of `weave ps` for a container. It lists only those whose link is on the bridge. */
 const psLine = ({ id, link, addresses }: Container): string | readonly [] =>
@@ -101,13 +103,15 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
         result(0, [weaver, ...weaver.known.keys()].map(peerWithLinks).join('')),
       );
     case 'prime':
-      return withWeaver(machine, 7, async (weaver) =>
-        (await new Promise<boolean>((resolve) => prime(world, weaver, resolve))) ? result(0) : emptyReply,
-      );
+      return withWeaver(machine, 7, async (weaver) => {
+        const isPrimed = await new Promise<boolean>((resolve) => prime(world, weaver, resolve));
+        return isPrimed ? result(0) : emptyReply;
+      });
     case 'connect':
     case 'forget':
       return withWeaver(machine, 7, (weaver) => {
-        for (const target of args) (name === 'connect' ? addTarget : removeTarget)(world, weaver, target);
+        const changeTarget = name === 'connect' ? addTarget : removeTarget;
+        for (const target of args) changeTarget(world, weaver, target);
         return result(0);
       });
     case 'rmpeer':
@@ -125,7 +129,10 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
   }
 };
 
-/** The simulated weave script. The fork runs its container with a terminal, so it has one output and ends lines with CR LF. */
+/**
+ * The simulated weave script.
+ * The fork runs its container with a terminal, so it has one output and ends lines with CR LF.
+ */
 export const weave: StandIn = async (machine, args) => {
   if (!machine.dockerRuns) return failure(125, `docker: ${dockerStoppedError}${machine.system.dockerHint}`);
   const answer = await weaveexec(machine, args);

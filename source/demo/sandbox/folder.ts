@@ -6,7 +6,10 @@ import { UsageProblem } from '../../base/text/usage-problem.ts';
 
 const MEGABYTES_NEEDED = 32;
 
-/** The paths that the demo can use. They get into PATH, unit files and options of ssh, where other characters have a meaning. */
+/**
+ * The paths that the demo can use.
+ * They get into PATH, unit files and options of ssh, where other characters have a meaning.
+ */
 const PLAIN_PATH = /^[\w@+,./-]+$/;
 
 const failures: Readonly<Record<string, string>> = {
@@ -18,7 +21,10 @@ const failures: Readonly<Record<string, string>> = {
   EDQUOT: 'is full',
 };
 
-/** Returns the folders to try, in order. Home comes last: on NFS, locks and the removal of open files work differently. */
+/**
+ * Returns the folders to try, in order.
+ * Home comes last: on NFS, locks and the removal of open files work differently.
+ */
 const usualPlaces = (): readonly string[] =>
   [tmpdir(), '/tmp', '/var/tmp', process.env.XDG_RUNTIME_DIR, '/dev/shm', process.env.HOME].flatMap(
     (place) => place || [],
@@ -44,7 +50,10 @@ const whyUnusable = (folder: string): string | null => {
 export const removeDemoFolder = (folder: string): void =>
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 
-/** Creates a private folder in the first of these places where the demo can run. Throws a UsageProblem if there is none. */
+/**
+ * Creates a private folder in the first of these places where the demo can run.
+ * Throws a UsageProblem if there is none.
+ */
 export const makeDemoFolder = (places: readonly string[] = usualPlaces()): string => {
   const flaws: string[] = [];
   for (const place of new Set(places)) {
@@ -57,7 +66,8 @@ export const makeDemoFolder = (places: readonly string[] = usualPlaces()): strin
       flaws.push(`  ${place} ${flaw}`);
     } catch (error) {
       const { code = '', message } = error as NodeJS.ErrnoException;
-      flaws.push(`  ${place} ${failures[code] ?? `can't be used: ${message}`}`);
+      const flaw = failures[code] ?? `can't be used: ${message}`;
+      flaws.push(`  ${place} ${flaw}`);
     }
     if (folder !== null) removeDemoFolder(folder);
   }

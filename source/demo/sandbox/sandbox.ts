@@ -38,7 +38,10 @@ export const writePrograms = (folder: string, path: string, release: Release): v
 
 const FOLDERS = ['.world', 'bin', 'home', 'var/lib/docker', 'run', 'etc/systemd/system', 'etc/sysconfig'];
 
-/** Creates the root folder of one host, with links to the scripts in `programs`. `requests` is the named pipe to the demo. */
+/**
+ * Creates the root folder of one host, with links to the scripts in `programs`.
+ * `requests` is the named pipe to the demo.
+ */
 export const makeHost = (root: string, programs: string, requests: string): HostFiles => {
   const files = new HostFiles(root);
   for (const folder of FOLDERS) files.folder(folder);

@@ -14,7 +14,9 @@ const STAND_IN = assembleScript(standIn, {});
 const releaseLines = (release: Release): string =>
   `SCRIPT_VERSION="${release}"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-${imageOwner(release)}}\n`;
 
-/** Returns the script that stands in for the program `name` on a simulated host. Only weave's depends on the release. */
+/**
+ * Returns the script that stands in for the program `name` on a simulated host. Only weave's depends on the release.
+ */
 export const standInScript = (name: string, release: Release): string =>
   `#!/bin/sh\nPROGRAM=${name}\n${name === 'weave' ? releaseLines(release) : ''}${STAND_IN}`;
 
@@ -39,22 +41,26 @@ const hasLinuxStat = (path: string): boolean =>
   spawnSync('stat', ['-c', '%a', '/'], { env: { PATH: path }, stdio: 'ignore' }).status === 0;
 
 /** Returns a bash that sends no packet: UDP is refused at once, and with `isOffline` TCP fails. */
-const bashScript = (path: string, isOffline: boolean): string => `#!/bin/sh
-case $2 in */dev/udp/*) echo 'bash: read error: Connection refused' >&2; exit 1 ;; ${isOffline ? '*/dev/tcp/*) exit 1 ;; ' : ''}esac
-exec ${quote(join(findOnPath('bash', path) ?? '/bin', 'bash'))} "$@"
-`;
+const bashScript = (path: string, { isOffline }: { readonly isOffline: boolean }): string => {
+  const cases = ["*/dev/udp/*) echo 'bash: read error: Connection refused' >&2; exit 1 ;;"];
+  if (isOffline) cases.push('*/dev/tcp/*) exit 1 ;;');
+  const realBash = join(findOnPath('bash', path) ?? '/bin', 'bash');
+  return `#!/bin/sh\ncase $2 in ${cases.join(' ')} esac\nexec ${quote(realBash)} "$@"\n`;
+};
 
 /**
- * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, bash, and flock and stat if
- * the PATH in `path` lacks those of Linux.
+ * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, bash, and flock
+ * and stat if the PATH in `path` lacks those of Linux.
  */
-export const plainScripts = (path: string): ReadonlyMap<string, string> =>
-  new Map([
+export const plainScripts = (path: string): ReadonlyMap<string, string> => {
+  const scripts = new Map([
     ['sudo', sudoScript],
-    ['bash', bashScript(path, false)],
-    ...(findOnPath('flock', path) ? [] : [['flock', flockScript] as const]),
-    ...(hasLinuxStat(path) ? [] : [['stat', statScript] as const]),
+    ['bash', bashScript(path, { isOffline: false })],
   ]);
+  if (!findOnPath('flock', path)) scripts.set('flock', flockScript);
+  if (!hasLinuxStat(path)) scripts.set('stat', statScript);
+  return scripts;
+};
 
 /**
  * Returns, by program name, replacement scripts for nc and bash that open no network connection. The port test falls
@@ -63,5 +69,5 @@ export const plainScripts = (path: string): ReadonlyMap<string, string> =>
 export const offlineScripts = (path: string): ReadonlyMap<string, string> =>
   new Map([
     ['nc', '#!/bin/sh\nexit 1\n'],
-    ['bash', bashScript(path, true)],
+    ['bash', bashScript(path, { isOffline: true })],
   ]);

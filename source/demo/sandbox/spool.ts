@@ -28,6 +28,7 @@ export const openSpool = (
   const socket = new Socket({ fd, readable: true, writable: false });
   let rest = '';
 
+  /** Answers one call: reads its arguments from `PID.ask`, writes `PID.answer`, and wakes the caller by its pipe. */
   const serve = async (host: string, pid: string, pipeNumber: string): Promise<void> => {
     const base = join(folderOf(host), pid);
     const [name = '', ...args] = readFileSync(`${base}.ask`, 'utf8').split('\0').slice(0, -1);

@@ -39,7 +39,10 @@ export const createContainer = (
   return container;
 };
 
-/** Links a running container to the bridge, with an address and its name. It does nothing if weave can't give it an address. */
+/**
+ * Links a running container to the bridge, with an address and its name.
+ * It does nothing if weave can't give it an address.
+ */
 export const attachContainer = (world: Network, host: Host, container: Container): void => {
   const weaver = runningWeaver(host);
   if (weaver === null || host.bridge === null || container.pid === null) return;
@@ -77,7 +80,9 @@ export const restartContainer = (world: Network, host: Host, container: Containe
   if (container.method !== 'attach') attachContainer(world, host, container);
 };
 
-/** Does what a person does for lost containers: starts, links and names them, and creates anew those that can't start. */
+/**
+ * Does what a person does for lost containers: starts, links and names them, and creates anew those that can't start.
+ */
 export const restoreContainers = (world: Network, host: Host): void => {
   for (const old of host.containers.filter((one) => one.lacksEntryPoint && one.link === null)) {
     host.containers.splice(host.containers.indexOf(old), 1);
@@ -90,8 +95,8 @@ export const restoreContainers = (world: Network, host: Host): void => {
 };
 
 /**
- * Stops all containers and starts those again that Docker restarts, as a boot does. They have no link yet. One of the plugin stays
- * dead whatever its policy, because Docker gives it up before weave runs.
+ * Stops all containers and starts those again that Docker restarts, as a boot does. They have no link yet.
+ * One of the plugin stays dead whatever its policy, because Docker gives it up before weave runs.
  */
 export const rebootContainers = (host: Host): void => {
   for (const container of host.containers) {
@@ -102,17 +107,27 @@ export const rebootContainers = (host: Host): void => {
   }
 };
 
-/** Takes links, addresses and names from the containers, as `weave reset` does. Those of the plugin keep a useless link and address. */
+/**
+ * Takes links, addresses and names from the containers, as `weave reset` does.
+ * Those of the plugin keep a useless link and address.
+ */
 export const resetContainers = ({ containers }: Host): void => {
   for (const container of containers) {
-    Object.assign(container, { dnsNames: [], removedDnsNames: [] });
+    container.dnsNames = [];
+    container.removedDnsNames = [];
     if (container.method === 'plugin' && container.link !== null) container.link = 'off-bridge';
-    else Object.assign(container, { link: null, addresses: [] });
+    else {
+      container.link = null;
+      container.addresses = [];
+    }
     if (container.method === 'proxy') container.lacksEntryPoint = true;
   }
 };
 
-/** Gives each container only its first name, its host name, as weave does at its start. It finds those on its bridge, and those of its proxy. */
+/**
+ * Gives each container only its first name, its host name, as weave does at its start.
+ * It finds those on its bridge, and those of its proxy.
+ */
 export const registerNames = ({ containers }: Host): void => {
   for (const container of containers.filter(({ link }) => link !== null)) {
     const isFound = container.link !== 'off-bridge' || container.method === 'proxy';

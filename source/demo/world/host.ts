@@ -33,8 +33,11 @@ export type Container = {
   lacksEntryPoint: boolean;
 };
 
-/** The MTU that weave gives a bridge for sleeve, and one for fast datapath. */
-export const [SLEEVE_MTU, FASTDP_MTU] = [65_535, 1376];
+/** The MTU that weave gives a bridge for sleeve. */
+export const SLEEVE_MTU = 65_535;
+
+/** The MTU that weave gives a bridge for fast datapath. */
+export const FASTDP_MTU = 1376;
 
 /** The path that the traffic of containers takes on a simulated host. It is in the kernel, so a boot makes it anew. */
 type Path = {
@@ -90,7 +93,10 @@ export type Host = {
   volume: Volume | null;
   /** MAC of the bridge `weave`. While the bridge exists, this is the peer's name. */
   bridge: PeerName | null;
-  /** The MTU of a new bridge without WEAVE_MTU, where a rehearsal knows it. That of sleeve means a kernel without fast datapath. */
+  /**
+   * The MTU of a new bridge without WEAVE_MTU, where a rehearsal knows it.
+   * That of sleeve means a kernel without fast datapath.
+   */
   defaultMtu: number | null;
   path: Path;
   readonly containers: Container[];
@@ -125,14 +131,20 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
   log: [],
 });
 
-/** Returns the peer name (a MAC address) that weave derives from a host's machine id. So cloned hosts get the same name. */
+/**
+ * Returns the peer name (a MAC address) that weave derives from a host's machine id.
+ * So cloned hosts get the same name.
+ */
 export const derivePeerName = ({ machineId }: Host): PeerName => {
   const digest = createHash('sha256').update(machineId).digest('hex');
   // Locally administered, unicast.
   return [`${digest.slice(0, 1)}2`, ...(digest.slice(2, 12).match(/../g) ?? [])].join(':');
 };
 
-/** Adds a line to a host's journal, which keeps at most 400, and more of systemd's. `from` is the program that wrote it. */
+/**
+ * Adds a line to a host's journal, which keeps at most 400, and more of systemd's.
+ * `from` is the program that wrote it.
+ */
 export const appendToJournal = (host: Host, at: Millis, text: string, from = 'docker'): void => {
   host.log.push({ at, from, text });
   if (host.log.length <= 400) return;

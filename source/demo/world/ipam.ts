@@ -17,7 +17,10 @@ import {
   transfer,
 } from './ring.ts';
 
-/** Gives a weaver a ring and saves it in the volume. A ring that isn't empty ends the election, and wakes those who wait for it. */
+/**
+ * Gives a weaver a ring and saves it in the volume.
+ * A ring that isn't empty ends the election, and wakes those who wait for it.
+ */
 const setRing = (weaver: Weaver, ring: Ring): void => {
   weaver.ring = ring;
   weaver.host.volume = { name: weaver.name, ring };
@@ -32,10 +35,10 @@ const setRing = (weaver: Weaver, ring: Ring): void => {
 const refusals = new WeakMap<Weaver, Map<Weaver, Millis>>();
 
 /**
- * Merges the ring of the other end into that of this end's owner. Returns false at a conflict, which may close the connection.
- * `fresh` says that the connection is new.
+ * Merges the ring of the other end into that of this end's owner.
+ * Returns false at a conflict, which may close the connection.
  */
-const receiveRing = (world: Network, end: LinkEnd, fresh: boolean): boolean => {
+const receiveRing = (world: Network, end: LinkEnd, { isNewLink = false } = {}): boolean => {
   const result = mergeRings(end.owner.ring, end.peer.ring, end.owner.name);
   if ('ring' in result) {
     if (result.ring !== end.owner.ring) setRing(end.owner, result.ring);
@@ -44,7 +47,7 @@ const receiveRing = (world: Network, end: LinkEnd, fresh: boolean): boolean => {
   const times = refusals.get(end.owner) ?? new Map<Weaver, Millis>();
   const last = times.get(end.peer) ?? Number.NEGATIVE_INFINITY;
   const isAboutOwner = /^(?:Received update|Inconsistent)/.test(result.conflict);
-  if (isAboutOwner && world.now - last < (fresh ? 25_000 : 2000)) return false;
+  if (isAboutOwner && world.now - last < (isNewLink ? 25_000 : 2000)) return false;
   refusals.set(end.owner, times.set(end.peer, world.now));
   refuseLink(world, end, result.conflict);
   return false;
@@ -67,7 +70,7 @@ export const startGossip = (world: Network, weaver: Weaver): void => {
     if (!weaver.running) return;
     const count = Math.floor(2 * Math.log2(weaver.known.size + 1));
     for (const end of world.random.shuffle([...weaver.ends]).slice(0, count))
-      if (canTalk(world, end)) receiveRing(world, otherEnd(end), false);
+      if (canTalk(world, end)) receiveRing(world, otherEnd(end));
     tallyElection(world, weaver);
     startGossip(world, weaver);
   });
@@ -81,14 +84,17 @@ export const exchangeRings = (world: Network, { dialer, acceptor }: Link): void 
   // The dialer usually reads first, so it is the one that reports an error.
   const ends = world.random.next() < 0.8 ? [dialer, acceptor] : [acceptor, dialer];
   const before = ends.map(({ owner }) => owner.ring);
-  for (const end of ends) if (canTalk(world, end)) receiveRing(world, end, true);
+  for (const end of ends) if (canTalk(world, end)) receiveRing(world, end, { isNewLink: true });
   ends.forEach(({ owner }, index) => {
     if (owner.ring !== before[index]) broadcast(world, owner);
   });
   for (const { owner } of ends) tallyElection(world, owner);
 };
 
-/** Sends a changed ring from neighbour to neighbour. A peer with a conflict drops the connection and doesn't forward it. */
+/**
+ * Sends a changed ring from neighbour to neighbour.
+ * A peer with a conflict drops the connection and doesn't forward it.
+ */
 const broadcast = (world: Network, from: Weaver, delay = world.random.between(50, 250)): void => {
   world.after(delay, () => {
     if (!from.running || from.hung) return;
@@ -100,13 +106,15 @@ const broadcast = (world: Network, from: Weaver, delay = world.random.between(50
         if (reached.has(end.peer)) continue;
         const there = otherEnd(end);
         const open = there.up && !there.owner.hung && world.reaches(one.host.id, there.owner.host.id);
-        if (open && receiveRing(world, there, false)) reached.add(there.owner);
+        if (open && receiveRing(world, there)) reached.add(there.owner);
       }
     }
   });
 };
 
-/** Returns the quorum that weave assumes: a majority of the weaver and its targets, without targets known to be itself. */
+/**
+ * Returns the quorum that weave assumes: a majority of the weaver and its targets, without targets known to be itself.
+ */
 const quorumOf = (world: Network, weaver: Weaver): number => {
   const others = weaver.direct.filter((peer) => {
     const target = weaver.targets.get(`${world.resolve(peer)?.address ?? peer}:6783`);
@@ -115,7 +123,10 @@ const quorumOf = (world: Network, weaver: Weaver): number => {
   return Math.floor((others.length + 1) / 2) + 1;
 };
 
-/** Simulates `weave prime`: starts the election, and calls `waiter` once there is a ring. The election goes on even if nobody waits any more. */
+/**
+ * Simulates `weave prime`: starts the election, and calls `waiter` once there is a ring.
+ * The election goes on even if nobody waits any more.
+ */
 export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {}): void => {
   if (!isEmpty(weaver.ring)) {
     waiter(true);
@@ -146,8 +157,8 @@ export const tallyElection = (world: Network, weaver: Weaver): void => {
     if (weaver.election !== election || !weaver.running || present.length < election.quorum) return;
     const ready = present.find(({ ring }) => !isEmpty(ring));
     // Late votes get no share. On a real cluster that was one peer of five and one of three.
-    const places =
-      present.length > election.quorum ? election.quorum + (present.length > 3 ? 1 : 0) : present.length;
+    const votesInTime = present.length > 3 ? election.quorum + 1 : election.quorum;
+    const places = Math.min(present.length, votesInTime);
     const others = world.random.shuffle(present.filter((one) => one !== weaver));
     const seeds = [weaver, ...others].slice(0, places).map(seedOf);
     if (ready === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
@@ -155,7 +166,10 @@ export const tallyElection = (world: Network, weaver: Weaver): void => {
   });
 };
 
-/** Allocates an address for a new container, from the weaver's own share or from space that a neighbour gives. Null if there is none. */
+/**
+ * Allocates an address for a new container, from the weaver's own share or from space that a neighbour gives.
+ * Null if there is none.
+ */
 export const allocate = (world: Network, weaver: Weaver): string | null => {
   if (countAddressesInRing(weaver.ring, weaver.name) === 0 && !askForSpace(world, weaver)) return null;
   for (const { owner, start, size } of tokensWithSize(weaver.ring)) {
@@ -189,7 +203,10 @@ const askForSpace = (world: Network, weaver: Weaver): boolean => {
   return false;
 };
 
-/** Returns the ring after the heir has freed the addresses that `from` had in use. That adds 1 to the versions of their tokens. */
+/**
+ * Returns the ring after the heir has freed the addresses that `from` had in use.
+ * That adds 1 to the versions of their tokens.
+ */
 const withAddressesFreed = (ring: Ring, heir: PeerName, before: Ring, from: PeerName): Ring =>
   before.tokens
     .filter(({ owner, version }) => owner === from && version > 0)

@@ -18,7 +18,10 @@ export const nextTryLater = (world: Network, target: Target): void => {
   target.tryInterval = Math.min(target.tryInterval * 1.5, maxInterval);
 };
 
-/** Closes one end of a connection, and schedules the next attempt if that end had dialled (weave's `connectionTerminated`). */
+/**
+ * Closes one end of a connection, and schedules the next attempt if that end had dialled (weave's
+ * `connectionTerminated`).
+ */
 export const closeEnd = (world: Network, end: LinkEnd, error: string): void => {
   if (!end.up) return;
   end.up = false;
@@ -51,7 +54,10 @@ export const refuseLink = (world: Network, by: LinkEnd, error: string): void => 
   if (world.reaches(by.owner.host.id, other.owner.host.id)) dropByReset(world, other);
 };
 
-/** Closes all connections of a weaver that has stopped. Reachable neighbours get a TCP reset, the others run into a timeout. */
+/**
+ * Closes all connections of a weaver that has stopped.
+ * Reachable neighbours get a TCP reset, the others run into a timeout.
+ */
 export const closeAllLinks = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   for (const end of [...weaver.ends]) {
@@ -65,8 +71,9 @@ export const closeAllLinks = (world: Network, weaver: Weaver): void => {
 };
 
 /**
- * Starts or cancels the timeouts of all connections. Call it when packets are lost or get through again. An end that no longer hears
- * its peer gives up after 34 to 53 s (TCP) or 45 to 60 s (only UDP blocked), as seen on a real cluster.
+ * Starts or cancels the timeouts of all connections. Call it when packets are lost or get through again.
+ * An end that no longer hears its peer gives up after 34 to 53 s (TCP) or 45 to 60 s (only UDP blocked), as seen on
+ * a real cluster.
  */
 export const networkChanged = (world: Network): void => {
   const lost = (end: LinkEnd): 'tcp' | 'udp' | null => {

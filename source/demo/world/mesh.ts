@@ -24,45 +24,52 @@ const dialAddress = (world: Network, peer: string): string => {
 };
 
 /**
+ * Returns the addresses that a weaver should dial: those of its targets and discovered peers that it has no link to.
+ */
+const addressesToDial = (world: Network, weaver: Weaver): ReadonlySet<string> => {
+  const ends = [...weaver.ends];
+  const connectedPeers = new Set(ends.map(({ peer }) => peer.name));
+  const inboundHosts = new Set(ends.filter(({ outbound }) => !outbound).map(({ peer }) => peer.host.address));
+
+  const addresses = new Set<string>();
+  for (const peer of weaver.direct) {
+    const address = dialAddress(world, peer);
+    const hasDialledIn = inboundHosts.has(address.slice(0, address.lastIndexOf(':')));
+    const hasOwnPort = peer.includes(':');
+    if (!hasDialledIn || hasOwnPort) addresses.add(address);
+  }
+  // Peer discovery: also connect to the peers of our peers.
+  for (const other of hasDiscovery(weaver) ? weaver.known.keys() : []) {
+    if (other.name === weaver.name || connectedPeers.has(other.name)) continue;
+    if (other.ends.size > 0) addresses.add(`${other.host.address}:${port}`);
+  }
+  for (const { address } of ends) addresses.delete(address);
+  return addresses;
+};
+
+/**
  * Connects a simulated weave router to all its targets whose next attempt is due, and sets a timer for the
  * others (weave's `checkStateAndAttemptConnections`).
  */
 export const dialDueTargets = (world: Network, weaver: Weaver): void => {
   weaver.cancelCheck();
   if (!isResponsive(weaver)) return;
-  const connectedPeers = new Set([...weaver.ends].map(({ peer }) => peer.name));
-  const connectedTargets = new Set([...weaver.ends].map(({ address }) => address));
-  const inbound = new Set([...weaver.ends].flatMap((end) => (end.outbound ? [] : [end.peer.host.address])));
-  const valid = new Set<string>();
-  const direct = new Set<string>();
-
-  const add = (address: string): void => {
-    if (connectedTargets.has(address)) return;
-    valid.add(address);
-    if (weaver.targets.has(address)) return;
+  const wanted = addressesToDial(world, weaver);
+  const direct = new Set(weaver.direct.map((peer) => dialAddress(world, peer)));
+  for (const address of wanted) {
+    if (weaver.targets.has(address)) continue;
     weaver.targets.set(address, {
       state: 'waiting',
       lastError: null,
       tryAfter: world.now,
       tryInterval: initialInterval,
     });
-  };
-
-  for (const peer of weaver.direct) {
-    const address = dialAddress(world, peer);
-    direct.add(address);
-    if (!(inbound.has(address.slice(0, address.lastIndexOf(':'))) && !peer.includes(':'))) add(address);
-  }
-  // Peer discovery: also connect to the peers of our peers.
-  for (const other of hasDiscovery(weaver) ? weaver.known.keys() : []) {
-    if (other.name === weaver.name || connectedPeers.has(other.name)) continue;
-    if (other.ends.size > 0) add(`${other.host.address}:${port}`);
   }
 
   let next = Number.POSITIVE_INFINITY;
   for (const [address, target] of weaver.targets) {
     if (target.state !== 'waiting' && target.state !== 'suspended') continue;
-    if (!valid.has(address)) {
+    if (!wanted.has(address)) {
       if (direct.has(address)) target.state = 'suspended';
       else weaver.targets.delete(address);
       continue;
@@ -117,7 +124,10 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
 
 const ephemeralPort = (world: Network) => 32_768 + world.random.below(28_000);
 
-/** Connects two weavers, unless the other hangs, only one has a password, their names collide, or they are connected already. */
+/**
+ * Connects two weavers, unless the other hangs, only one has a password, their names collide, or they are connected
+ * already.
+ */
 const handshake = (world: Network, weaver: Weaver, host: Host, address: string, target: Target) => {
   const peer = runningWeaver(host);
   const local = `${weaver.host.address}:${ephemeralPort(world)}`;
@@ -142,23 +152,23 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
     return refuse('no password specified, but peer requested an encrypted connection');
   if (weaver.name === peer.name)
     return refuse(`local "${formatPeer(weaver)}" and remote "${formatPeer(peer)}" peer names collision`);
-  const double = (side: Weaver, other: Weaver) =>
+  const linksToName = (side: Weaver, other: Weaver) =>
     [...side.ends].filter((end) => end.peer.name === other.name);
-  const here = double(weaver, peer);
-  const there = double(peer, weaver);
-  const multiple = (end: Pick<LinkEnd, 'owner' | 'peer'>) =>
+  const ourLinks = linksToName(weaver, peer);
+  const theirLinks = linksToName(peer, weaver);
+  const duplicateError = (end: Pick<LinkEnd, 'owner' | 'peer'>) =>
     `Multiple connections to ${formatPeer(end.peer)} added to ${formatPeer(end.owner)}`;
-  if (here.length + there.length > 0) {
+  if (ourLinks.length + theirLinks.length > 0) {
     // Either of two connections may win. The same for two peers with one name.
-    const clones = [...here, ...there].some((end) => end.peer !== peer && end.peer !== weaver);
+    const clones = [...ourLinks, ...theirLinks].some((end) => end.peer !== peer && end.peer !== weaver);
     if (!clones || world.random.next() < 0.5)
       return refuse(
-        here.length > 0
-          ? multiple({ owner: weaver, peer })
+        ourLinks.length > 0
+          ? duplicateError({ owner: weaver, peer })
           : `read tcp ${local}->${address}: read: connection reset by peer`,
       );
-    for (const end of here) refuseLink(world, end, multiple({ owner: weaver, peer }));
-    for (const end of there) refuseLink(world, end, multiple({ owner: peer, peer: weaver }));
+    for (const end of ourLinks) refuseLink(world, end, duplicateError({ owner: weaver, peer }));
+    for (const end of theirLinks) refuseLink(world, end, duplicateError({ owner: peer, peer: weaver }));
   }
   connect(world, weaver, peer, address, local, target);
 };
@@ -218,7 +228,10 @@ export const addTarget = (world: Network, weaver: Weaver, peer: string): void =>
   dialDueTargets(world, weaver);
 };
 
-/** Simulates `weave forget`: removes the target with exactly this text. Any other text is silently ignored, as by weave. */
+/**
+ * Simulates `weave forget`: removes the target with exactly this text.
+ * Any other text is silently ignored, as by weave.
+ */
 export const removeTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = weaver.direct.filter((one) => one !== peer);
   dialDueTargets(world, weaver);

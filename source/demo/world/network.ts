@@ -11,7 +11,10 @@ const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
  */
 export abstract class Network {
   readonly random: Random;
-  /** Random numbers for reports. They are separate from `random`, because reading a report must not change what happens later. */
+  /**
+   * Random numbers for reports.
+   * They are separate from `random`, because reading a report must not change what happens later.
+   */
   readonly dice: Random;
   readonly timeline = new Timeline();
   readonly hosts = new Map<HostId, Host>();

@@ -5,8 +5,12 @@ export const setUpPath = ({ bridge, path, defaultMtu }: Host, options?: LaunchOp
   const { variables = {}, typed = [], mtu } = options ?? {};
   const hasFastdp = defaultMtu !== SLEEVE_MTU && !variables.WEAVE_NO_FASTDP && !typed.includes('--no-fastdp');
   const usual = hasFastdp ? (defaultMtu ?? FASTDP_MTU) : SLEEVE_MTU;
-  if (bridge === null)
-    Object.assign(path, { hasFastdp, mtu: mtu ?? usual, hasRouterLink: true, routerLinkFaults: [] });
+  if (bridge === null) {
+    path.hasFastdp = hasFastdp;
+    path.mtu = mtu ?? usual;
+    path.hasRouterLink = true;
+    path.routerLinkFaults = [];
+  }
   path.isBridgeUp = true;
   path.hasWeaveRules = true;
   // weaveDNS keeps its names only in memory.

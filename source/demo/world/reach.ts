@@ -1,6 +1,9 @@
 import type { Weaver } from './host.ts';
 
-/** Numbers the groups of connected weavers, and returns the group of each. A connection counts only if both its ends are up. */
+/**
+ * Numbers the groups of connected weavers, and returns the group of each.
+ * A connection counts only if both its ends are up.
+ */
 const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {
   const group = new Map<Weaver, number>();
   let count = 0;

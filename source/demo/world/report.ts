@@ -8,10 +8,11 @@ import type { World } from './world.ts';
 /** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */
 const connections = (world: World, weaver: Weaver) => {
   const encrypted = weaver.options.password !== null;
+  const sleeveMtu = encrypted ? 1414 : 1438;
   const open = [...weaver.ends].map((end) => {
     const { address, outbound, link, peer } = end;
     const name = usesFastdp(world, end) ? 'fastdp' : 'sleeve';
-    const measured = link.established ? (encrypted ? 1414 : 1438) : 65_535;
+    const measured = link.established ? sleeveMtu : 65_535;
     const info = `${name} ${formatPeer(peer)}`;
     return {
       Address: address,
@@ -38,7 +39,10 @@ const connections = (world: World, weaver: Weaver) => {
   return [...open, ...closed];
 };
 
-/** Returns the peers in a weaver's report. Of two peers with one name weave knows only one: the connected one, else the newer one. */
+/**
+ * Returns the peers in a weaver's report.
+ * Of two peers with one name weave knows only one: the connected one, else the newer one.
+ */
 const peersOf = (weaver: Weaver): Weaver[] => {
   const linked = new Set([...weaver.ends].map(({ peer }) => peer));
   const others = [...weaver.known.keys()].sort(
@@ -50,7 +54,10 @@ const peersOf = (weaver: Weaver): Weaver[] => {
 /** Returns null for an empty list, as Go's JSON has it. */
 const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items);
 
-/** Builds the report of a simulated weaver, with the fields of `PROJECTION`. The order of the lists is random, as in weave. */
+/**
+ * Builds the report of a simulated weaver, with the fields of `PROJECTION`.
+ * The order of the lists is random, as in weave.
+ */
 export const buildWeaveReport = (world: World, weaver: Weaver) => {
   const { election, options, ring } = weaver;
   const peers = peersOf(weaver);

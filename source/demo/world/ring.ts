@@ -13,10 +13,16 @@ export const parseRange = (cidr: string): Range => {
   return { cidr, start: start - (start % size), size };
 };
 
-/** An entry of the ring: `owner` has the addresses from `start` up to the next token. The higher `version` wins in a merge. */
+/**
+ * An entry of the ring: `owner` has the addresses from `start` up to the next token.
+ * The higher `version` wins in a merge.
+ */
 export type Token = { readonly start: number; readonly owner: PeerName; readonly version: number };
 
-/** The ring, which says who owns which addresses (weave's `ipam/ring`). It is immutable, and its tokens are sorted by `start`. */
+/**
+ * The ring, which says who owns which addresses (weave's `ipam/ring`).
+ * It is immutable, and its tokens are sorted by `start`.
+ */
 export type Ring = {
   readonly range: Range;
   /** The peers that got a share in the first election. */
@@ -103,21 +109,26 @@ export const donate = (
     })
     .sort((a, b) => b.size - a.size || b.start - a.start);
   if (block === undefined || block.size < 2) return null;
-  const { size: had, ...old } = block.share;
+  const { size: shareSize, ...old } = block.share;
   const end = block.start + block.size;
-  const start =
-    block.size > (countAddressesInRing(ring, donor) - used.length) / 2 ? end - block.size / 2 : block.start;
-  const tokens = [
-    ...ring.tokens.filter((token) => token.start !== old.start),
-    ...(start > old.start ? [{ ...old, version: old.version + (block.isUsed ? 2 : 1) }] : []),
-    { start, owner: to.name, version: start > old.start ? 0 : old.version + 1 },
-    ...(end < old.start + had ? [{ start: end, owner: donor, version: 0 }] : []),
-  ].sort((a, b) => a.start - b.start);
+  const freeSpace = countAddressesInRing(ring, donor) - used.length;
+  const start = block.size > freeSpace / 2 ? end - block.size / 2 : block.start;
+
+  const tokens = ring.tokens.filter((token) => token.start !== old.start);
+  // The donor keeps what its share has before and after the block.
+  if (start > old.start) {
+    tokens.push({ ...old, version: old.version + (block.isUsed ? 2 : 1) });
+    tokens.push({ start, owner: to.name, version: 0 });
+  } else tokens.push({ start, owner: to.name, version: old.version + 1 });
+  if (end < old.start + shareSize) tokens.push({ start: end, owner: donor, version: 0 });
+  tokens.sort((a, b) => a.start - b.start);
   return { ...ring, tokens, nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]) };
 };
 
-const seedList = (seeds: readonly PeerRef[]) =>
-  `[${seeds.map(({ name, nickname }) => `${name}(${nickname})`).join(' ')}]`;
+const seedList = (seeds: readonly PeerRef[]): string => {
+  const peers = seeds.map(({ name, nickname }) => `${name}(${nickname})`);
+  return `[${peers.join(' ')}]`;
+};
 
 /** The merged ring, or the error with which weave drops the connection. */
 type Merge = { readonly ring: Ring } | { readonly conflict: string };
@@ -136,26 +147,32 @@ export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   const seedNames = (ring: Ring) => ring.seeds.map(({ name }) => name).join();
   if (seedNames(mine) !== seedNames(theirs))
     return {
-      conflict: `IP allocation was seeded by different peers (received: ${seedList(theirs.seeds)}, ours: ${seedList(mine.seeds)})`,
+      conflict:
+        `IP allocation was seeded by different peers (received: ${seedList(theirs.seeds)}, ours: ` +
+        `${seedList(mine.seeds)})`,
     };
   const merged = new Map(mine.tokens.map((token) => [token.start, token]));
-  let ours = true;
+  let isUnchanged = true;
   for (const token of theirs.tokens) {
     const own = merged.get(token.start);
     if (own === undefined || own.version < token.version) {
       if (own?.owner === self)
         return {
-          conflict: `Received update for IP range I own at ${formatIpv4(token.start)} v${own.version}: incoming message says owner ${token.owner} v${token.version}`,
+          conflict:
+            `Received update for IP range I own at ${formatIpv4(token.start)} v${own.version}: ` +
+            `incoming message says owner ${token.owner} v${token.version}`,
         };
       merged.set(token.start, token);
-      ours = false;
+      isUnchanged = false;
     } else if (own.version === token.version && own.owner !== token.owner) {
       return {
-        conflict: `Inconsistent entries for ${formatIpv4(token.start)}: owned by ${own.owner} but incoming message says ${token.owner}`,
+        conflict:
+          `Inconsistent entries for ${formatIpv4(token.start)}: ` +
+          `owned by ${own.owner} but incoming message says ${token.owner}`,
       };
     }
   }
-  if (ours) return { ring: mine };
+  if (isUnchanged) return { ring: mine };
   const tokens = [...merged.values()].sort((a, b) => a.start - b.start);
   // Share equal rings between peers, so that most merges end at the first line.
   const same =

@@ -43,7 +43,10 @@ export class Timeline {
 
 const digits = (value: number, width: number) => String(value).padStart(width, '0');
 
-/** Formats a time as Go's `time.Time.String` does: `2026-11-22 11:41:55.572 +0000 UTC m=+419.770369709`. Both arguments are in ms. */
+/**
+ * Formats a time as Go's `time.Time.String` does: `2026-11-22 11:41:55.572 +0000 UTC m=+419.770369709`.
+ * Both arguments are in ms.
+ */
 export const formatGoTime = (wall: number, sinceStart: number): string => {
   const [date, time] = new Date(wall).toISOString().slice(0, 23).split('T');
   const monotonic = `${Math.floor(sinceStart / 1000)}.${digits(Math.round((sinceStart % 1000) * 1e6), 9)}`;

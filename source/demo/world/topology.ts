@@ -36,11 +36,11 @@ const refresh = (world: Network): void => {
   const reach = computeReachability([...new Set([...weavers, ...neighbours])]);
   for (const weaver of weavers) {
     if (weaver.hung) continue;
-    let news = false;
+    let hasChanged = false;
     const reachable = reach(weaver);
     for (const other of reachable) {
       if (other === weaver) continue;
-      if (!weaver.known.has(other)) news = true;
+      if (!weaver.known.has(other)) hasChanged = true;
       weaver.known.set(other, null);
     }
     for (const [other, lostAt] of weaver.known) {
@@ -48,12 +48,12 @@ const refresh = (world: Network): void => {
       if (lostAt === null) weaver.known.set(other, world.now);
       else if (world.now - lostAt >= lingering) {
         weaver.known.delete(other);
-        news = true;
+        hasChanged = true;
         world.log(weaver, `Removed unreachable peer ${formatPeer(other)}`);
       }
     }
     if ([...weaver.known.values()].some((lostAt) => lostAt !== null)) topologyChanged(world);
-    if (news) {
+    if (hasChanged) {
       dialDueTargets(world, weaver);
       tallyElection(world, weaver);
     }

@@ -6,7 +6,10 @@ import { losesVxlan } from './transport.ts';
 
 const isInRoutes = (end: LinkEnd): boolean => end.link.established && otherEnd(end).up;
 
-/** Returns the links over which weave sends from one router to another; null if it has no route. A link may be dead unnoticed. */
+/**
+ * Returns the links over which weave sends from one router to another; null if it has no route.
+ * A link may be dead unnoticed.
+ */
 const findRoute = (from: Weaver, to: Weaver): readonly LinkEnd[] | null => {
   const routes = new Map<Weaver, readonly LinkEnd[]>([[from, []]]);
   for (const [weaver, route] of routes) {
@@ -26,12 +29,8 @@ export const sendPackets = (world: Network, from: Host, to: Host): PairResult =>
   const sender = runningWeaver(from);
   const receiver = runningWeaver(to);
   const route = sender && receiver && findRoute(sender, receiver);
-  if (
-    !route?.every((end) => carries(world, end) && !losesVxlan(world, end)) ||
-    !passesPackets(from) ||
-    !passesPackets(to)
-  )
-    return 'none';
+  if (!route || !passesPackets(from) || !passesPackets(to)) return 'none';
+  if (route.some((end) => !carries(world, end) || losesVxlan(world, end))) return 'none';
   const losesLarge = route.some(({ owner, peer }) => world.losesLargePackets(owner.host.id, peer.host.id));
   if (losesLarge || Math.min(from.path.mtu, 1500) > to.path.mtu) return 'no-large';
   return isConntrackFull(from) || isConntrackFull(to) ? 'no-tcp' : 'ok';

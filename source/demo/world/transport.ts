@@ -14,11 +14,15 @@ const blockedSince = ({ owner, peer }: LinkEnd): Millis | null => {
 
 const madeAt = ({ owner, peer }: LinkEnd): Millis => Math.max(owner.startedAt, peer.startedAt);
 
-/** Returns when an end gave up fast datapath; null if it hasn't. A link that is made while VXLAN is dropped never uses it. */
+/**
+ * Returns when an end gave up fast datapath; null if it hasn't.
+ * A link that is made while VXLAN is dropped never uses it.
+ */
 export const fellBackAt = (world: Network, end: LinkEnd): Millis | null => {
   const since = blockedSince(end);
-  const at = since === null ? null : madeAt(end) > since ? madeAt(end) : since + HEARTBEAT_TIMEOUT;
-  return at !== null && at <= world.now ? at : null;
+  if (since === null) return null;
+  const at = madeAt(end) > since ? madeAt(end) : since + HEARTBEAT_TIMEOUT;
+  return at <= world.now ? at : null;
 };
 
 /** Whether an end sends by fast datapath. */
@@ -29,7 +33,10 @@ export const usesFastdp = (world: Network, end: LinkEnd): boolean =>
 export const losesVxlan = (world: Network, end: LinkEnd): boolean =>
   blockedSince(end) !== null && usesFastdp(world, end);
 
-/** Whether the containers at an end keep flows from before its fallback. The start of any peer changes the routes, which clears them. */
+/**
+ * Whether the containers at an end keep flows from before its fallback.
+ * The start of any peer changes the routes, which clears them.
+ */
 export const hasStaleFlows = (world: Network, end: LinkEnd): boolean => {
   const { owner } = end;
   const cleared = Math.max(owner.flowsClearedAt ?? 0, ...[...owner.ends].map(madeAt));
@@ -48,7 +55,8 @@ export const listStaleFlows = (world: Network, { ends, host }: Weaver) =>
         peer.host.containers.slice(0, 1).map((to) => ({
           FlowKeys: ['', `EthernetFlowKey{src: ${macOf(from)}, dst: ${macOf(to)}}`],
           Actions: [
-            `[SetTunnelAction{id: 0000000000077b67, ipv4src: ${host.address}, ipv4dst: ${peer.host.address}, ttl: 64, df: true} OutputAction{vport: 2}]`,
+            `[SetTunnelAction{id: 0000000000077b67, ipv4src: ${host.address}, ipv4dst: ` +
+              `${peer.host.address}, ttl: 64, df: true} OutputAction{vport: 2}]`,
           ],
         })),
       ),

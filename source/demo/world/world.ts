@@ -26,7 +26,9 @@ import { topologyChanged } from './topology.ts';
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */
 type HostListener = (host: Host) => void;
 
-/** The simulated hosts with Weave Net, and what can happen to them. Delays and timeouts are as seen on a real cluster. */
+/**
+ * The simulated hosts with Weave Net, and what can happen to them. Delays and timeouts are as seen on a real cluster.
+ */
 export class World extends Network {
   readonly #listeners = new Set<HostListener>();
 
@@ -92,7 +94,10 @@ export class World extends Network {
     return weaver;
   }
 
-  /** Attaches the containers that wait for weave's proxy. Their wish for an address starts the election, if there is no ring. */
+  /**
+   * Attaches the containers that wait for weave's proxy.
+   * Their wish for an address starts the election, if there is no ring.
+   */
   #startProxy(weaver: Weaver): void {
     const { host } = weaver;
     if (weaver.running)
@@ -131,7 +136,10 @@ export class World extends Network {
     this.#changed(host);
   }
 
-  /** Gives a host a new IP address. Its links break, and come back as it dials the others. They go on dialling the old one. */
+  /**
+   * Gives a host a new IP address. Its links break, and come back as it dials the others.
+   * They go on dialling the old one.
+   */
   move(id: HostId, address: string): void {
     const host = this.host(id);
     this.setAddress(host, address);
