@@ -5,7 +5,10 @@ import type { Trait } from '../trait.ts';
 const allowWeaveFrom = (source: string): string =>
   `ufw allow proto tcp from ${source} to any port 6783; ufw allow proto udp from ${source} to any port 6783:6784`;
 
-const enableUfw = 'ufw allow 22/tcp; ufw --force enable; systemctl enable ufw';
+/** Weave opens its name server only on docker0, but containers of the plugin ask it over this other bridge. */
+const allowPluginLookups = 'ufw allow in on docker_gwbridge to any port 53';
+
+const enableUfw = `ufw allow 22/tcp; ${allowPluginLookups}; ufw --force enable; systemctl enable ufw`;
 
 /** The firewall of all hosts, set up so that containers lose nothing. The list of allowed peers lacks the new host. */
 export const firewall: Trait = {
