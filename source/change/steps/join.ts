@@ -63,7 +63,7 @@ const nextPeerList = (
   const missing = [...ids, ...added.keys()].filter((one) => one !== leaving && !hosts.includes(one));
   return [
     ...list.filter((_, at) => hosts[at] !== leaving),
-    ...missing.map((one) => added.get(one) ?? listEntryFor(context.view, one)),
+    ...missing.map((one) => added.get(one) ?? listEntryFor(context.view, one, [...added.values()])),
   ];
 };
 
