@@ -86,10 +86,10 @@ program
   .action((host: string, command: string[]) => runOnWorkstation(['ssh', host, ...command]));
 program
   .command('console [arguments...]')
-  .description('run weave-console, from source, where it reaches the hosts')
+  .description('run the weave-console of this checkout where it reaches the hosts')
   .passThroughOptions()
   .allowUnknownOption()
-  .action((args: string[]) => runOnWorkstation([process.execPath, '--import', 'tsx', 'cli.tsx', ...args]));
+  .action((args: string[]) => runOnWorkstation([process.execPath, 'source/bundle/start.ts', ...args]));
 
 await program.parseAsync().catch((error: Error) => {
   console.error(error.message);
