@@ -1,7 +1,8 @@
-# Stands in for a program of a simulated host, such as weave, docker or systemctl. It writes its arguments to a file, tells the demo
-# through a named pipe, waits, and runs the answer: a few lines of shell. spool.ts is the other end.
+# Stands in for a program of a simulated host, such as weave, docker or systemctl. It writes its arguments to a file,
+# tells the demo through a named pipe, waits, and runs the answer: a few lines of shell. spool.ts is the other end.
 #
-# Variables: scripts.ts puts PROGRAM in front, and for weave also SCRIPT_VERSION and DOCKERHUB_USER, as the real script has them.
+# Variables: scripts.ts puts PROGRAM in front, and for weave also SCRIPT_VERSION and DOCKERHUB_USER, as the real script
+#            has them.
 # Arguments, output and exit code are those of the real program. The exit code is 127 if the demo has ended.
 
 # Each host has its own path to the programs, so $0 tells its root folder.
@@ -28,7 +29,8 @@ case "$PROGRAM $*" in
 'docker load' | 'docker load '*) set -- load "$(tail -n 1)" ;;
 esac
 
-# Hosts are read all the time and starting a program is slow, so the pipes to wait at are used again: `N.busy` reserves `N.wake`.
+# Hosts are read all the time and starting a program is slow, so the pipes to wait at are used again: `N.busy`
+# reserves `N.wake`.
 spool=$root/.world slot=0
 set -C
 until true >"$spool/$slot.busy"; do [ -d "$spool" ] || exit 127; slot=$((slot + 1)); done 2>/dev/null
@@ -36,6 +38,7 @@ set +C
 [ -p "$spool/$slot.wake" ] || mkfifo "$spool/$slot.wake" || exit 127
 exec 3<>"$spool/$slot.wake"
 
+# Write the call to a file, announce it, wait to be woken, and free the pipe again.
 printf '%s\0' "$PROGRAM" "$@" >"$spool/$$.ask"
 printf '%s %s %s\n' "${root##*/}" "$$" "$slot" >"$spool/requests"
 read -r _ <&3

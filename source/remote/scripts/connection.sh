@@ -1,6 +1,8 @@
-# Runs connection/inside.sh in the network namespace of a container, with the tools of weave's container. Changes nothing.
+# Runs connection/inside.sh in the network namespace of a container, with the tools of weave's container. Changes
+# nothing.
 #
-# Arguments:         those of lib/weave-setup.sh, the id of the container, then those of connection/inside.sh after its first.
+# Arguments:         those of lib/weave-setup.sh, the id of the container, then those of connection/inside.sh after its
+#                    first.
 # Output, exit code: those of connection/inside.sh, or Docker's. The output is `gone` if the container doesn't run.
 
 . ./lib/weave-setup.sh

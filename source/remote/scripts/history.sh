@@ -5,8 +5,8 @@
 #              unit     what systemd did with weave's unit
 #              changes  the end of `lock.log`
 #            Last comes the name of weave's container, if it has another than `weave`.
-# Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a part is unknown. Every line of remote
-#            content gets its `= FIELD ` here, so it can't pass for another field.
+# Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a part is unknown. Every line of
+#            remote content gets its `= FIELD ` here, so it can't pass for another field.
 # Exit code: 0.
 #
 # shellcheck disable=SC2086 # $timeout is split into words on purpose.
@@ -48,6 +48,8 @@ emit_journal() {
   $timeout systemctl show "$unit" -p ActiveEnterTimestampMonotonic,InactiveEnterTimestampMonotonic | emit_lines systemd
   command -v journalctl >/dev/null || { echo '! journal missing'; return; }
   lines=$($timeout journalctl -q _PID=1 "UNIT=$unit" -n 400 -o short-iso --no-pager)
+
+  # These are the exit codes of a command that `timeout` has ended.
   case $? in 124 | 137 | 143) echo '! journal slow'; return ;; esac
   [ -n "$lines" ] || [ -n "$($timeout journalctl -q _PID=1 -n 1 -o cat --no-pager)" ] || { echo '! journal cannot'; return; }
   printf '%s\n' "$lines" | grep -E ': (Start|Stop|Finished|Failed to start|Failed with result|Deactivated|Succeeded|[Mm]ain process exited)|entered failed state' |

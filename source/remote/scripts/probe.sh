@@ -3,36 +3,40 @@
 # Arguments: 1 unit               4 machine id file       7 state folder
 #            2 environment file   5 boot id file          8 salt for digests; without one there are no digests
 #            3 weave script       6 `sudo` or `no-sudo`
-#            With `?` in front, each of the first three is only what to expect: the script looks what the host really has.
+#            With `?` in front, each of the first three is only what to expect: the script looks what the host really
+#            has.
 #
-#            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list of:
+#            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list
+#            of:
 #              attached  the restart policies of the containers, and what `weave ps` sees
 #              names     all names that this peer has in weaveDNS, and the host names of the containers
 #              starts    the images, the disk and the ports in use
 #              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
 #              upgrade, packages  see probe-upgrade.sh
-#            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks for a
-#            path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
+#            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
+#            for a path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
 #            Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
-# Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the factor
-#            for time limits, if the host is known to be slow.
+# Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the
+#            factor for time limits, if the host is known to be slow.
 #
-# Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of remote content
-#            gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted digests, which are
-#            enough to compare hosts. Some facts are only read if weave doesn't run.
+# Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of
+#            remote content gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted
+#            digests, which are enough to compare hosts. Some facts are only read if weave doesn't run.
 #            Before all that comes `= pace`, which tells how slow the host is.
 # Exit code: 0.
 #
-# This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text, functions
-# return values in variables, and each file is read once. Commands that could hang run by `timeout`.
+# This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text,
+# functions return values in variables, and each file is read once. Commands that could hang run by `timeout`.
 #
 # shellcheck disable=SC2046,SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
 
 unit=$1 env_file=$2 weave=$3 machine_id_file=$4 boot_id_file=$5 sudo_mode=$6 state_dir=$7 salt=$8 extras=$9
 [ $# -lt 9 ] || shift 9
+
+# Take the `?` off the first three arguments, and note which of them must be searched for.
 case $unit in \?*) unit=${unit#?} find_unit=yes ;; *) find_unit= ;; esac
 case $env_file in \?*) env_file=${env_file#?} find_file=yes ;; *) find_file= ;; esac
 case $weave in \?*) weave=${weave#?} find_script=yes ;; *) find_script= ;; esac
@@ -54,6 +58,7 @@ exec 2>/dev/null </dev/null
 . ./probe/bridge.sh
 . ./probe/inspect.sh
 
+# Read the pairs of options. The triples stay in "$@".
 more_env_files= more_unit_files= needs= backups_of=
 while :; do
   case $1 in
@@ -82,7 +87,7 @@ emit_account() {
   fi
 }
 
-# emit_first_line FIELD FILE
+# emit_first_line FIELD FILE: prints the first line of a file, read by sudo if necessary, or why it is unknown.
 emit_first_line() {
   line=
   { IFS= read -r line || [ -n "$line" ]; } <"$2" || [ -z "$sudo" ] || line=$($sudo head -n 1 -- "$2")
@@ -120,12 +125,14 @@ emit_tombstones() {
   else emit_unknown reclaimed unreadable "$file"; fi
 }
 
-# Prints the time of the host. It pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops leading zeros,
-# and busybox may have no `%N`.
+# Prints the time of the host. It pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops
+# leading zeros, and busybox may have no `%N`.
 emit_clock() {
   set -- $(date '+%s %N')
   case $2 in
   '' | *[!0-9]* | ??????????*) emit clock-s "$1" ;;
+
+  # Pad the nanoseconds to nine digits, and keep the first three.
   *) ns=00000000$2; ns=${ns#"${ns%?????????}"}; emit clock-ms "$1${ns%??????}" ;;
   esac
 }
@@ -147,6 +154,8 @@ main() {
   # Nothing in the background may print into a long line of a file.
   wait
   [ -z "$has_flaw$will_start" ] || emit_systemd_version
+
+  # If the unit or the container has failed, look for the cause.
   case $unit_state$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) emit_failure_log ;; esac
   case $extras in
   *launch* | *starts*) emit_ports_in_use ;;

@@ -18,5 +18,7 @@ done
 case $names$(docker plugin ls --format '{{.Name}} {{.Enabled}}' 2>/dev/null) in
 *k8s_weave_* | *net-plugin*' true'*) refuse 1 no-curl ;;
 esac
+
+# Answer like a curl that could not connect.
 printf '\n000 %s\n' "$5"
 exit 7

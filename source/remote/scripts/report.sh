@@ -11,6 +11,8 @@ echo
 
 prefix=
 . ./lib/request-report.sh
+
+# 127 means that the host has no curl.
 [ "$code" = 127 ] || exit "$code"
 
 script=$(cat ./report-in-container.sh)

@@ -1,10 +1,13 @@
 # Asks one question in the network namespace of a container. It sends no payload to any port.
 #
 # Arguments: the pid of the container, then one of these requests.
-# Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or silent.
-#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused or
-#                                     lost, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries TCP.
-#            `loss PORT ADDRESS...`   `loss ADDRESS LOST/SENT [LOST/SENT]` for each neighbour: of pings, then of TCP connections.
+# Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or
+#                                     silent.
+#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused
+#                                     or lost, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries
+#                                     TCP.
+#            `loss PORT ADDRESS...`   `loss ADDRESS LOST/SENT [LOST/SENT]` for each neighbour: of pings, then of TCP
+#                                     connections.
 #            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
 #            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
 #            Or `missing TOOL`, or `failed PROGRAM TEXT`.
@@ -16,6 +19,7 @@ etc=/proc/$1/root/etc request=$2 seconds=2 slowness=${slowness:-1}
 shift 2
 set -f
 
+# needs PROGRAM: ends the script with `missing PROGRAM` unless it is installed.
 needs() { command -v "$1" >/dev/null || { echo "missing $1"; exit 0; }; }
 
 # source_for ADDRESS: prints the address from which packets go there, or `-`.
@@ -37,18 +41,22 @@ link_to() {
   echo "${route%% *}"
 }
 
-# loses_large ADDRESS: whether a neighbour answers small pings, but none of the link's MTU. Sleeve has the largest MTU there is.
+# loses_large ADDRESS: whether a neighbour answers small pings, but none of the link's MTU.
+# Sleeve has the largest MTU there is.
 loses_large() {
   link=$(link_to "$1") && mtu=$(ip -o link show "$link" | sed -n 's/.* mtu \([0-9]*\) .*/\1/p') && [ -n "$mtu" ] &&
     ping_once "$1" && ! ping_thrice "$1" $((mtu == 65535 ? 1500 : mtu)) && ping_once "$1"
 }
 
-# query SERVER NAME
+# query SERVER NAME: prints nslookup's answer about the IPv4 addresses of a name.
 query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$seconds" "$2." "$1" 2>&1; }
 
-# connect ADDRESS PORT: curl looks at telnet options only when it is connected, so an unknown one makes it hang up at once.
+# connect ADDRESS PORT: tries a TCP connection, and prints open, refused, lost or unknown.
+# curl looks at telnet options only when it is connected, so an unknown one makes it hang up at once.
 connect() {
   reply=$(curl -q -gsv --noproxy '*' -m $((seconds * seconds * slowness)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
+
+  # curl's exit codes: 48 unknown option, 7 could not connect, 28 timed out. A time above zero also means connected.
   case "$? ${reply##*took }" in
   '48 '* | *' '*[1-9]*) echo open ;;
   '7 '* | '28 '*) case $reply in *'Connection refused'*) echo refused ;; *) echo lost ;; esac ;;
@@ -66,7 +74,7 @@ answers_arp() {
   esac
 }
 
-# reach ADDRESS PORT
+# reach ADDRESS PORT: tests one address, and prints its `to` line.
 reach() {
   if [ "$2" != - ]; then result=$(connect "$1" "$2")
   elif ping_thrice "$1"; then result=pinged
@@ -77,7 +85,8 @@ reach() {
   echo "to $1 $result $arp $(source_for "$1")"
 }
 
-# count_lost LANES ROUNDS COMMAND...: prints `LOST/SENT`. A lost packet takes a second to notice, so several lanes run at once.
+# count_lost LANES ROUNDS COMMAND...: prints `LOST/SENT`.
+# A lost packet takes a second to notice, so several lanes run at once.
 count_lost() {
   lanes=$1 rounds=$2
   shift 2
@@ -86,24 +95,28 @@ count_lost() {
   done | awk '$0 == "lost" { lost++ } $0 == "lost" || $0 == "ok" { sent++ } END { printf "%d/%d\n", lost, sent }'
 }
 
-# connects_at_once ADDRESS PORT: TCP repeats a lost first packet after one second.
+# connects_at_once ADDRESS PORT: whether TCP connects within a second, which is when it would repeat a lost packet.
 connects_at_once() {
   took=$(curl -q -gs --noproxy '*' -m 1 -t HANG=UP -w '%{time_connect}' "telnet://$1:$2" 2>/dev/null </dev/null)
   case "$? $took" in '48 0'* | *' 0'*[1-9]*) ;; *) return 1 ;; esac
 }
 
-# measure_loss ADDRESS PORT: a firewall may limit pings alone, so TCP must confirm their loss.
+# measure_loss ADDRESS PORT: prints the `loss` line of a neighbour. A firewall may limit pings alone, so TCP must
+# confirm their loss.
 measure_loss() {
   link_to "$1" >/dev/null || return
   pings=$(count_lost 20 3 ping_once "$1") connections=
+
+  # Skip TCP if there is no port, if at most one ping was lost, or if all were.
   case "$2 $pings" in '- '* | *' '[01]/* | *' 60/60') ;; *) connections=$(count_lost 4 10 connects_at_once "$1" "$2") ;; esac
   echo "loss $1 $pings $connections"
 }
 
-# The container controls its files, so they may be endless, or pipes.
+# read_file NAME: prints a file of the container's /etc. The container controls it, so it may be endless, or a pipe.
 read_file() { [ ! -f "$etc/$1" ] || head -c 1000000 "$etc/$1"; }
 
-# candidates NAME: prints the names that a resolver tries, in its order. Without a search list it takes the domain of the host name.
+# candidates NAME: prints the names that a resolver tries, in its order.
+# Without a search list it takes the domain of the host name.
 candidates() {
   { read_file hostname | sed -n 's/^[^.]*\./domain /p'; read_file resolv.conf; } | awk -v name="$1" '
     $1 == "search" || $1 == "domain" { count = split($0, domains) }
@@ -117,7 +130,8 @@ candidates() {
     }'
 }
 
-# look_up NAME: a server that is silent or fails gives way to the next, but remains the result unless that one has the name.
+# look_up NAME: resolves a name as the container would, by /etc/hosts and then DNS, and prints the `lookup` line.
+# A server that is silent or fails gives way to the next, but remains the result unless that one has the name.
 look_up() {
   found=$(read_file hosts | awk -v name="$1" '{ sub(/#.*/, "") } $1 ~ /^[0-9.]+$/ { for (i = 2; i <= NF; i++) if (tolower($i) == name) printf " %s", $1 }')
   [ -z "$found" ] || { echo "lookup found - -$found"; return; }
@@ -158,6 +172,8 @@ loss)
   for address; do measure_loss "$address" "$port" & done ;;
 listeners)
   must cat cat /proc/net/tcp
+
+  # In these tables, the state 0A means "listening".
   echo "listeners$({ echo "$said"; cat /proc/net/tcp6 2>/dev/null; } | awk '$4 == "0A" { printf " %s", $2 }')" ;;
 burst)
   seconds=1

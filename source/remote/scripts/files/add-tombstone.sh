@@ -1,7 +1,9 @@
 # Adds a tombstone in the state `marked`. There is one for each peer name and change, so a second call changes nothing.
 #
-# Arguments:  state folder; name, address and nickname of the dead peer; id of the change; address of the peer that runs rmpeer.
-# Exit code:  see lib/tombstones.sh. It refuses if another change may have run rmpeer for this peer, or our own mark names another host
+# Arguments:  state folder; name, address and nickname of the dead peer; id of the change; address of the peer that runs
+#             rmpeer.
+# Exit code:  see lib/tombstones.sh. It refuses if another change may have run rmpeer for this peer, or our own mark
+#             names another host
 
 state=$1 name=$2 address=$3 nickname=$4 run=$5 on=$6
 
@@ -9,7 +11,8 @@ state=$1 name=$2 address=$3 nickname=$4 run=$5 on=$6
 
 mkdir -p -- "$state" || fail
 
-# The answers are 10 and more, since awk and the shell use 1 and 2 for errors.
+# Look at the peer's existing tombstones. awk exits with 10 if ours is there already, 11 on a conflict, and 12 if ours
+# can be added. The codes start at 10, since awk and the shell use 1 and 2 for errors.
 print_lines "$old" | awk -v name="$name" -v run="$run" -v on="$on" '$1 != name { next }
 $5 == run { if ($6 == on) ours = 1; else clash = 1; next }
 $7 != "marked" { clash = 1 }
@@ -21,6 +24,7 @@ case $? in
 *) fail ;;
 esac
 
+# Append our tombstone.
 now=$(date +%s)
 case $now in '' | *[!0-9]*) now=0 ;; esac
 text=$(print_lines "$old" && printf '%s\n' "$name $address $nickname $now $run $on marked")

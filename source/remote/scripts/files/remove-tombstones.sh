@@ -9,5 +9,7 @@ shift
 . ./lib/tombstones.sh
 
 [ -e "$file" ] || exit 0
+
+# Keep the lines whose first word is none of the names.
 text=$(print_lines "$old" | awk -v names=" $* " 'index(names, " " $1 " ") == 0') || fail
 save

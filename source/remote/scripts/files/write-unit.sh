@@ -10,6 +10,7 @@ unit=$1 id=$2 mode=$3 file= backup_kind=
 . ./lib/write.sh
 
 if [ "$base" = missing ]; then
+  # A new unit goes into the administrator's folder.
   for folder in $(systemctl show -p UnitPath </dev/null | sed -n 's/^UnitPath=//p'); do
     case $folder in */etc/systemd/system) file=$folder/$unit; break ;; esac
   done

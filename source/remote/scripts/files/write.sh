@@ -1,7 +1,8 @@
 # Replaces or creates a file, if it is still what the console has seen.
 #
 # Arguments: the file, id of the change, mode of a new file or `private`, and perhaps `hidden`.
-# Input:     the sha256 that the file must have (or `missing`), and the number of bytes, each on a line. Then the content.
+# Input:     the sha256 that the file must have (or `missing`), and the number of bytes, each on a line. Then the
+#            content.
 # Output and exit codes: see lib/edit.sh.
 
 file=$1 id=$2 mode=$3

@@ -1,11 +1,14 @@
-# Compare-and-swap of a file: $file is replaced only if its sha256 is $base, or if $base is `missing` and there is no file.
+# Compare-and-swap of a file: $file is replaced only if its sha256 is $base, or if $base is `missing` and there is no
+# file.
 #
 # - A rename in the folder of the real file replaces it: symlinks stay, and no reader sees half a file.
 # - The new file starts as a copy of the old one, with mode, owner and ACL. So nobody else can read it at any time.
-# - The old file is kept as FILE.weave-console-ID, or as .old.FILE.weave-console-ID where a wildcard of systemd would match that.
+# - The old file is kept as FILE.weave-console-ID, or as .old.FILE.weave-console-ID where a wildcard of systemd would
+#   match that.
 #
 # Needs:      $file, $id (of the change), $mode (for a new file), $backup_kind (`hidden` for the second name).
-# Input:      $base on one line. As an argument, all users of the host could read it, and guess the password in the file by it.
+# Input:      $base on one line. As an argument, all users of the host could read it, and guess the password in the file
+#             by it.
 # Output:     a reason, if it fails.
 # Exit codes: 65 if the file is unchanged, 70 if it may have been replaced.
 
@@ -30,7 +33,8 @@ is_unchanged() {
   [ -f "$real" ] && [ -r "$real" ] && [ "$(digest <"$real")" = "$base" ]
 }
 
-# Follows symlinks to the real file, and refuses unless it is unchanged. Sets $real, its $dir, and the paths $new and $backup.
+# Follows symlinks to the real file, and refuses unless it is unchanged.
+# Sets $real, its $dir, and the paths $new and $backup.
 check_file() {
   real=$(readlink -f -- "$file" 2>/dev/null) || real=
   [ -n "$real" ] || real=$file
@@ -40,11 +44,14 @@ check_file() {
   backup=$real.weave-console-$id
   [ "$backup_kind" != hidden ] || [ -e "$backup" ] || backup=$dir/.old.${backup##*/}
   [ -n "$(digest </dev/null)" ] || refuse 65 no-checksum-tool
+
+  # Create the folder if a new file is to be written.
   [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
   [ -d "$dir" ] || refuse 65 no-folder "$dir"
   is_unchanged || refuse 65 file-changed "$file"
 }
 
+# Read $base from the input: `missing`, or hex digits.
 base=
 IFS= read -r base
 case $base in missing) ;; '' | *[!0-9a-f]*) refuse 65 input-cut ;; esac

@@ -6,6 +6,8 @@
 # As in systemd, the files win over `Environment=`.
 export_settings() {
   properties=$(systemctl show -p Environment,EnvironmentFiles -- "$1" 2>/dev/null </dev/null)
+
+  # systemd lists each file as `EnvironmentFiles=PATH (ignore_errors=...)`.
   for setting in $({
     printf '%s\n' "$properties" | unit_variables
     for file in $(printf '%s\n' "$properties" | sed -n 's/^EnvironmentFiles*=\(.*\) (.*/\1/p') "$2"; do

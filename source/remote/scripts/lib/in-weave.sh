@@ -1,10 +1,13 @@
-# For scripts that work inside weave's container, which has the host's network and processes, and the tools of weave's image.
+# For scripts that work inside weave's container, which has the host's network and processes, and the tools of weave's
+# image.
 
 . ./lib/weave-setup.sh
 
-# in_weave NAMESPACES SCRIPT ROLE [ARGUMENT...]: becomes SCRIPT, as the first process of a namespace of its own. However it ends,
-# the kernel then ends all that it has started. NAMESPACES are further options of unshare. Prints `missing TOOL` if it can't.
+# in_weave NAMESPACES SCRIPT ROLE [ARGUMENT...]: becomes SCRIPT, as the first process of a namespace of its own.
+# However it ends, the kernel then ends all that it has started. NAMESPACES are further options of unshare.
+# Prints `missing TOOL` if it can't.
 in_weave() {
+  # The inline script checks that the image has the tools and busybox applets that we need, and then runs unshare.
   # shellcheck disable=SC2016 # The shell in the container expands these.
   exec docker exec -i "$container" sh -c 'for tool in busybox ip curl; do command -v $tool >/dev/null || { echo "missing $tool"; exit 0; }; done
 applets=$(busybox --list) || { echo failed busybox; exit 1; }

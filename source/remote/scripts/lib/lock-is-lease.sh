@@ -1,6 +1,10 @@
 # is_lease FILE: whether it is a plain file of this account, in a folder where no other user can replace it.
-# No console takes a file that another user put there, so we ignore it. Otherwise every user of the host could block the lock.
+# No console takes a file that another user put there, so we ignore it. Otherwise every user of the host could block the
+# lock.
 is_lease() {
+  # The file and its folder (`${1%/*}`) must be ours.
   [ -O "${1%/*}" ] && [ ! -L "$1" ] && [ -f "$1" ] && [ -O "$1" ] || return 1
+
+  # A folder that everybody can write to needs the sticky bit (-k). Our runtime folder is checked by `is_safe`.
   [ "${1%/*}" = "$runtime" ] || [ -k "${1%/*}" ] || case $(ls -ldL -- "${1%/*}") in d???????w*) return 1 ;; esac
 }

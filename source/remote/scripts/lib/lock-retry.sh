@@ -1,4 +1,5 @@
-# retry_flock DESCRIPTOR: tries for about 3 s to take an exclusive flock. Some versions of `sleep` take whole seconds only.
+# retry_flock DESCRIPTOR: tries for about 3 s to take an exclusive flock. Some versions of `sleep` take whole seconds
+# only.
 retry_flock() {
   tries=0
   until flock -n -x "$1"; do

@@ -1,6 +1,7 @@
 # For scripts in weave's image: tells a program that fails from a network that does.
 
-# program_failed NAME OUTPUT: prints `failed NAME` with the first line of what the program has said, and ends the script.
+# program_failed NAME OUTPUT: prints `failed NAME` with the first line of what the program has said, and ends the
+# script.
 program_failed() {
   printf '%s\n' "$2" | { read -r complaint; printf 'failed %s %s\n' "$1" "$complaint"; }
   exit 1

@@ -6,5 +6,7 @@
 for at in "$4" "$5"; do
   $prefix curl -q -sS -g --noproxy "*" --max-time "$(($1 * ${slowness:-1}))" -H "$2" -w "\n%{http_code} $at\n" "http://$at$3"
   code=$?
+
+  # 7 is curl's code for "could not connect".
   [ "$code" = 7 ] || break
 done

@@ -13,6 +13,7 @@ esac
 
 "$weave" "$@" || exit
 
+# Wait up to 10 s for the unit to finish stopping.
 for _ in 1 2 3 4 5 6 7 8 9 10; do
   [ "$(unit_property ActiveState)" = deactivating ] || break
   sleep 1

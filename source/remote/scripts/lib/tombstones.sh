@@ -12,12 +12,14 @@ exec </dev/null
 umask 077
 file=$state/reclaimed new=$state/.reclaimed.new
 
+# Removes the unfinished new file, and exits.
 fail() { rm -f -- "$new"; refuse 78 marks-unwritten "$file"; }
 
 # print_lines TEXT: prints the text with a line end, or nothing if it is empty.
 print_lines() { [ -z "$1" ] || printf '%s\n' "$1"; }
 
-# Replaces the file by $text, in one rename. The new file is read back first, since a write to a full disk may look successful.
+# Replaces the file by $text, in one rename.
+# The new file is read back first, since a write to a full disk may look successful.
 save() {
   print_lines "$text" 2>/dev/null >"$new"
   [ -f "$new" ] && [ "$(cat -- "$new")" = "$text" ] || fail

@@ -2,5 +2,5 @@
 
 . ./lib/reason.sh
 
-# has_sha256 FILE SHA256
+# has_sha256 FILE SHA256: whether the file has this checksum.
 has_sha256() { sum=$({ sha256sum || openssl dgst -sha256 -r; } 2>/dev/null <"$1"); [ "${sum%% *}" = "$2" ]; }

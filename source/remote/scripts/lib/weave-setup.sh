@@ -1,6 +1,7 @@
 # The start of each script that calls weave or Docker. Takes the first four arguments, and leaves the others.
 #
-# Arguments: the weave script, weave's control address, the environment file, the unit. `weaveSetupArguments` makes them.
+# Arguments: the weave script, weave's control address, the environment file, the unit. `weaveSetupArguments` makes
+#            them.
 # Sets:      $weave, $unit, $container (the name of weave's container), and the environment of the unit.
 
 . ./lib/export-settings.sh

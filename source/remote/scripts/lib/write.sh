@@ -63,6 +63,7 @@ write_file() {
   swap_in_new
 }
 
+# Read $size from the input.
 size=
 IFS= read -r size
 case $size in "" | *[!0-9]*) refuse 65 input-cut ;; esac

@@ -19,16 +19,18 @@ umask 077
 command -v flock >/dev/null || refuse no-flock
 is_safe "$state" || refuse record
 
-# `lock.running` stays flocked from the check until the command ends. A takeover needs the same flock, so nobody can take over
-# between check and run, and a retry never runs next to the first attempt.
+# `lock.running` stays flocked from the check until the command ends. A takeover needs the same flock, so nobody can
+# take over between check and run, and a retry never runs next to the first attempt.
 (: >>"$state/lock.running") 2>/dev/null || refuse record
 exec 8>>"$state/lock.running"
 retry_flock 8 || refuse busy
 
+# Check that the lease and the record are ours.
 holds_lease 2>/dev/null || refuse lease
 [ -e "$record" ] && IFS= read -r line <"$record" || refuse record
 case $line in "$prefix"*) ;; *) refuse record ;; esac
 
+# Note the name of the script, so that other consoles can tell what runs.
 shift 2
 printf '%s\n' "$1" >"$state/lock.running"
 name=$1 script=$2

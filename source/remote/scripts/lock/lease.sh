@@ -3,7 +3,8 @@
 #
 # Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.
 # Input:      our token on one line, then a number on a line for each heartbeat.
-# Output:     lines `weave-console-lease WORDS`: `held`, then `beat NUMBER` for each heartbeat, and `over`. Or one of those below.
+# Output:     lines `weave-console-lease WORDS`: `held`, then `beat NUMBER` for each heartbeat, and `over`. Or one of
+#             those below.
 # Exit codes: 69 no-flock; 75 busy TOKEN; 77 cannot, foreign-folder or foreign-file.
 
 runtime=$1 lease=$1/lock seconds=$2

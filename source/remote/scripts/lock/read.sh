@@ -1,8 +1,10 @@
-# Reads the lock of a peer: the lease, its last heartbeat, a fenced command that still runs, and the record. Changes nothing.
+# Reads the lock of a peer: the lease, its last heartbeat, a fenced command that still runs, and the record. Changes
+# nothing.
 #
 # Arguments: runtime folder, state folder, the lease files of other releases.
 # Input:     our token on one line, or an empty line.
-# Output:    `weave-console-lock 1`, lines `FIELD VALUE`, the record after `record follows`, and `weave-console-lock end`.
+# Output:    `weave-console-lock 1`, lines `FIELD VALUE`, the record after `record follows`, and
+#            `weave-console-lock end`.
 #            Without permission the field is `cannot`, never `lease free`.
 # Exit code: 0.
 
@@ -12,7 +14,7 @@ runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running
 . ./lib/lock-is-lease.sh
 . ./lib/lock-checksum.sh
 
-# emit FIELD VALUE
+# emit FIELD VALUE: prints a line of the output.
 emit() { printf "%s %s\n" "$1" "$2"; }
 finish() { emit weave-console-lock end; exit 0; }
 
@@ -40,6 +42,8 @@ shift 2
 newest= state=free
 for file in "$lease" "$@"; do
   is_lease "$file" || continue
+
+  # A shared flock succeeds (0) on a free lease, and fails (1) on one that is held.
   (exec flock -n -s 7) 7<"$file"
   case $? in
   0) [ -n "$newest" ] && [ ! "$file" -nt "$newest" ] || newest=$file ;;
@@ -56,6 +60,7 @@ if [ $state = busy ]; then
 fi
 [ -z "$newest" ] || emit_age "$newest" beat-age
 
+# A fenced command holds a flock on this file while it runs. Another reader may hold it briefly, so try three times.
 if [ -e "$running" ]; then
   (flock -n 7 || flock -n 7 || flock -n 7) 7<"$running" || { IFS= read -r first <"$running"; emit running "$first"; }
 fi

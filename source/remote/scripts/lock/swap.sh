@@ -1,7 +1,8 @@
 # Replaces the lock record, if it is the expected one and we hold the lease.
 #
 # Arguments: runtime folder, state folder, kind of the expected record.
-# Input:     one line each: our token, the value that goes with the kind, a line for `lock.log` (or empty), the new record.
+# Input:     one line each: our token, the value that goes with the kind, a line for `lock.log` (or empty), the new
+#            record.
 # Output and exit codes: see lib/lock-record.sh.
 
 runtime=$1 lease=$1/lock state=$2 record=$2/lock.json kind=$3
@@ -22,6 +23,7 @@ if [ "$kind" != own ]; then
   flock -n 6 || flock -n 6 || flock -n 6 || end running 75
 fi
 
+# Keep a copy of a record that is taken over. Then write the new one beside it, and rename it into place.
 [ "$kind" != exact ] || cp -f -- "$record" "$state/lock.before" || end failed 74
 printf "%s\n" "$new" | dd of="$state/lock.new" conv=fsync 2>/dev/null || { rm -f -- "$state/lock.new"; end failed 74; }
 [ -z "$note" ] || printf "%s\n" "$note" >>"$state/lock.log"

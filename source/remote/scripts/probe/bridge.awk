@@ -1,25 +1,34 @@
-# Part of probe.sh: joins the host's links, Docker's containers and weave's names into one line for each container on weave.
+# Part of probe.sh: joins the host's links, Docker's containers and weave's names into one line for each container on
+# weave.
 #
 # Variables: proc, the path of /proc; wants_no_bridge, whether weave runs with --no-bridged-fastdp.
-# Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a complete one.
-# Output:    `bridge STATE MTU`, `bridge-kind KIND` with fast datapath, `router-link NAME FAULT`, `vxlan-down NAME` and `conntrack COUNT MAX`.
-#            While a link has fallen back, `sleeve-since PEER TIME [recent]` and `container-mac NAME MAC,...`. Then, with `-` for none and `?` for not known:
-#              attached-container ID NAME METHOD LINK POLICY ADDRESS,... NAME,... REMOVED-NAME,...    LINK is `ok` or `FAULT:NAME`
+# Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a
+#            complete one.
+# Output:    `bridge STATE MTU`, `bridge-kind KIND` with fast datapath, `router-link NAME FAULT`, `vxlan-down NAME` and
+#            `conntrack COUNT MAX`.
+#            While a link has fallen back, `sleeve-since PEER TIME [recent]` and `container-mac NAME MAC,...`. Then,
+#            with `-` for none and `?` for not known:
+#              attached-container ID NAME METHOD LINK POLICY ADDRESS,... NAME,... REMOVED-NAME,...
+#                                                        LINK is `ok` or `FAULT:NAME`
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
 #              other-containers ID...                    they run without weave
 #              stopped-containers ID...
 #              unlisted-containers COUNT                 the attached ones beyond the first 1024
-#              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on this host
+#              foreign-name OWNER ADDRESS NAME           a name that this peer has added for an address that is not on
+#                                                        this host
 #              dns-entry OWNER ADDRESS NAME              for a change: every name of this peer, and `host-name ID NAME`
 #              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
 #              exposed-names NAME,...
 #              new-containers ID...                      the attached ones that have started within a minute
-#              unallocated-containers ID...              those of them with an address that weave has not allocated for them
-#            containers.awk adds more. The lines `ask-SUBJECT ...` are no facts. They tell bridge.sh what to ask, or to look at again.
+#              unallocated-containers ID...              those of them with an address that weave has not allocated for
+#                                                        them
+#            containers.awk adds more. The lines `ask-SUBJECT ...` are no facts. They tell bridge.sh what to ask, or to
+#            look at again.
 #
-# Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells the container
-# and its addresses, even while weave is stopped, and no program has to start for each container.
+# Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells
+# the container and its addresses, even while weave is stopped, and no program has to start for each container.
 
+# Returns the first line of a file, or "". As usual in awk, the parameters after two blanks are local variables.
 function first_line(file,  line) {
   line = ""
   getline line < file
@@ -27,21 +36,23 @@ function first_line(file,  line) {
   return line
 }
 
+# Returns a comma-separated list with one more item, unless it has that item already or is too long.
 function add(list, item) { return list == "" ? item : length(list) > 500 || index("," list ",", "," item ",") ? list : list "," item }
 
 function or_else(text, instead) { return text == "" ? instead : text }
 
+# Returns the byte with the index `at` of a hex string.
 function hex_byte(hex, at) {
   return (index("123456789ABCDEF", substr(hex, at * 2 + 1, 1))) * 16 + index("123456789ABCDEF", substr(hex, at * 2 + 2, 1))
 }
 
-# /proc/PID/net/route has addresses in the byte order of the processor.
+# Returns an IPv4 address in hex as a number. /proc/PID/net/route has addresses in the byte order of the processor.
 function hex_address(hex, is_reversed,  at, sum) {
   for (at = 0; at < 4; at++) sum = sum * 256 + hex_byte(hex, is_reversed ? 3 - at : at)
   return sum
 }
 
-# Some builds of busybox have no logarithms.
+# Returns the prefix length of a network of this size. It loops, since some builds of busybox have no logarithms.
 function prefix_length(addresses_in_it,  bits) {
   for (bits = 32; addresses_in_it > 1; bits--) addresses_in_it /= 2
   return bits
@@ -59,6 +70,7 @@ function container_of(pid,  file, line, count, part, id) {
 
 # Returns the local addresses of a process that are in a network of its link `ethwe`.
 function addresses_of(pid,  file, line, field, count, start, size, is_reversed, address, octet, number, at, list) {
+  # Collect the networks of the direct routes on that link. Fields: 1 link, 2 destination, 3 gateway, 8 mask.
   file = proc "/" pid "/net/route"
   while ((getline line < file) > 0) {
     split(line, field)
@@ -68,6 +80,8 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
     size[count] = 4294967296 - hex_address(field[8], is_reversed)
   }
   close(file)
+
+  # Find the local addresses in these networks. The file has a line `|-- ADDRESS`, and then `/32 host LOCAL`.
   file = proc "/" pid "/net/fib_trie"
   while (count && (getline line < file) > 0) {
     split(line, field)
@@ -82,6 +96,7 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
   return list
 }
 
+# Reads a line of `ip -o link show`.
 # The link `datapath` is only the host's own port, and may be down. Without a bridge, weave calls the datapath `weave`.
 function read_link(  name, fault, id) {
   name = $2
@@ -96,12 +111,15 @@ function read_link(  name, fault, id) {
   if (name ~ /^vethw(epl|l|e-bridge)/ && $0 !~ / master weave /) fault = "off-bridge"
   if (name ~ /^vethwe-(bridge|pcap|datapath)$/ && fault != "") print "= router-link", name, fault
   if (name == "vethwe-bridge") has_router_link = 1
+
+  # The links of containers: those made by the plugin, then those made by weave itself.
   if (name ~ /^vethwl/) endpoint_link[substr(name, 7)] = fault == "" ? "ok" : fault ":" name
   if (name !~ /^vethwepl[0-9]+$/ || (id = container_of(substr(name, 9))) == "") return
   link[id] = fault == "" ? "ok" : fault ":" name
   addresses[id] = addresses_of(substr(name, 9))
 }
 
+# Reads a line `CONTAINER ENDPOINT ADDRESS` about a container on a network of weave's plugin.
 function read_endpoint(  id, size) {
   id = substr($1, 1, 12)
   by_plugin[id] = 1
@@ -121,6 +139,7 @@ function read_allocations(  word, count, at, id) {
 # Notes that these addresses are in use here, or are kept for a container that has just stopped.
 function hold(list,  item, count) { for (count = split(list, item, ","); count > 0; count--) { sub(/\/.*/, "", item[count]); is_held[item[count]] = 1 } }
 
+# Whether a container has an address that weave has not allocated for it.
 function has_unallocated(id,  item, count) {
   if (id in by_plugin || !known["allocated"]) return 0
   for (count = split(addresses[id], item, ","); count > 0; count--) {
@@ -130,6 +149,7 @@ function has_unallocated(id,  item, count) {
   return 0
 }
 
+# Prints an attached container. A new one with a faulty link may still be attaching, so bridge.sh looks at it again.
 function print_container(id,  method, is_doubtful, kind) {
   listed = listed " " id
   if (id in is_new) new_ids = new_ids " " id
@@ -141,7 +161,7 @@ function print_container(id,  method, is_doubtful, kind) {
     or_else(addresses[id], "-"), known["names"] ? or_else(names[id], "-") : "?", or_else(removed_names[id], "-")
 }
 
-# The count tells whether the list is whole.
+# Prints this peer's names in weaveDNS, and their count, which tells whether the list is whole.
 function print_dns_entries(  entry, word, count) {
   for (entry in entries) if (++count <= 4 * MOST && split(entry, word, " "))
     print "= dns-entry", (word[1] ~ /^[0-9a-f]+$/ ? substr(word[1], 1, 12) : word[1]), word[2], word[3]
@@ -151,15 +171,23 @@ function print_dns_entries(  entry, word, count) {
 # A bridge has no more ports than this. The limits keep the output small enough, whatever a host says.
 BEGIN { MOST = 1024 }
 { sub(/\r$/, "") }
+
+# A section begins, or is confirmed as complete.
 $1 == "@" { section = $2; begun[$2] = 1; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
 section == "links" { read_link() }
+
+# A name in weaveDNS: `OWNER TOMBSTONE NAME ADDRESS`. TOMBSTONE is 0 unless the name was removed.
 section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
   id = substr($1, 1, 12)
   sub(/\.$/, "", $3)
   if ($2 == 0) { names[id] = add(names[id], $3); entries[$1 " " $4 " " $3] = $4 }
   else removed_names[id] = add(removed_names[id], $3)
 }
+
+# A line of weave's log: `TIME ... ->[PEER(NICKNAME)] using sleeve|fastdp`. The last one about a peer counts.
 section ~ /transports$/ && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 (section == "transports" ? "" : " recent") : "" }
+
+# Details of containers and networks. Containers are keyed by their short id, the first 12 digits.
 section == "host-names" && NF == 2 && substr($1, 1, 12) in names { print "= host-name", substr($1, 1, 12), $2 }
 section == "macs" && NF >= 3 { macs[substr($1, 1, 12)] = add(macs[substr($1, 1, 12)], $3) }
 section == "allocated" { read_allocations() }
@@ -167,6 +195,8 @@ section == "networks" { plugin_networks[$1] = 1 }
 section == "endpoints" && NF == 3 { read_endpoint() }
 section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add(addresses[$1], $at) }
 section == "policies" { policy[substr($1, 1, 12)] = or_else($2, "no") }
+
+# A line of `docker ps -a`: id, names, quoted command, status and networks.
 section == "running" && $1 ~ /^[0-9a-f]+$/ {
   listed_name = $1
   # A container with legacy links has further names, with a slash.
@@ -175,12 +205,15 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
   running[++total] = $1
   name_of[$1] = listed_name
   if (listed_name == router) router_id = $1
+
+  # "New" is up for less than a minute, "young" for less than 5 s. Weave's proxy puts /w/w before the command.
   if ($0 ~ /" Up [^"]*second[^"]*$/) is_new[$1] = 1
   if ($3 ~ /^"\/w\/w/) by_proxy[$1] = 1
   if ($0 ~ /" Up (Less than a second|[1-4] seconds?)/) is_young[$1] = 1
 }
 
 END {
+  # The bridge, the links that have fallen back, and the connection tracking table.
   kind = has_datapath ? "bridged_fastdp" : has_vxlan || (wants_no_bridge && !has_router_link) ? "fastdp" : ""
   if (!known["links"]) print "! bridge failed ip link"
   else if (bridge == "") print "= bridge missing"
@@ -190,11 +223,15 @@ END {
   for (peer in sleeve_since) if (sleeve_since[peer] != "") print "= sleeve-since", peer, sleeve_since[peer]
   count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
   if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
+
+  # Without complete lists, say nothing about containers.
   if (!known["running"]) { print "! containers unlisted"; exit }
   if (!known["links"]) { print "! containers failed ip link"; exit }
   if (begun["endpoints"] && !known["endpoints"]) { print "! containers failed docker network"; exit }
   if (total && first_line(proc "/1/cgroup") == "") { print "! containers links-hidden"; exit }
   print "= containers-known yes"
+
+  # The running containers. One with a link or an address is attached.
   for (at = 1; at <= total; at++) {
     id = running[at]
     if (link[id] addresses[id] != "") {
@@ -210,6 +247,8 @@ END {
     suspects = suspects " " id
     if (id in is_new) print "ask-later"
   }
+
+  # The remaining lists of containers, names and addresses.
   for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
   if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "ask-name", entry
   if (begun["host-names"] && known["names"]) print_dns_entries()
@@ -225,6 +264,8 @@ END {
   for (at = 1; at <= stopped_total; at++) print_unattached(stopped_id[at], stopped_name[stopped_id[at]], stopped_state[stopped_id[at]])
   # Weave opens its ports and creates its network a moment after its start.
   if (router_id != "" && !(router_id in is_young)) { print_docker_faults(); print_dns_listeners() }
+
+  # What bridge.sh must still ask Docker.
   if (suspects != "") print "ask-unlinked" suspects
   if (listed != "") print "ask-name-servers" listed
   if (maybe_failed != "") print "ask-failures" maybe_failed

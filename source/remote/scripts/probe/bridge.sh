@@ -6,9 +6,12 @@ rules_awk=$(cat ./lib/rules.awk)
 firewall_awk=$(cat ./probe/firewall.awk)
 list_rules=$(cat ./probe/rules.sh)
 
-# running_option NAME: sets $value to the value of an option that the weave script has given to the router. The last one counts.
+# running_option NAME: sets $value to the value of an option that the weave script has given to the router.
+# The last one counts.
 running_option() {
   value=
+
+  # $config has a line `- WORD` for each argument. The option is `--NAME=VALUE`, or `--NAME` and then `VALUE`.
   case $config in
   *"$nl- --$1="*) value=${config##*"$nl- --$1="} ;;
   *"$nl- --$1$nl- "*) value=${config##*"$nl- --$1$nl- "} ;;
@@ -52,7 +55,8 @@ list_plugin_networks() {
   [ $code = 0 ] && { [ -z "$networks" ] || $docker network inspect -f "$ENDPOINTS_FORMAT" $networks; } && printf '\n@ endpoints-known\n'
 }
 
-# Prints the input of bridge.awk. The links come before the containers, so that one that stops in between is in neither list.
+# Prints the input of bridge.awk.
+# The links come before the containers, so that one that stops in between is in neither list.
 list_links_and_containers() {
   echo '@ links'
   links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
@@ -70,7 +74,8 @@ list_links_and_containers() {
   [ -n "$state$listed" ] && $docker ps --format "$RUNNING_FORMAT" -a && echo '@ running-known'
 }
 
-# Prints the further input of bridge.awk while a link has fallen back: since when, and the MAC addresses by which flows name containers.
+# Prints the further input of bridge.awk while a link has fallen back: since when, and the MAC addresses by which
+# flows name containers.
 list_fallback_details() {
   echo '@ transports'
   $docker logs -t --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
@@ -80,7 +85,8 @@ list_fallback_details() {
   $docker exec "$container" weaveutil container-addrs weave $($docker ps -q) && echo '@ macs-known'
 }
 
-# Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every container.
+# Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every
+# container.
 list_container_details() {
   case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env $settings "$weave" ps; } ;; esac
   echo '@ policies'
@@ -94,10 +100,13 @@ let_settle() {
   later_links=$(ip -o link show) || later_links=unknown
 }
 
-# confirm_link FAULT:NAME WORD...: prints a new container, with the fault of its link only if that lasts. Weave creates a link down.
+# confirm_link FAULT:NAME WORD...: prints a new container, with the fault of its link only if that lasts.
+# Weave creates a link down.
 confirm_link() {
   let_settle
   link_state=$1 link_line=${later_links#*" ${1#*:}@"}
+
+  # Find the link in the second listing. It may be gone by now, or up and on the bridge.
   case $later_links in
   unknown) ;;
   "$link_line") link_state='?' ;;
@@ -108,13 +117,15 @@ confirm_link() {
   emit attached-container "$first_words $link_state $*"
 }
 
-# confirm_name OWNER ADDRESS NAME: prints a name without a container if weave still has it. Its container may just have ended.
+# confirm_name OWNER ADDRESS NAME: prints a name that has no container, if weave still has it when asked again. Its
+# container may just have ended.
 confirm_name() {
   [ -n "$later_names" ] || later_names=$nl$(ask_router "$DNS_NAMES_PATH") || later_names=unknown
   case $later_names in unknown | *"$nl$1 0 $3. $2"*) emit foreign-name "$*" ;; esac
 }
 
-# confirm_unlinked ID...: a container that is just stopping has no link either. Docker answers about it only when it has stopped.
+# confirm_unlinked ID...: prints the containers that really run without a weave link.
+# One that is just stopping has no link either, but Docker answers about it only when it has stopped.
 confirm_unlinked() {
   $docker inspect -f "$PROCESS_FORMAT" --type container "$@" | while read -r id pid; do
     devices=$($as_root cat "$root/proc/$pid/net/dev") || continue
@@ -122,7 +133,8 @@ confirm_unlinked() {
   done
 }
 
-# inspect_briefly FORMAT ID...: Docker doesn't answer about a container that waits for an address, and is not slow for that.
+# inspect_briefly FORMAT ID...: `docker inspect` with a short time limit, whose expiry is not reported.
+# Docker doesn't answer about a container that waits for an address, and that doesn't mean that Docker is slow.
 inspect_briefly() {
   format=$1
   shift
@@ -135,7 +147,8 @@ emit_name_servers() {
     awk 'NF == 2 { ids[$2] = ids[$2] " " substr($1, 1, 12) } END { for (servers in ids) print "= name-servers", servers ids[servers] }'
 }
 
-# emit_failures ID...: prints those that Docker could not start. An error of the runtime may quote a command, so it stays here.
+# emit_failures ID...: prints those that Docker could not start.
+# An error of the runtime may quote a command, so it stays here.
 emit_failures() {
   inspect_briefly "$FAILURE_FORMAT" "$@" | while read -r id policy error; do
     case $error in
@@ -159,6 +172,7 @@ emit_weave_dns() {
 
 # Prints the bridge, the connection tracking table and the containers on the weave network.
 emit_bridge() {
+  # awk needs root only where /proc hides the processes of other users.
   as_root=
   [ ! -d "$root/proc/self" ] || [ -r "$root/proc/1/cgroup" ] || as_root=$sudo
   case $config in *"$nl- --no-bridged-fastdp$nl"*) no_bridge=1 ;; *) no_bridge=0 ;; esac
@@ -168,6 +182,8 @@ emit_bridge() {
   text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
     -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=
   [ -n "$text" ] || { emit_unknown bridge failed awk; emit_unknown containers failed awk; return; }
+
+  # Go through awk's output by lines: answer its `ask-` lines, and pass on the facts.
   IFS=$nl
   set -- $text
   unset IFS

@@ -14,19 +14,22 @@ password=
 redact_awk=$(cat ./probe/redact.awk)
 redact_awk=$AWK_PATTERNS$nl$redact_awk$nl
 
-# has PROGRAM
+# has PROGRAM: whether it is installed.
 has() { command -v "$1" >/dev/null; }
 
 # Sets $now to the uptime in hundredths of a second, without starting a program. It is 0 where there is no /proc.
 read_uptime() { read -r now _ </proc/uptime || now=0.00; now=$((${now%.*} * 100 + 1${now#*.} - 100)); }
 
-# Sets $uid, and $pace to the hundredths of a second that this small program takes. A slow start counts only three times in a row.
+# Sets $uid, and $pace to the hundredths of a second that this small program takes.
+# A slow start counts only three times in a row.
 pace=999999
 for _ in 1 2 3; do
   read_uptime; began=$now; uid=$(id -u); read_uptime
   [ $((now - began)) -ge "$pace" ] || pace=$((now - began))
   [ "$pace" -ge 3 ] || break
 done
+
+# Read the load, and count the processors.
 load= processors=0
 read -r load _ </proc/loadavg
 while read -r word _; do case $word in cpu) ;; cpu*) processors=$((processors + 1)) ;; *) break ;; esac; done </proc/stat
@@ -35,11 +38,14 @@ printf '\n= pace %s %s %s\n' "$pace" "$load" "$processors"
 
 # The factor for all time limits, and the prefixes for commands that could hang.
 : "${slowness:=1}"
+
+# On a slow host, raise the factor to $pace, but not beyond 10.
 [ "$pace" -lt 3 ] || [ "$pace" -le "$slowness" ] || [ "$slowness" -ge 10 ] || slowness=$((pace < 10 ? pace : 10))
 timeout= long_timeout=
 ! has timeout || timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"
 
-# timed NAME COMMAND...: runs a command that has a time limit, and tells if it ran out. Descriptor 3 is the output of the probe.
+# timed NAME COMMAND...: runs a command that has a time limit, and tells if it ran out.
+# Descriptor 3 is the output of the probe.
 timed() {
   timed_name=$1
   shift
@@ -49,6 +55,7 @@ timed() {
   return $timed_code
 }
 
+# The command that computes a sha256.
 if has sha256sum; then sha256=sha256sum
 elif has openssl; then sha256='openssl dgst -sha256 -r'
 else sha256='shasum -a 256'; fi
@@ -86,14 +93,16 @@ emit_secret() {
   emit "$1" "$name $digest"
 }
 
-# can_access r|w PATH: asks the shell's own `test`. sudo would run the program, and that of uutils looks only at the mode,
-# even for root.
+# can_access r|w PATH: asks the shell's own `test`. sudo would run the program, and that of uutils looks only at the
+# mode, even for root.
 # shellcheck disable=SC2016 # The inner shell expands these.
 can_access() { if [ -z "$sudo" ]; then test "-$1" "$2"; else $sudo sh -c 'test "-$1" "$2"' may "$1" "$2"; fi; }
 
 # path_exists PATH: returns 0 if it exists, 1 if it doesn't, and 2 if this user may not look.
 path_exists() {
   $sudo test -e "$1" && return 0
+
+  # Find the nearest folder above it that exists, and see whether this user may enter it.
   dir=$1
   until [ -e "$dir" ]; do case $dir in */*) dir=${dir%/*}; dir=${dir:-/} ;; *) dir=. ;; esac; done
   [ -n "$sudo" ] || [ -x "$dir" ] || return 2

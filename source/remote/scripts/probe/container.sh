@@ -1,7 +1,7 @@
 # Part of probe.sh: reads the container of weave.
 
-# Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are called as the
-# unit calls them. $plain_docker is that command without sudo and a time limit.
+# Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are
+# called as the unit calls them. $plain_docker is that command without sudo and a time limit.
 use_unit_settings() {
   settings= container=weave
   # Most hosts set none of them, which saves the programs of the filter.
@@ -9,6 +9,8 @@ use_unit_settings() {
   *DOCKER* | *IPTABLES_* | *WEAVE_[VHC]* | *WEAVE_PORT*)
     settings=$({ printf %s "$unit_text" | unit_variables; printf %s "$env_text"; } | weave_settings) ;;
   esac
+
+  # Pick out the container's name, and the variables that say how to reach Docker.
   docker=
   for word in $settings; do
     case $word in WEAVE_CONTAINER_NAME=?*) container=${word#*=} ;; DOCKER_[HCT]*) docker="$docker $word" ;; esac
@@ -19,7 +21,8 @@ use_unit_settings() {
   docker="timed docker $sudo $timeout $plain_docker"
 }
 
-# Prints the state of the container, or why there is none. Sets $state (JSON) and $config (a line for each argument and variable).
+# Prints the state of the container, or why there is none.
+# Sets $state (JSON) and $config (a line for each argument and variable).
 # If it lists the containers, it sets $containers and $listed.
 emit_container() {
   if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
@@ -27,9 +30,13 @@ emit_container() {
   state=$($docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
   code=$? config=$nl${state#*"$nl"}
   state=${state%%"$nl"*}
+
+  # These are the exit codes of a command that `timeout` has ended.
   case $code in 124 | 137 | 143) emit_unknown container docker-slow; return ;; esac
   emit_docker_version &
   if [ "$code" = 0 ]; then emit container "$state"; emit_running_password; emit_running_arguments; return; fi
+
+  # `docker inspect` has failed. Find out whether the container is absent, or Docker can't be asked.
   if containers=$($docker ps -a --format '{{.Names}}'); then
     listed=yes
     if has_container "$container"; then emit_unknown container inspect-failed "$code"
@@ -43,6 +50,7 @@ emit_container() {
 # has_container NAME: whether it is in $containers.
 has_container() { case $nl$containers$nl in *"$nl$1$nl"*) ;; *) return 1 ;; esac; }
 
+# Whether weave's container runs.
 is_running() { case $state in *'"Running":true'* | *'"Status":"running"'*) ;; *) return 1 ;; esac; }
 
 # Prints the digest of the WEAVE_PASSWORD with which weave runs, unless an argument overrides that.
@@ -58,10 +66,12 @@ emit_running_password() {
   emit running-password-digest "$digest"
 }
 
-# Prints the arguments of the container in one line, without secrets. `container-arguments` is compared with the files while
-# weave runs. `running-arguments` tells the peers where no unit launches weave.
+# Prints the arguments of the container in one line, without secrets. `container-arguments` is compared with the
+# files while weave runs. `running-arguments` tells the peers where no unit launches weave.
 emit_running_arguments() {
   case $config in *"$nl- "*) ;; *) return ;; esac
+
+  # The unit doesn't show the peers if a script or a `$(...)` supplies them, or if it doesn't launch weave.
   case $launcher$parsed in *Script* | *\$\(* | *'program '*) tells_peers=yes ;; *) tells_peers= ;; esac
   [ -n "$launcher" ] || tells_peers=yes
   [ -n "$tells_peers" ] || is_running || return

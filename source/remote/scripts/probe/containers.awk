@@ -1,25 +1,31 @@
-# Part of bridge.awk, whose input and variables it shares: what keeps containers off the network, or from their name server.
+# Part of bridge.awk, whose input and variables it shares: what keeps containers off the network, or from their name
+# server.
 #
-# Variables: router and router_pid, the name and the process of weave's container; has_plugin, whether weave runs its Docker plugin.
+# Variables: router and router_pid, the name and the process of weave's container; has_plugin, whether weave runs its
+#            Docker plugin.
 # Output:    unattached-container ID NAME STATE    STATE is running, starting, created or stopped
 #            docker-fault stale-socket | no-network | no-data ROUTER
 #            dns-listeners ADDRESS...              where the host has UDP port 53 open, in the notation of /proc/net/udp
 
+# Whether a container is part of weave: the router, or one of its data containers.
 function is_weaves_own(name) { return name == router || name == router "db" || index(name, router "volumes-") == 1 }
 
+# Prints a container that is not on the weave network.
 function print_unattached(id, name, state) {
   # Stopped containers may be thousands. Docker lists the newest first.
   if (!is_weaves_own(name) && ++unattached[state] <= 200) print "= unattached-container", id, name, state
 }
 
-# Whether the current line of `docker ps` has a network of weave's plugin. The network `weave` counts even while it is missing.
+# Whether the current line of `docker ps` has a network of weave's plugin.
+# The network `weave` counts even while it is missing.
 function is_on_plugin_network(  count, network) {
   for (count = split(substr($NF, 4), network, ","); count > 0; count--)
     if (network[count] == "weave" || network[count] in plugin_networks) return 1
   return 0
 }
 
-# Reads a line of `docker ps` about a container that doesn't run. After a failed start, the exit code is 126 to 128, or still 255.
+# Reads a line of `docker ps` about a container that doesn't run.
+# After a failed start, the exit code is 126 to 128, or still 255.
 function read_stopped(name,  is_created, uses_plugin) {
   if (name == router "db") has_data = 1
   is_created = $0 ~ /" Created[^"]*$/
@@ -42,12 +48,14 @@ function has_stale_socket(  file, line, field, is_stale) {
   return is_stale
 }
 
+# Prints what weave lacks in Docker: a working socket, the plugin's network, or its data container.
 function print_docker_faults() {
   if (has_stale_socket()) print "= docker-fault stale-socket"
   if (has_plugin && known["networks"] && !("weave" in plugin_networks)) print "= docker-fault no-network"
   if (!has_data) print "= docker-fault no-data", router
 }
 
+# Returns the addresses in a socket table of /proc that listen on port 53, which is 0035 in hex.
 function dns_listeners(file,  line, field, list) {
   while ((getline line < file) > 0) {
     split(line, field)

@@ -1,8 +1,7 @@
-# Part of probe.sh: parses an environment file like systemd (src/basic/env-file.c), and removes everything that may be secret:
-# - the text of comments and of lines that can't be parsed,
-# - the names of variables, except common ones and those in `used`,
-# - their values, except the plain ones of weave's own variables and of those in `values`,
-# - in PEERS and the variables in `lists`: all but peers and harmless options.
+# Part of probe.sh: parses an environment file like systemd (src/basic/env-file.c), and removes everything that may be
+# secret: - the text of comments and of lines that can't be parsed, - the names of variables, except common ones and
+# those in `used`, - their values, except the plain ones of weave's own variables and of those in `values`, - in PEERS
+# and the variables in `lists`: all but peers and harmless options.
 #
 # Needs:  redact.awk, and the variables `used`, `values` and `lists`, which unit.awk has found.
 # Input:  the file.
@@ -24,13 +23,19 @@ function end_assignment(  name, bytes, removed, sign) {
   bytes = key "=" value
   gsub("[\302-\337][\200-\277]|(\340[\240-\277]|[\341-\354\356\357][\200-\277]|\355[\200-\237])[\200-\277]|(\360[\220-\277]|[\361-\363][\200-\277]|\364[\200-\217])[\200-\277][\200-\277]", "", bytes)
   if (bytes ~ "[\200-\377]") print "flaw not-utf-8 " began
+
+  # Replace a name that may itself be a secret.
   name = toupper(key)
   if (!is_common_name(key) && (name ~ /[ \t]/ || !contains(used, name))) name = key = name_alias(key)
   if (!commented) meant = value
   sub(/[ \t]+$/, "", meant)
+
+  # Decide what to show: a list without its secrets, a harmless value, or a placeholder. `sign` is the quote around it.
   if (is_list(name, meant, contains(lists, name))) { sign = "\""; raw = peers[name] = redact_list(meant); removed = unlisted; commented = commented || has_comment }
   else if (value == "" || is_safe_variable(name, meant, contains(values, name))) { raw = meant; sign = raw ~ /^[A-Za-z0-9_.,:\/-]*$/ ? "" : "\047" }
   else { raw = "(removed)"; removed = value }
+
+  # Note the flaws and the secret by name, so that the last assignment wins.
   if (name ~ /^[A-Z_][A-Z0-9_]*$/) {
     lost[name] = hidden; remarks[name] = commented ? began : 0
     gsub(/\n/, "\\n", removed)
@@ -45,6 +50,12 @@ function end_assignment(  name, bytes, removed, sign) {
 { text = text $0 "\n" }
 
 # systemd's state machine, a character at a time. `hides` is a flaw by which systemd may overlook the next assignment.
+# The states:
+#   prekey, key          before and in the name
+#   prevalue, value      before and in an unquoted part of the value
+#   single, double       inside quotes (\047 is the single quote)
+#   escape, doublescape  after a backslash, outside and inside double quotes
+#   comment              in a comment line
 END {
   if (substr(text, 1, 3) == "\357\273\277") { text = substr(text, 4); hides = "byte-order-mark 1" }
   row = 1; state = "prekey"; size = length(text)
@@ -65,6 +76,7 @@ END {
       if (newline) { shown = shown c; state = "prekey" }
     } else if (newline && (state == "prevalue" || state == "value")) { end_assignment(); state = "prekey" }
     else {
+      # Inside a value. To systemd, a `#` here is part of the value, although the author meant a comment.
       if (c == "#" && !commented && raw ~ /[ \t]$/ && (state == "prevalue" || state == "value")) { commented = 1; meant = value }
       raw = raw c
       if (state == "prevalue") {
@@ -82,8 +94,12 @@ END {
       if (state == "single" || state == "double") kept = length(value)
     }
   }
+
+  # The file may end in the middle of an assignment.
   if (state == "key") shown = shown "(unparsable line)\n"
   else if (state != "prekey" && state != "comment") end_assignment()
+
+  # Print the results.
   for (variable in peers) print "peers " peers[variable]
   for (variable in lost) if (lost[variable] != "") print "flaw " lost[variable] " " variable
   for (variable in remarks) if (remarks[variable]) print "flaw trailing-comment " remarks[variable] " " variable

@@ -5,8 +5,8 @@ environment_awk=$(cat ./probe/environment.awk)
 # The content of the files whose settings count for Docker and weave.
 env_text=
 
-# read_file KIND PATH: begins the facts of a file, and sets $content to its first bytes and a dot. Fails if the file is missing,
-# or if this user may not look for it. For a change, it also prints the file as it is.
+# read_file KIND PATH: begins the facts of a file, and sets $content to its first bytes and a dot.
+# Fails if the file is missing, or if this user may not look for it. For a change, it also prints the file as it is.
 read_file() {
   real=$2
   emit file "$1 $2"
@@ -20,12 +20,16 @@ read_file() {
   1)
     emit_unknown environment missing
     [ -n "$extras" ] || return 1
+    # A missing file can be created if the nearest existing folder above it is writable.
     dir=${real%/*}
     while [ -n "$dir" ] && ! $sudo test -e "$dir"; do dir=${dir%/*}; done
     ! can_access w "$dir/" || emit file-writable yes
     return 1 ;;
   2) emit_unknown environment unreadable; return 1 ;;
   esac
+
+  # The dot keeps the shell from dropping line ends at the end. One byte more than 64 KiB shows that a file is too
+  # long.
   content=$($sudo test -f "$real" && $sudo head -c 65537 -- "$real" && printf .)
   [ -z "$extras" ] || emit_file_content
   return 0
@@ -55,6 +59,8 @@ emit_env_file() {
   content=$(printf %s "${content%.}" |
     awk -v lists="$list_vars" -v values="$value_vars" -v used="$used_vars" -v salt="$salt" "$redact_awk$environment_awk") ||
     { emit_unknown environment failed awk; return; }
+
+  # Go through awk's output by lines. Secrets leave the host only as digests.
   IFS=$nl
   for line in $content; do
     unset IFS
@@ -70,6 +76,7 @@ emit_env_file() {
 
 # Prints each environment file once: those of the unit, that of the config, and those of `--environment`.
 emit_env_files() {
+  # Collect the unit's files from its lines `EnvironmentFiles=PATH (...)`, and expand their wildcards.
   files=
   IFS=$nl
   for line in $unit_state; do
@@ -82,6 +89,8 @@ emit_env_files() {
   # If the unit has files, only a change reads a file that is merely expected.
   [ -n "$find_file" ] && [ -n "$files" ] && [ -z "$extras" ] || files=$files$env_file$nl
   [ -n "$find_file" ] || emit configured-file "$env_file"
+
+  # Print each file, and skip those already seen.
   seen=$nl
   for file in $files$more_env_files; do
     unset IFS

@@ -9,18 +9,23 @@ emit_fence_state() {
   case $? in 0) emit running no ;; 1) emit running yes ;; esac
 }
 
-# Prints the unit, its drop-ins and the files of `--unit-file` as they are, and whether the host has each thing of `--needs`.
+# Prints the unit, its drop-ins and the files of `--unit-file` as they are, and whether the host has each thing of
+# `--needs`.
 emit_unit_files() {
   emit unit-reload "$needs_reload"
   for file in $dropins; do case $file in "$root"/etc/* | *"/$unit.d/"*) read_file unit "$file" ;; esac; done
   for file in $more_unit_files; do case " $dropins " in *" $root$file "*) ;; *) read_file unit "$root$file" ;; esac; done
   emit file end
+
+  # A need is a path, or the name of a unit.
   for need in $needs; do
     case $need in
     /*) $sudo test -e "$root$need" ;;
     *) loaded=$(timed systemctl $timeout systemctl show "$need" -p LoadState) || continue; [ "$loaded" = LoadState=loaded ] ;;
     esac && emit has "yes $need" || emit has "no $need"
   done
+
+  # The unit file itself, if it is readable and no longer than 64 KiB.
   [ -n "$fragment" ] && $sudo test -f "$fragment" && can_access r "$fragment" || return
   content=$($sudo head -c 65537 -- "$fragment"; printf .)
   [ ${#content} -le 65537 ] || return

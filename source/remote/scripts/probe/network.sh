@@ -11,6 +11,7 @@ emit_addresses() {
   done
 }
 
+# Prints the addresses and the routes of the host.
 emit_routes() {
   emit_addresses
   if ! has ip; then emit_unknown routes no-tool ip
@@ -18,11 +19,13 @@ emit_routes() {
   else emit_unknown routes failed 'ip route list'; fi
 }
 
-# resolve NAME: sets $address, and returns 2 if weave won't find the name. Weave has Go's own resolver: it asks /etc/hosts and DNS,
-# never mDNS or LDAP. musl's getent has no `-s`, and no other sources either.
+# resolve NAME: sets $address, and returns 2 if weave won't find the name. Weave has Go's own resolver: it asks
+# /etc/hosts and DNS, never mDNS or LDAP. musl's getent has no `-s`, and no other sources either.
 resolve() {
   address=$($timeout getent -s files ahosts "$1") || address=$($timeout getent -s dns ahosts "$1")
   code=$?
+
+  # getent exits with 1 or 64 if it doesn't know `-s`, and with 2 if the name is not found.
   case $code in
   1 | 64) address=$($timeout getent ahosts "$1"); code=$? ;;
   2) address=$($timeout getent ahosts "$1") ;;
@@ -37,6 +40,7 @@ resolve_peers() {
   [ -n "$timeout$extras" ] && has getent || return
   count=0 option=
   for entry in $1; do
+    # Skip the values of options, the options themselves, words that are no host names, and IP addresses.
     case " $VALUE_OPTIONS " in *" ${option#-} "*) option=; continue ;; esac
     case $entry in -*) option=${entry#-}; continue ;; *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
     name=${entry%%:*}
@@ -68,13 +72,17 @@ try_connect() {
   if reply=$(exec 2>&1; $timeout "$@"); then echo open; else why_closed "$? $reply"; fi
 }
 
-# port_state HOST PORT: prints open, refused, unreachable, timeout or unknown, by the first of curl, bash and nc that can tell.
+# port_state HOST PORT: prints open, refused, unreachable, timeout or unknown, by the first of curl, bash and nc
+# that can tell.
 port_state() {
   case $1 in *:*) url="telnet://[$1]:$2" ;; *) url=telnet://$1:$2 ;; esac
-  # curl looks at telnet options only when it is connected. So an unknown one makes it hang up at once, with exit code 48.
+  # curl looks at telnet options only when it is connected.
+  # So an unknown one makes it hang up at once, with exit code 48.
   reply=$(exec 2>&1; $timeout curl -q -gsv --noproxy '*' -m $((3 * slowness)) -t HANG=UP -w '\nconnected-after %{time_connect}\n' "$url")
   code=$?
   case $reply in *'connected-after '*) took=${reply##*connected-after }; took=${took%%"$nl"*} ;; *) took= ;; esac
+
+  # curl's other exit codes: 28 timed out, 6 name not resolved, 7 could not connect. A time above zero means connected.
   case "$code $took" in
   '48 '* | *' '*[1-9]*) echo open; return ;;
   '28 0'*) echo timeout; return ;;
@@ -98,7 +106,8 @@ emit_reach() {
   [ "$3" != - ] || return 0
   reach=$(port_state "$2" "$3")
   emit reaches "$reach $1"
-  # Where weave doesn't run yet, a packet to the UDP port of fast datapath is refused if it gets there. Hosts limit such answers.
+  # Where weave doesn't run yet, a packet to the UDP port of fast datapath is refused if it gets there.
+  # Hosts limit such answers.
   # shellcheck disable=SC2016 # bash expands these.
   [ "$reach" != refused ] || case $(exec 2>&1; $long_timeout bash -c 'exec 3<>"/dev/udp/$0/$1"
 for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in

@@ -1,8 +1,8 @@
 # Part of probe.sh: functions that remove secrets from variables and from the arguments of `weave launch`.
 # host/files/redaction.ts decides in the same way for a diff. Runs on mawk, gawk and busybox awk.
 #
-# Needs the variable `salt`, and the functions of AWK_PATTERNS, such as `is_peer` and `takes_value`. Each of them tests a text
-# against one pattern of weave/harmless-patterns.ts; read-host.ts has the list.
+# Needs the variable `salt`, and the functions of AWK_PATTERNS, such as `is_peer` and `takes_value`. Each of them tests
+# a text against one pattern of weave/harmless-patterns.ts; read-host.ts has the list.
 # As usual in awk, the parameters after two blanks are local variables.
 
 # Whether a word is an option that is not known to be harmless.
@@ -41,7 +41,8 @@ function is_safe_variable(name, value, used) { return is_shown_variable(name) ? 
 function remove(word) { unlisted = unlisted " " word; return "(removed)" }
 
 # Returns arguments of `weave launch` with placeholders for all that is not known to be harmless.
-# Prints `secret --password VALUE`, and leaves the other removed words in `unlisted`. Drops all after a `#`, and sets `has_comment`.
+# Prints `secret --password VALUE`, and leaves the other removed words in `unlisted`.
+# Drops all after a `#`, and sets `has_comment`.
 function redact_list(list,  at, ch, quoted, plain, n, i, word, one, name, option, out, password) {
   unlisted = has_comment = ""
   # Drop quotes and backslashes. A quoted blank becomes \001 meanwhile, so that it splits no word.
@@ -54,25 +55,33 @@ function redact_list(list,  at, ch, quoted, plain, n, i, word, one, name, option
   }
   gsub(/[ \t\n\r]+/, " ", plain); gsub(/["\047]/, "", plain)
   n = split(plain, word, " ")
-  # `option` is the option before, if this word may be its value. "-?" stands for a removed word that may have been an option.
+  # `option` is the option before, if this word may be its value. "-?" stands for a removed word that may have been
+  # an option.
   for (i = 1; i <= n; i++) {
     one = name = word[i]; sub(/=.*/, "", name)
+    # The value of --password.
     if (option ~ /^--?password$/) { password = one; one = "(removed)"; option = "" }
+    # An address after an unknown option is a peer.
     else if (option != "" && !takes_value(option) && is_address(one)) option = ""
+    # The value of another option. In the branch after it: an unknown option that may be the value of the one before.
     else if (option != "" && (takes_value(option) && one !~ /^-./ || one !~ /^-/)) {
       if (is_unknown_option(option) || !is_safe_value(option, one)) one = remove(one)
       option = ""
     } else if (option != "" && is_unknown_option(option) && is_unknown_option(one)) { option = one ~ /=/ ? "" : "-?"; one = (takes_value(word[i - 1]) ? "" : "--") remove(one) }
+    # A comment, up to the end.
     else if (one ~ /^#/) { while (i <= n) remove(word[i++]); has_comment = 1; break }
+    # A word that is no option is shown only if it looks like a peer.
     else if (one !~ /^-/) {
       if (!is_peer(one)) { option = one ~ /[=@]./ ? "" : "-?"; one = one ~ /[$][(]/ ? "$" remove(one) : remove(one) }
     } else if (name != one) {
+      # `--option=value`.
       one = substr(one, length(name) + 2); option = ""
       if (shown_option(name) != name) remove(name)
       if (name ~ /^--?password$/) { password = one; if (one != "") one = "(removed)" }
       else if (one != "" && (is_unknown_option(name) || !is_safe_value(name, one))) one = remove(one)
       one = shown_option(name) "=" one
     } else {
+      # An option on its own, whose value may follow.
       option = takes_value(one) || is_unknown_option(one) ? one : ""
       if (shown_option(one) != one) one = "--" remove(one)
     }

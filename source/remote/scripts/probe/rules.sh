@@ -15,6 +15,9 @@ own=' PREROUTING INPUT FORWARD OUTPUT POSTROUTING '
 if read -r _ <"$1/net/ip_tables_names"; then
   case $(iptables -V) in *nf_tables*) echo '@ iptables-legacy'; list_by iptables-legacy-save ;; *) echo '@ iptables-nft'; iptables-nft-save || own= ;; esac
 fi
+
+# Print each table of nftables that has a base chain (a `type` line), once. Skip those for IPv6, the console's own
+# trace tables, and those that iptables has printed above.
 list_by nft list chains | while read -r word first second _; do
   case $word in
   @) echo "@ $first $second" ;;

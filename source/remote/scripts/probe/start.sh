@@ -14,7 +14,8 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
-# Prints the version of iptables, and whether containers depend on weave's rules being in its tables: Docker's policy drops the rest.
+# Prints the version of iptables, and whether containers depend on weave's rules being in its tables: Docker's
+# policy drops the rest.
 emit_iptables() {
   version=$($timeout iptables -V)
   emit iptables "$version"
@@ -60,19 +61,23 @@ emit_disks() {
   case $info in /*) emit_free_space "${info%%"$nl"*}" ;; *) emit_free_space /var/lib ;; esac
   # With the containerd image store, images and containers are in containerd's folder. Volumes stay in Docker's.
   case $info in *io.containerd.snapshotter*) ;; *) return ;; esac
+
+  # Read the top-level setting `root` of containerd's config.
   folder=$($sudo sed -n -E "/^ *\[/q; s/^ *root *= *[\"']([^\"']+).*/\1/p" "$root/etc/containerd/config.toml")
   folder=$root${folder:-/var/lib/containerd}
   path_exists "$folder"
   [ $? = 1 ] || emit_free_space "$folder"
 }
 
-# Prints the log lines that tell why weave failed: those of known causes, and the last telling line of the unit's latest start.
+# Prints the log lines that tell why weave failed: those of known causes, and the last telling line of the unit's
+# latest start.
 emit_failure_log() {
   journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat)
   logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
   causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
   [ -z "$causes" ] || emit last-words "$causes"
-  # Skip the lines that follow every failure, and prefer weave's to systemd's. If their wording changes, one of them is shown.
+  # Skip the lines that follow every failure, and prefer weave's to systemd's.
+  # If their wording changes, one of them is shown.
   last=
   IFS=$nl
   for line in $journal; do
@@ -88,6 +93,8 @@ emit_failure_log() {
     esac
   done
   unset IFS
+
+  # Never print a line that holds the password.
   case $last in '' | *"${password:-$nl}"*) ;; *) emit last-line "$last" ;; esac
 }
 
@@ -97,6 +104,8 @@ emit_ports_in_use() {
   emit ports-known yes
   set --
   for table in tcp tcp6 udp udp6; do [ ! -r "$root/proc/net/$table" ] || set -- "$@" "protocol=${table%6}" "$root/proc/net/$table"; done
+
+  # Field 2 is ADDRESS:PORT, and field 4 the state: 0A for a listening TCP socket, 07 for an unconnected UDP socket.
   awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
     print "= port-in-use", protocol, end[2], end[1] }' "$@"
   # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too.

@@ -1,10 +1,12 @@
-# Part of probe.sh: reduces a unit to the directives that say how weave starts, and these to the words that are known to be harmless.
+# Part of probe.sh: reduces a unit to the directives that say how weave starts, and these to the words that are known to
+# be harmless.
 # host/files/unit-directives.ts splits the lines in the same way.
 #
 # Needs:  redact.awk, and the variable `host`, the short name of this host.
-# Input:  the unit and its drop-ins, each after a line `=> PATH`, and the scripts that the unit runs, each after `=! PATH`.
-# Output: the fields `unit-source` and `unit-line`. A line of a script has the key `Script`, or `ScriptSets` if it only may set
-#         an argument of `weave launch`. And for the shell:
+# Input:  the unit and its drop-ins, each after a line `=> PATH`, and the scripts that the unit runs, each after
+#         `=! PATH`.
+# Output: the fields `unit-source` and `unit-line`. A line of a script has the key `Script`, or `ScriptSets` if it only
+#         may set an argument of `weave launch`. And for the shell:
 #           launches SCRIPT    the weave script that the unit launches
 #           program PATH       if it launches none: each other program that it runs
 #           list NAME          a variable that holds arguments of weave
@@ -14,9 +16,12 @@
 #           secret NAME VALUE  a removed value
 #           rest TEXT          all that is not printed, for a digest
 
-# Splits a command line into the array `out`, and returns the number of words. With `shell` it follows sh, otherwise systemd.
+# Splits a command line into the array `out`, and returns the number of words.
+# With `shell` it follows sh, otherwise systemd.
 # In sh, each of `;`, `&` and `|` becomes the word ";".
 function split_words(text, out, shell,  n, at, ch, quoted, depth, word, begun) {
+  # `depth` counts the open parentheses of a `$(...)`, `quoted` is the open quote, and `begun` says that a word has
+  # begun. \047 is the single quote, and \140 the backtick.
   for (at = 1; at <= length(text); at++) {
     ch = substr(text, at, 1)
     if (ch == "\\") { word = word substr(text, ++at, 1); begun = 1 }
@@ -113,11 +118,14 @@ function redact_directive(key, text,  word, n, at, out, one, safe) {
   return out
 }
 
-# Returns what may be shown of a command line, also inside `sh -c`. Sets `relevant` if it controls weave or its container.
-# `verb` is the command of weave that is being read, `option` an option that may take the next word, and `first` says that
-# a program comes next.
+# Returns what may be shown of a command line, also inside `sh -c`.
+# Sets `relevant` if it controls weave or its container.
+# `verb` is the command of weave that is being read, `option` an option that may take the next word, and `first`
+# says that a program comes next.
 function redact_commands(text, shell,  word, n, at, first, verb, option, name, out, one, inner) {
   n = split_words(text, word, shell)
+
+  # For `sh -c SCRIPT`, read the script by the rules of the shell.
   if (!shell && n >= 3 && word[1] ~ /(^|[\/-])(ba|da|a)?sh$/ && is_program(word[1]) && word[2] ~ /^-[a-z]*c[a-z]*$/) {
     inner = word[3]; gsub(/[$][$]/, "$", inner)
     for (at = 4; at <= n; at++) hide(word[at])
@@ -126,14 +134,17 @@ function redact_commands(text, shell,  word, n, at, first, verb, option, name, o
   first = 1
   for (at = 1; at <= n; at++) {
     one = word[at]
+    # The end of a command, a redirection, or a comment.
     if (one == ";") { first = 1; verb = option = "" }
     else if (shell && one ~ /^[0-9]*[<>]/) { if (one ~ /[<>]$/) at++; continue }
     else if (verb == "comment" || one ~ /^#/) { verb = "comment"; hide(one); continue }
+    # The word after an option: a peer, the option's value, or an unknown option that may be its value.
     else if (option != "" && !takes_value(option) && is_address(one)) option = ""
     else if (option != "" && (one !~ /^-./ || option ~ /^--?password$/)) {
       one = verb == "launch" ? option_value(option, one) : hide(one)
       option = ""
     } else if (option != "" && is_unknown_option(option) && is_unknown_option(one)) { option = one ~ /=/ ? "" : "-?"; one = (takes_value(word[at - 1]) ? "" : "--") hide(one) }
+    # An argument of `weave launch`: a peer, `--option=value`, or an option on its own.
     else if (verb == "launch") {
       name = one; sub(/=.*/, "", name); option = ""
       if (one !~ /^-/) {
@@ -142,16 +153,20 @@ function redact_commands(text, shell,  word, n, at, first, verb, option, name, o
       } else if (name != one) one = option_name(name) "=" option_value(name, substr(one, length(name) + 2))
       else { if (is_unknown_option(one) || takes_value(one)) option = one; one = option_name(one) }
     } else if (verb == "" && at > 1 && is_weave(word[at - 1]) && one ~ /^(launch|stop|reset|expose|hide)$/) {
+      # A command of weave begins.
       verb = one; relevant = 1
       option = ""
       if (verb == "launch") { name = word[at - 1]; sub(/^[-@:+!]+/, "", name); print "launches " name; launched = 1 }
     } else if (verb == "expose") one = shown_argument(one, "value", is_exposed(one) || (word[at - 1] == "-h" && is_peer(one)))
+    # `NAME=VALUE` before a program.
     else if (first && one ~ /^[A-Za-z_][A-Za-z0-9_]*=/) one = redact_assignment(one)
+    # A program or a path. It may be a script that launches weave. systemd allows prefixes such as `-` before it.
     else if ((first && (is_program(one) || (is_weave(one) && word[at + 1] ~ /^(launch|stop|reset|expose|hide)$/))) || is_path(one)) {
       name = one; sub(/^[-@:+!]+/, "", name)
       if (name ~ /^\// && name !~ /\/(docker|weave|env)$/) programs = programs "program " name "\n"
       first = name ~ /^(exec|then|do|(.*\/)?env)$/
     } else if (one ~ /^(attach|logs|wait|stop|kill|rm|weave|docker|--force|-[fh])$/) relevant = relevant || word[at - 1] ~ /docker$/
+    # Any other word is hidden, unless it is an address or a variable with a harmless name.
     else if (!is_address(one)) {
       name = one; gsub(/[$}{]/, "", name); first = 0
       if (!is_variable(one) || !(is_common_name(name) || name in named)) one = hide(one)
@@ -203,6 +218,8 @@ END {
     if (keys[at] ~ /^Exec|^Script/) shown[at] = redact_commands(values[at], keys[at] == "Script")
     if (keys[at] == "Script" && !relevant) keys[at] = "ScriptSets"
   }
+
+  # Print what may be shown of each directive.
   for (at = 1; at <= count; at++) {
     if (keys[at] == "ScriptSets" && !sets_argument(values[at])) continue
     value = keys[at] == "ScriptSets" ? "" : keys[at] == "Environment" ? redact_variables(values[at]) : at in shown ? shown[at] : redact_directive(keys[at], values[at])

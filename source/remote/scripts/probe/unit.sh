@@ -9,7 +9,8 @@ unit_state=
 unit_text=
 # The weave script with which the unit launches weave. Empty if it doesn't launch weave.
 launcher=
-# The variables that hold arguments of weave, those that hold the value of a harmless option, and all that weave's commands use.
+# The variables that hold arguments of weave, those that hold the value of a harmless option, and all that weave's
+# commands use.
 list_vars= value_vars= used_vars=
 
 # Sets $unit_dirs and $root.
@@ -27,7 +28,8 @@ parse_unit() {
 }
 
 # read_unit NAME: reads a unit with its drop-ins and, if it doesn't launch weave itself, the scripts that it runs.
-# Sets $unit, the variables above, and $rank: 0 if it doesn't launch weave, otherwise 1, plus 2 if enabled, plus 4 if active.
+# Sets $unit, the variables above, and $rank: 0 if it doesn't launch weave, otherwise 1, plus 2 if enabled, plus 4
+# if active.
 read_unit() {
   unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
   unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
@@ -46,6 +48,7 @@ read_unit() {
   case $fragment in /etc/* | /run/* | /usr/* | /lib/*) ;; *) find_unit_dirs ;; esac
   [ -n "$fragment" ] && has awk || { rank=0; return; }
 
+  # Read the unit file and its drop-ins.
   for file in $fragment $dropins; do
     # Of the drop-ins for all services, only the administrator's count.
     case $file in */service.d/*) case $file in "$root"/etc/*) ;; *) continue ;; esac ;; esac
@@ -55,6 +58,7 @@ read_unit() {
   parse_unit
   [ -n "$launcher" ] && rank=$((rank + 1)) && return
 
+  # The unit doesn't launch weave itself. Read the programs that it runs, except binaries and the weave script.
   IFS=$nl
   for line in $parsed; do
     case $line in 'program '*) unset IFS; file=$root${line#* } ;; *) continue ;; esac
@@ -75,12 +79,16 @@ search_units() {
   find_unit_dirs
   best=$unit best_rank=$rank tried=" $unit " in_use=
   [ "$rank" -lt 3 ] || in_use=$unit
+
+  # Collect all unit files and drop-ins in "$@".
   set +f; set --
   for dir in $unit_dirs; do
     [ ! -d "$dir" ] || set -- "$@" "$dir"/*.service "$dir"/*.service.d/*.conf "$dir"/*.wants/*@*.service
   done
   set -f
   [ $# -gt 0 ] || return
+
+  # Search them for `weave launch`, and failing that for any mention of weave.
   found=$($timeout grep -lsE '^[^#;]*weave[^ ]* +launch' "$@")
   [ -n "$found" ] || [ "$rank" != 0 ] || found=$($timeout grep -lsiE '^ *(ExecStart|Description).*weave' "$@" | head -n 8)
   for other in $found; do
@@ -115,6 +123,8 @@ emit_unit() {
   emit unit-name "$unit"
   [ -z "$root" ] || emit root-folder "$root"
   [ -z "$unit_text" ] || emit unit-read yes
+
+  # Go through the output of unit.awk: pass on the facts, and remember the rest for the environment files.
   IFS=$nl
   for line in $parsed; do
     unset IFS
@@ -131,8 +141,8 @@ emit_unit() {
   unset IFS
 }
 
-# Prints the path of the weave script, and sets $weave. Unless the config names one, it is the script that the unit launches,
-# otherwise the expected one, otherwise the one on PATH.
+# Prints the path of the weave script, and sets $weave. Unless the config names one, it is the script that the unit
+# launches, otherwise the expected one, otherwise the one on PATH.
 emit_script_path() {
   if [ -n "$find_script" ]; then
     expected=$root${weave#"$root"}

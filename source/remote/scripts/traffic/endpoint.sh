@@ -1,16 +1,20 @@
-# One end of a traffic test. It runs in a network namespace without a name, which it links to weave's bridge and to Docker's, as a
-# container is. The namespace vanishes with its links when this script ends, however it ends. Weave and Docker are asked for nothing.
+# One end of a traffic test. It runs in a network namespace without a name, which it links to weave's bridge and to
+# Docker's, as a container is. The namespace vanishes with its links when this script ends, however it ends. Weave and
+# Docker are asked for nothing.
 #
-# Arguments: the number of the test, weave's control address, Docker's bridge, the URL path of weave's answer about weaveDNS.
-# Start:     prints `used TEXT` with the addresses that weave has given out, `docker ADDRESS/LENGTH` of Docker's bridge, `dns PORT`
-#            with the address of weaveDNS if that is not the bridge's,
-#            and `tcp` if it can test TCP. Or it ends with `taken` (another test has this number), `no-bridge`, `awsvpc`
-#            or `failed PROGRAM TEXT`. It prints `used-unknown` if weave doesn't tell its addresses.
+# Arguments: the number of the test, weave's control address, Docker's bridge, the URL path of weave's answer about
+#            weaveDNS.
+# Start:     prints `used TEXT` with the addresses that weave has given out, `docker ADDRESS/LENGTH` of Docker's bridge,
+#            `dns PORT` with the address of weaveDNS if that is not the bridge's, and `tcp` if it can test TCP. Or it
+#            ends with `taken` (another test has this number), `no-bridge`, `awsvpc` or `failed PROGRAM TEXT`. It prints
+#            `used-unknown` if weave doesn't tell its addresses.
 # Input:     `join tcp|icmp ADDRESS/LENGTH [ADDRESS/LENGTH]` takes these addresses on weave and on Docker's bridge.
-#            `test TARGET...` prints `to ADDRESS RESULT MILLISECONDS [ping-only]` for each address, and `lookup RESULT` for `dns`.
-#            `send ping|large|tcp|lookup TARGET...` sends ten packets to each, for a trace. An empty line is a keep-alive.
-#            The start and each answer end with `done`. The script ends with its input, or after 20 s without a line, since a cut
-#            SSH connection doesn't end the input.
+#            `test TARGET...` prints `to ADDRESS RESULT MILLISECONDS [ping-only]` for each address, and `lookup RESULT`
+#            for `dns`.
+#            `send ping|large|tcp|lookup TARGET...` sends ten packets to each, for a trace. An empty line is a
+#            keep-alive.
+#            The start and each answer end with `done`. The script ends with its input, or after 20 s without a line,
+#            since a cut SSH connection doesn't end the input.
 #            All times are multiplied by $slowness, so that a starved host doesn't look like lost packets.
 # Exit code: 0, or 1 if a program fails.
 
@@ -18,12 +22,16 @@
 
 number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol=tcp from=on_host slowness=${slowness:-1}
 
+# on_host COMMAND...: runs a command in the host's network namespace.
 # Before busybox 1.33, nsenter takes the options of the command for its own unless `--` comes first.
 on_host() { busybox nsenter -t 1 -n -- "$@"; }
 ask_weave() { on_host curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$control$1"; }
 
-# thrice COMMAND...: the first packet may wait for ARP, and weave's sleeve answers the first large one with the MTU of the path.
+# thrice COMMAND...: tries a command up to three times. The first packet may wait for ARP, and weave's sleeve answers
+# the first large one with the MTU of the path.
 thrice() { "$@" || "$@" || "$@"; }
+
+# at_once COMMAND...: runs a command ten times in parallel.
 at_once() { for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" & done; wait; }
 
 # ping_once ADDRESS BYTES: prints the round trip time, or fails. The size is that of the whole packet.
@@ -50,6 +58,9 @@ test_address() {
   [ $has_ping = 0 ] || { echo "none - $([ $has_tcp != 0 ] || echo ping-only)"; return; }
   # shellcheck disable=SC2046 # One word for each answer.
   set -- "$1" $(at_once ping_once "$1" 84 | sort -n)
+
+  # The arguments are now the address and the sorted times. Nine or fewer mean that at least two of ten pings were
+  # lost.
   if [ $# -le 9 ]; then echo "lossy ${2:--} $(download_often "$1" && echo ping-only)"
   elif ! thrice ping_once "$1" "$large" >/dev/null; then echo "no-large $2 $(download "$1" $((large * 2)) && echo ping-only)"
   elif [ "$protocol" = tcp ] && [ $has_tcp != 0 ]; then echo "no-tcp $2"
@@ -70,7 +81,8 @@ test_dns() {
   esac
 }
 
-# show_link NAME COMMAND...: sets $said to what a command on the host says of one of its links. Fails if there is no such link.
+# show_link NAME COMMAND...: sets $said to what a command on the host says of one of its links.
+# Fails if there is no such link.
 show_link() {
   link=$1
   shift
@@ -83,8 +95,9 @@ show_link() {
 }
 
 # add_link NAME INDEX NAME-ON-HOST BRIDGE: sets $mtu. Fails if there is no such bridge.
-# Weave recognises a container's link by the index of the far end of a bridge port. In a new namespace that index would be 2, and
-# `weave ps` would take the second interface of every container for a weave link. So these ends get an index that none has.
+# Weave recognises a container's link by the index of the far end of a bridge port.
+# In a new namespace that index would be 2, and `weave ps` would take the second interface of every container for a
+# weave link. So these ends get an index that none has.
 add_link() {
   show_link "$4" ip -o -d link show || return
   bridge=$said
@@ -102,7 +115,8 @@ add_link() {
   must ip ip link set "$1" up
 }
 
-# Takes the addresses. All other ends are on the link, even stand-ins of another subnet.
+# join PROTOCOL WEAVE-ADDRESS [DOCKER-ADDRESS]: gives the links their addresses and routes.
+# All other endpoints are reached directly on the link, even those of another subnet.
 join() {
   protocol=$1
   ip addr add "$2" dev ethwe && ip route add default dev ethwe || exit 1
@@ -116,7 +130,8 @@ serve() {
 case $size in /[1-9] | /[1-9][0-9][0-9][0-9] | /[1-9][0-9][0-9][0-9][0-9]) printf "HTTP/1.0 200 OK\r\nContent-Length: %s\r\n\r\n%0${size#/}d" "${size#/}" 0 ;; esac' >/dev/null 2>&1 &
 }
 
-# Tries the programs of the test on loopback, where no packet gets lost. One that is broken would look like a broken network.
+# Tries the programs of the test on loopback, where no packet gets lost.
+# One that is broken would look like a broken network.
 try_programs() {
   must ip ip link set lo up
   must ping thrice busybox ping -c 1 -W "$slowness" -s 56 127.0.0.1
@@ -138,8 +153,8 @@ add_link ethwe 2000000000 "vethwctest$number" weave || { echo no-bridge; exit 0;
 # A bridge for sleeve has the largest MTU there is, and weave learns that of the path.
 large=$((mtu == 65535 ? 1500 : mtu))
 try_programs
-# Weave needs finished TCP checksums, and turns their offloading off for containers. No tool in its image does that for us, but
-# a rule can fill them in. It exists only in this namespace.
+# Weave needs finished TCP checksums, and turns their offloading off for containers.
+# No tool in its image does that for us, but a rule can fill them in. It exists only in this namespace.
 ! iptables -w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill 2>/dev/null || echo tcp
 # A weave that gives out no addresses refuses this question, for which curl has the code 22.
 if owned=$(ask_weave /ip) || [ $? = 22 ]; then
@@ -148,6 +163,8 @@ if owned=$(ask_weave /ip) || [ $? = 22 ]; then
   unset IFS
 else echo used-unknown; fi
 
+# Prepare the test of weaveDNS: its address, a name to ask for, and a link to Docker's bridge. $dns_state is empty if
+# it can be tested, and otherwise already the result.
 dns_state=unknown
 # shellcheck disable=SC2086 # The server, the domain, and some names.
 if command -v nslookup >/dev/null && about=$(ask_weave "$dns_path") && dns_state=off && set -- $about && [ $# -ge 2 ]; then
@@ -156,13 +173,15 @@ if command -v nslookup >/dev/null && about=$(ask_weave "$dns_path") && dns_state
   gateway=
   show_link "$docker_bridge" ip -o -4 addr show dev && set -- $said && gateway=$4
   case $dns_server in '' | 0.0.0.0) dns_server=${gateway%/*} ;; esac
-  # Without Docker's bridge, or if weaveDNS listens only on loopback for a forwarder, the host asks in place of a container.
+  # Without Docker's bridge, or if weaveDNS listens only on loopback for a forwarder, the host asks in place of a
+  # container.
   case ${dns_server:=127.0.0.1} in 127.*) gateway= ;; esac
   [ -z "$gateway" ] || { add_link eth0 2000000001 "vethwcdns$number" "$docker_bridge" && echo "docker $gateway"; }
   if [ "$dns_server" = "${gateway%/*}" ]; then echo "dns $dns_port"; else echo "dns $dns_port $dns_server"; fi
 fi
 echo 'done'
 
+# Answer the console's requests.
 # shellcheck disable=SC2086,SC3045 # One word for each argument. The shell of busybox has `read -t`.
 while read -r -t $((20 * slowness)) request first more; do
   case $request in

@@ -1,8 +1,9 @@
 # Runs this host's end of a traffic test. Changes no setting.
 #
-# Arguments: those of lib/weave-setup.sh, Docker's format for the addresses of a container, the number of the test, and the URL
-#            path of weave's answer about weaveDNS.
-# Output:    `used TEXT` with the addresses that containers have, or ask for when they start. Then that of traffic/endpoint.sh.
+# Arguments: those of lib/weave-setup.sh, Docker's format for the addresses of a container, the number of the test, and
+#            the URL path of weave's answer about weaveDNS.
+# Output:    `used TEXT` with the addresses that containers have, or ask for when they start. Then that of
+#            traffic/endpoint.sh.
 # Input, exit code: those of traffic/endpoint.sh, or Docker's.
 
 . ./lib/in-weave.sh

@@ -1,14 +1,21 @@
-# Part of traffic/trace.sh: turns the kernel's trace, and the counters of iptables, into one line for each rule that has dropped packets.
+# Part of traffic/trace.sh: turns the kernel's trace, and the counters of iptables, into one line for each rule that has
+# dropped packets.
 #
-# Variables: host, the prefix of commands that run on the host; modern, its iptables for nf_tables; ends, asker and peers of trace.sh.
-# Input:     the output of `nft -a monitor trace`, mixed with `@ start METHOD TOOL...` (whose counters to read), `@ report` and `@ end`.
+# Variables: host, the prefix of commands that run on the host; modern, its iptables for nf_tables; ends, asker and
+#            peers of trace.sh.
+# Input:     the output of `nft -a monitor trace`, mixed with `@ start METHOD TOOL...` (whose counters to read),
+#            `@ report` and `@ end`.
 # Output:    for the start `method METHOD`, and `counts` if it reads counters. For a report, with `-` for none:
 #              drop PACKETS COUNT TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE
-#            PACKETS is ping, tcp, lookup or link, and `?` for a counter. ENTRY is the chain by which the packets have entered the
-#            table, or DOCKER-USER. SIGNS lists the programs whose chains the table has, or the active zones of firewalld.
-#            FILE defines the table, with `%20` for a blank, and RULE is `policy` or its text. Each answer ends with `done`.
+#            PACKETS is ping, tcp, lookup or link, and `?` for a counter. ENTRY is the chain by which the packets have
+#            entered the table, or DOCKER-USER. SIGNS lists the programs whose chains the table has, or the active zones
+#            of firewalld.
+#            FILE defines the table, with `%20` for a blank, and RULE is `policy` or its text. Each answer ends with
+#            `done`.
 #            It has `failed PROGRAM` if counters can't be read.
 
+# Runs a command on the host, fills the array `list` with its lines, and returns their number.
+# As usual in awk, the parameters after two blanks are local variables.
 function read_lines(command, list,  line, count) {
   command = host command " 2>/dev/null"
   while ((command | getline line) > 0) {
@@ -19,10 +26,11 @@ function read_lines(command, list,  line, count) {
   return count
 }
 
+# Whether the name of a table or chain is safe to use in a command.
 function is_name(text) { return text ~ /^[A-Za-z0-9_][A-Za-z0-9_.\/+-]*$/ }
 function or_none(text) { return text == "" ? "-" : text }
 
-# Returns the sign of the program that a rule of iptables gives away.
+# Returns the name of the program that has made a rule of iptables, with a comma, or "". See SIGNS above.
 function sign_of(line) {
   line = without_texts(line)
   if (line ~ /-A (IN|OUT)PUT -j WEAVE-IPSEC-/) return "ipsec,"
@@ -41,6 +49,7 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
   for (at = 1; at <= count; at++) {
     if (line[at] ~ /^\*/) table = substr(line[at], 2)
     split(line[at], word)
+    # A line is a policy, `:CHAIN DROP [PACKETS:BYTES]`, or a rule, `[PACKETS:BYTES] -A CHAIN ...`.
     if (line[at] ~ /^:/ && word[2] == "DROP") { chain = substr(word[1], 2); key = "policy"; rise = substr(word[3], 2) + 0 }
     else if (word[2] == "-A") { chain = word[3]; key = substr(line[at], length(word[1]) + 2); rise = substr(word[1], 2) + 0 }
     else continue
@@ -52,9 +61,12 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
     rise -= counter[tool, key]
     counter[tool, key] += rise
     if (rise <= 0 || is_first) continue
+    # Note a drop, or a jump by which packets have reached another chain.
     if (line[at] ~ /^:| -j (DROP|REJECT)( --reject-with [a-z-]*)?$/) moved[key] = rise
     else if (match(line[at], / -[jg] [^ ]*$/)) parent[table, substr(line[at], RSTART + 4)] = chain
   }
+
+  # Print each drop, after following the jumps back to the built-in chain.
   for (key in moved) {
     split(key, word, SUBSEP)
     entry = ""
@@ -81,7 +93,8 @@ function file_of(table,  file, count, at) {
   return file[at]
 }
 
-# Prints a drop of the trace. A rule that iptables has made is quoted as iptables prints it, which finds it by its position.
+# Prints a drop of the trace.
+# A rule that iptables has made is quoted as iptables prints it, which finds it by its position.
 function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook) {
   if (family == "ip" && base ~ /^(PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)$/) {
     position = position_of(table, chain, handle)
@@ -92,6 +105,8 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
     }
     if (count) { print "drop", packets, 1, modern, family, table, chain, entry, tolower(base), or_none(signs), "-", rule; return }
   }
+
+  # A rule of nftables: find the hook of its base chain, and firewalld's active zones.
   count = read_lines("nft -t list chain " family " " table " " base, line)
   for (at = 1; at <= count && hook == ""; at++) if (match(line[at], / hook [a-z]+/)) hook = substr(line[at], RSTART + 6, RLENGTH - 6)
   count = table == "firewalld" ? read_lines("firewall-cmd --get-active-zones", line) : 0
@@ -116,7 +131,8 @@ unfinished != "" && !/^(trace id |@ (report|end)$)/ { $0 = unfinished " " $0 }
 { unfinished = "" }
 $1 == "trace" && $7 == "rule" && !/\(verdict [^ ]+( [^ ]+)?\) *$/ { unfinished = $0; next }
 
-# `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or `policy VERDICT`.
+# `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or
+# `policy VERDICT`.
 $1 == "trace" && $7 == "packet:" { packets[$3] = packets_of(); base[$3] = entry[$3] = $6; next }
 $1 == "trace" && packets[$3] != "" && is_name($5) && is_name(base[$3]) {
   if ($6 == "DOCKER-USER") entry[$3] = $6
@@ -129,12 +145,15 @@ $1 == "trace" && packets[$3] != "" && is_name($5) && is_name(base[$3]) {
   traced[packets[$3], $4, $5, $6, base[$3], entry[$3], handle] = rule
 }
 
+# All that follows is for the requests of trace.sh.
 $1 != "@" { next }
 $2 == "end" { exit }
 $2 == "start" {
   print "method", $3
   for (at = 4; at <= NF; at++) { tools[$at] = 1; print "counts" }
 }
+
+# Answer a start or a report, and forget the reported drops.
 {
   is_start = $2 == "start"
   for (tool in tools) report_counters(tool, is_start)

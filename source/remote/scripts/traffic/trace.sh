@@ -1,9 +1,12 @@
-# Lets the kernel tell which rules drop certain packets: by a trace where the host has nft, and else by the counters of iptables.
-# The trace needs a table that marks the packets, and accepts or drops none. The kernel removes it when the nft that made it ends.
+# Lets the kernel tell which rules drop certain packets: by a trace where the host has nft, and else by the counters of
+# iptables.
+# The trace needs a table that marks the packets, and accepts or drops none. The kernel removes it when the nft that
+# made it ends.
 #
-# Arguments: the addresses of the containers, their TCP port, the address from which they look names up, the port of weaveDNS, the
-#            addresses of the other peers, and weave's port. Lists have commas, and `-` is none.
-# Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. It ends as traffic/endpoint.sh does.
+# Arguments: the addresses of the containers, their TCP port, the address from which they look names up, the port of
+#            weaveDNS, the addresses of the other peers, and weave's port. Lists have commas, and `-` is none.
+# Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. It ends as
+#            traffic/endpoint.sh does.
 # Output:    that of traffic/trace.awk, or `failed PROGRAM TEXT`.
 # Exit code: 0, or 1 if a program fails.
 
@@ -19,13 +22,15 @@ exec 2>/dev/null
 # mark LIST MATCH: prints a rule that traces the matching packets, unless the list is empty.
 mark() { [ "$1" = - ] || printf '%s meta nftrace set 1; ' "$2"; }
 
-# Weave's own packets may be many, so only some of them are traced.
+# mark_link saddr|daddr: prints the rules for weave's own packets from or to other peers. These may be many, so only
+# some of them are traced.
 mark_link() {
   for match in "meta l4proto { tcp, udp } th dport $weave_port-$((weave_port + 1))" 'ip protocol esp'; do
     mark "$peers" "ip $1 { $peers } $match limit rate 20/second"
   done
 }
 
+# Prints the rules for the test's pings, TCP packets and lookups as they arrive.
 mark_arriving() {
   for match in 'ip protocol icmp' "tcp dport $tcp_port" "tcp sport $tcp_port"; do
     mark "$ends" "ip saddr { $ends } ip daddr { $ends } $match"
@@ -33,7 +38,7 @@ mark_arriving() {
   mark "$asker" "ip saddr $asker udp dport $dns_port"
 }
 
-# The host itself may be an end. A reset may come from a rule, and is then no answer.
+# Prints the rules for the answers that the host itself sends. A TCP reset may come from a rule, and is then no answer.
 mark_answers() {
   for match in 'icmp type echo-reply' "tcp sport $tcp_port tcp flags & rst == 0"; do
     mark "$ends" "ip saddr { $ends } ip daddr { $ends } $match"
@@ -41,13 +46,13 @@ mark_answers() {
   mark "$asker" "ip daddr $asker udp sport $dns_port"
 }
 
-# mark_arp saddr|daddr
+# mark_arp saddr|daddr: prints the rules for ARP from or to the test's addresses.
 mark_arp() {
   mark "$ends" "arp $1 ip { $ends }"
   mark "$asker" "arp $1 ip $asker"
 }
 
-# add_table FAMILY ARRIVING LEAVING
+# add_table FAMILY ARRIVING LEAVING: prints the nft command that creates a table with these two sets of rules.
 add_table() {
   echo "add table $1 $table { flags owner; chain arriving { type filter hook prerouting priority -500; $2 }; chain leaving { type filter hook output priority -500; $3 }; }"
 }
@@ -62,6 +67,8 @@ start_trace() {
     add_table inet "$(mark_arriving; mark_link saddr)" "$(mark_answers; mark_link daddr)"
     exec sleep $((600 * slowness))
   } | $host nft -i >/dev/null &
+
+  # Wait for the table, in steps of 0.2 s times $slowness.
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     sleep "$((slowness / 5)).$((slowness % 5 * 2))"
     # A monitor that has died would show no drop.
@@ -72,10 +79,16 @@ start_trace() {
 
 # shellcheck disable=SC2086 # The prefix has several words.
 must nsenter $host true
+
+# Find the names of the two kinds of iptables. The trace doesn't see legacy tables, so their counters are read.
 case $($host iptables -V) in *nf_tables*) modern=iptables legacy=iptables-legacy ;; *) modern=iptables-nft legacy=iptables ;; esac
 counted=
 ! read -r _ </proc/net/ip_tables_names || counted=$legacy
+
+# Print the link and network by which the host reaches the address that looks names up.
 if [ "$asker" != - ]; then $host ip -o route show match "$asker" | awk '$1 != "default" && $2 == "dev" { print "resolver", $3, $1 }'; fi
+
+# Feed the trace and the console's requests to trace.awk.
 {
   if $host nft -v >/dev/null && start_trace; then echo "@ start trace $counted"; else echo "@ start counters $counted $modern"; fi
   # shellcheck disable=SC3045 # The shell of busybox has `read -t`.

@@ -11,7 +11,10 @@ file=$1 sha256=$2 address=$3 kept=$4
 . ./lib/time-limit.sh
 . ./lib/download.sh
 
+# `${why##*: }` is the end of an error message, such as "Permission denied".
 why=$(umask 022; mkdir -p -- "$(dirname -- "$file")" 2>&1) || refuse 78 script-unwritten "${why##*: }"
+
+# Write a draft beside the file.
 draft=$file.draft
 trap 'rm -f -- "$draft"' EXIT
 rm -f -- "$draft"
@@ -24,8 +27,11 @@ else
   why=$({ $timeout cat >"$draft"; } 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi
 
+# Check the draft's checksum and syntax.
 has_sha256 "$draft" "$sha256" || refuse 78 script-differs
 sh -n "$draft" 2>/dev/null || refuse 78 script-invalid
+
+# Keep the file that is replaced, and rename the draft into place.
 if [ -n "$kept" ] && [ -e "$file" ] && [ ! -e "$kept" ]; then
   why=$(ln -- "$file" "$kept" 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi

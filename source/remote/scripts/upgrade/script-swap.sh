@@ -1,6 +1,7 @@
 # Installs another weave script, and keeps the present one. A second call changes nothing.
 #
-# Arguments: those of lib/weave-setup.sh, then: the script to install, the path for the present one, sha256 of the script to install.
+# Arguments: those of lib/weave-setup.sh, then: the script to install, the path for the present one, sha256 of the
+#            script to install.
 # Exit code: 78 if the script to install is gone or has another checksum.
 
 . ./lib/weave-setup.sh

@@ -1,7 +1,8 @@
-# Gives weave's bridge, its links and the containers on it another MTU. Weave itself sets the MTU only when it makes the bridge,
-# and a new bridge would cut the containers off and lose the addresses of `weave expose`.
+# Gives weave's bridge, its links and the containers on it another MTU. Weave itself sets the MTU only when it makes the
+# bridge, and a new bridge would cut the containers off and lose the addresses of `weave expose`.
 #
-# Arguments:  those of lib/weave-setup.sh, then the MTU or `default`, and the format in which Docker prints id and process.
+# Arguments:  those of lib/weave-setup.sh, then the MTU or `default`, and the format in which Docker prints id and
+#             process.
 # Output:     the errors of ip.
 # Exit codes: 69  nsenter is missing, or Docker doesn't answer; nothing was changed
 #             1   a link refused the MTU
@@ -24,7 +25,8 @@ case $links in *' weave: '*) ;; *) exit 0 ;; esac
 # These are weave's defaults with fast datapath, and without.
 [ "$mtu" != default ] || case $links in *' datapath: '* | *' ovs-system '*) mtu=1376 ;; *) mtu=65535 ;; esac
 
-# set_mtu LINK [COMMAND...]: sets the MTU of a link, by COMMAND if it is in a container. A link that has just gone is no error.
+# set_mtu LINK [COMMAND...]: sets the MTU of a link, by COMMAND if it is in a container.
+# A link that has just gone is no error.
 set_mtu() {
   link=$1
   shift
@@ -33,11 +35,13 @@ set_mtu() {
 
 # Sets the inner end of every link on the bridge. The two ends of a link name each other by their indexes.
 set_containers() {
+  # `INNER@OUTER` for each link on the bridge: the indexes of its two ends.
   ends=$(ip -o link show | sed -n 's/^\([0-9]*\): [^ ]*@if\([0-9]*\): .* master weave .*/ \2@\1 /p')
   ids=$(docker ps --format '{{.ID}} {{.Names}}' | sed 's/ .*//')
   [ -n "$ids" ] || return 0
   # shellcheck disable=SC2086 # Split into ids.
   for pid in $(docker inspect -f "$format" --type container $ids 2>/dev/null | sed 's/.* //'); do
+    # `INNER@OUTER=NAME` for each link in the container.
     for end in $(nsenter -t "$pid" -n ip -o link show 2>/dev/null | sed -n 's/^\([0-9]*\): \([^ ]*\)@if\([0-9]*\): .*/\1@\3=\2/p'); do
       case $ends in *" ${end%%=*} "*) set_mtu "${end#*=}" nsenter -t "$pid" -n || return ;; esac
     done

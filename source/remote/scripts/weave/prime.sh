@@ -1,4 +1,5 @@
-# Starts `weave prime` in the background, and waits 5 s for it. It can block for hours, and nothing may hold the fence so long.
+# Starts `weave prime` in the background, and waits 5 s for it. It can block for hours, and nothing may hold the fence
+# so long.
 #
 # Arguments:  those of lib/weave-setup.sh.
 # Output:     weave's, or the reason `prime-waits`.

@@ -9,13 +9,15 @@
 
 process_format=$1
 
-# `weave dns-add` would start a container for each name, which takes a second.
+# put CURL-ARGUMENT...: sends a PUT request to weave. `weave dns-add` would start a container for each name, which
+# takes a second.
 put() {
   if command -v curl >/dev/null; then prefix=; else prefix="docker exec $container"; fi
   $prefix curl -q -gsSf --noproxy '*' -m 10 -X PUT "$@"
 }
 
-# Weave removes a name with its container only if it has the whole id.
+# Adds $name to weaveDNS. An $owner of 12 hex digits is a container's short id. Docker is asked for the whole id,
+# because only with that does weave remove the name when the container ends.
 add_name() {
   case ${#owner}:$owner in
   12:*[!0-9a-f]*) is_container=false id=$owner ;;
@@ -27,6 +29,7 @@ add_name() {
   put -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
 }
 
+# Carries out the current line of the input.
 restore() {
   if [ "$kind" = expose ]; then "$weave" expose "$address"; else add_name; fi
 }

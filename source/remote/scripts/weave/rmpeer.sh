@@ -1,6 +1,8 @@
-# Takes over the addresses of a dead peer. Weave would also do that to a live peer, so this first checks that weave doesn't see it.
+# Takes over the addresses of a dead peer. Weave would also do that to a live peer, so this first checks that weave
+# doesn't see it.
 #
-# Arguments:  those of lib/weave-setup.sh, then: state folder, name of the dead peer, id of the change, address of this host.
+# Arguments:  those of lib/weave-setup.sh, then: state folder, name of the dead peer, id of the change, address of this
+#             host.
 # Output:     weave's.
 # Exit code:  78 if rmpeer didn't run, because weave may see the peer or the tombstones forbid it. Otherwise weave's.
 
@@ -13,6 +15,8 @@ state=$1 name=$2 run=$3 on=$4
 # for example if the dead peer owned all addresses, it prints them on stderr and exits with 1.
 peers=$("$weave" status peers </dev/null 2>&1)
 case $peers in *??:??:??:??:??:??'('*) ;; *) refuse 78 peers-unknown ;; esac
+
+# Refuse if a line begins with the name of the peer.
 case "
 $peers" in *"
 $name("*) refuse 78 peer-alive "$name" ;; esac
@@ -20,7 +24,8 @@ $name("*) refuse 78 peer-alive "$name" ;; esac
 # Set our tombstone, which must name this host, to `begun`.
 . ./lib/tombstones.sh
 [ -e "$file" ] || refuse 78 mark-missing "$name"
-# The answers are 10 and more, since awk and the shell use 1 and 2 for errors.
+# awk exits with 12 if it has found our tombstone, 10 if that is missing, and 11 on a conflict. The codes start at 10,
+# since awk and the shell use 1 and 2 for errors.
 text=$(print_lines "$old" | awk -v name="$name" -v run="$run" -v on="$on" '
 $1 == name && $5 == run { if ($6 == on) ours = 1; else clash = 1; $7 = "begun" }
 $1 == name && $5 != run && $7 != "marked" { clash = 1 }

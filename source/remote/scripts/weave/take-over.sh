@@ -1,7 +1,8 @@
 # Puts the unit in charge of a weave that already runs, without a restart.
 #
 # Arguments: those of lib/weave-setup.sh, then
-#            start     `attached`: start the unit with `docker attach`. `remains`: start it without a process. `-`: don't start it.
+#            start     `attached`: start the unit with `docker attach`. `remains`: start it without a process. `-`:
+#                      don't start it.
 #            restarts  `keep`, or `no` to end Docker's own restarts of the container.
 # Output:    that of systemctl.
 # Exit code: 0 if the unit is enabled and, if it was started, stays active.
