@@ -30,8 +30,10 @@ const isDeeperThan = (depth: number, value: unknown): boolean =>
  * It covers the values and not the bytes, so that a ticket system may format the file anew.
  */
 const planChecksum = (plan: object): string => {
-  const withSortedKeys = (_: string, value: unknown) =>
-    isObject(value) ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))) : value;
+  const withSortedKeys = (_: string, value: unknown) => {
+    if (!isObject(value)) return value;
+    return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+  };
   const text = JSON.stringify({ ...plan, checksum: undefined }, withSortedKeys);
   return createHash('sha256').update(text.normalize()).digest('hex');
 };

@@ -107,12 +107,13 @@ const readContainer = (line: string): Container | readonly [] => {
     line.split(' ');
   const method = attachMethods.find((one) => one === way);
   if (!isContainerId(id) || method === undefined) return [];
-  const [, fault, linkName] = /^(down|off-bridge):(vethw\w{1,10})$/.exec(link) ?? [];
+  const [, linkState, linkName] = /^(down|off-bridge):(vethw\w{1,10})$/.exec(link) ?? [];
+  const fault = linkState === 'down' ? 'down' : 'off-bridge';
   return {
     id,
     name: safeContainerName(name, id),
     method,
-    brokenLink: linkName ? { name: linkName, fault: fault === 'down' ? fault : 'off-bridge' } : null,
+    brokenLink: linkName ? { name: linkName, fault } : null,
     restartPolicy: /^[a-z-]{2,20}$/.test(policy) ? policy : null,
     addresses: readAddresses(addresses),
     dnsNames: names === '?' ? null : readNames(names),

@@ -199,7 +199,8 @@ export const withNewPeer = <Host extends { readonly address: string; readonly ho
   const listed = { ...login, address: clusterAddress, host: login.host ?? login.address };
   // An earlier host at that address is gone, or the new peer could not have it.
   const others = hosts.filter(({ address }) => address !== clusterAddress);
-  return spare ? others.map((host) => (host === spare ? listed : host)) : [...others, listed];
+  if (!spare) return [...others, listed];
+  return others.map((host) => (host === spare ? listed : host));
 };
 
 /** Returns the hosts with this one added, or in the place of the one that has its address. */

@@ -69,8 +69,8 @@ export type HostBlueprint = {
 export type Blueprint = readonly HostBlueprint[];
 
 const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
-  const more = executor === null ? [] : [executor, begun ? 'begun' : 'marked'];
-  const words = [name, address, nickname, String((at ?? 0) / 1000), run, ...more];
+  const words = [name, address, nickname, String((at ?? 0) / 1000), run];
+  if (executor !== null) words.push(executor, begun ? 'begun' : 'marked');
   return `${words.map((word) => (isSafeWord(word) ? word : '-')).join(' ')}\n`;
 };
 

@@ -28,6 +28,14 @@ const channelAgent = (): Agent =>
       ),
   });
 
+/** Returns the problem of an SSH server that forbids forwarding to this port. */
+const forwardingProblem = (where: string, to: HostPort) =>
+  createProblem(
+    'refused',
+    `${where} does not let this account reach ${to.host}:${to.port} by forwarding ` +
+      '(AllowTcpForwarding, or permitopen of its key).',
+  );
+
 /**
  * Creates the tunnel that sends HTTP GET requests to a host's local ports, by port forwarding over its SSH connection.
  */
@@ -45,7 +53,7 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
       const problem = (kind: ConnectionProblemKind, what: string) =>
         weaveProblem(kind, formatHostPort(to), where, what);
       const settle = (answer: TunnelAnswer | 'stale') => {
-        cancel();
+        cancelTimeout();
         resolve(answer);
       };
       const fail = (kind: ConnectionProblemKind, text: string) => {
@@ -53,20 +61,17 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
         request.destroy();
       };
       const notWeave = (why: string) => fail('protocol', `did not answer as weave does: ${why}.`);
-      const cancel = connection.expectAnswer(
-        client,
-        timeout,
-        (isAlive, waited) => {
-          const seconds = Math.round(waited / 100) / 10;
-          if (!isAlive) settle({ kind: 'failed', why: timeoutProblem(where, 'open', seconds) });
-          // If the server lives, weave is to blame.
-          fail(
-            'timeout',
-            `takes connections but gave no answer within ${seconds} s: it hangs or is overloaded.`,
-          );
-        },
-        limits,
-      );
+
+      const onTimeout = (isServerAlive: boolean, waited: number) => {
+        const seconds = Math.round(waited / 100) / 10;
+        if (!isServerAlive) settle({ kind: 'failed', why: timeoutProblem(where, 'open', seconds) });
+        // If the SSH server lives, weave is to blame. Otherwise this only destroys the request.
+        fail(
+          'timeout',
+          `takes connections but gave no answer within ${seconds} s: it hangs or is overloaded.`,
+        );
+      };
+      const cancelTimeout = connection.expectAnswer(client, timeout, onTimeout, limits);
 
       const onResponse = (response: IncomingMessage) => {
         const pieces: Buffer[] = [];
@@ -87,24 +92,27 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
           }
         });
       };
-      const options: Options = { ...to, path, headers, agent, client };
-      const request = http.get(options, onResponse);
-      request.on('error', (error: SshError & ChannelError) => {
+
+      const onChannelRefused = (reason: number) => {
+        const prohibited = reason === administrativelyProhibited;
+        const why = prohibited
+          ? forwardingProblem(where, to)
+          : problem('refused', 'refused the connection: weave does not listen there.');
+        settle({ kind: 'closed-port', prohibited, why });
+      };
+
+      const onError = (error: SshError & ChannelError) => {
         const lost = connection.lostBecause(client);
-        if (typeof error.reason === 'number') {
-          const isProhibited = error.reason === administrativelyProhibited;
-          const why = isProhibited
-            ? createProblem(
-                'refused',
-                `${where} does not let this account reach ${to.host}:${to.port} by forwarding (AllowTcpForwarding, or permitopen of its key).`,
-              )
-            : problem('refused', 'refused the connection: weave does not listen there.');
-          settle({ kind: 'closed-port', prohibited: isProhibited, why });
-        } else if (lost) settle({ kind: 'failed', why: lost });
+        if (typeof error.reason === 'number') onChannelRefused(error.reason);
+        else if (lost) settle({ kind: 'failed', why: lost });
         else if (error.code !== 'ECONNRESET') notWeave('what answers there is not an HTTP server');
         else if (request.reusedSocket) settle('stale');
         else fail('closed', 'hung up without an answer.');
-      });
+      };
+
+      const options: Options = { ...to, path, headers, agent, client };
+      const request = http.get(options, onResponse);
+      request.on('error', onError);
     });
 
   return {

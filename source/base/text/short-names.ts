@@ -41,9 +41,12 @@ const shortenAlike = (names: readonly string[]): readonly string[] => {
   }
   // A number alone is no name, so it keeps the word beside it.
   const withNouns = (positions: readonly number[]) =>
-    positions.flatMap((at) =>
-      rows.every((words) => /\p{L}{3}/u.test(words[at] ?? '')) ? at : [at === 0 ? 1 : at - 1, at],
-    );
+    positions.flatMap((at) => {
+      const isWord = rows.every((words) => /\p{L}{3}/u.test(words[at] ?? ''));
+      if (isWord) return [at];
+      const neighbour = at === 0 ? 1 : at - 1;
+      return [neighbour, at];
+    });
   // From the most readable to the shortest.
   const choices = [withNouns(distinguishing), withNouns(needed), needed].map(keepWords);
   return choices.find((short) => short.every(fits)) ?? aroundDifference(keepWords(needed));

@@ -195,10 +195,10 @@ export const clockRule: Rule = {
     const median = known[Math.floor((known.length - 1) / 2)] ?? 0;
     return hosts.map(({ id, skew }) => {
       if (skew === null || (known.length < 2 && ids.length > 1)) return unknownResult(id);
+      if (Math.abs(skew - median) <= CLOCK_TOLERANCE) return okResult(id);
       const offsetSeconds = Math.round((skew - median) / 1000);
-      return Math.abs(skew - median) <= CLOCK_TOLERANCE
-        ? okResult(id)
-        : problemResult(id, `${Math.abs(offsetSeconds)} s ${offsetSeconds < 0 ? 'behind' : 'ahead'}`);
+      const direction = offsetSeconds < 0 ? 'behind' : 'ahead';
+      return problemResult(id, `${Math.abs(offsetSeconds)} s ${direction}`);
     });
   },
 };

@@ -309,7 +309,8 @@ export const describeFilters = (
     if (filter.kind === 'iptables') return runsUfw ? 'ufw' : 'iptables with rules for some packets';
     return filter.table ? `${filter.kind} with table ${filter.table}` : filter.kind;
   });
-  const running = names.length > 0 ? [`${hosts === 1 ? 'runs' : 'run'} ${names.join(' and ')}`] : [];
+  const verb = hosts === 1 ? 'runs' : 'run';
+  const running = names.length > 0 ? [`${verb} ${names.join(' and ')}`] : [];
   const unread = unjudgedFilters.flatMap((filter) =>
     filter.kind === 'unread' ? `may have rules that ${filter.program} failed to list` : [],
   );

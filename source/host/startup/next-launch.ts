@@ -68,7 +68,8 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
   const unresolvedOptions = optionsWithUnsetVariables(launch, variables);
   const fromVariables = Object.entries(getsUnitVariables ? FROM_VARIABLE : {}).flatMap(([option, name]) => {
     const value = launchVariable(facts, name);
-    return value === null ? [] : { option, value: OPTIONS_WITH_VALUE.has(option) ? literalValue(value) : '' };
+    if (value === null) return [];
+    return { option, value: OPTIONS_WITH_VALUE.has(option) ? literalValue(value) : '' };
   });
   const fromLine = options.flatMap(({ option, value }) => {
     if (option === null) return [];

@@ -136,6 +136,8 @@ const logInOver = (
       if (result.kind === 'problem') stream.destroy();
       resolve(result);
     };
+
+    /** Ends the login with a problem. A rejected host key wins over the error that ssh2 reports for it. */
     const fail = (why: ConnectionProblem, fallbackReason?: string) => {
       const keys = `Keys: ${notes.join('; ')}.`;
       if (hostKeyProblem !== null) {
@@ -150,6 +152,7 @@ const logInOver = (
         });
       else settle({ kind: 'problem', why, fallbackReason });
     };
+
     const restartTimer = (time: Millis) => {
       cancelTimer();
       cancelTimer = clock.after(time, () => fail(timeoutProblem(where, phase, time / 1000)));
@@ -180,6 +183,8 @@ const logInOver = (
         else if (!isOver) next(method);
       });
     };
+
+    /** Whether the host's key is known, or the user accepts it now. */
     const verify = async (key: Buffer): Promise<boolean> => {
       hostKeyProblem = hostKeys.check(peer, key);
       const question = hostKeyProblem?.question;
@@ -207,11 +212,9 @@ const logInOver = (
       if (error.level === 'agent' || error.level === 'client-authentication') note(error.message);
       // ssh2 calls it a protocol error, or a reset, if the server hangs up at once.
       else if (phase === 'handshake' && isTurnedAway(greeting)) fail(closedProblem(where, phase));
-      else
-        fail(
-          problemFromError(error, where, phase),
-          error.level === 'handshake' ? 'it wants algorithms that the console lacks' : undefined,
-        );
+      else if (error.level === 'handshake')
+        fail(problemFromError(error, where, phase), 'it wants algorithms that the console lacks');
+      else fail(problemFromError(error, where, phase));
     });
     client.connect({
       sock: joinWrites(stream),

@@ -47,6 +47,16 @@ const describeSkipped = (files: readonly { readonly path: string; readonly why: 
     return `${paths} ${group.length === 1 ? 'was' : 'were'} skipped: ${why}`;
   });
 
+/** Returns a signer that opens its key only when it must sign, so that a key that is refused costs no passphrase. */
+const signAfterUnlocking =
+  (unlock: () => Promise<ParsedKey>): Sign =>
+  async (data, { hash }) => {
+    const key = await unlock();
+    const signature: Buffer | Error = key.sign(data, hash);
+    if (signature instanceof Error) throw signature;
+    return signature;
+  };
+
 /**
  * Creates the function that collects the keys for a login, from files and from the agent at this socket.
  * It remembers the keys that a passphrase has opened.
@@ -111,7 +121,8 @@ export const createKeyring = (agent?: string) => {
     const standsInForFile = ({ key }: LoginKey) =>
       unusable.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
 
-    // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first.
+    // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first:
+    // the agent's copies of identity files, the usable files, the agent's other keys, and last the locked files.
     async function* offers(): AsyncGenerator<LoginKey> {
       const agentKeys = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
       if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
@@ -121,16 +132,8 @@ export const createKeyring = (agent?: string) => {
       if (ask === undefined) return;
       for (const { path, locked, publicKey } of unusable) {
         const key = publicKey && parsePublicKey(publicKey);
-        if (key && locked !== undefined)
-          yield {
-            name: path,
-            key,
-            sign: async (data, { hash }) => {
-              const signature: Buffer | Error = (await unlock(path, locked, where, ask)).sign(data, hash);
-              if (signature instanceof Error) throw signature;
-              return signature;
-            },
-          };
+        if (!key || locked === undefined) continue;
+        yield { name: path, key, sign: signAfterUnlocking(() => unlock(path, locked, where, ask)) };
       }
     }
     return {

@@ -27,6 +27,14 @@ import { listenForQuestions, makeLoginFolder, proxyThrough, removeLoginFolder } 
  */
 const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec "$@" </dev/null';
 
+/** Starts `ssh`, detached from the terminal, which the console needs. Closing its standard input ends it. */
+const spawnSsh = (command: readonly string[], env: NodeJS.ProcessEnv) =>
+  spawn('/bin/sh', ['-c', whileInputIsOpen, 'sh', ...command], {
+    stdio: ['pipe', 'ignore', 'pipe'],
+    detached: true,
+    env: { ...process.env, ...env },
+  });
+
 /** Returns the problem of a prompt of `ssh` when nobody may be asked. */
 const unansweredProblem = (peer: HostConfig, question: string): ConnectionProblem => {
   const key = parseHostKeyPrompt(question);
@@ -67,6 +75,7 @@ export const logInBySystemSsh = async (
   const folder = await makeLoginFolder().catch(crash);
   if (!folder) return ended.finally(() => channel?.destroy());
 
+  // Answer the prompts of `ssh`. The time limit pauses while a question is open.
   let cancelTimeout = startTimeout();
   const answer = createPromptAnswerer(peer, passwords, ask);
   const { env, stop } = listenForQuestions(folder, async (question) => {
@@ -81,18 +90,15 @@ export const logInBySystemSsh = async (
     else fail(unansweredProblem(peer, question), { needsPerson: true });
     return null;
   });
+
+  // Start `ssh` as a ControlMaster, and keep the end of its error output.
   const socket = `${folder}/ssh`;
   const command = masterCommand(peer, {
     socket,
     seconds: limit / 1000,
     proxy: channel && proxyThrough(folder, channel),
   });
-  // Detached from the terminal: that is the console's.
-  const child = spawn('/bin/sh', ['-c', whileInputIsOpen, 'sh', ...command], {
-    stdio: ['pipe', 'ignore', 'pipe'],
-    detached: true,
-    env: { ...process.env, ...env },
-  });
+  const child = spawnSsh(command, env);
   let stderr = '';
   child.stderr.on('data', (piece: Buffer) => {
     stderr = `${stderr}${piece}`.slice(-4000);
@@ -100,6 +106,7 @@ export const logInBySystemSsh = async (
   child.once('error', crash).once('close', () => fail(problemFromSshStderr(peer, stderr)));
   // Not before `ssh` has ended: it would send an empty password.
   child.once('exit', stop).once('exit', () => channel?.destroy());
+
   // `ssh` makes the socket when it has logged in.
   const watching = setInterval(() => {
     if (!existsSync(socket)) return;
@@ -113,6 +120,7 @@ export const logInBySystemSsh = async (
   signal.addEventListener('abort', cancel);
   if (signal.aborted) cancel();
 
+  // Wait for the login, a failure or the time limit, and clean up.
   const result = await ended;
   clearInterval(watching);
   cancelTimeout();
