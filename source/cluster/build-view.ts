@@ -265,6 +265,7 @@ const observersByPeer = memoize(
   },
 );
 
+/** Builds the view of each member: its state, its links, its share of the addresses, and the settings that differ. */
 function buildPeerViews(
   members: readonly HostState[],
   directory: PeerDirectory,

@@ -70,6 +70,7 @@ export const reportedLinks = (
 
 const cachedLinks = memoize(readLinks);
 
+/** Turns the connections in the report of the peer `from` into one state for each other peer, and a list of faults. */
 function readLinks(
   connections: readonly Connection[],
   peers: PeerReport['peers'],
@@ -170,6 +171,7 @@ export const detectPartition = (reports: readonly HostReport[]) => {
   return { state: touch ? 'settling' : 'split', parts } as const;
 };
 
+/** Splits peers into groups in which all are linked to each other, largest first. */
 const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
   const groups: Set<T>[] = [];
   for (let remaining = ids; remaining.length > 0; ) {

@@ -39,6 +39,7 @@ const containersByServer = memoize(({ attached }: HostContainers) => {
 const isFromProxy = (server: string, { method, nameServers }: Container): boolean =>
   method === 'proxy' && nameServers?.at(-1) === server && /^(?:10|172|192)\..*\.1$/.test(server);
 
+/** Finds the name servers that a host's containers use although nothing answers there. */
 const missingOnHost = (view: ClusterView, { id, host }: PeerView): readonly MissingNameServer[] => {
   const listed = currentContainers(host);
   // While weave is stopped, that is the finding.

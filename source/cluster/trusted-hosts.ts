@@ -69,6 +69,7 @@ function identitiesOf(state: HostState): readonly string[] {
   return identities;
 }
 
+/** Returns the groups of addresses that lead to the same machine. */
 function findDuplicates(hosts: readonly HostState[]): readonly (readonly HostAddress[])[] {
   const groups = new Map<string, HostAddress[]>();
   for (const host of hosts) {

@@ -202,6 +202,7 @@ const knownHostsLine = ({ machine, port, hostKey }: Endpoint): string => {
   return `[${listenAddress(machine)}]:${port} ${type} ${key}\n`;
 };
 
+/** Returns the entry of a simulated host in the demo's config. Its paths lead into the host's own folder. */
 const configEntry = ({ machine, port }: Endpoint, copies: Copies) => {
   const { host, files } = machine;
   const original = copies.get(machine);

@@ -36,6 +36,7 @@ export type RunningCommand = { readonly signal: (name: string) => void; readonly
 /** The sshd of one host. */
 export type SshServer = ReturnType<typeof createSshServer>;
 
+/** Whether a login has the expected user and key. */
 const mayLogIn = (context: AuthContext, { user, clientKey }: SshServerOptions): boolean => {
   if (context.method !== 'publickey' || context.username !== user) return false;
   const key = ssh2.utils.parseKey(clientKey.public);
@@ -48,6 +49,7 @@ const mayLogIn = (context: AuthContext, { user, clientKey }: SshServerOptions): 
   );
 };
 
+/** Runs the command or shell that an SSH session asks for, and passes signals on to it. */
 const serveSession = (session: Session, options: SshServerOptions): void => {
   let running: RunningCommand | null = null;
   const start = (command: string, channel: ServerChannel) => {
@@ -63,6 +65,7 @@ const serveSession = (session: Session, options: SshServerOptions): void => {
   session.on('shell', (accept) => start('exec /bin/sh -s', accept()));
 };
 
+/** Serves one SSH connection: its login, sessions and port forwardings. */
 const serve = (client: Connection, options: SshServerOptions): void => {
   client.on('error', () => {});
   client.on('authentication', (context) =>

@@ -83,6 +83,7 @@ const firstLine = (path: string, buffer: Buffer): string => {
   return head.toString('utf8', 0, end < 0 ? head.length : end);
 };
 
+/** Returns the ids of the changes that have a log in this folder. */
 const listIds = (folder: string): readonly string[] => {
   try {
     const entries = unlessMissing(() => readdirSync(folder, { withFileTypes: true })) ?? [];

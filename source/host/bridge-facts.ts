@@ -96,6 +96,7 @@ const parseBlocking = ([kind, chain, position, target]: readonly string[]): Bloc
   };
 };
 
+/** Parses what the firewall does with packets between containers; null if the probe has not looked. */
 const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
   if ((fields.first('firewall') ?? fields.why('firewall')) === undefined) return null;
   // Packets that stay in the datapath never meet the chain FORWARD.
@@ -127,6 +128,7 @@ const readDroppedLinks = (fields: ProbeFields): BridgeFacts['droppedLinks'] =>
     return verdict && (protocol === 'tcp' || protocol === 'udp') ? { protocol, verdict } : [];
   });
 
+/** Parses the packet filters whose effect the probe can't tell from their rules. */
 const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
   fields
     .all('firewall-unjudged')
@@ -140,6 +142,7 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
       return table ? { kind, table: clean(table, 60) } : { kind };
     });
 
+/** Parses the facts about fast datapath, and about links that have fallen back to sleeve. */
 const readDatapath = (
   fields: ProbeFields,
 ): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {

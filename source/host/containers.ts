@@ -161,6 +161,7 @@ const readDnsEntries = (fields: ProbeFields): readonly DnsEntry[] | undefined =>
   return isWhole ? lines.toSorted().flatMap(parseDnsEntry) : undefined;
 };
 
+/** Parses the settings of weaveDNS, and the addresses on which the host listens for DNS queries. */
 const readDns = (fields: ProbeFields): HostDns | undefined => {
   const local = readDeviceAddresses(fields);
   const sockets = fields.first('dns-listeners')?.split(' ');

@@ -76,6 +76,7 @@ function toOurClock(iso: string | undefined, { wall, skew }: HistoryMoment): num
   return corrected >= EARLIEST && time > 0 ? Math.min(corrected, wall) : null;
 }
 
+/** Parses the host's earlier boots, and when its weave lost and found other peers. */
 function readPast(fields: ProbeFields, moment: HistoryMoment): HostHistory['past'] {
   const lines = (name: string) => fields.all(name).slice(-MAX_LINES);
   return {
@@ -121,6 +122,7 @@ function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment)
   return isLogged ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
 }
 
+/** Parses when the host booted, and when weave's unit started and stopped. */
 function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit'] {
   const uptime = fields.first('uptime') ?? '';
   const hasUptime = /^\d{1,10}(?:\.\d+)?$/.test(uptime);

@@ -14,6 +14,7 @@ export type InUse = {
   readonly linkAddresses: ReadonlyMap<string, string>;
 };
 
+/** Parses the listening sockets. One for all IPv6 addresses counts for IPv4, too, unless it is IPv6-only. */
 const readSockets = (fields: ProbeFields): readonly Socket[] => {
   const ipv6Only = new Set(fields.all('single-stack'));
   return fields.all('port-in-use').flatMap((line) => {

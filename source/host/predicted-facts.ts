@@ -58,6 +58,7 @@ export const withSecretsRevealed = memoize(
   (facts: HostFacts): HostFacts => reparseFiles(facts, environmentFiles(facts)),
 );
 
+/** Returns the state that a file would have with this text, or after its removal if the text is null. */
 const withContent = (file: FileState, text: string | null): FileState => ({
   ...file,
   state: text === null ? 'missing' : 'there',

@@ -39,6 +39,7 @@ export type ReadHostFacts =
   | { readonly kind: 'facts'; readonly facts: HostFacts }
   | { readonly kind: 'garbled'; readonly began: boolean; readonly why: string; readonly excerpt: string };
 
+/** Parses the unit's properties, as `systemctl show` prints them. */
 const readUnit = (fields: ProbeFields): Known<UnitFacts> => {
   const lines = fields.all('unit');
   if (lines.length === 0) return fields.unknown('unit');
@@ -104,6 +105,7 @@ const readIptables = (output: string | undefined): StartFacts['iptables'] => {
   return /v\d/.test(output) ? 'legacy' : null;
 };
 
+/** Parses the facts that decide whether weave can start on the host. */
 const readStart = (fields: ProbeFields): StartFacts => {
   const [, version, oldestApi, newestApi] =
     /^(\S{1,40}) (\d\.\d{1,3})(?: (\d\.\d{1,3}))?$/.exec(fields.first('docker') ?? '') ?? [];

@@ -34,6 +34,7 @@ export type UnattachedContainer = {
   };
 };
 
+/** Parses the containers that Docker could not start, by id. */
 const readFailures = (fields: ProbeFields) =>
   new Map(
     fields.all('failed-container').map((line) => {

@@ -31,6 +31,7 @@ const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 const refuse = (state: LockState, why: LockRefusal): LockState =>
   startLeaving(state, { kind: 'refused', why, leftOn: [] }, { remove: state.options.takeover === null });
 
+/** Returns the refusal for a lock whose record has reached too few peers. */
 const tooFew = (state: LockState, held: readonly HostAddress[], need: number): LockRefusal => {
   const unwritten = [...state.voters].filter(([, { writtenRevision }]) => writtenRevision === null);
   const missing = new Map(
@@ -215,6 +216,7 @@ const advanceLeaving = (
   return [{ ...after, phase: { kind: 'over', result } }, effects];
 };
 
+/** Takes the next step of the current phase, if it is due. */
 const advanceOnce = (state: LockState, now: Millis): LockUpdate => {
   const { phase } = state;
   switch (phase.kind) {

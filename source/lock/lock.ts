@@ -80,6 +80,7 @@ const tick = (state: LockState, now: Millis): LockUpdate => {
   return andThen(swept, (after) => sendHeartbeat({ ...after, beatAt: now }, voterAddresses(after), now));
 };
 
+/** Returns the direct result of an event: the new state, and what must be done. */
 const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdate => {
   switch (event.kind) {
     case 'start':

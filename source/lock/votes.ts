@@ -98,6 +98,7 @@ export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen):
   return takeover.locks.some((lock) => lock.id === id && epoch <= lock.epoch);
 };
 
+/** Tells whether we may write our record on a peer, or what prevents it. */
 const classifyVoter = (
   peer: HostAddress,
   peerLocks: PeerLocks,

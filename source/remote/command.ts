@@ -37,6 +37,7 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly privileged: boolean | 'if-possible';
 };
 
+/** Returns a builder of commands with this effect. They run as root unless `more` says otherwise. */
 const commandBuilder =
   <Effect extends Command['effect']>(effect: Effect) =>
   (

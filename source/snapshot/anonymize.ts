@@ -145,6 +145,7 @@ const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[
   return key + value.replace(/[^\s"']+/g, anonymizeWord);
 };
 
+/** Creates the function that anonymizes one fact of the probe's output. It returns null for a fact to leave out. */
 const createFactAnonymizer =
   (
     alias: Alias,

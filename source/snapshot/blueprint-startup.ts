@@ -54,6 +54,7 @@ type Substitutes = {
   readonly range: string;
 };
 
+/** Returns the launch options that are safe to copy, with `password` in place of the real one. */
 const optionWords = (options: readonly Argument[], password: string): readonly string[] =>
   options.flatMap(({ option, value }) => {
     if (option === 'password') return value === '' ? [] : `--password=${password}`;
@@ -67,6 +68,7 @@ const optionWords = (options: readonly Argument[], password: string): readonly s
 const listVariable = ({ file }: HostFacts): string =>
   /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
 
+/** Writes the environment file of a simulated host. Values that are not known to be harmless get substitutes. */
 const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   const { variables, holders, options, list, peers, password } = analyzeStartup(facts);
   const lines = [...variables].flatMap(([name, { value, digest }]) => {
@@ -85,6 +87,7 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   return lines.join('');
 };
 
+/** Writes a unit for a simulated host, which launches and stops weave as the real unit does. */
 const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Substitutes): string => {
   const { options, list, peers, mode, stops, resets, password, directives } = analyzeStartup(facts);
   const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';

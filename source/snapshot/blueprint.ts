@@ -144,6 +144,7 @@ type Original = {
   readonly scriptVersion: string;
 };
 
+/** Returns the blueprint of how a host starts weave. */
 const copyStartup = (
   { peer, model, range }: Original,
   { serial, variantOf, environmentPath }: Cluster,
@@ -166,6 +167,7 @@ const copyUnitState = ({ host, model }: Original): HostBlueprint['unit'] => {
   };
 };
 
+/** Returns the blueprint of a host's weave: its identity, its peers and its address data. */
 const copyWeave = (
   { host, peer, model, range, scriptVersion }: Original,
   { view, hosts, typicalPeer, serial }: Cluster,
@@ -202,6 +204,7 @@ const isUdpBlocked = ({ report }: Host): boolean => {
 /** Returns an address for a host that is known only by name. It is from the range that is reserved for benchmarks. */
 const madeUpAddress = (index: number): string => `198.19.${Math.floor(index / 128)}.${(index % 128) + 1}`;
 
+/** Returns the blueprint of one host. Facts that could not be read are taken from a typical peer. */
 const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint => {
   const { view, hosts, typicalPeer, resolved, numberOf } = cluster;
   const { id, report, facts } = host;

@@ -49,6 +49,7 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
   const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
     parseJumps(target.jump ?? settingsOf(target)?.proxyJump ?? 'none');
 
+  /** Asks `ssh` for a host's settings, and once for its built-in defaults, to tell which ones the user has set. */
   const read = async (target: SshTarget): Promise<void> => {
     const { host, user, port } = target;
     const options: string[] = [];
@@ -62,6 +63,7 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
     );
   };
 
+  /** `visited` has the hosts that led here, so that a loop of jump hosts ends. */
   const learn = async (targets: readonly SshTarget[], visited: readonly string[] = []): Promise<void> => {
     const learnOne = async (target: SshTarget): Promise<void> => {
       const key = targetKey(target);
@@ -90,20 +92,16 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
     const localUser = localUserName();
     // For a jump host from our own config, our `user` is the default; ssh_config wins.
     const defaultUser = (target.jump && target.user) || localUser;
+    const withSettings = (jump: SshTarget): Jump => {
+      const { host, port = 22, user = defaultUser } = jump;
+      const found = settingsOf(jump);
+      if (found === null) return { host, port, user };
+      const { proxyJump: _, ...settings } = found;
+      const namesNoUser = jump.user === undefined && found.user === localUser;
+      return { ...settings, user: namesNoUser ? defaultUser : found.user };
+    };
     // Only the nearest can have jump hosts of its own: ssh reaches the others through it.
-    return [
-      ...jumps(first, seen),
-      ...hosts.map((jump): Jump => {
-        const { host, port = 22, user = defaultUser } = jump;
-        const found = settingsOf(jump);
-        if (found === null) return { host, port, user };
-        const { proxyJump: _, ...rest } = found;
-        return {
-          ...rest,
-          user: jump.user === undefined && found.user === localUser ? defaultUser : found.user,
-        };
-      }),
-    ];
+    return [...jumps(first, seen), ...hosts.map(withSettings)];
   };
   return { learn, way: settingsOf, jumps: (target) => jumps(target) };
 };

@@ -159,6 +159,7 @@ const readFlows = ({ Router }: WeaveReport): readonly Flow[] =>
     return mac && tunnels && mac !== '00:00:00:00:00:00' ? { mac, tunnels } : [];
   });
 
+/** Converts weave's JSON into our own type, with cleaned texts and defaults for missing fields. */
 const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
   ready: Ready ?? false,
   version: cleanName(Version),

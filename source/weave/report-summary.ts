@@ -26,6 +26,7 @@ export const SUMMARY_TEMPLATE: string = [
 
 const count = (rows: readonly unknown[] | null | undefined): number => rows?.length ?? 0;
 
+/** Summarizes IPAM in two lines: its state with the owners of the ring, and its usage counters. */
 const ipamLines = (ipam: WeaveIpam): readonly string[] => {
   const { Range, DefaultSubnet, PendingClaims, PendingAllocates, Paxos, ActiveIPs } = ipam;
   const entries = ipam.Entries ?? [];

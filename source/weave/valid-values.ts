@@ -125,6 +125,7 @@ const CLIENT_OPTIONS: Options = {
 /** Splits a variable as the script does: at blanks, also inside quotes. */
 const wordsOf = (text: string): readonly string[] => text.match(/\S+/g) ?? [];
 
+/** Returns why a list of words is not made of the allowed options and their values; undefined if it is. */
 const whyWordsInvalid = (
   all: readonly string[],
   options: Options,

@@ -55,6 +55,7 @@ type Setting = {
 /** The most entries of PEERS that are listed. */
 const MAX_ENTRIES = 12;
 
+/** Describes a host's list of peers. A long list is counted, and folded into a range if its names allow that. */
 const peerList: ValueOf = ({ facts }, view) => {
   const entries = facts && analyzeStartup(facts).peers;
   if (!entries) return null;

@@ -3,7 +3,9 @@ import { isIp, shortName } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { allHosts, type ClusterView, type HostLabels } from '../cluster-view.ts';
 
-/** The longest names that are easier to read one by one than folded. */
+// A label is what people see and type for a host: a short form of its name, or else its address.
+
+/** The length up to which names are easier to read listed one by one than folded into a range. */
 export const MAX_UNFOLDED_NAME = 4;
 
 type Hosts = Pick<ClusterView, 'peers' | 'outside'>;
@@ -28,7 +30,7 @@ const chooseLabels = (hosts: Hosts, names: ReadonlyMap<HostAddress, string>): Ho
   const short = shortNames(
     [...names].map(([id, name]) => nameIfUnique(id, name)).filter((name) => !isIp(name)),
   );
-  // A label is an argument, too, so it must not be a word that already means another host.
+  // A label can be typed on the command line, so it must not be a word that already means another host.
   const hostWords = allHosts(hosts).flatMap(({ peer: { address, host } }) => {
     const words = [address, host, names.get(address) ?? address];
     return words.flatMap((word) => [word, shortName(word)]).map((word) => ({ word, address }));
@@ -43,6 +45,18 @@ const chooseLabels = (hosts: Hosts, names: ReadonlyMap<HostAddress, string>): Ho
   return new Map([...names].map(([id, name]) => [id, { name, label: labelOf(id, name) }]));
 };
 
+/** Gives each host the label that it had `before`. Any other gets its fresh label, or its address if that is taken. */
+const keepEarlierLabels = (fresh: HostLabels, before: HostLabels): HostLabels => {
+  const kept = new Map([...before].filter(([id, { label }]) => label !== id));
+  const taken = new Set([...kept.values()].map(({ label }) => label));
+  return new Map(
+    [...fresh].map(([id, { name, label }]) => {
+      const freeLabel = taken.has(label) ? id : label;
+      return [id, { name, label: kept.get(id)?.label ?? freeLabel, isKept: true }];
+    }),
+  );
+};
+
 /**
  * Returns the labels of all hosts. With `isFrozen`, as while a plan or a change is open, every host that had a name
  * keeps its label from `before`, so that no question changes while a person reads it.
@@ -51,17 +65,12 @@ export const hostLabels = (hosts: Hosts, before?: HostLabels, isFrozen = false):
   const names = ownNames(hosts);
   const isSame =
     before?.size === names.size && [...names].every(([id, name]) => before.get(id)?.name === name);
-  if (isSame && (isFrozen || [...before.values()].every(({ isKept }) => !isKept))) return before;
+  if (isSame && isFrozen) return before;
+  // Labels that were kept during a freeze are chosen anew after it.
+  if (isSame && [...before.values()].every(({ isKept }) => !isKept)) return before;
   const fresh = chooseLabels(hosts, names);
   if (before === undefined || !isFrozen) return fresh;
-  const kept = new Map([...before].filter(([id, { label }]) => label !== id));
-  const used = new Set([...kept.values()].map(({ label }) => label));
-  return new Map(
-    [...fresh].map(([id, { name, label }]) => [
-      id,
-      { name, label: kept.get(id)?.label ?? (used.has(label) ? id : label), isKept: true },
-    ]),
-  );
+  return keepEarlierLabels(fresh, before);
 };
 
 /** Returns the view for people, in whose texts hosts go by their labels. */
@@ -81,8 +90,9 @@ export const withLabels = (view: ClusterView): ClusterView => {
 export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: string): string => {
   if (labels === undefined || isIp(name)) return name;
   const all = [...labels.values()];
-  const [only, other] = all.filter((one) => one.name === name);
-  if (only) return other ? name : only.label;
+  const matches = all.filter((one) => one.name === name);
+  if (matches.length > 1) return name;
+  if (matches[0]) return matches[0].label;
   const short = shortNames([...all.map((one) => one.name), name]).get(name) ?? name;
   return all.some(({ label }) => label === short) ? name : short;
 };

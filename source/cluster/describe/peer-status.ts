@@ -210,6 +210,7 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
     : linked('warning', '', `: a change stopped ${stopped}`);
 };
 
+/** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
 const describeFiles = ({ drift, host }: PeerView): StyledText => {
   const { reading } = host;
   const words = drift.map((kind) => driftRules.find((one) => one.kind === kind)?.word);

@@ -43,6 +43,7 @@ export const describeElection = (view: ClusterView, election: Election): readonl
 export const describePrimeStopped = (name: string): string =>
   `Weave on ${name} is stopped: prime ended with it. Start it, then prime again.`;
 
+/** Returns the headline about the peer that is being primed. */
 const summary = (view: ClusterView, election: Election): StyledText => {
   const { peer, phase, answers, stopped } = election;
   const name = displayName(view, peer);
@@ -65,6 +66,7 @@ const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText =>
     : styled('info', `Enough peers are up, ${quorum} needed: addresses are being allocated`);
 };
 
+/** Says which peers have received the address allocation, and which are still missing. */
 const describeAllocation = (view: ClusterView, election: Election): StyledText => {
   const { peer, allocated, answers, stopped, done } = election;
   const { agree, differ, without } = allocated;
@@ -86,6 +88,7 @@ const describeAllocation = (view: ClusterView, election: Election): StyledText =
   return styled('good', `Addresses are allocated: ${present}. ${absent}`);
 };
 
+/** Returns the notes about a quorum that is wrong, or that weave miscounts, while a peer awaits consensus. */
 const quorumProblems = (view: ClusterView, election: Election): readonly StyledText[] => {
   const { peer, report, phase, known, quorum, up } = election;
   if (report === null || phase !== 'awaiting-consensus') return [];
@@ -99,6 +102,7 @@ const quorumProblems = (view: ClusterView, election: Election): readonly StyledT
   return problems;
 };
 
+/** Returns a warning if the cluster is split into groups of linked peers, and this peer is in one of them. */
 const describePartition = (view: ClusterView, peer: HostAddress): readonly StyledText[] => {
   const { reports, quorum } = view;
   if (detectPartition(reports).state !== 'split') return [];

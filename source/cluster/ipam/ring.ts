@@ -78,6 +78,7 @@ const versionSum = memoize((entries: readonly RingEntry[]): number =>
 
 const sharesIfAllKnown = memoize((entries: readonly RingEntry[]) => computeShares(entries, entries));
 
+/** Sums up a ring's entries by owner. `known` are the entries whose owners can be reached. */
 function computeShares(entries: readonly RingEntry[], known: readonly RingEntry[]): readonly OwnerShare[] {
   const reachable = new Set(known.map(({ owner }) => owner));
   const total = entries.reduce((sum, { size }) => sum + size, 0);

@@ -14,6 +14,7 @@ export type EntryResolver = (entry: string) => HostAddress | null;
 /** Hosts by a name or an address. The value is null where several hosts have the same one. */
 type Index = ReadonlyMap<string, HostAddress | null>;
 
+/** Builds a map from names and addresses to their host. One that several hosts share maps to null. */
 const buildIndex = (words: readonly (readonly [word?: string, id?: HostAddress | null])[]): Index => {
   const found = new Map<string, HostAddress | null>();
   for (const [word, id] of words) {

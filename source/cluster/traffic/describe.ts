@@ -203,6 +203,7 @@ const buildRows = (
   ...sources.map((source) => [plain(source.name), ...cellsOf(source), dnsCell(source.host)]),
 ];
 
+/** Returns the cell for one pair of hosts: the round trip time, or a word for the result. */
 const matrixCell = (source: Source, target: TestedHost): StyledText => {
   const pair = pairTo(source, target);
   if (pair === undefined) {

@@ -163,6 +163,7 @@ export const describeDrops = (drops: readonly Drop[], tested?: string): string =
 
 type SearchedHost = Omit<DropSearch, 'drops'> & { readonly id: HostAddress };
 
+/** Explains a search that found no drop: how the firewall was watched, or why it couldn't be. */
 const describeMethod = ({ method, failure }: SearchedHost, names: Message): Message => {
   if (method === 'trace') return msg`The kernel's trace on ${names} shows no drop.`;
   if (method === 'counters') {

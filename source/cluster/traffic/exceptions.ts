@@ -72,6 +72,7 @@ const weaveLinks = ({ family }: Drop): Exception => {
 const arpBetween = ({ family }: Drop, ends: Exception): readonly Exception[] =>
   family === 'bridge' ? [{ ...ends, protocol: 'arp' }] : [];
 
+/** Returns the firewall exceptions for the links between weave's routers. */
 const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): readonly Exception[] => {
   const withPeers = (addresses: readonly string[], packets: Exception): readonly Exception[] => {
     if (addresses.length === 0) return [];
@@ -89,6 +90,7 @@ const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): r
   ];
 };
 
+/** Returns the firewall exceptions for the DNS lookups of containers. */
 const toNameServer = (drop: Drop, flow: Flow | undefined): readonly Exception[] => {
   const { link, port, address, network } = drop.resolver ?? { link: 'docker0', port: 53 };
   const inLink = drop.family === 'bridge' ? 'veth*' : link;
@@ -102,6 +104,7 @@ const toNameServer = (drop: Drop, flow: Flow | undefined): readonly Exception[] 
   return requests.flatMap((request) => bothWays(drop, request, { isForHost }));
 };
 
+/** Returns the firewall exceptions for one connection of a container. */
 const ofConnection = (drop: Drop, flow: Flow & { kind: 'connection' }): readonly Exception[] => {
   const { source, target, port, isOnWeave } = flow;
   const links = isOnWeave ? weaveLinks(drop) : {};

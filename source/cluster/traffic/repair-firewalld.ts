@@ -44,6 +44,7 @@ export const repairByDirectRules = (drop: Drop, exceptions: readonly Exception[]
   return { commands, lasting: PERMANENCE_NOTE };
 };
 
+/** Returns the shell line that adds an exception as a "rich rule" of firewalld. */
 const addRichRule = (command: string, exception: Exception): string =>
   forEachPeer(exception, (source, target) => {
     const { protocol, ports } = exception;
@@ -59,6 +60,7 @@ const addRichRule = (command: string, exception: Exception): string =>
     return `${command} --add-rich-rule="${rule}"`;
   });
 
+/** Returns the repair that adds the exceptions to the zone which has dropped the packets. */
 const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonly Exception[]): Repair => {
   const zone = zones.findLast((one) => `${chain}_`.startsWith(`filter_IN_${one}_`));
   const commands = exceptions.flatMap((exception) => {
@@ -71,6 +73,7 @@ const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonl
   return { commands, lasting: PERMANENCE_NOTE };
 };
 
+/** Returns the repair that adds the exceptions to a firewalld policy of our own, between all zones. */
 const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
   const inPolicy = `${PERMANENT} --policy=${POLICY}`;
   return {

@@ -28,6 +28,7 @@ export const routersOf = (view: Pick<ClusterView, 'peers'>, id: HostAddress): Ro
   };
 };
 
+/** Collects what the firewall exceptions of a host need to know about the weave network. */
 const describeNetwork = (
   view: Pick<ClusterView, 'peers'>,
   id: HostAddress,
@@ -59,6 +60,7 @@ const isAfterUfwRules = ({ owner, table, chain, entry, packets, hook }: Drop): b
 
 const hasUfwSyntax = ({ protocol, isEncrypted }: Exception): boolean => protocol !== 'icmp' && !isEncrypted;
 
+/** Returns the shell line that adds an exception before ufw's other rules. */
 const ufwCommand = ({ hook }: Drop, exception: Exception): string =>
   forEachPeer(exception, (source, target) => {
     const { inLink, outLink, protocol, ports } = exception;

@@ -24,6 +24,7 @@ const linkedContainers = (hosts: Iterable<Host>) =>
     host.containers.flatMap((container) => (container.link === null ? [] : { host, container })),
   );
 
+/** Simulates a container's DNS lookup, and returns the line that `connection/inside.sh` would print. */
 const lookUp = ({ world, host }: Machine, name: string): string => {
   if (lookUpName(host) !== 'ok') return 'lookup silent 172.17.0.1 172.17.0.2';
   const whole = name.includes('.') ? name.replace(/\.$/, '') : `${name}.weave.local`;

@@ -53,6 +53,7 @@ const showTimes = ({ host, world, files }: Machine, wanted: readonly string[]): 
   return result(0, lines(wanted.map((name) => `${name}=${micros(times[name])}`)));
 };
 
+/** Simulates `systemctl show UNIT -p PROPERTY,...`. */
 const show = (machine: Machine, args: readonly string[]): Result => {
   const wanted = optionValue(args, '-p') ?? '';
   if (wanted.endsWith('TimestampMonotonic')) return showTimes(machine, wanted.split(','));

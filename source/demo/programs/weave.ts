@@ -46,6 +46,7 @@ const pluginWarning = ({ containers }: Host): string => {
   ]);
 };
 
+/** Simulates `weave reset`. A running weave hands its addresses over first. */
 const reset = async (machine: Machine, args: readonly string[]): Promise<Result> => {
   const { world, host } = machine;
   if (runningWeaver(host) === null) {

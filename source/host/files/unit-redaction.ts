@@ -50,6 +50,7 @@ const redactAssignment = ({ text, written }: Word, passed: PassedVariables): str
   return /^["']/.test(written) || shown.includes(' ') ? `"${name}=${shown}"` : `${name}=${shown}`;
 };
 
+/** Returns what may be shown of the words of `Environment=`. It stops at the first one that can't be redacted. */
 const redactAssignments = (all: readonly Word[], passed: PassedVariables): ShownWords => {
   const words: string[] = [];
   for (const word of all) {
@@ -141,6 +142,7 @@ const DATA = /^(?:SetCredential|StandardInput(?:Text|Data))/;
 /** Directives that take one name. */
 const TAKES_NAME = /^(?:User|Group|SyslogIdentifier)$/;
 
+/** Returns what may be shown of a directive's value. Which words are harmless depends on its key. */
 const redactDirective = (key: string, all: readonly Word[], passed: PassedVariables): ShownWords => {
   if (key.startsWith('Exec')) return redactCommands(all, passed);
   if (key === 'Environment') return redactAssignments(all, passed);
@@ -156,6 +158,7 @@ const redactDirective = (key: string, all: readonly Word[], passed: PassedVariab
 
 const isComment = (line: string): boolean => /^\s*[#;]/.test(line);
 
+/** Redacts one logical line of a unit: a comment, a section heading, or a directive with its continuation lines. */
 const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart => {
   const text = lines.join('\n');
   if (isComment(text)) return { text, shown: redactComment(text), sets: null };

@@ -74,6 +74,7 @@ export const listeners = (option: OptionLookup): readonly Listener[] => {
   ];
 };
 
+/** Returns the reason if two of weave's own listeners need the same port. */
 const whyPortsCollide = (all: readonly Listener[]): string | undefined => {
   for (const [index, one] of all.entries()) {
     const collides = ({ port, host }: Listener) =>

@@ -93,6 +93,7 @@ const settingName = (facts: HostFacts, next: NextLaunch, option: string): string
 const formatValue = (value: string | null | undefined): string =>
   value === undefined ? UNSET : value || SET;
 
+/** Returns the options that a restart would change. `words` are the arguments of the running weave. */
 const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): readonly PendingSetting[] => {
   const running = runningOptions(words, next, facts.hostname);
   const later = [...SCRIPT_DEFAULTS, ...next.options];

@@ -93,6 +93,7 @@ const readFile = (fields: ProbeFields, name: string, kind = 'environment'): File
   };
 };
 
+/** Parses the unit's directives from the probe's output, each with its file and line number. */
 const readDirectives = (lines: readonly string[]): readonly Directive[] =>
   sections(lines, 'unit-source')
     .flatMap(({ heading, lines: own }) =>

@@ -19,6 +19,7 @@ export type Assignments = ReadonlyMap<string, string | null>;
 const assignmentsOf = (text: string, name: string) =>
   parseEnvironmentFile(text).entries.filter((one) => one.name === name);
 
+/** Returns the text of a file with one variable set or removed. One that no file sets is added to the main file only. */
 const assign = (facts: HostFacts, file: FileState, text: string, name: string, value: string | null) => {
   if (value === null) return withoutVariable(text, name);
   const own = assignmentsOf(text, name).at(-1);
@@ -67,11 +68,12 @@ export const assignPassword =
  * Only such a backup is hidden, because earlier releases look for no other name.
  */
 export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileState, run: string): boolean =>
-  (facts?.setup?.patterns ?? []).some(({ path: pattern }) =>
-    [file.name, file.path].some((path) =>
-      matchesFilePattern(pattern.replace(/\[.+?\]/g, '?'), backupPath(path, run)),
-    ),
-  );
+  (facts?.setup?.patterns ?? []).some(({ path: pattern }) => {
+    // To be safe, a set such as `[a-z]` counts as matching any character.
+    const widened = pattern.replace(/\[.+?\]/g, '?');
+    const matchesBackupOf = (path: string) => matchesFilePattern(widened, backupPath(path, run));
+    return matchesBackupOf(file.name) || matchesBackupOf(file.path);
+  });
 
 /**
  * Returns the edit that brings back what a file was before the change `run`.
@@ -80,9 +82,10 @@ export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileSt
 export const restoreBackup =
   (run: string): SettingsEdit =>
   (facts, file) => {
-    const backup = facts.setup?.unitFiles.find(({ name }) =>
-      [false, true].some((isHidden) => name === backupPath(file.path, run, isHidden)),
-    );
+    const usualPath = backupPath(file.path, run);
+    const hiddenPath = backupPath(file.path, run, true);
+    const backup = facts.setup?.unitFiles.find(({ name }) => name === usualPath || name === hiddenPath);
+    // Without a backup, the change has not touched the file.
     const source = backup?.state === 'missing' ? file : backup;
     return source?.content?.reveal().replace(BYTE_ORDER_MARK, '') ?? null;
   };

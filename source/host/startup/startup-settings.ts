@@ -51,6 +51,10 @@ const settingOfWords = (
   span: [words[0]?.start ?? 0, words.at(-1)?.end ?? 0],
 });
 
+/**
+ * Splits a `weave launch` line into settings that can be compared: the command, each option and
+ * variable, and what follows.
+ */
 const launchSettings = ({ directive, verb, words }: WeaveCall): readonly UnitSetting[] => {
   const command = directive.value.slice(0, verb.end);
   const settings = [settingOfWords(directive, `${directive.key} launch`, command, [verb])];

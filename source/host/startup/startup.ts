@@ -104,6 +104,10 @@ const guideDirectives = ({ variable }: FileState): readonly Directive[] => {
   return parseDirectives(lines.join('\n'), 'the unit');
 };
 
+/**
+ * Returns the directives in effect, and the environment files that they name.
+ * If the unit is not known, that of weave's guide is assumed.
+ */
 const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   const { setup, file, unitFile, hostname } = facts;
   const text = setup ? undefined : unitFile.content?.reveal();
@@ -239,6 +243,10 @@ const findListSource = (
   return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place };
 };
 
+/**
+ * Tells what the unit does after launching weave: it stays attached to it, remains active without a
+ * process, or ends.
+ */
 const detectUnitMode = (directives: readonly Directive[], launch: WeaveCall | null): Startup['mode'] => {
   const last = (name: string) => directives.findLast(({ key }) => key === name)?.value ?? '';
   if (/^(?:yes|true|on|1)$/i.test(last('RemainAfterExit'))) return 'remains';
