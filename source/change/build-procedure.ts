@@ -12,6 +12,7 @@ import {
   type Checklist,
   type NamedHosts,
   type Procedure,
+  type ProcedureInput,
   type ProcedureSpec,
   takesNewHosts,
 } from './procedure.ts';
@@ -22,7 +23,10 @@ import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
 
-/** Returns the pre-check that also tries the later steps, and tells of their warnings and of files that another tool writes. */
+/**
+ * Returns the pre-check that also tries the later steps, and tells of their warnings and of files that
+ * another tool writes.
+ */
 const withLookAhead = (first: Step, stepsOf: Checklist['steps']): Step => {
   const planned = createStepPlanner(first, stepsOf);
   return {
@@ -37,29 +41,56 @@ const withLookAhead = (first: Step, stepsOf: Checklist['steps']): Step => {
   };
 };
 
-/** Returns the hosts whose traffic a change tests. A host that joins, leaves or is reset has no traffic to compare with. */
+/**
+ * Returns the hosts whose traffic a change tests. A host that joins, leaves or is reset has no traffic to
+ * compare with.
+ */
 const trafficScope = (
   { effect, members: selection }: ProcedureSpec,
   members: readonly HostAddress[],
   named: NamedHosts,
 ): TrafficScope => {
   const others = members.filter((id) => !changedHosts(named).includes(id));
-  const isChanged = effect === 'adds' || effect === 'removes' || effect === 'resets';
+  const joining = addedHosts({ effect, ...named });
+  const changesMembers = effect === 'adds' || effect === 'removes';
+  const resets = effect === 'resets';
+  const existing = changesMembers || resets ? others : members;
   return {
-    before: selection === 'new' ? [] : isChanged ? others : members,
-    after:
-      effect === 'removes' || effect === 'adds' ? [...others, ...addedHosts({ effect, ...named })] : members,
-    joining: addedHosts({ effect, ...named }),
-    resets: effect === 'resets',
+    before: selection === 'new' ? [] : existing,
+    after: changesMembers ? [...others, ...joining] : members,
+    joining,
+    resets,
   };
 };
 
 /** The parameters of a procedure, the hosts of the config that they may name, and the hosts named after the target. */
-type Given = {
+type BuildOptions = {
   readonly params?: StoredParams;
   readonly knownHosts?: readonly HostConfig[];
   readonly newHosts?: readonly HostConfig[];
 };
+
+/** Lets a procedure build its own checklist, with the input that its scope needs. */
+function buildChecklist(
+  spec: ProcedureSpec,
+  input: ProcedureInput,
+  target: HostConfig | PeerName | null,
+  newHosts: readonly HostConfig[],
+): Checklist {
+  const { kind } = spec;
+  if (spec.scope === 'cluster') return spec.build(input);
+  if (typeof target === 'string' && spec.buildForOldName && isPeerName(target))
+    return { target, ...spec.buildForOldName(input, target) };
+  if (target === null || typeof target === 'string')
+    throw new RangeError(`${kind} needs a host as its target`);
+  if (!takesNewHosts(spec, newHosts.length))
+    throw new RangeError(`${kind} can't add ${newHosts.length} more hosts`);
+
+  const named = hostAddresses([target, ...newHosts]);
+  const others = input.members.filter(({ address }) => !named.includes(address));
+  const hosts = spec.scope === 'member' ? input.members : [...others, target];
+  return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
+}
 
 /**
  * Builds a procedure from its declaration, for these members and this target. `id` is the id of the run. Throws
@@ -70,32 +101,21 @@ export const buildProcedure = (
   members: readonly HostConfig[],
   target: HostConfig | PeerName | null,
   id: string,
-  { params: stored = { saved: {} }, knownHosts = members, newHosts = [] }: Given = {},
+  { params: stored = { saved: {} }, knownHosts = members, newHosts = [] }: BuildOptions = {},
 ): Procedure => {
   const { kind } = spec;
   const params = spec.params?.restore(stored);
   if (spec.params && params === undefined) throw new RangeError(`${kind} needs parameters`);
   const input = { id, members, knownHosts, params };
   const newIds = hostAddresses(newHosts);
-  const build = (): Checklist => {
-    if (spec.scope === 'cluster') return spec.build(input);
-    if (typeof target === 'string' && spec.buildForOldName && isPeerName(target))
-      return { target, ...spec.buildForOldName(input, target) };
-    if (target === null || typeof target === 'string')
-      throw new RangeError(`${kind} needs a host as its target`);
-    if (!takesNewHosts(spec, newHosts.length))
-      throw new RangeError(`${kind} can't add ${newHosts.length} more hosts`);
-    const others = members.filter(({ address }) => address !== target.address && !newIds.includes(address));
-    const hosts = spec.scope === 'member' ? members : [...others, target];
-    return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
-  };
-  const { hosts = members, ...checklist } = build();
+  const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
   const initialState = spec.params ? stored.saved : {};
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const whole = trafficScope(spec, hostAddresses(members), named);
   const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
   const stepsWithTests: Checklist['steps'] = (saved) => {
-    const own = ((isRollingBack({ saved }) && checklist.rollback) || checklist).steps(saved);
+    const { rollback } = checklist;
+    const own = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
     return spec.testsNoTraffic ? own : withTrafficTests(withRestoreSteps(own, saved, hosts), saved, scope);
   };
   // There may be hundreds of steps, and every update of the run asks for them.

@@ -74,8 +74,10 @@ const replacementReason = (old: HostAddress, next: HostAddress, known: KnownClus
   const { inventory, view } = known;
   const peer = view.peers.find(({ id }) => id === old);
   const name = nameWithAddress(view, old);
-  if (peer === undefined)
-    return msg`${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. To add a host: ${consoleCommand('add', hostRef(next))}`;
+  if (peer === undefined) {
+    const advice = msg`To add a host: ${consoleCommand('add', hostRef(next))}`;
+    return msg`${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. ${advice}`;
+  }
   if (next !== old) return newHostsReason([next], known);
   if (!runsWeave(peer.host)) return null;
   return `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`;

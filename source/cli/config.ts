@@ -132,8 +132,9 @@ const temporaryCopy = (content: Uint8Array): string => {
     writeFileSync(copy, content, { mode: 0o600 });
     return copy;
   } catch (error) {
+    const advice = 'Set TMPDIR to another folder.';
     throw new UsageProblem(
-      `The copy for the editor can't be written in ${tmpdir()}: ${describeFileError(error)}. Nothing was changed. Set TMPDIR to another folder.`,
+      `The copy for the editor can't be written in ${tmpdir()}: ${describeFileError(error)}. Nothing was changed. ${advice}`,
     );
   }
 };

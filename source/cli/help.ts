@@ -22,11 +22,11 @@ export const formatHelp = (command: Command, help: Help): string => {
   };
   const commands = help
     .visibleCommands(command)
-    .map((one): Row => [one.name(), help.subcommandDescription(one)])
+    .map((subcommand): Row => [subcommand.name(), help.subcommandDescription(subcommand)])
     .sort(([a], [b]) => placeInHelpGroup(a) - placeInHelpGroup(b));
   const options = help
     .visibleOptions(command)
-    .map((one): Row => [help.optionTerm(one), help.optionDescription(one)]);
+    .map((option): Row => [help.optionTerm(option), help.optionDescription(option)]);
   return [
     `Usage: ${help.commandUsage(command)}`,
     help.boxWrap(command.description(), help.helpWidth ?? 80),

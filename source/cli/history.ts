@@ -92,9 +92,9 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
   const { cluster, demo } = scope;
   if (cluster !== undefined) return `No change of ${clean(cluster, 100)} was made from this machine yet.`;
   if (demo) return 'No change was made in the demo yet.';
-  return headings.length > 0
-    ? 'No real change was made from this machine yet. For the changes in the demo, add --demo.'
-    : 'No change was made from this machine yet.';
+  if (headings.length > 0)
+    return 'No real change was made from this machine yet. For the changes in the demo, add --demo.';
+  return 'No change was made from this machine yet.';
 };
 
 /**

@@ -64,7 +64,7 @@ export const readLock = async (
   };
   const readPeer = (id: HostAddress): Promise<PeerLock> | PeerLock => {
     const peer = inventory.hosts.find(({ address }) => address === id);
-    const reading = view.peers.find((one) => one.id === id)?.host.reading;
+    const reading = view.peers.find((peer) => peer.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
     if (reading?.kind !== 'none') return readPeerLock({ read: read(id), folders: peer }, '', noteProblem);
     noteProblem(reading.why);
@@ -79,9 +79,8 @@ export const readLock = async (
     who: `${who}@${host}`,
     session: null,
   });
-  return hasTimedOut && (lock.kind === 'too-few' || lock.kind === 'unknown')
-    ? { ...lock, timedOut: true }
-    : lock;
+  if (hasTimedOut && (lock.kind === 'too-few' || lock.kind === 'unknown')) return { ...lock, timedOut: true };
+  return lock;
 };
 
 /** Returns the lock unchanged, or throws UsageProblem if a later release wrote the lock file. */

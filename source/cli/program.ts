@@ -53,7 +53,9 @@ export const createProgram = (
       subcommandTerm: (command) =>
         [
           command.name(),
-          ...command.registeredArguments.map((one) => (one.required ? one.name() : `[${one.name()}]`)),
+          ...command.registeredArguments.map((argument) =>
+            argument.required ? argument.name() : `[${argument.name()}]`,
+          ),
         ].join(' '),
     })
     .showHelpAfterError('(--help lists the commands and options)')
@@ -98,7 +100,9 @@ const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
 const withListedCommands = (text: string, { commands }: Command): string =>
   text.replace(/Did you mean (?:one of )?(.*)\?/, (_, words: string) => {
     const names = new Set(
-      words.split(', ').map((word) => commands.find((one) => one.aliases().includes(word))?.name() ?? word),
+      words
+        .split(', ')
+        .map((word) => commands.find((subcommand) => subcommand.aliases().includes(word))?.name() ?? word),
     );
     return `Did you mean ${names.size > 1 ? 'one of ' : ''}${[...names].join(', ')}?`;
   });

@@ -124,6 +124,21 @@ function useContextBuilder({ service, faults, testTraffic, wall, onClusters }: A
   }, [columns, height, service, faults, canSave, hasClusters, testTraffic, wall]);
 }
 
+/** Returns whether the cluster can still be saved, and the function that saves it and returns a message. */
+function useSaveCluster(props: AppProps) {
+  const [canSave, setCanSave] = useState(props.save !== null);
+  const save = (): string => {
+    try {
+      const saved = props.save?.() ?? '';
+      setCanSave(false);
+      return saved;
+    } catch (error) {
+      return errorMessage(error);
+    }
+  };
+  return { canSave, save };
+}
+
 /** The root component of the console. It reads the models, draws the current screen and handles the keys. */
 export function App(props: AppProps) {
   const { session, options, faults, shownFrame, questions, testTraffic } = props;
@@ -132,7 +147,7 @@ export function App(props: AppProps) {
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useChange(props, baseScreen === 'lock');
   const suspend = useSuspend();
-  const [canSave, setCanSave] = useState(props.save !== null);
+  const { canSave, save } = useSaveCluster(props);
   const buildContext = useContextBuilder(props, canSave);
 
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
@@ -159,17 +174,9 @@ export function App(props: AppProps) {
     },
     ask: (dialog) => update(showDialog(dialog)),
     copy: props.copy,
-    save: () => {
-      try {
-        const saved = props.save?.() ?? '';
-        setCanSave(false);
-        return saved;
-      } catch (error) {
-        return errorMessage(error);
-      }
-    },
+    save,
     shell: (id) => {
-      const peer = session.snapshot().view.peers.find((one) => one.id === id)?.host.peer;
+      const peer = session.snapshot().view.peers.find((peer) => peer.id === id)?.host.peer;
       if (peer === undefined) return;
       suspend(async () => {
         const problem = await props.shell(peer);

@@ -51,10 +51,10 @@ export const noticeLines = (context: ScreenContext): readonly string[] => {
 };
 
 /** Returns a key that differs whenever the change has another step, phase or ending. */
-export const changeStateKey = (change: ChangeState | null): string =>
-  change === null
-    ? ''
-    : `${change.run.at} ${change.run.phases[change.run.at]?.phase} ${change.run.ended?.how}`;
+export const changeStateKey = (change: ChangeState | null): string => {
+  if (change === null) return '';
+  return `${change.run.at} ${change.run.phases[change.run.at]?.phase} ${change.run.ended?.how}`;
+};
 
 /** Returns how many lines a screen has between its header and the notice or key bar. */
 export const bodyHeight = (context: ScreenContext): number =>

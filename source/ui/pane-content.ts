@@ -68,10 +68,10 @@ export const thinPane = (title: string, width: number, lines: readonly Line[]): 
 export const minFramedHeight = 5;
 
 /** Takes the frame off a pane if `room` is too small for it. The title then is its first line. */
-export const framedIfRoom = (pane: PaneContent, room: number): PaneContent =>
-  room >= minFramedHeight || pane.frame === 'none'
-    ? pane
-    : { ...pane, frame: 'none', lines: [line(pane.title, 'inverse'), ...pane.lines] };
+export const framedIfRoom = (pane: PaneContent, room: number): PaneContent => {
+  if (room >= minFramedHeight || pane.frame === 'none') return pane;
+  return { ...pane, frame: 'none', lines: [line(pane.title, 'inverse'), ...pane.lines] };
+};
 
 /** Returns the first `count` lines. If there are more, the last of them says how many, and which key shows them. */
 export function firstLines(lines: readonly Line[], count: number, key: string): readonly Line[] {
@@ -82,7 +82,9 @@ export function firstLines(lines: readonly Line[], count: number, key: string): 
 
 /** Joins groups of lines with a blank line between them. Empty groups are left out. */
 export const separated = (...groups: readonly (readonly Line[])[]): readonly Line[] =>
-  groups.filter((lines) => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : [blank, ...lines]));
+  groups
+    .filter((lines) => lines.length > 0)
+    .flatMap((lines, index) => (index === 0 ? lines : [blank, ...lines]));
 
 /** Whether a title fits into the frame of a pane of this width. */
 export const fitsTitle = (title: string, paneWidth: number): boolean =>

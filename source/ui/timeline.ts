@@ -59,7 +59,7 @@ const cache = new WeakMap<
 export function timeline(context: ScreenContext): readonly EventLine[] {
   const inputs = timelineInputs(context);
   const last = cache.get(context.model.inventory);
-  if (last?.inputs.length === inputs.length && last.inputs.every((one, at) => one === inputs[at]))
+  if (last?.inputs.length === inputs.length && last.inputs.every((input, index) => input === inputs[index]))
     return last.events;
   const events = currentTimeline(context);
   cache.set(context.model.inventory, { inputs, events });

@@ -176,10 +176,10 @@ export const goHomeAfterChange: Update = (state, viewport) => ({
  * Opens the screen of the current change or plan, with the dashboard as the only way back. Does nothing while
  * help that was opened from the change screen is shown.
  */
-export const showChange: Update = (state, viewport) =>
-  state.at.screen === 'help' && state.back.at(-1)?.screen === 'change'
-    ? state
-    : showScreen({ screen: 'change' })(goHome(state, viewport), viewport);
+export const showChange: Update = (state, viewport) => {
+  if (state.at.screen === 'help' && state.back.at(-1)?.screen === 'change') return state;
+  return showScreen({ screen: 'change' })(goHome(state, viewport), viewport);
+};
 
 /** Opens a dialog on top of the screen. It replaces another dialog, or the menu of hosts to add. */
 export const showDialog =

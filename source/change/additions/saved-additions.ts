@@ -5,7 +5,7 @@ import { NOTES_LIMIT } from '../../lock/record.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
 import { type AddedName, type Additions, countAdditions } from './additions.ts';
 
-/** What a change saves about the additions of each host. */
+/** What a change saves about each host's additions: its names of `weave dns-add` and addresses of `weave expose`. */
 export const additionsState = defineState({
   /**
    * How many there were at the stop. It is 0 before that, and missing for a host that needs no step to

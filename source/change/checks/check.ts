@@ -113,8 +113,8 @@ export const pass = (because: Message): CheckResult => ({ level: 'pass', because
 /** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
 /**
- * Returns the warning that a host is away. One that is off fails now with a timeout and now without a route,
- * which is no news.
+ * Returns the warning that a host is away. It stays accepted when its text changes: a host that is off fails
+ * sometimes with a timeout, and sometimes with no route.
  */
 export const warnOfAbsence = (because: Message): CheckResult => ({ ...warn(because), fact: 'absent' });
 /** Returns a result that stops the step. */
@@ -264,13 +264,13 @@ export const combineChecks = (
   id: string,
   title: Message,
   checks: readonly Check[] | ((context: CheckContext) => readonly Check[]),
-): Check =>
-  withReads(
-    typeof checks === 'function' ? [] : checks.flatMap(({ reads = [] }) => reads),
-    check(id, title, (context) =>
-      mergeIssues((typeof checks === 'function' ? checks(context) : checks).map((one) => one.run(context))),
-    ),
-  );
+): Check => {
+  const reads = typeof checks === 'function' ? [] : checks.flatMap((part) => part.reads ?? []);
+  return checkOn(reads, id, title, (context) => {
+    const parts = typeof checks === 'function' ? checks(context) : checks;
+    return mergeIssues(parts.map((part) => part.run(context)));
+  });
+};
 
 /** Runs the checks and returns a record of each result. */
 export const runChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>

@@ -29,13 +29,13 @@ import { hostName } from './titles.ts';
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
 /** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
-const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly DraftLine[] =>
-  distinctResults(checks, (one) => (one.level === 'pass' ? one.title : one.because)).map(
-    ({ level, title, because }) =>
-      level === 'pass'
-        ? indentedLine(title, 'good', '✔ ')
-        : indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${open} `),
-  );
+const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly DraftLine[] => {
+  const textOf = ({ level, title, because }: CheckRecord) => (level === 'pass' ? title : because);
+  return distinctResults(checks, textOf).map(({ level, title, because }) => {
+    if (level === 'pass') return indentedLine(title, 'good', '✔ ');
+    return indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${open} `);
+  });
+};
 
 const BAR_WIDTH = 30;
 
@@ -56,20 +56,28 @@ const hostMark = ({ phases, at }: Run, indexes: readonly number[]): string => {
   return indexes.every((index) => phases[index]?.phase === 'waiting') ? '·' : '◐';
 };
 
-/** Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between two hosts. */
+/** Returns each host of a stage that goes from host to host, with the symbol for its progress. */
+function hostProgress(run: Run, step: Step, stage: Stage | undefined) {
+  if (stage === undefined || !isHostByHost(stage.steps) || step.on === null) return [];
+  const stepsByHost = Map.groupBy(stage.steps, ({ on }) => on);
+  return [...stepsByHost].flatMap(([on, steps]) => {
+    if (on === null) return [];
+    const indexes = steps.map((hostStep) => allSteps(run).indexOf(hostStep));
+    return { on, mark: hostMark(run, indexes) };
+  });
+}
+
+/**
+ * Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between
+ * two hosts.
+ */
 export const runningPanel = (
   run: Run,
   step: Step,
   stage: Stage | undefined,
   elapsed: Millis | null,
 ): DraftPanel => {
-  const group =
-    stage !== undefined && isHostByHost(stage.steps) && step.on !== null
-      ? [...Map.groupBy(stage.steps, ({ on }) => on)].flatMap(([on, steps]) => {
-          const indexes = steps.map((one) => allSteps(run).indexOf(one));
-          return on === null ? [] : { on, mark: hostMark(run, indexes) };
-        })
-      : [];
+  const group = hostProgress(run, step, stage);
   const hosts = group.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
   const done = group.filter(({ mark }) => mark === '✔').length;
   const title = group.length > 0 ? msg`${stage?.title}: ${done} of ${group.length} done` : step.title;
@@ -106,7 +114,10 @@ const waitingAdvice = (
   const hasFailed = outcome !== null && !succeeded(outcome);
   if (heldSince !== null || (!hasFailed && now - since < usualWait))
     return `No action needed. It continues by itself${then}.`;
-  return `${hasFailed ? 'The command failed: x shows its output.' : 'This takes long: check what is missing above.'} It continues if the result comes${then}.`;
+  const problem = hasFailed
+    ? 'The command failed: x shows its output.'
+    : 'This takes long: check what is missing above.';
+  return `${problem} It continues if the result comes${then}.`;
 };
 
 /** Returns the action that ends the watching, and starts the stopped peer that the result waits for. */
@@ -126,39 +137,34 @@ export const verifyingPanel = (
   const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
   const stable =
     held && `true for ${held}, must stay true for ${formatTimeout(stableTime(step, run.context))}`;
-  const facts = [
-    ...checkStatusLines(phase.checks, '◐'),
-    ...(stable ? [indentedLine(stable, 'info', '◐ ')] : []),
-    ...(progress?.waitsFor ?? []).map((text) => indentedLine(text)),
-  ];
+  const facts = [...checkStatusLines(phase.checks, '◐')];
+  if (stable) facts.push(indentedLine(stable, 'info', '◐ '));
+  for (const text of progress?.waitsFor ?? []) facts.push(indentedLine(text));
+  if (facts.length > 0) facts.push(line(''));
+
   const help = progress?.help ?? null;
   const start = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   const head = says
     ? `${says} ended${onHost(run, step)}. ${doing}.`
     : msg`${doing}: ${lowerFirst(step.title)}.`;
-  const how = start ? ' (R)' : help?.start ? ' by hand, with systemctl' : '';
-  const next = run.pausing
-    ? 'Pauses when this is true.'
-    : waitingAdvice(step, phase, now, run.context ? waitFactor(run.context.view) : 1);
-  return panel(
-    'busy',
-    'verifying',
-    [
-      line(head, { right: formatDuration(now - phase.since) }),
-      '',
-      ...facts,
-      ...(facts.length > 0 ? [''] : []),
-      help === null ? next : line(msg`${help.text}${how}. Until then it waits.`, { tone: 'warning' }),
-    ],
-    [
-      // Nothing was sent for a manual step, so it can still be skipped.
-      ...(isManual ? skipAction(run, step) : []),
-      ...(commandOf(step)?.weave && canRestore(run) ? rollbackAction(run, step) : []),
-      ...(start === undefined ? [] : [startAction(start)]),
-      { ...leaveAction(run), ...(help === null && { does: '' }) },
-    ],
-  );
+  let how = '';
+  if (help?.start) how = start ? ' (R)' : ' by hand, with systemctl';
+  const factor = run.context ? waitFactor(run.context.view) : 1;
+  const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now, factor);
+  const advice =
+    help === null ? next : line(msg`${help.text}${how}. Until then it waits.`, { tone: 'warning' });
+
+  const actions: PanelAction[] = [];
+  // Nothing was sent for a manual step, so it can still be skipped.
+  if (isManual) actions.push(...skipAction(run, step));
+  if (commandOf(step)?.weave && canRestore(run)) actions.push(...rollbackAction(run, step));
+  if (start !== undefined) actions.push(startAction(start));
+  // While no action is needed, the way out is only on the key bar.
+  actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
+
+  const headline = line(head, { right: formatDuration(now - phase.since) });
+  return panel('busy', 'verifying', [headline, '', ...facts, advice], actions);
 };
 
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
@@ -185,21 +191,26 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
   );
 };
 
-/** Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with their log. */
-const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[] =>
-  wait.failFastReason && context?.view.peers.some(({ id }) => id === on)
-    ? [panelAction('log', "show the unit's log", 'log')]
-    : [];
+/**
+ * Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with
+ * their log.
+ */
+const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[] => {
+  if (wait.failFastReason && context?.view.peers.some(({ id }) => id === on))
+    return [panelAction('log', "show the unit's log", 'log')];
+  return [];
+};
 
 /** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): DraftPanel => {
   const earlier = allSteps(run).findLast(
-    ({ id, on }, at) => at < run.at && on === step.on && run.sent.has(id),
+    ({ id, on }, index) => index < run.at && on === step.on && run.sent.has(id),
   );
   const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
+  const effect = phase.changed === 'no' ? nothing : 'something may have changed';
   return panel(
     'bad',
-    ['failed', `${phase.changed === 'no' ? nothing : 'something may have changed'}${onHost(run, step)}`],
+    ['failed', `${effect}${onHost(run, step)}`],
     [
       line(step.title, { tone: 'critical', label: '✖ ' }),
       '',

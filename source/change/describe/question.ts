@@ -14,6 +14,7 @@ import {
   indentedLine,
   leaveAction,
   line,
+  type PanelAction,
   panel,
   panelAction,
   rollbackAction,
@@ -33,14 +34,14 @@ const questionTitle = (run: Run, step: Step, asked: readonly Step[]): Message =>
   partialRetryTitle(step, run.context) ?? stepsTitle(run, asked);
 
 /** Returns the answer to that question for the key bar: `start h6`, `update PEERS`. */
-const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message =>
-  (hasGroupTitle(run, asked) ? step.group?.label?.(hostCount(asked)) : undefined) ??
-  step.label ??
-  lowerFirst(stepsTitle(run, asked));
+const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message => {
+  const groupLabel = hasGroupTitle(run, asked) ? step.group?.label?.(hostCount(asked)) : undefined;
+  return groupLabel ?? step.label ?? lowerFirst(stepsTitle(run, asked));
+};
 
 /**
- * Builds the log's record of a confirmation: the question and the effects that were confirmed. `covered` has the ids of the
- * steps that the answer covers, or is null if it covers only the first.
+ * Builds the log's record of a confirmation: the question and the effects that were confirmed. `covered` has
+ * the ids of the steps that the answer covers, or is null if it covers only the first.
  */
 export const buildConfirmation = (
   given: Run,
@@ -63,11 +64,12 @@ export const buildConfirmation = (
 
 /** Says why these steps are needed, if they are the fallback of steps that have failed. */
 const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
-  const failures = allSteps(run).flatMap((one, at) => {
-    const [fallback, phase] = [commandOf(one)?.fallback, run.phases[at]];
-    return phase?.phase === 'skipped' && phase.failure && steps.some(({ id }) => id === fallback?.step)
-      ? { id: one.on ?? '', text: msg`could not ${fallback?.couldNot}: ${phase.failure}` }
-      : [];
+  const failures = allSteps(run).flatMap((step, index) => {
+    const fallback = commandOf(step)?.fallback;
+    const phase = run.phases[index];
+    if (phase?.phase === 'skipped' && phase.failure && steps.some(({ id }) => id === fallback?.step))
+      return { id: step.on ?? '', text: msg`could not ${fallback?.couldNot}: ${phase.failure}` };
+    return [];
   });
   return groupsBy(failures, ({ text }) => messageKey(text)).flatMap((same) => [
     msg`${listHosts(same)} ${same[0].text}`,
@@ -77,64 +79,74 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
 
 /** Says in which order these steps on several hosts run. */
 const describeOrder = (steps: readonly Step[]): string => {
-  const batched = steps.filter((one) => commandOf(one)?.batch !== undefined);
+  const batched = steps.filter((step) => commandOf(step)?.batch !== undefined);
   return batched.length > 2 ? 'all at once after the first' : 'one after the other';
 };
+
+/** Returns the answers that a question offers. */
+function answerActions(
+  run: Run,
+  step: Step,
+  phase: Ready,
+  outage: ReturnType<typeof describeOutage>,
+): readonly PanelAction[] {
+  const group = askedSteps(run, phase);
+  const hasSeveralHosts = isHostByHost(group) && group.every(({ on }) => on !== null);
+  const actions: PanelAction[] = [];
+  if (step.action.kind === 'human') {
+    actions.push(panelAction('yes', step.action.when, step.label ?? step.action.when));
+  } else {
+    const order = hasSeveralHosts ? `, ${describeOrder(group)}` : '';
+    const does = msg`${lowerFirst(questionTitle(run, step, group))}${order}`;
+    actions.push(panelAction('yes', does, answerLabel(run, step, group)));
+  }
+
+  if (hasSeveralHosts) {
+    const host = hostRef(step.on);
+    const onlyFirst = panelAction('first', msg`only ${host}, then ask again`, msg`only ${host}`);
+    actions.push({ ...onlyFirst, nameless: 'first' });
+  }
+  const laterHosts = formatStepHosts(run, laterTurns(run, step, phase.shown));
+  if (laterHosts) {
+    const cost = outage ? ', cutting off each alike' : '';
+    const does = `and then ${laterHosts} without asking${cost}; stop at the first fault`;
+    actions.push(panelAction('rest', does, 'all the rest'));
+  }
+  return [
+    ...actions,
+    ...rollbackAction(run, step),
+    ...skipAction(run, step, hasSeveralHosts),
+    { ...leaveAction(run), does: '' },
+  ];
+}
+
+function undoLines(run: Run, steps: readonly Step[]) {
+  const undos = steps.map((step) => ({ on: step.on ?? '', ...stepUndo(step, run.context) }));
+  return mergeUndos(undos).map((text, index) => line(index === 0 ? msg`Undo: ${text}` : text));
+}
 
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const isTyped = step.confirmWord !== undefined;
   const group = askedSteps(run, phase);
-  const many = isHostByHost(group) && group.every(({ on }) => on !== null);
-  const later = formatStepHosts(run, laterTurns(run, step, phase.shown));
-  const host = hostRef(step.on);
   const title = questionTitle(run, step, group);
-  const undos = group.map((one) => ({ on: one.on ?? '', ...stepUndo(one, run.context) }));
   const outage = describeOutage(run, group);
   const cause = run.sent.has(step.id) ? undefined : run.rollbackCause;
-  const isGrave = isTyped || isIrreversible(run, group);
-  const weight = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
+  const isHighRisk = isTyped || isIrreversible(run, group);
+  const caution = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
-    isGrave ? ['your decision', weight] : 'your decision',
+    isHighRisk ? ['your decision', caution] : 'your decision',
     [
       ...(cause ? [line(cause, { tone: 'critical', label: '✖ ' }), ''] : []),
-      renderForRun(isGrave ? withFullNames(run) : run, msg`${title}?`),
+      renderForRun(isHighRisk ? withFullNames(run) : run, msg`${title}?`),
       '',
       ...failureLines(run, group),
       ...effectLines(run, group),
       indentedLine((hasGroupTitle(run, group) && step.group?.why) || step.why),
       ...(outage ? [indentedLine(outage, 'warning', '▲ ')] : []),
     ],
-    [
-      step.action.kind === 'human'
-        ? panelAction('yes', step.action.when, step.label ?? step.action.when)
-        : panelAction(
-            'yes',
-            many ? msg`${lowerFirst(title)}, ${describeOrder(group)}` : lowerFirst(title),
-            answerLabel(run, step, group),
-          ),
-      ...(many
-        ? [
-            {
-              ...panelAction('first', msg`only ${host}, then ask again`, msg`only ${host}`),
-              nameless: 'first',
-            },
-          ]
-        : []),
-      ...(later
-        ? [
-            panelAction(
-              'rest',
-              `and then ${later} without asking${outage ? ', cutting off each alike' : ''}; stop at the first fault`,
-              'all the rest',
-            ),
-          ]
-        : []),
-      ...rollbackAction(run, step),
-      ...skipAction(run, step, many),
-      { ...leaveAction(run), does: '' },
-    ],
-    isTyped ? [] : mergeUndos(undos).map((text, index) => line(msg`${index === 0 ? 'Undo: ' : ''}${text}`)),
+    answerActions(run, step, phase, outage),
+    isTyped ? [] : undoLines(run, group),
   );
 };

@@ -160,6 +160,29 @@ const loggedTurns = (log: Log): ChangeRecord['turns'] =>
       return { at: entry.at, text: `${did[entry.how]} by ${session.who}@${session.host}` };
     });
 
+/** Returns how a change ended by its log. `undos` is empty if it has changed nothing. */
+function loggedEnd(
+  log: Log,
+  opened: ChangeRecord['opened'],
+  closed: Extract<Log[number], { kind: 'closed' }> | undefined,
+  undos: readonly Message[],
+): ChangeRecord['end'] {
+  if (closed === undefined) return 'open';
+  const isSent = log.some(({ kind }) => kind === 'intent' || kind === 'said');
+  const wasLeftUnstarted =
+    closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent;
+  const isReleased = closed.released ?? wasLeftUnstarted;
+  if (!isReleased) return closed.how;
+  if (undos.length === 0) return 'untouched';
+  return findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
+}
+
+/** Returns the title of a change whose log has none. */
+function defaultTitle({ procedure, target, newHosts }: ChangeRecord['opened'], { host }: LogReader): string {
+  if (!isChangeKind(procedure)) return upperFirst(procedure);
+  return upperFirst(describeChangeKind(procedure, target && host(target), newHosts?.map(host)));
+}
+
 const PARTIAL_UNDO = 'Not offered: the first steps are in another log. Undoing only these may do harm.';
 
 /** Builds the record of a change from its log. Returns null if the log has no `opened` entry. */
@@ -169,20 +192,11 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   if (opened === undefined) return null;
   const last = log.findLast(({ kind }) => kind === 'opened' || kind === 'closed');
   const closed = last?.kind === 'closed' ? last : undefined;
-  const isSent = log.some(({ kind }) => kind === 'intent' || kind === 'said');
-  const isReleased =
-    closed?.released ??
-    (closed?.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent);
   const reader = createLogReader(log);
   const { names, host } = reader;
   const undos = loggedUndos(log, reader);
-  const left = findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
-  const end = isReleased ? (undos.length === 0 ? 'untouched' : left) : (closed?.how ?? 'open');
+  const end = loggedEnd(log, opened, closed, undos);
 
-  const { procedure, target, newHosts } = opened;
-  const words = isChangeKind(procedure)
-    ? describeChangeKind(procedure, target && host(target), newHosts?.map(host))
-    : procedure;
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const isPartial = foreignHandovers(log).some(({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0);
   const whole = closed?.undo === undefined ? undos : reader.messages(closed, 'undo');
@@ -190,7 +204,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const isWithheld = isPartial && closed?.undo === undefined;
   const kept = log.findLast((entry) => entry.kind === 'lock' && entry.note !== undefined);
   return {
-    title: log.findLast((entry) => entry.kind === 'closed')?.title ?? upperFirst(words),
+    title: log.findLast((entry) => entry.kind === 'closed')?.title ?? defaultTitle(opened, reader),
     end,
     result: closed?.problems ? problemTexts[closed.problems.kind] : resultTexts[end],
     isProved: closed?.proved,

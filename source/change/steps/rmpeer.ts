@@ -116,6 +116,7 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
     lookUpHost(context, on).problem !== null &&
     on !== removalState.read(saved).executor &&
     !away.includes(on);
+  const tombstoneFile = pathRef(on, `${peer.stateDir}/reclaimed`);
   const skipIfDead = (context: CheckContext) =>
     hasDied(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
   return step({
@@ -143,7 +144,7 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
     ),
     postconditions: [tombstoneWritten(on, run)],
     undo: undoByHand(
-      msg`Delete its line in ${pathRef(on, `${peer.stateDir}/reclaimed`)} on ${hostRef(on)}, but only if rmpeer did not run.`,
+      msg`Delete its line in ${tombstoneFile} on ${hostRef(on)}, but only if rmpeer did not run.`,
     ),
   });
 };

@@ -108,7 +108,8 @@ const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply):
         donorReads(donors, { mayBeOld: true }),
         mandatoryCheck('script-source', 'The new script is at hand', (context) => {
           if (command(context)) return null;
-          return msg`No host that answers has the script from ${describeSource(upgrade)}. Pause, then start again with upgrade --from.`;
+          const advice = 'Pause, then start again with upgrade --from.';
+          return msg`No host that answers has the script from ${describeSource(upgrade)}. ${advice}`;
         }),
       ),
     ],
@@ -164,7 +165,8 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
         mandatoryCheck('image-source', 'A host has the images', (context) => {
           const own = upgradeFactsOf(context, id);
           if (!own || command(context)) return null;
-          return msg`No host has ${images.names(own).join(', ')} for ${own.architecture}. Bring them to ${hostRef(id)} with docker load.`;
+          const advice = msg`Bring them to ${hostRef(id)} with docker load.`;
+          return msg`No host has ${images.names(own).join(', ')} for ${own.architecture}. ${advice}`;
         }),
       ),
     ],

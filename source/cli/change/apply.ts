@@ -100,7 +100,7 @@ const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   const refuse = (why: string) =>
     new UsageProblem(`The plan is for ${clean(why, 300)}. Nothing was changed.`);
   if (name !== plan.cluster) throw refuse(`the cluster ${plan.cluster}, and this is ${name}`);
-  if (!plan.hosts.some((one) => hosts.some(({ address }) => address === one.address)))
+  if (!plan.hosts.some((host) => hosts.some(({ address }) => address === host.address)))
     throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
   // The order of hosts decides which peer primes or reclaims, and each config may have its own.
   const order = plan.hosts.map(({ address }) => address);

@@ -88,7 +88,7 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   const { scope, params, command, members } = procedures[kind];
   if (params === undefined) return { kind, hosts: words, args: {} };
   const takesSeveralHosts =
-    members === 'new' || kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], 1));
+    members === 'new' || kindsOfCommand(kind).some((candidate) => takesNewHosts(procedures[candidate], 1));
   const peerForms = scope === 'cluster' ? [] : ['<PEER>'];
   const hosts = takesSeveralHosts ? words : words.slice(0, peerForms.length);
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
@@ -145,7 +145,7 @@ export const hostWords = (
     throw new UsageProblem(missingHostText(kind, known, spec.targetQuestion));
   if (spec.scope === 'cluster' && host !== null)
     throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
-  if (kindsOfCommand(kind).some((one) => takesNewHosts(procedures[one], more.length)))
+  if (kindsOfCommand(kind).some((candidate) => takesNewHosts(procedures[candidate], more.length)))
     return host === null ? [] : [host, ...more];
   throw new UsageProblem(
     takesNewHosts(spec, 1)

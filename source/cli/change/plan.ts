@@ -89,7 +89,7 @@ export const planCommand = ({ program, start }: CommandLine): void => {
 /** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
 const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
   const own = declaredOptions(kindsOfCommand(verb));
-  for (const kind of changeKinds.filter((one) => one !== restartAllPeers.kind))
+  for (const kind of changeKinds.filter((candidate) => candidate !== restartAllPeers.kind))
     for (const [key, { syntax }] of declaredOptions([kind]))
       if (key in options && !own.has(key))
         throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
@@ -248,7 +248,7 @@ export const withPlan = async <T>(
     });
     const { target, newHosts = [] } = resolveHosts(kind, words, inventory, view);
     const addresses =
-      target === null ? hosts : [target, ...newHosts].map((id, at) => withUserOf(hosts[at] ?? id, id));
+      target === null ? hosts : [target, ...newHosts].map((id, index) => withUserOf(hosts[index] ?? id, id));
     return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
   return withPoll(connections, plan, ...words);

@@ -111,7 +111,7 @@ export const primeWithoutTerminal = async (options: Options, host: string | null
     const { peers, space } = view;
     const target = host === null ? null : resolveHost(host, inventory, view).address;
     const peer = target ?? findPrimingPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
-    if (peer === undefined || !peers.some((one) => one.host.poll?.kind === 'report')) {
+    if (peer === undefined || !peers.some((peer) => peer.host.poll?.kind === 'report')) {
       print('No peer answers.');
       return exitCode.noAnswer;
     }

@@ -77,11 +77,11 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   const config = requireClusters(options);
   const { path, entries } = config;
   if (name === undefined && entries.length > 1) return { kind: 'several', config };
-  const entry = entries.find((one) => name === undefined || one.name === name);
+  const entry = entries.find((entry) => name === undefined || entry.name === name);
   if (entry !== undefined)
     return { kind: 'one', cluster: await clusterFromEntry(path, entry, options), config };
   const origin = options.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
-  const names = entries.map((one) => one.name);
+  const names = entries.map((entry) => entry.name);
   throw new UsageProblem(noSuchCluster(path, name ?? '', names) + origin);
 };
 

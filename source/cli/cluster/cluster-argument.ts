@@ -9,16 +9,17 @@ type Selection = Pick<CommonOptions, 'cluster' | 'config' | 'peers' | 'isCluster
 export const withClusterFromEnvironment = <Options extends Selection>(
   options: Options,
   env: Readonly<Record<string, string | undefined>> = process.env,
-): Options =>
-  env.WEAVE_CONSOLE_CLUSTER && options.cluster === undefined && options.peers === undefined
-    ? { ...options, cluster: env.WEAVE_CONSOLE_CLUSTER, isClusterFromEnvironment: true }
-    : options;
+): Options => {
+  if (env.WEAVE_CONSOLE_CLUSTER && options.cluster === undefined && options.peers === undefined)
+    return { ...options, cluster: env.WEAVE_CONSOLE_CLUSTER, isClusterFromEnvironment: true };
+  return options;
+};
 
 /** Returns the options as they were typed, without a cluster that only the environment names. */
-export const typedOptions = <Options extends Selection>(options: Options): Options =>
-  options.isClusterFromEnvironment
-    ? { ...options, cluster: undefined, isClusterFromEnvironment: undefined }
-    : options;
+export const typedOptions = <Options extends Selection>(options: Options): Options => {
+  if (!options.isClusterFromEnvironment) return options;
+  return { ...options, cluster: undefined, isClusterFromEnvironment: undefined };
+};
 
 /** Returns the clusters of the config; none if there is no config. */
 export const configuredEntries = ({ config }: Selection): readonly ConfigEntry[] =>

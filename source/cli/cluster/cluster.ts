@@ -88,7 +88,7 @@ const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry =
   const isBehindPeer = ({ jump = '' }: HostEntry) => {
     const lastDestination = parseDestination(jump.split(',').at(-1) ?? '');
     const lastHop = parseHostPort(lastDestination.host).host;
-    return hosts.some((one) => (one.host ?? one.address) === lastHop);
+    return hosts.some((host) => (host.host ?? host.address) === lastHop);
   };
   return { ...(hosts.find((host) => !isBehindPeer(host)) ?? hosts[0]), host: undefined, address };
 };

@@ -105,10 +105,10 @@ export const planLogins = async (
   const namedHop = `${user}@${formatHostPort({ host: word, port })}`;
   const hasJump = given.jump !== undefined && given.jump !== 'none';
   const jump = hasJump ? `${given.jump},${namedHop}` : namedHop;
-  const jumpRoutes = (address: string): readonly PlannedRoute[] =>
-    jumpSchema.safeParse(jump).success
-      ? [{ kind: 'jump', through: listed.itself ?? word, entry: { address, ...inherited, jump } }]
-      : [];
+  const jumpRoutes = (address: string): readonly PlannedRoute[] => {
+    if (!jumpSchema.safeParse(jump).success) return [];
+    return [{ kind: 'jump', through: listed.itself ?? word, entry: { address, ...inherited, jump } }];
+  };
 
   /**
    * Returns the entry for the address in PEERS. A name that only the peers can resolve is reached by the

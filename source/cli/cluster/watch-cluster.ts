@@ -185,9 +185,12 @@ export const watchCluster = async (
         wall: parts.clock.wall,
       };
     },
-    exitSummary: () =>
-      changes === null
-        ? { lines: [], code: exitCode.done }
-        : buildExitSummary({ ...changes.left(), audits: auditLogs(session.snapshot().view) }, clusterOptions),
+    exitSummary: () => {
+      if (changes === null) return { lines: [], code: exitCode.done };
+      return buildExitSummary(
+        { ...changes.left(), audits: auditLogs(session.snapshot().view) },
+        clusterOptions,
+      );
+    },
   };
 };

@@ -40,7 +40,9 @@ const readWords = (program: Command, words: readonly string[]): Typed => {
   const options = new Map<string, string>();
   for (const word of words.flatMap(splitAssignment)) {
     const option = command.options.find(({ short, long }) => [short, long].includes(word));
-    const next = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+    const next = command.commands.find((subcommand) =>
+      [subcommand.name(), ...subcommand.aliases()].includes(word),
+    );
     if (pendingOption) options.set(pendingOption.long ?? '', word);
     else if (option) options.set(option.long ?? '', '');
     else if (next && args.length === 0) command = next;

@@ -98,9 +98,9 @@ const describeInterruptedStep = (
     return {
       text: run.sent.has(step.id) ? 'It ran before, and was not started again.' : 'It was not started.',
     };
-  return step.action.kind === 'command' && step.wait.progress === undefined
-    ? unknown('its command ended, and its result was not fully checked. Resuming checks it.')
-    : { text: 'It was started, and is not done yet.' };
+  if (step.action.kind === 'command' && step.wait.progress === undefined)
+    return unknown('its command ended, and its result was not fully checked. Resuming checks it.');
+  return { text: 'It was started, and is not done yet.' };
 };
 
 /** The lines that the console prints when it exits, and its exit code. */

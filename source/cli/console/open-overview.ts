@@ -14,7 +14,9 @@ const worstExitCodes = [exitCode.resultUnknown, exitCode.unfinished, exitCode.de
 const reportChanges = (clusters: ReadonlyMap<string, WatchedCluster>): number => {
   const codes = [...clusters].map(([name, cluster]) => {
     const { lines, code } = cluster.exitSummary();
-    print(...wrapForTerminal(lines.map((line, at) => (at === 0 ? `${name}: ${outputText(line)}` : line))));
+    print(
+      ...wrapForTerminal(lines.map((line, index) => (index === 0 ? `${name}: ${outputText(line)}` : line))),
+    );
     return code;
   });
   return worstExitCodes.find((code) => codes.includes(code)) ?? exitCode.done;

@@ -35,17 +35,17 @@ const findPage = (view: ClusterView, search: ContainerSearch): readonly string[]
   const peers = view.peers.flatMap(({ id, nickname }) =>
     id === query || nickname === query ? `${nameWithAddress(view, id)} is a peer.` : [],
   );
-  if (matches.length === 0)
-    return [`No ${unknown.length > 0 ? 'known ' : ''}container matches "${query}".`, ...peers, ...gaps];
+  if (matches.length === 0) {
+    const container = unknown.length > 0 ? 'known container' : 'container';
+    return [`No ${container} matches "${query}".`, ...peers, ...gaps];
+  }
   const rows = matches.map(({ host, container }) => {
     const { name, addresses, attached, dnsNames } = describeContainerRow(container);
     return [nameWithAddress(view, host), name, container.id, addresses, attached, dnsNames];
   });
-  const notes = [...(isExact ? [] : [`No container matches "${query}" exactly.`]), ...gaps];
-  return [
-    ...formatTable([['HOST', 'CONTAINER', 'ID', 'ADDRESS', 'ATTACHED', 'DNS NAMES'], ...rows]),
-    ...(notes.length > 0 ? ['', ...notes] : []),
-  ];
+  const table = formatTable([['HOST', 'CONTAINER', 'ID', 'ADDRESS', 'ATTACHED', 'DNS NAMES'], ...rows]);
+  const notes = isExact ? gaps : [`No container matches "${query}" exactly.`, ...gaps];
+  return notes.length === 0 ? table : [...table, '', ...notes];
 };
 
 const EXIT_CODES = { found: exitCode.done, 'not-found': exitCode.failed, unknown: exitCode.resultUnknown };

@@ -88,10 +88,10 @@ const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
  * Resolves the target of a change, and polls the cluster for that unless `word` is a configured address. Throws
  * UsageProblem.
  */
-export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> =>
-  isConfiguredAddress(word, inventory)
-    ? word
-    : withPoll(inventory, (view) => resolveTarget(kind, word, inventory, view), word);
+export const findTarget = async (kind: ChangeKind, word: string, inventory: Inventory): Promise<string> => {
+  if (isConfiguredAddress(word, inventory)) return word;
+  return withPoll(inventory, (view) => resolveTarget(kind, word, inventory, view), word);
+};
 
 /**
  * Resolves the target of a change like `findTarget`, but returns `word` unresolved if the login to any host failed at

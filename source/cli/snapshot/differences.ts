@@ -13,7 +13,7 @@ const comparedFacts = (
   view: ClusterView,
   id: HostAddress,
 ): Record<string, string | null | undefined> | null => {
-  const peer = view.peers.find((one) => one.id === id);
+  const peer = view.peers.find((peer) => peer.id === id);
   if (peer === undefined) return null;
   const { name, state, links, share, files } = describeRow(view, peer);
   const { facts } = currentHost(peer.host);

@@ -67,8 +67,8 @@ const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Pro
 };
 
 /** Returns the lines that say why nothing is known of a cluster; none if its peers answered. */
-const problemLines = (one: Checked): readonly string[] =>
-  isKnownVerdict(verdictOf(one)) ? [] : one.summary.details.map(({ text }) => text);
+const problemLines = (checked: Checked): readonly string[] =>
+  isKnownVerdict(verdictOf(checked)) ? [] : checked.summary.details.map(({ text }) => text);
 
 const problemReport = (all: readonly Checked[]): readonly string[] =>
   all.flatMap((one) => {

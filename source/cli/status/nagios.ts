@@ -19,7 +19,9 @@ type PluginState = keyof typeof pluginExitCodes;
  */
 const performanceData = (view: ClusterView, prefix: string): readonly string[] => {
   const count = (severity: string) =>
-    collectFindings(view).filter((one) => shownSeverity(view, one.severity, one.peers) === severity).length;
+    collectFindings(view).filter(
+      (finding) => shownSeverity(view, finding.severity, finding.peers) === severity,
+    ).length;
   const safePrefix = clean(prefix, 100).replace(/['=|]/g, '_');
   // The format is `label=value;warn;crit;min;max`.
   const metric = (name: string, value: number, max: number | '' = '') => {
@@ -106,7 +108,9 @@ export const printPluginResult = ({ line, code }: PluginResult): number => {
  * exit code 2 means CRITICAL there.
  */
 export const isPluginCall = (argv: readonly string[]): boolean =>
-  argv.some((word, at) => word === '--format=nagios' || (word === 'nagios' && argv[at - 1] === '--format'));
+  argv.some(
+    (word, index) => word === '--format=nagios' || (word === 'nagios' && argv[index - 1] === '--format'),
+  );
 
 /** How long a check may take by default, in seconds. Nagios and Icinga end a plugin after 60. */
 export const DEFAULT_TIME_LIMIT = 50;

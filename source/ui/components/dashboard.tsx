@@ -8,7 +8,7 @@ import { PeerTable } from './peer-table.tsx';
 /** Renders panes, of which the last may take the room that is left. */
 const renderPanes = (panes: readonly PaneContent[]) =>
   // biome-ignore lint/suspicious/noArrayIndexKey: a pane is its place on the dashboard.
-  panes.map((pane, at) => <Pane key={at} {...pane} grows={at === panes.length - 1} />);
+  panes.map((pane, index) => <Pane key={index} {...pane} grows={index === panes.length - 1} />);
 
 /** The home screen: the problem, the peers and the details below each other, and a column of panes beside them. */
 export function Dashboard({

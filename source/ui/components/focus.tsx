@@ -21,14 +21,14 @@ export function Focus({
         {pane !== null && <Pane {...pane} />}
         <Lines lines={below} width={width} />
         <PaneRow>
-          {bottom.map((one) => (
-            <Pane key={one.title} {...one} />
+          {bottom.map((content) => (
+            <Pane key={content.title} {...content} />
           ))}
         </PaneRow>
       </Box>
       <Box flexDirection="column">
-        {aside.map((one) => (
-          <Pane key={one.title} {...one} />
+        {aside.map((content) => (
+          <Pane key={content.title} {...content} />
         ))}
       </Box>
     </PaneRow>

@@ -36,9 +36,9 @@ export const TextLine = memo(function TextLine({ line, width }: TextLineProps) {
 /** Lines below each other, each of at most `width` columns. */
 export const Lines = ({ lines, width }: { readonly lines: readonly Line[]; readonly width: number }) => (
   <Box flexDirection="column" flexShrink={0}>
-    {lines.map((line, at) => (
+    {lines.map((line, index) => (
       // biome-ignore lint/suspicious/noArrayIndexKey: a line is its place in the pane.
-      <TextLine key={at} line={line} width={width} />
+      <TextLine key={index} line={line} width={width} />
     ))}
   </Box>
 );

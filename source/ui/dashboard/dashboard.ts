@@ -105,9 +105,9 @@ function sideColumn({ context, list, height }: Layout): readonly PaneContent[] {
   const fixed = [cluster, linksOrTraffic(context, sideWidth, Math.max(1, Math.floor(height / 8)))];
   const left = height - fixed.reduce((sum, pane) => sum + paneHeight(pane), 0);
   if (left < 0) return [{ ...cluster, lines: cluster.lines.slice(0, height - frameHeight) }];
-  return peer && left >= minPaneHeight
-    ? [...fixed, peerPane(context, peer, sideWidth, left - frameHeight)]
-    : fixed;
+  if (peer && left >= minPaneHeight)
+    return [...fixed, peerPane(context, peer, sideWidth, left - frameHeight)];
+  return fixed;
 }
 
 /** Returns how many of the free lines are reserved for the bottom row, even if the table could use them. */

@@ -21,9 +21,9 @@ function containerLines({ host }: PeerView, columns: number): readonly Line[] {
   const containers = currentContainers(host);
   if (!containers.known)
     return paragraph(endSentence(`Its containers are not known: ${containers.because}`), columns, 'dim');
-  return countContainers(containers.value) === 0
-    ? paragraph('No container is on the weave network.', columns, 'dim')
-    : containerRows(containers.value, columns);
+  if (countContainers(containers.value) === 0)
+    return paragraph('No container is on the weave network.', columns, 'dim');
+  return containerRows(containers.value, columns);
 }
 
 function factLines({ model, wall }: ScreenContext, peer: PeerView, columns: number): readonly Line[] {

@@ -29,9 +29,9 @@ function linkList(view: ClusterView, columns: number): readonly Line[] {
   if (broken.length > 0) return broken;
   const count = view.peers.length;
   const pairs = formatCount((count * (count - 1)) / 2);
-  return view.quorum.mesh.answering === count
-    ? wrapWithLabel(span('✔ ', 'good'), `All ${pairs} pairs are linked.`, columns)
-    : wrapWithLabel(span('? ', 'unknown'), 'Not all peers have answered.', columns);
+  if (view.quorum.mesh.answering === count)
+    return wrapWithLabel(span('✔ ', 'good'), `All ${pairs} pairs are linked.`, columns);
+  return wrapWithLabel(span('? ', 'unknown'), 'Not all peers have answered.', columns);
 }
 
 /** Creates a pane with a matrix, and its legend in the frame. */

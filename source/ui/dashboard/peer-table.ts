@@ -88,6 +88,6 @@ export function peerTable(
       footer: withRight(spares === '' ? [] : line(` ${spares} `, 'dim'), where),
     },
     header,
-    rows: shown.map((peer, at) => ({ id: peer.id, line: drawRow(peer, top + at === cursor) })),
+    rows: shown.map((peer, index) => ({ id: peer.id, line: drawRow(peer, top + index === cursor) })),
   };
 }

@@ -100,7 +100,7 @@ const override = (current: StepKeyContext) => {
   const question = `Override this check? ${quotes}`;
   const isStillOpen = (newest: ChangeState) =>
     currentUnresolvedChecks(newest.run).some(
-      (one) => one.check === check && messageKey(one.because) === messageKey(because),
+      (result) => result.check === check && messageKey(result.because) === messageKey(because),
     );
   const askName = (reason: string) =>
     ui.ask({
@@ -145,7 +145,7 @@ const cancelPlan = ({ state, maintenance, update }: Ui) => {
 
 /** Returns the label that the change's panel gives to an action; null if it doesn't offer that action. */
 const panelLabel = (action: ChangeAction, { context, isNameless }: KeyContext): Label => {
-  const offered = context.panel?.actions.find((one) => one.action === action);
+  const offered = context.panel?.actions.find((offer) => offer.action === action);
   return (isNameless ? offered?.nameless : offered?.label) ?? null;
 };
 

@@ -66,9 +66,8 @@ const shownContainers = ({ model: { view }, state }: ScreenContext): readonly Co
   const peer = at.screen === 'peer' ? view.peers.find(({ id }) => id === at.id) : undefined;
   if (peer === undefined) return findContainers(view, filter).matches;
   const containers = currentContainers(peer.host);
-  return containers.known
-    ? listContainers(containers.value).map((container) => ({ host: peer.id, container }))
-    : [];
+  if (!containers.known) return [];
+  return listContainers(containers.value).map((container) => ({ host: peer.id, container }));
 };
 
 /** Asks for both ends. The source needs no question if the screen shows only one container. */

@@ -71,9 +71,8 @@ export const pageKeys: readonly KeyBinding[] = [
     label: ({ context: { change, earlier, lock }, on }) => {
       if (isOtherConsolesChange(change, lock.view) || on === 'record' || on === 'command') return '';
       if (isChangeOpen(change)) return 'back to change';
-      return change !== null || earlier.length > 0
-        ? 'last change'
-        : { no: 'No change of this cluster was made from this machine yet.' };
+      if (change !== null || earlier.length > 0) return 'last change';
+      return { no: 'No change of this cluster was made from this machine yet.' };
     },
     run: showLastChange,
   },

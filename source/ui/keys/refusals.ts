@@ -6,10 +6,10 @@ import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import type { KeyContext, Label } from './key-binding.ts';
 
 /** Returns the message that says why this console can't change anything. */
-export const whyReadOnly = ({ inventory }: ScreenContext['model']): string =>
-  inventory.copy
-    ? 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE'
-    : 'This console is read-only.';
+export const whyReadOnly = ({ inventory }: ScreenContext['model']): string => {
+  if (inventory.copy) return 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE';
+  return 'This console is read-only.';
+};
 
 /** Returns why no change can be started now, or null if one can. */
 export const whyChangeCannotStart = (context: ScreenContext): string | null => {
@@ -20,10 +20,11 @@ export const whyChangeCannotStart = (context: ScreenContext): string | null => {
   const isReleasing = isReleasingOwnLock(context);
   // After a finished change the lock is about to be free, and the next plan waits for that.
   if (isReleasing && change?.run.ended?.how === 'finished') return null;
-  if (lock.view?.kind === 'held')
-    return isReleasing || lock.view.record === null
-      ? 'Somebody is just taking or releasing the lock. Press the key again in a moment.'
-      : `Locked by ${lock.view.record.who}: l shows what they do.`;
+  if (lock.view?.kind === 'held') {
+    if (isReleasing || lock.view.record === null)
+      return 'Somebody is just taking or releasing the lock. Press the key again in a moment.';
+    return `Locked by ${lock.view.record.who}: l shows what they do.`;
+  }
   if (lock.view?.kind === 'left-behind') return 'A change is unfinished. Resume it first: u.';
   return null;
 };

@@ -157,29 +157,29 @@ const specialKeys: readonly KeyBinding[] = [
   {
     on: ['config'],
     help: 'copy the config files of one peer to all others',
-    label: (where) =>
-      needsSync(where.context.model.view)
-        ? clusterChangeLabel('sync config')(where)
-        : { no: 'Nothing to sync: all peers have the same files and start at boot.' },
+    label: (where) => {
+      if (needsSync(where.context.model.view)) return clusterChangeLabel('sync config')(where);
+      return { no: 'Nothing to sync: all peers have the same files and start at boot.' };
+    },
     ...planKeyFields(syncConfig.kind),
     run: goTo({ screen: 'sync' }),
   },
   {
     on: ['dashboard', 'findings', 'traffic'],
     help: 'adopt a cluster whose list of peers is in no file',
-    label: (where) =>
-      suggestions(where.context.model.view, adoptCluster.kind).length > 0
-        ? clusterChangeLabel('adopt')(where)
-        : null,
+    label: (where) => {
+      if (suggestions(where.context.model.view, adoptCluster.kind).length === 0) return null;
+      return clusterChangeLabel('adopt')(where);
+    },
     ...planKeyFields(adoptCluster.kind),
   },
   {
     on: ['prime'],
     help: 'run weave prime',
-    label: (where) =>
-      where.context.model.view.quorum.ipam.phase === 'awaiting-consensus'
-        ? null
-        : peerChangeLabel('prime', unreachable)(where),
+    label: (where) => {
+      if (where.context.model.view.quorum.ipam.phase === 'awaiting-consensus') return null;
+      return peerChangeLabel('prime', unreachable)(where);
+    },
     ...planKeyFields(primePeer.kind),
   },
 ];

@@ -11,9 +11,8 @@ export const whyNoTrafficTest = ({ can, change, model }: ScreenContext): string 
   if (model.traffic.isRunning) return 'A test is running already.';
   if (isChangeOpen(change)) return 'No test now: the change in progress tests traffic itself.';
   // A peer that has not answered yet would be left out of the test.
-  return model.view.peers.some(isBeingChecked)
-    ? 'Still checking the peers. Press t again in a moment.'
-    : null;
+  if (!model.view.peers.some(isBeingChecked)) return null;
+  return 'Still checking the peers. Press t again in a moment.';
 };
 
 /** The key binding that opens the page of the last traffic test, and starts a new test if that is possible. */

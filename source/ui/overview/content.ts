@@ -99,11 +99,11 @@ const tablePane = (
   const { header, drawRow } = layOutTable(clusterColumns(rows, textWidth(width)), rows);
   const top = Math.max(0, Math.min(selected - Math.floor(page / 2), rows.length - page));
   const shown = rows.slice(top, top + page);
-  const lines = shown.map((row, at) =>
-    top + at === selected
-      ? line(fitText(plainText(drawRow(row, true)), textWidth(width)), 'selected')
-      : drawRow(row),
-  );
+  const lines = shown.map((row, index) => {
+    if (top + index === selected)
+      return line(fitText(plainText(drawRow(row, true)), textWidth(width)), 'selected');
+    return drawRow(row);
+  });
   const position = line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim');
   const title = filter === '' ? 'clusters, worst first' : `clusters, worst first; filtered by "${filter}"`;
   const content = rows.length === 0 && filter ? [line('No cluster matches.')] : [header, ...lines];
@@ -116,8 +116,8 @@ const tablePane = (
 /** Wraps the details of a cluster. A finding has its sign, and other texts are indented below it. */
 const detailLines = ({ details }: OverviewRow, width: number): readonly Line[] =>
   details.flatMap((detail) =>
-    wrap(detail.text, width - 2).map((text, at) => [
-      span(at === 0 && detail.tone !== 'plain' ? `${signOf(detail)} ` : '  ', detail.tone),
+    wrap(detail.text, width - 2).map((text, index) => [
+      span(index === 0 && detail.tone !== 'plain' ? `${signOf(detail)} ` : '  ', detail.tone),
       span(text, isTrouble(detail) ? 'strong' : 'plain'),
     ]),
   );
@@ -200,7 +200,7 @@ export const overviewContent = (
   return {
     header: [
       span(` ${plural(all.length, 'cluster')} `, 'inverse'),
-      ...countStates(all).flatMap((count, at) => [span(at === 0 ? ' ' : '   '), withSign(count)]),
+      ...countStates(all).flatMap((count, index) => [span(index === 0 ? ' ' : '   '), withSign(count)]),
     ],
     table,
     panes: showsHelp ? helpPanes(columns, room) : detailPanes(row, columns, room),

@@ -58,10 +58,10 @@ export function addressesScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;
   const holders = (ring: RingVersion): string => formatHosts(model.view, ring.observers);
-  const heading = (ring: RingVersion): readonly Line[] =>
-    rings.length === 1
-      ? [line(` All ${ring.observers.length} peers that answer agree.`, 'good')]
-      : wrapWithLabel(' ', `${holders(ring)} say:`, columns - 1, 'critical');
+  const heading = (ring: RingVersion): readonly Line[] => {
+    if (rings.length === 1) return [line(` All ${ring.observers.length} peers that answer agree.`, 'good')];
+    return wrapWithLabel(' ', `${holders(ring)} say:`, columns - 1, 'critical');
+  };
   const title = `ADDRESSES ${range ?? ''}`;
   const lines: Line[] = [];
   if (rings.length === 0) lines.push(line(' No addresses are allocated yet: run weave prime first.'));

@@ -45,6 +45,8 @@ export function commandScreen(
     scroll,
     name: 'the command',
   });
-  const text = sections.flatMap((one) => [one.title, ...one.lines.map((each) => each.text)]).join('\n');
+  const text = sections
+    .flatMap((section) => [section.title, ...section.lines.map((each) => each.text)])
+    .join('\n');
   return { ...drawn, matches, subject: { name: 'the command', text: () => text.trim() } };
 }

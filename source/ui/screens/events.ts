@@ -15,11 +15,15 @@ const hour = 3_600_000;
 
 /** Draws one event with its whole text, on as many lines as that takes. */
 const wrappedEvent = ({ wall, severity, text }: EventLine, columns: number): readonly Line[] =>
-  wrapWithLabel('', text, Math.max(10, columns - 13)).map((parts, at) =>
-    at === 0
-      ? [span(`   ${timeOfDay(wall)}  `, 'dim'), span(`${severityGlyph[severity]} `, severity), ...parts]
-      : [span(' '.repeat(12)), ...parts],
-  );
+  wrapWithLabel('', text, Math.max(10, columns - 13)).map((parts, index) => {
+    if (index === 0)
+      return [
+        span(`   ${timeOfDay(wall)}  `, 'dim'),
+        span(`${severityGlyph[severity]} `, severity),
+        ...parts,
+      ];
+    return [span(' '.repeat(12)), ...parts];
+  });
 
 /** Draws the events of the hour before `wall`, and the earlier ones by day. */
 const eventSections = memoize((events: readonly EventLine[], columns: number, wall: number) => {

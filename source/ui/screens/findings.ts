@@ -35,8 +35,8 @@ const ageWidth = 16;
 
 /** Draws a key and what it does. That is wrapped and never cut, since it may end in a condition. */
 const offerLines = (key: Line, does: string, columns: number): readonly Line[] =>
-  wrapWithLabel(plainText(key), does, columns).map((parts, at) =>
-    at === 0 ? [...key, ...parts.slice(1)] : parts,
+  wrapWithLabel(plainText(key), does, columns).map((parts, index) =>
+    index === 0 ? [...key, ...parts.slice(1)] : parts,
   );
 
 /** Draws the title of a finding with its sign, and its age at the right edge. */

@@ -103,9 +103,8 @@ export function helpScreen(context: ScreenContext): Drawing {
       .filter((binding) => currentGroupOf(binding) === group)
       .sort((a, b) => placeOf(a) - placeOf(b))
       .map(({ keys, help }) => [keys.map(keyLabel).join(' '), help] as const);
-    return rows.length === 0
-      ? []
-      : [line(` ${group.toUpperCase()}`, 'strong'), ...definitionLines(rows, columns, 'key')];
+    if (rows.length === 0) return [];
+    return [line(` ${group.toUpperCase()}`, 'strong'), ...definitionLines(rows, columns, 'key')];
   };
   const screenTitle = titles[from] ?? `the ${from} screen`;
   return drawPage(context, {

@@ -47,10 +47,10 @@ const hasShortNames = ({ view }: Model): boolean =>
   view.peers.every(({ id }) => width(displayName(view, id)) <= 2);
 
 /** Returns the width of the first column: a name, with a number before it if names are long. */
-const labelWidth = (model: Model): number =>
-  hasShortNames(model)
-    ? 4
-    : Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
+const labelWidth = (model: Model): number => {
+  if (hasShortNames(model)) return 4;
+  return Math.max(0, ...model.view.peers.map(({ id }) => width(displayName(model.view, id)))) + 5;
+};
 
 /** Returns the terminal columns that the matrix of links needs to show all peers. */
 export const matrixWidth = (model: Model): number => labelWidth(model) + model.view.peers.length * cellWidth;
@@ -71,10 +71,10 @@ export function peerMatrix(
 ): readonly Line[] {
   const { view } = model;
   const short = hasShortNames(model);
-  const rows = view.peers.map((peer, at) => ({
+  const rows = view.peers.map((peer, index) => ({
     peer,
     name: displayName(view, peer.id),
-    number: `${at + 1}`,
+    number: `${index + 1}`,
   }));
   type Row = (typeof rows)[number];
   const label: Column<Row> = {
@@ -112,9 +112,9 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
       return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
     const isPartial = view.peers.some(({ indirect }) => indirect);
     const allIsWell = isPartial ? ' All links of this partial mesh are up.' : ' All peers are linked.';
-    return view.peers.some(({ links }) => links.established < links.expected)
-      ? [line(' Some peers reach each other only through others.', 'warning')]
-      : [line(allIsWell, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
+    if (view.peers.some(({ links }) => links.established < links.expected))
+      return [line(' Some peers reach each other only through others.', 'warning')];
+    return [line(allIsWell, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
   }
   const named = (label: string, ids: readonly string[]): readonly Line[] =>
     wrapWithLabel(' ', `${label}: ${formatHosts(view, ids)}`, columns);

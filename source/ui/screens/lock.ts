@@ -49,14 +49,64 @@ function describeRunningCommand(
 /** The state of the lock in words, with the title and the tone of its pane. */
 type LockText = { readonly title: string; readonly tone: FrameTone; readonly lines: readonly Line[] };
 
-function describeLock(context: ScreenContext, view: LockView): LockText {
+/** Returns the width of the pane's text, and the functions that draw its kinds of lines. */
+function paneWriters(context: ScreenContext) {
   const room = mainTextWidth(context.columns);
-  const head = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
-  const inside = (text: string): readonly Line[] => wrapWithLabel('  ', text, room);
+  const headline = (text: string): readonly Line[] => [...paragraph(text, room, 'strong'), blank];
+  const detail = (text: string): readonly Line[] => wrapWithLabel('  ', text, room);
   const facts = (all: readonly LabeledValue[]): readonly Line[] =>
     all.flatMap(([name, value]) => wrapWithLabel(`  ${formatLabeledValue([name, ''])}`, value, room));
-  const work = (record: LockRecord | null): readonly Line[] =>
-    record ? inside(describeLockedChange(record, viewNames(context.model.view).host)) : [];
+  const lockedChange = (record: LockRecord | null): readonly Line[] =>
+    record ? detail(describeLockedChange(record, viewNames(context.model.view).host)) : [];
+  return { room, headline, detail, facts, lockedChange };
+}
+
+function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held' }): LockText {
+  const { room, headline, detail, lockedChange } = paneWriters(context);
+  const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
+  const advice =
+    view.whose === 'this-console'
+      ? 'You hold the lock: w shows your change'
+      : "You can look around, but you can't change anything now";
+  return {
+    title: `locked by ${hasKnownOwner(view) ? formatLockOwnerInFull(view) : 'somebody else'}`,
+    tone: 'warning',
+    lines: [
+      ...headline(advice),
+      ...lockedChange(view.record),
+      ...[...mayHaveRun, ...notDone].slice(0, 1).flatMap((title) => detail(`now: ${title}`)),
+      ...detail(`active ${lastActive(view.evidence)}`),
+      blank,
+      ...paragraph('This screen tells you when the lock is free.', room),
+    ],
+  };
+}
+
+function describeUnfinishedChange(
+  context: ScreenContext,
+  view: LockView & { kind: 'left-behind' },
+): LockText {
+  const { headline, detail, facts, lockedChange } = paneWriters(context);
+  const { record, evidence } = view;
+  const minorityWarning = minorityRecordWarning(record, evidence);
+  const handover = handoverFromLock(record);
+  return {
+    title: 'unfinished change',
+    tone: 'critical',
+    lines: [
+      ...headline(`${record.who} left in the middle of a change`),
+      ...lockedChange(record),
+      ...(minorityWarning === null ? [] : detail(minorityWarning)),
+      ...detail(`last active ${lastActive(evidence)}`),
+      ...detail(describeRunningCommand(context.model.view, record, evidence)),
+      blank,
+      ...facts([...progressFacts(handover), ...warningFacts(handover.accepted)]),
+    ],
+  };
+}
+
+function describeLock(context: ScreenContext, view: LockView): LockText {
+  const { room, headline, detail } = paneWriters(context);
   switch (view.kind) {
     case 'free':
       return {
@@ -64,57 +114,24 @@ function describeLock(context: ScreenContext, view: LockView): LockText {
         tone: 'good',
         lines: paragraph('Nobody is changing the cluster.', room, 'strong'),
       };
-    case 'held': {
-      const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
-      const advice =
-        view.whose === 'this-console'
-          ? 'You hold the lock: w shows your change'
-          : "You can look around, but you can't change anything now";
-      return {
-        title: `locked by ${hasKnownOwner(view) ? formatLockOwnerInFull(view) : 'somebody else'}`,
-        tone: 'warning',
-        lines: [
-          ...head(advice),
-          ...work(view.record),
-          ...[...mayHaveRun, ...notDone].slice(0, 1).flatMap((title) => inside(`now: ${title}`)),
-          ...inside(`active ${lastActive(view.evidence)}`),
-          blank,
-          ...paragraph('This screen tells you when the lock is free.', room),
-        ],
-      };
-    }
-    case 'left-behind': {
-      const { record, evidence } = view;
-      const minorityWarning = minorityRecordWarning(record, evidence);
-      const handover = handoverFromLock(record);
-      return {
-        title: 'unfinished change',
-        tone: 'critical',
-        lines: [
-          ...head(`${record.who} left in the middle of a change`),
-          ...work(record),
-          ...(minorityWarning === null ? [] : inside(minorityWarning)),
-          ...inside(`last active ${lastActive(evidence)}`),
-          ...inside(describeRunningCommand(context.model.view, record, evidence)),
-          blank,
-          ...facts([...progressFacts(handover), ...warningFacts(handover.accepted)]),
-        ],
-      };
-    }
+    case 'held':
+      return describeHeldLock(context, view);
+    case 'left-behind':
+      return describeUnfinishedChange(context, view);
     case 'broken':
       return {
         title: 'lock unreadable',
         tone: 'critical',
-        lines: [...head("The lock file can't be read. It counts as locked."), ...inside(view.why)],
+        lines: [...headline("The lock file can't be read. It counts as locked."), ...detail(view.why)],
       };
     default:
       return {
         title: 'lock not known',
         tone: 'warning',
         lines: [
-          ...head('Too few peers can be locked: no change can start'),
+          ...headline('Too few peers can be locked: no change can start'),
           // Why a peer can't be locked stands beside its name.
-          ...inside(endSentence(view.summary ?? view.why)),
+          ...detail(endSentence(view.summary ?? view.why)),
         ],
       };
   }

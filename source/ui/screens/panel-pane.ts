@@ -53,7 +53,7 @@ function panelLines(source: PanelLine, index: number, room: number): readonly Li
 /** Draws the keys of a panel, as many in a line as fit. */
 function actionLines({ actions }: Panel, room: number): readonly Line[] {
   const lines: Line[] = [];
-  for (const { action, does } of actions.filter((one) => one.does !== '')) {
+  for (const { action, does } of actions.filter((offer) => offer.does !== '')) {
     const [first = blank, ...rest] = wrapWithLabel(span(`${keyLabelForAction(action)}  `, 'key'), does, room);
     const last = lines.at(-1);
     if (last !== undefined && rest.length === 0 && lineWidth(last) + 6 + lineWidth(first) <= room)

@@ -137,7 +137,7 @@ function connectionLines(view: ClusterView, connection: Connection, columns: num
 export function peerScreen(context: ScreenContext, { id }: ScreenOf<'peer'>): Drawing {
   const { model, columns } = context;
   const { view } = model;
-  const peer = view.peers.find((one) => one.id === id);
+  const peer = view.peers.find((peer) => peer.id === id);
   if (peer === undefined)
     return drawPage(context, { title: id, lines: [line(' This host is no peer.')], name: id });
   const table = (fields: readonly Field[]) => fieldLines(fields, columns - 1).map(indented);
@@ -155,7 +155,7 @@ export function peerScreen(context: ScreenContext, { id }: ScreenOf<'peer'>): Dr
       ...section('HOST', table(hostFields(peer.host))),
       ...section(
         peer.host.poll?.kind === 'report' ? 'CONNECTIONS' : 'CONNECTIONS in the last report, not now',
-        connections.flatMap((one) => connectionLines(view, one, columns)),
+        connections.flatMap((connection) => connectionLines(view, connection, columns)),
       ),
       blank,
       ...containerSection(peer.host, columns),

@@ -27,12 +27,12 @@ import { drawPage } from './page.ts';
 
 /** Draws the matrix of a test and its legend. `names` has one host's name per line: a string can be a cache key. */
 const matrixLines = memoize((test: TrafficTest, names: string, columns: number): readonly Line[] => {
-  const nameOf = new Map(names.split('\n').map((name, at) => [test.hosts[at]?.id, name]));
+  const nameOf = new Map(names.split('\n').map((name, index) => [test.hosts[index]?.id, name]));
   const { rows, headings = 1, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
   const layout = (rows[0] ?? []).map(
-    (_, at): Column<readonly StyledText[]> => ({
-      cell: (row) => span(row[at]?.text ?? '', rows.indexOf(row) < headings ? 'strong' : row[at]?.tone),
-      padding: [at === 0 ? 1 : 2, 0],
+    (_, index): Column<readonly StyledText[]> => ({
+      cell: (row) => span(row[index]?.text ?? '', rows.indexOf(row) < headings ? 'strong' : row[index]?.tone),
+      padding: [index === 0 ? 1 : 2, 0],
     }),
   );
   return [...drawRows(layout, rows), ...wrapWithLabel(' ', legend, columns)];

@@ -83,10 +83,10 @@ export const createPainter =
   };
 
 /** Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken. */
-export const wrap = (text: string, columns: number): readonly string[] =>
-  isNarrow(text) && text.length <= columns
-    ? [text.trim()]
-    : wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
+export const wrap = (text: string, columns: number): readonly string[] => {
+  if (isNarrow(text) && text.length <= columns) return [text.trim()];
+  return wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
+};
 
 /**
  * Wraps a text between words and keeps all its spaces, for what must be read exactly: a command or a line of
@@ -124,5 +124,8 @@ export const wrapWithLabel = (
 ): readonly Line[] => {
   const head = typeof label === 'string' ? span(label, tone) : label;
   const margin = span(' '.repeat(lineWidth([head])));
-  return wrap(text, columns - margin.text.length).map((part, at) => [at ? margin : head, span(part, tone)]);
+  return wrap(text, columns - margin.text.length).map((part, index) => [
+    index ? margin : head,
+    span(part, tone),
+  ]);
 };

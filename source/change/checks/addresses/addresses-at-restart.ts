@@ -34,7 +34,8 @@ export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddres
         );
       if (rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0)))
         return null;
-      return msg`${hostRef(id)} owns all addresses: no other peer could hand out any. Start a container on another peer first.`;
+      const advice = 'Start a container on another peer first.';
+      return msg`${hostRef(id)} owns all addresses: no other peer could hand out any. ${advice}`;
     });
   });
 
@@ -94,7 +95,8 @@ export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): C
         msg`${hostRef(id)} has no weave data (weavedb). Whether it owns addresses is not known.`,
       );
     if (owned === 0) return null;
-    return msg`${hostRef(id)} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. To let it join as a new peer: ${consoleCommand('replace', hostRef(id), hostRef(id))}.`;
+    const advice = msg`To let it join as a new peer: ${consoleCommand('replace', hostRef(id), hostRef(id))}.`;
+    return msg`${hostRef(id)} owns ${owned} addresses and has lost its data (weavedb): it would hand out used ones again. ${advice}`;
   });
 
 /** Checks that the peer answers with its saved peer name. Under another name it would not own its addresses. */
@@ -103,7 +105,8 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
     const { report } = lookUpHost(context, id);
     const before = hostState.read(context.saved, id).peerName ?? undefined;
     if (report === null || before === undefined || report.name === before) return noAnswerIssue(context, id);
-    return msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. Start it with --name ${before}.`;
+    const advice = msg`Start it with --name ${before}.`;
+    return msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. ${advice}`;
   });
 
 /**
@@ -117,5 +120,6 @@ export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Ch
     const before = hostState.read(context.saved, id).addressCount ?? 0;
     const now = countOwnedAddresses(report, report.name);
     if (before === 0 || before === now || (!exactly && now > 0)) return null;
-    return (exactly ? warn : block)(msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`);
+    const text = msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`;
+    return exactly ? warn(text) : block(text);
   });

@@ -58,8 +58,10 @@ export const sameRing = (
 ): Check =>
   reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
-    if (refusing.length > 0 && !byTokens)
-      return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. Heal the split first: ${consoleCommand('heal')}.`;
+    if (refusing.length > 0 && !byTokens) {
+      const advice = msg`Heal the split first: ${consoleCommand('heal')}.`;
+      return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. ${advice}`;
+    }
     const { sides, without } = groupByOwnership(reports);
     if (sides.length === 0)
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
@@ -91,8 +93,10 @@ const describeUnreachable = (owners: readonly PeerRef[]): string =>
 /** Advises on a peer name that no host has. Without a successor it may be a peer outside PEERS that is only down. */
 const describeOldName = ({ name, nickname, successor }: OldName): Message => {
   const removal = consoleCommand('remove-dead', name);
-  if (successor === null)
-    return msg`${nickname || name} owns addresses, but is neither reachable nor in PEERS. Only if it is gone for good: ${removal}.`;
+  if (successor === null) {
+    const advice = msg`Only if it is gone for good: ${removal}.`;
+    return msg`${nickname || name} owns addresses, but is neither reachable nor in PEERS. ${advice}`;
+  }
   return msg`An old peer name still owns addresses. To get them back: ${removal}.`;
 };
 
@@ -111,8 +115,10 @@ export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = fa
     );
     const lost = ownersOutside(context, absent, owners);
     const others = ownersOutside(context, ids, lost);
-    if (others.length > 0)
-      return msg`${describeUnreachable(others)}, and is not in the config here. Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
+    if (others.length > 0) {
+      const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
+      return msg`${describeUnreachable(others)}, and is not in the config here. ${advice}`;
+    }
     return mergeIssues([
       lost.length === 0 ? null : warn(`${describeUnreachable(lost)}.`),
       ...old.map((one) => warn(describeOldName(one))),
@@ -128,8 +134,9 @@ export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
     const lost = findUnreachableOwners(answeringPeerReports(context, ids)).filter(({ size }) => size > 0);
     const others = ownersOutside(context, ids, lost);
     if (others.length === 0) return null;
+    const advice = 'Run adopt again when it is back.';
     return warn(
-      `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. Run adopt again when it is back.`,
+      `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. ${advice}`,
     );
   });
 

@@ -22,7 +22,8 @@ export const startedWithAllPeers = (ids: readonly HostAddress[]): Check =>
         ({ report }) => !isSameList(resolvePeerList(context, report.targets), ids),
       );
       if (mismatched.length === 0) return null;
-      return msg`${hostsWithVerb(mismatched, 'was', 'were')} started with another PEERS. Correct it, and restart weave there.`;
+      const advice = 'Correct it, and restart weave there.';
+      return msg`${hostsWithVerb(mismatched, 'was', 'were')} started with another PEERS. ${advice}`;
     }),
   );
 
@@ -37,9 +38,12 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
       reports.map(({ report }) => report),
       new Set(known),
     ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
-    if (others.length === 0)
-      return msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. Reset weave there first.`;
-    return msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. Stop weave there, then reset ${listHosts(withRing)}.`;
+    if (others.length === 0) {
+      const advice = 'Reset weave there first.';
+      return msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. ${advice}`;
+    }
+    const advice = msg`Stop weave there, then reset ${listHosts(withRing)}.`;
+    return msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. ${advice}`;
   });
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */

@@ -44,5 +44,6 @@ export const wrongRangeReason = (context: CheckContext, id: HostAddress, since: 
   const own = report?.ipam?.range;
   const theirs = rangeOfOthers(context, id);
   if (!own || theirs === null || (state?.poll?.at ?? 0) < since || isSameRange(own, theirs)) return null;
-  return msg`Weave on ${hostRef(id)} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
+  const advice = msg`Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
+  return msg`Weave on ${hostRef(id)} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. ${advice}`;
 };

@@ -37,12 +37,17 @@ export const formatOwnedRanges = (report: PeerReport, name: PeerName): readonly 
     .map(({ token, size, version }) => `${token} ${size} v${version}`)
     .sort();
 
+/** Parses a range of `formatOwnedRanges`. */
+function parseOwnedRange(text: string) {
+  const [token = '', size = '0', version = 'v0'] = text.split(' ');
+  return { token, size: Number(size), version: Number(version.slice(1)) };
+}
+
 /** Returns how many addresses the dead peer owned, according to the saved state. */
-export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): number =>
-  (removalState.read(saved).ownedRanges ?? []).reduce(
-    (sum, token) => sum + Number(token.split(' ')[1] ?? 0),
-    0,
-  );
+export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): number => {
+  const { ownedRanges = [] } = removalState.read(saved);
+  return ownedRanges.map(parseOwnedRange).reduce((sum, { size }) => sum + size, 0);
+};
 
 /**
  * Returns the peer that runs rmpeer: the saved one, or else the first that answers and is linked with another peer, or
@@ -73,8 +78,10 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
     const reports = answeringPeerReports(context, others);
     const [apart] =
       groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
-    if (apart)
-      return msg`${describeRingDisagreement({ id: on, report }, apart)}. Wait a few seconds; if it stays, see the findings.`;
+    if (apart) {
+      const advice = 'Wait a few seconds; if it stays, see the findings.';
+      return msg`${describeRingDisagreement({ id: on, report }, apart)}. ${advice}`;
+    }
     if (reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name)))
       return msg`${hostRef(on)} must run rmpeer and is linked with no other peer. Fix its links first.`;
     return null;
@@ -123,10 +130,11 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
       if (wrong !== null) return wrong;
       const elsewhere = reports.filter(({ report }) =>
         owned.some((savedRange) => {
-          const [token = '', , version = 'v0'] = savedRange.split(' ');
+          const { token, version } = parseOwnedRange(savedRange);
           const entry = ringEntries(report).find((entry) => entry.token === token);
-          // A range that the executor has passed on since has a still higher version, and a reachable owner.
-          const isPassedOn = entry?.known && entry.version > Number(version.slice(1)) + 101;
+          // rmpeer raises a range's version by 100. One that the executor has passed on since has a still
+          // higher version, and a reachable owner.
+          const isPassedOn = entry?.known && entry.version > version + 101;
           return entry?.owner !== executorName && !isPassedOn;
         }),
       );

@@ -198,9 +198,8 @@ export const keepsOwnIdentity = (
         (name) => !hostSpecificListeners(text).includes(name),
       );
       if (lacks.length === 0) return null;
-      return warn(
-        msg`Not copied: ${lacks.join(', ')}, with the address of ${hostRef(from)}. If ${hostRef(id)} needs its own, set it in ${path} first.`,
-      );
+      const advice = msg`If ${hostRef(id)} needs its own, set it in ${path} first.`;
+      return warn(msg`Not copied: ${lacks.join(', ')}, with the address of ${hostRef(from)}. ${advice}`);
     }),
   );
 
@@ -277,7 +276,8 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
       const names = differing
         .map(([name]) => clean(redactSettingName(name, undefined, content), 80))
         .join(', ');
-      return msg`${file.path} on ${hostRef(id)} sets ${names} otherwise than ${hostRef(from)}. Make them the same by hand.`;
+      const advice = 'Make them the same by hand.';
+      return msg`${file.path} on ${hostRef(id)} sets ${names} otherwise than ${hostRef(from)}. ${advice}`;
     });
   });
 

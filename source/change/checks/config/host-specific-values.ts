@@ -72,16 +72,21 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
     const line = name === setting.name ? written : msg`that line of ${hostRef(from.address)}`;
     // `keepsOwnIdentity` warns of the settings that are not required.
     if (!isNeeded) return null;
-    return msg`${name} differs on every host, and ${hostRef(id)} has none. Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
+    const advice = msg`Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
+    return msg`${name} differs on every host, and ${hostRef(id)} has none. ${advice}`;
   }
   if (!place) return null;
   const where = msg`${name} in ${formatLocation(place)} on ${hostRef(from.address)}`;
-  if (isNeeded)
-    return msg`${where} differs on every host, and ${hostRef(id)} has none. Copy that file to ${hostRef(id)} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
-  if (name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host')
+  if (isNeeded) {
+    const advice = msg`Copy that file to ${hostRef(id)} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
+    return msg`${where} differs on every host, and ${hostRef(id)} has none. ${advice}`;
+  }
+  if (name.startsWith(EXPOSE) || isHostSpecificListener(setting) || name === '--host') {
+    const advice = msg`If ${hostRef(id)} needs its own, add it there afterwards.`;
     return warn(
-      msg`${where} has an address of that host, so ${hostRef(id)} gets the unit without it. If ${hostRef(id)} needs its own, add it there afterwards.`,
+      msg`${where} has an address of that host, so ${hostRef(id)} gets the unit without it. ${advice}`,
     );
+  }
   return null;
 };
 
@@ -106,18 +111,19 @@ export const hasHostSpecificValues = (
     // An option that takes its value from a variable is reported under the name of that variable.
     const comesFromVariable = ({ name }: Setting) =>
       analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
-    return mergeIssues([
-      ...hostSpecificSettings(theirs, rules.isOwn)
-        .filter((one) => !after.get(one.name) && !comesFromVariable(one))
-        .map((one) => missingSettingIssue(copy, one))
-        // A peer that does without it already needs no warning.
-        .filter(
-          (issue) => isSentence(issue) || part === 'launch' || !ours.unitFile.content || before.size === 0,
-        ),
-      ...lost.map(
-        ({ name, directive }) =>
-          msg`The copy would lose ${clean(redactSettingName(name, passedVariables(ours)), 80)} in ${formatLocation(directive)} on ${hostRef(to.address)}. Edit the unit there by hand.`,
-      ),
-    ]);
+    const missing = hostSpecificSettings(theirs, rules.isOwn).filter(
+      (setting) => !after.get(setting.name) && !comesFromVariable(setting),
+    );
+    const missingIssues = missing.map((setting) => missingSettingIssue(copy, setting));
+    // A peer that does without a setting already needs no warning, so only what blocks is kept.
+    const isConfiguredPeer = part === 'all' && ours.unitFile.content && before.size > 0;
+    const issues = isConfiguredPeer ? missingIssues.filter(isSentence) : missingIssues;
+
+    const lostIssues = lost.map(({ name, directive }) => {
+      const shownName = clean(redactSettingName(name, passedVariables(ours)), 80);
+      const advice = 'Edit the unit there by hand.';
+      return msg`The copy would lose ${shownName} in ${formatLocation(directive)} on ${hostRef(to.address)}. ${advice}`;
+    });
+    return mergeIssues([...issues, ...lostIssues]);
   });
 };

@@ -44,8 +44,10 @@ type Edited = {
 
 /** Returns why a variable can have this value on no host; undefined if it can. */
 const whyRefused = ([name, value]: readonly [string, string | null]): Message | undefined => {
-  if (weaveSettings.get(name)?.isIgnored)
-    return msg`The router ignores ${name}: its release decides which iptables it uses. For legacy, use weave ${LAST_WITH_LEGACY}: ${consoleCommand('upgrade', '--download', LAST_WITH_LEGACY)}. For a later one, switch the hosts to iptables-nft and reboot them.`;
+  if (weaveSettings.get(name)?.isIgnored) {
+    const advice = msg`For legacy, use weave ${LAST_WITH_LEGACY}: ${consoleCommand('upgrade', '--download', LAST_WITH_LEGACY)}. For a later one, switch the hosts to iptables-nft and reboot them.`;
+    return msg`The router ignores ${name}: its release decides which iptables it uses. ${advice}`;
+  }
   const why = whyValueInvalid(name, value ?? '');
   return why && `${name} ${why}.`;
 };

@@ -46,7 +46,9 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
       (facts) => passwordAfter(facts) !== (password?.reveal() ?? ''),
     );
     if (unaffected.length === 0) return null;
-    return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.`;
+    const advice =
+      'By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.';
+    return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. ${advice}`;
   });
 
 /** Checks that weave on every host takes its options together with the wanted password. */

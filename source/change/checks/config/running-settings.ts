@@ -50,8 +50,9 @@ const pendingIssue = (context: CheckContext, source: HostAddress): CheckIssue =>
     ({ name, running, next }) => `${name} (${running} now, ${next} in the files)`,
   );
   if (differences.length === 0) return null;
+  const advice = 'If that is not meant, undo the edit first.';
   return warn(
-    msg`A new host gets options or variables from ${hostRef(source)} that weave there doesn't use yet: ${differences.join(', ')}. If that is not meant, undo the edit first.`,
+    msg`A new host gets options or variables from ${hostRef(source)} that weave there doesn't use yet: ${differences.join(', ')}. ${advice}`,
   );
 };
 

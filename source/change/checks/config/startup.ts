@@ -86,18 +86,26 @@ export const setupUnderstood = (ids: readonly HostAddress[]): Check =>
  */
 export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'plain-start', 'A start by the unit keeps the data and the peers of weave', (context) => {
-    const risks = factsOfReadableHosts(context, ids).flatMap(({ id, facts }) => {
+    const risks: { id: HostAddress; describe: (on: Message) => Message }[] = [];
+    for (const { id, facts } of factsOfReadableHosts(context, ids)) {
       const { resets, list } = analyzeStartup(facts);
-      const reset =
-        resets &&
-        ((on: Message) =>
-          msg`${formatLocation(resets)} runs weave reset on ${on}. Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.`);
-      const unclear =
-        list.kind === 'unclear' &&
-        ((on: Message) =>
-          msg`${formatLocation(list.place)} on ${on} ${list.why}, so the next start can't be checked.`);
-      return [reset, unclear].flatMap((describe) => (describe ? { id, describe } : []));
-    });
+      if (resets) {
+        const effect =
+          'Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.';
+        risks.push({
+          id,
+          describe: (on) => msg`${formatLocation(resets)} runs weave reset on ${on}. ${effect}`,
+        });
+      }
+      if (list.kind === 'unclear') {
+        const place = formatLocation(list.place);
+        risks.push({
+          id,
+          describe: (on) => msg`${place} on ${on} ${list.why}, so the next start can't be checked.`,
+        });
+      }
+    }
+    // Hosts with the same risk share a warning.
     return mergeIssues(
       groupsBy(risks, ({ describe }) => messageKey(describe(''))).map((same) =>
         warn(same[0].describe(listHosts(same))),
@@ -160,7 +168,8 @@ export const hasUnitDependencies = (
       isThere && setup?.has.get(name) === false && !isReplaced(pathOnHost(name, theirs?.root)) ? name : [],
     );
     if (lacks.length === 0) return null;
-    return msg`The unit of ${hostRef(source)} needs ${lacks.join(' and ')}, which ${hostRef(id)} doesn't have. Install the same there first.`;
+    const advice = 'Install the same there first.';
+    return msg`The unit of ${hostRef(source)} needs ${lacks.join(' and ')}, which ${hostRef(id)} doesn't have. ${advice}`;
   });
 
 /**
@@ -176,7 +185,8 @@ export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress
       return null;
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
     if (isSameRange(next, running) || !/^[\d./]+$/.test(next)) return null;
-    return msg`The unit of ${hostRef(source)} starts weave with the IP range ${next}, but the peers run with ${running}. Give weave launch --ipalloc-range ${running} on all peers first.`;
+    const advice = msg`Give weave launch --ipalloc-range ${running} on all peers first.`;
+    return msg`The unit of ${hostRef(source)} starts weave with the IP range ${next}, but the peers run with ${running}. ${advice}`;
   });
 
 /** Returns the settings that decide a peer's identity and whether it can link with the others. */

@@ -115,7 +115,8 @@ export const unitReplaceable = (
         );
       });
       if (extra === undefined) return null;
-      return msg`${hostRef(id)} has the drop-in ${displayPath(extra.directive.path)}, and ${hostRef(from.address)} doesn't. Make these the same by hand.`;
+      const advice = 'Make these the same by hand.';
+      return msg`${hostRef(id)} has the drop-in ${displayPath(extra.directive.path)}, and ${hostRef(from.address)} doesn't. ${advice}`;
     }),
   );
 };
@@ -169,7 +170,8 @@ export const copiedUnitIsPortable = (
           !isShared(line),
       );
       if (own === undefined) return null;
-      return msg`The unit of ${hostRef(from)} names its own host: ${clean(own.shown.trim(), 160)}. Write the unit on ${hostRef(id)} by hand.`;
+      const advice = msg`Write the unit on ${hostRef(id)} by hand.`;
+      return msg`The unit of ${hostRef(from)} names its own host: ${clean(own.shown.trim(), 160)}. ${advice}`;
     }),
   );
 
@@ -216,10 +218,12 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
         const others = launchDifferences(context, withSecretsRevealed(source), withSecretsRevealed(target));
         if (others.length === 0) return null;
         // Such a peer still links, as one without the kernel module does.
-        if (others.every((name) => name === 'WEAVE_NO_FASTDP'))
+        if (others.every((name) => name === 'WEAVE_NO_FASTDP')) {
+          const advice = 'If that is not meant, correct its files first.';
           return warn(
-            msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. If that is not meant, correct its files first.`,
+            msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. ${advice}`,
           );
+        }
         const names = others
           .map((name) => clean(redactSettingName(name, passedVariables(source)), 80))
           .join(', ');

@@ -156,7 +156,8 @@ const whyNotAdoptable = (
     return msg`${starter} on ${hostRef(id)} launches weave, and would compete with a unit. Delete that line first.`;
   if (analyzeStartup(facts).list.kind === 'no-unit') {
     if (facts.scriptVersion.known) return null;
-    return msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. Set "weave" in the config to its path.`;
+    const advice = 'Set "weave" in the config to its path.';
+    return msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. ${advice}`;
   }
   const before = launchSettings(withSecretsRevealed(facts));
   const after = launchSettings(adoption.after);

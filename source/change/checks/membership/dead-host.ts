@@ -41,8 +41,11 @@ const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): Check
 };
 
 /** Returns the command with which a person stops and disables weave on the host. */
-const disableUnitCommand = (context: CheckContext, id: HostAddress): string =>
-  `systemctl disable --now ${lookUpHost(context, id).lastFacts?.setup?.unit ?? lookUpHost(context, id).state?.peer.unit ?? 'weave'}`;
+const disableUnitCommand = (context: CheckContext, id: HostAddress): string => {
+  const { lastFacts, state } = lookUpHost(context, id);
+  const unit = lastFacts?.setup?.unit ?? state?.peer.unit ?? 'weave';
+  return `systemctl disable --now ${unit}`;
+};
 
 /** Whether rmpeer may have begun. Its executor records that in the tombstone first. */
 const mayHaveRunRmpeer = (context: CheckContext): boolean => {
@@ -113,8 +116,10 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
       const stranger = reports
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
-      if (stranger && !(found.kind === 'known' && (found.sure || isIp(id))))
-        return msg`The others see ${formatPeerRef(stranger)}, which may be ${hostRef(id)}. If so, it is alive: fix SSH first.`;
+      if (stranger && !(found.kind === 'known' && (found.sure || isIp(id)))) {
+        const advice = 'If so, it is alive: fix SSH first.';
+        return msg`The others see ${formatPeerRef(stranger)}, which may be ${hostRef(id)}. ${advice}`;
+      }
       if (found.kind !== 'known') return null;
       const { name } = found.ref;
       const twin = reports.find(({ report }) => report.name === name);
@@ -147,9 +152,8 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
         msg`${hostRef(other)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
       );
       if (life !== null || acceptedAbsentPeers(context).includes(other)) return life;
-      return warn(
-        msg`${hostRef(other)} doesn't answer either. If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses. Accept only if it is stopped.`,
-      );
+      const risk = msg`If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses.`;
+      return warn(msg`${hostRef(other)} doesn't answer either. ${risk} Accept only if it is stopped.`);
     }),
   );
 
@@ -162,8 +166,9 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
     const dead = nameToRemove(context, id, others);
     const missing = findUnidentifiedOwners(context, others, id).filter(({ name }) => name !== dead);
     if (missing.length === 0) return null;
+    const advice = 'Accept only if weave is stopped there.';
     return warn(
-      `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. Accept only if weave is stopped there.`,
+      `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. ${advice}`,
     );
   });
 
@@ -189,8 +194,10 @@ export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstal
 export const deadHostNotBack = (id: HostAddress): Check =>
   checkOn([id], 'not-back', msg`Weave does not run on ${hostRef(id)}`, (context) => {
     const { report, container } = lookUpHost(context, id);
-    if (report !== null || container?.status === 'running')
-      return msg`${hostRef(id)} is back, and weave there still uses its old addresses. Stop it now: ${disableUnitCommand(context, id)}.`;
+    if (report !== null || container?.status === 'running') {
+      const advice = msg`Stop it now: ${disableUnitCommand(context, id)}.`;
+      return msg`${hostRef(id)} is back, and weave there still uses its old addresses. ${advice}`;
+    }
     return null;
   });
 

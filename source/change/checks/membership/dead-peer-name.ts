@@ -112,11 +112,14 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
           ...ringEntries(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
         ])
         .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
-      if (namesake)
-        return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. Give it another --nickname first.`;
+      if (namesake) {
+        const advice = 'Give it another --nickname first.';
+        return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. ${advice}`;
+      }
       if (sure) return null;
+      const advice = 'Accept if no other host of this cluster is off.';
       return warn(
-        msg`${hostRef(id)} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. Accept if no other host of this cluster is off.`,
+        msg`${hostRef(id)} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. ${advice}`,
       );
     }),
   );

@@ -100,8 +100,10 @@ export const isSamePeer = (moved: MovedPeer): Check => {
         const isKnown = reports.some(
           ({ report }) => areLinked(own, report) && peerUid(report, own.name) === peerUid(own, own.name),
         );
-        if (!isKnown)
-          return `${there} is ${peerLabel(own)}, with which no peer is linked. Check the address. A host that has just moved needs a minute.`;
+        if (!isKnown) {
+          const advice = 'Check the address. A host that has just moved needs a minute.';
+          return `${there} is ${peerLabel(own)}, with which no peer is linked. ${advice}`;
+        }
         const other = peersLinkedAt(reports, from).find((peer) => peer.name !== own.name);
         if (other)
           return `The old address ${from} belongs to ${peerLabel(other)}, which is linked from there.`;
@@ -152,7 +154,6 @@ export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: 
       .filter((id) => !isAway(id))
       .filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
     if (left.length === 0) return null;
-    return warn(
-      msg`PEERS on ${listHosts(left)} may still have the old address. Later, run again: ${consoleCommand('move', from, to)}`,
-    );
+    const advice = msg`Later, run again: ${consoleCommand('move', from, to)}`;
+    return warn(msg`PEERS on ${listHosts(left)} may still have the old address. ${advice}`);
   });

@@ -138,10 +138,13 @@ export const weaveRunsNowhere = (ids: readonly HostAddress[]): Check =>
     const { report } = lookUpHost(context, id);
     if (report !== null) {
       const running = answeringPeerReports(context, ids);
+      if (running.some((peer) => hasRing(peer.report))) {
+        const advice = msg`To add a peer to that cluster: ${consoleCommand('add', 'HOST')}.`;
+        return wrongChange(msg`Weave on ${listHosts(running)} belongs to a cluster already. ${advice}`);
+      }
+      const advice = msg`To finish that cluster: ${consoleCommand('prime', hostRef(running[0]?.id))}.`;
       return wrongChange(
-        running.some((one) => hasRing(one.report))
-          ? msg`Weave on ${listHosts(running)} belongs to a cluster already. To add a peer to that cluster: ${consoleCommand('add', 'HOST')}.`
-          : msg`Weave runs on ${listHosts(running)} already, and has no addresses yet. To finish that cluster: ${consoleCommand('prime', hostRef(running[0]?.id))}.`,
+        msg`Weave runs on ${listHosts(running)} already, and has no addresses yet. ${advice}`,
       );
     }
     return checkHostFacts(context, id, ({ unit, container }) => {

@@ -92,7 +92,9 @@ const describeUnconfigured = (
   );
   const problem = msg`PEERS names ${listHosts(entries)}, which the config here doesn't have.`;
   if (unmatched.length === 0) return msg`${problem} Add it there first.`;
-  return msg`${problem} That may be ${listHosts(unmatched)}, which can't be read. Name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config.`;
+  const advice =
+    'Name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config.';
+  return msg`${problem} That may be ${listHosts(unmatched)}, which can't be read. ${advice}`;
 };
 
 /**
@@ -125,7 +127,8 @@ export const peerListsComplete = (
     const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
     const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
     if (lacking.length === 0 || listed.includes(null)) return null;
-    return msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. Correct it. If that host is no longer a peer, start the change again.`;
+    const advice = 'Correct it. If that host is no longer a peer, start the change again.';
+    return msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. ${advice}`;
   });
   return { ...complete, precedesLookAhead: true };
 };

@@ -160,5 +160,6 @@ export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
     const { length } = answeringPeerReports(context, ids);
     if (length >= majorityOf(ids.length)) return null;
-    return `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. Remove the dead peers first.`;
+    const advice = 'Remove the dead peers first.';
+    return `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. ${advice}`;
   });

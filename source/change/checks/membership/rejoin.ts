@@ -28,7 +28,9 @@ export const dialsPortOfOthers = (id: HostAddress, others: readonly HostAddress[
         const isKnown =
           [own, ...ports].every((port) => Number(port) > 0) && ports.length > 0 && dialled.length > 0;
         if (!isKnown || dialled.some((port) => ports.includes(port))) return null;
-        return msg`Weave on ${hostRef(id)} would dial port ${dialled[0] ?? own}, but the other peers run with ${mostCommon(ports) ?? ports[0] ?? ''}. Correct WEAVE_PORT or --port there first. If all files are right, run ${consoleCommand('restart', '--together')}.`;
+        const theirs = mostCommon(ports) ?? ports[0];
+        const advice = msg`Correct WEAVE_PORT or --port there first. If all files are right, run ${consoleCommand('restart', '--together')}.`;
+        return msg`Weave on ${hostRef(id)} would dial port ${dialled[0] ?? own}, but the other peers run with ${theirs}. ${advice}`;
       },
     ),
   );
@@ -45,6 +47,7 @@ export const takesDataOfOthers = (id: HostAddress, others: readonly HostAddress[
     hostCheck(id, `same-seed:${id}`, msg`${hostRef(id)} has no seed of its own`, (facts, context) => {
       const seed = seedOf(facts);
       if (!seed || factsOfHosts(context, others).some((one) => seedOf(one) === seed)) return null;
-      return msg`${hostRef(id)} has another --ipalloc-init seed= than ${listHosts(others)}, so it would start as a cluster of its own. Take that option out of its files first.`;
+      const advice = 'Take that option out of its files first.';
+      return msg`${hostRef(id)} has another --ipalloc-init seed= than ${listHosts(others)}, so it would start as a cluster of its own. ${advice}`;
     }),
   );

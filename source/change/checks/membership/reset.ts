@@ -35,7 +35,7 @@ export type ResetTarget = {
 };
 
 /**
- * Counts the other peers that answer (`there`), and all peers of the cluster, including those that the config
+ * Counts the other peers that answer, and all peers of the cluster, including those that the config
  * lacks.
  */
 const countResetPeers = (context: CheckContext, { others, member }: ResetTarget) => {
@@ -74,7 +74,8 @@ export const othersAreMajority = (stale: ResetTarget): Check =>
   check('majority', 'The others are a majority', (context) => {
     const { answering, all } = countResetPeers(context, stale);
     if (answering >= majorityOf(all)) return null;
-    return msg`${answering} of ${all} peers are not a majority. Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
+    const advice = msg`Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
+    return msg`${answering} of ${all} peers are not a majority. ${advice}`;
   });
 
 /** Groups the peers that answer by their view of who owns which addresses, with the largest group first. */
@@ -94,11 +95,9 @@ export const othersAgreeOnRing = (stale: ResetTarget): Check => {
   return mandatoryCheck('others-agree', same.title, (context) => {
     const result = same.run(context);
     const [most = [], ...rest] = groupAgreeingPeers(context, others);
-    return result.level === 'block' &&
-      rest.length > 0 &&
-      most.length >= majorityOf(countResetPeers(context, stale).all)
-      ? msg`${result.because} If ${listHosts(rest.flat())} is stale, too: stop weave there, and reset it after ${hostRef(id)}.`
-      : result;
+    if (result.level !== 'block' || rest.length === 0) return result;
+    if (most.length < majorityOf(countResetPeers(context, stale).all)) return result;
+    return msg`${result.because} If ${listHosts(rest.flat())} is stale, too: stop weave there, and reset it after ${hostRef(id)}.`;
   });
 };
 
@@ -153,10 +152,10 @@ const issueFromOwnReport = (
     if (differsPermanently(context, stale, own, theirs)) return null;
     return msg`${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
   }
-  if (member || countOwnedAddresses(theirs.report, own.report.name) > 0)
-    return wrongChange(
-      msg`${hostRef(id)} agrees with the other peers, so its data is not stale. To remove it: ${consoleCommand('remove', hostRef(id))}.`,
-    );
+  if (member || countOwnedAddresses(theirs.report, own.report.name) > 0) {
+    const advice = msg`To remove it: ${consoleCommand('remove', hostRef(id))}.`;
+    return wrongChange(msg`${hostRef(id)} agrees with the other peers, so its data is not stale. ${advice}`);
+  }
   return null;
 };
 
@@ -211,5 +210,6 @@ export const noAddressesOrphaned = (stale: ResetTarget): Check =>
     const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
     if (share === 0) return null;
     if (share === null) return possibleOwnerIssue(context, stale);
-    return msg`${hostRef(stale.id)} still owns ${share} addresses. Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
+    const advice = msg`Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
+    return msg`${hostRef(stale.id)} still owns ${share} addresses. ${advice}`;
   });

@@ -149,5 +149,6 @@ export const notRemovedAsDead = (id: HostAddress): Check =>
   checkOn([id], 'not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
     const mark = context.view.removed.find(({ address }) => address === id);
     if (mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false) return null;
-    return msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
+    const advice = msg`Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
+    return msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. ${advice}`;
   });

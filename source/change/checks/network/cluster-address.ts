@@ -19,18 +19,24 @@ export const unclearAddressIssue = (
   howToChoose: string,
 ): CheckIssue => {
   switch (address.kind) {
-    case 'unknown':
+    case 'unknown': {
+      const advice = msg`Install iproute2 on ${hostRef(id)}.`;
       return inconclusive(
-        msg`The addresses of ${hostRef(id)} are not known, because "ip addr" listed none there. Install iproute2 on ${hostRef(id)}.`,
+        msg`The addresses of ${hostRef(id)} are not known, because "ip addr" listed none there. ${advice}`,
       );
-    case 'none':
+    }
+    case 'none': {
+      const advice = msg`Connect it to that network, or ${howToChoose}.`;
       return block(
-        msg`${hostRef(id)} has no address on the peers' network (${listNames(address.networks)}). It has ${listOwnAddresses(context, id)}. Connect it to that network, or ${howToChoose}.`,
+        msg`${hostRef(id)} has no address on the peers' network (${listNames(address.networks)}). It has ${listOwnAddresses(context, id)}. ${advice}`,
       );
-    case 'several':
+    }
+    case 'several': {
+      const advice = msg`To choose one, ${howToChoose}.`;
       return block(
-        msg`${hostRef(id)} has several addresses that could go into PEERS: ${listNames(address.ips)}. To choose one, ${howToChoose}.`,
+        msg`${hostRef(id)} has several addresses that could go into PEERS: ${listNames(address.ips)}. ${advice}`,
       );
+    }
     default:
       return null;
   }

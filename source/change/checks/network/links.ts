@@ -53,7 +53,8 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'no-partition', 'All peers see each other', (reports, { view }) => {
     const { state, parts } = detectPartition(reports);
     if (state === 'whole') return null;
-    return msg`The cluster is partitioned: ${joinMessages(parts.map(listHosts), ' | ')}. ${partitionAdvice(reports, view)}`;
+    const sides = joinMessages(parts.map(listHosts), ' | ');
+    return msg`The cluster is partitioned: ${sides}. ${partitionAdvice(reports, view)}`;
   });
 
 /**
@@ -63,16 +64,14 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (context) =>
     checkAvailableReports(context, presentPeers(context, ids), (reports) => {
-      const missing = reports.flatMap((peer) =>
-        reports
-          .filter(
-            (other) =>
-              other !== peer &&
-              !isLinked(peer.report, other.report.name) &&
-              !areIndirect(context, peer.id, other.id),
-          )
-          .map((other) => allHostRefs([peer.id, other.id].sort(), '–')),
-      );
+      const missing: Message[] = [];
+      for (const peer of reports) {
+        for (const other of reports) {
+          if (other === peer || isLinked(peer.report, other.report.name)) continue;
+          if (!areIndirect(context, peer.id, other.id))
+            missing.push(allHostRefs([peer.id, other.id].sort(), '–'));
+        }
+      }
       if (missing.length === 0) return null;
       return level(
         msg`No direct link: ${listNames(uniqueMessages(missing))}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,
@@ -85,14 +84,11 @@ export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as
   check(as, msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAllReports(context, others, (reports) => {
       const name = removedPeerName(context, id);
-      const seeing =
-        name !== null
-          ? reportsSeeingPeer(reports, name)
-          : reports.filter(({ report }) =>
-              report.connections.some(
-                ({ state, address }) => state === 'established' && address.startsWith(`${id}:`),
-              ),
-            );
+      const isLinkedByAddress = ({ report }: HostReport) =>
+        report.connections.some(
+          ({ state, address }) => state === 'established' && address.startsWith(`${id}:`),
+        );
+      const seeing = name === null ? reports.filter(isLinkedByAddress) : reportsSeeingPeer(reports, name);
       if (seeing.length === 0) return null;
       return msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}.`;
     }),
@@ -164,13 +160,13 @@ export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[
 };
 
 /**
- * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `strings` are the
+ * Checks that the peer `on` has neither a target for the removed host nor a connection to it. `itsTargets` are the
  * targets that may stand for that host.
  */
-export const peerForgotten = (on: HostAddress, id: HostAddress, strings: readonly string[]): Check => {
+export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: readonly string[]): Check => {
   const title = msg`${hostRef(on)} doesn't connect to ${hostRef(id)}`;
   return peerCheck(inconclusive)(on, `forgotten:${on}`, title, (report, context) => {
-    const left = report.targets.filter((target) => strings.includes(target));
+    const left = report.targets.filter((target) => itsTargets.includes(target));
     if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
     const name = removedPeerName(context, id);
     const row = report.connections.find(

@@ -32,15 +32,21 @@ export const rejoinsPartialMesh = (
 
 /** Returns the groups into which the running peers fall without the peer `gone`. */
 const groupsWithout = ({ peers }: ClusterView, gone: HostAddress): readonly (readonly HostAddress[])[] => {
-  const links = new Map(
-    peers.flatMap(({ id, reported }) => (reported && id !== gone ? [[id, reported.established]] : [])),
-  );
-  const left = new Set(links.keys());
+  const links = new Map<HostAddress, readonly HostAddress[]>();
+  for (const { id, reported } of peers) {
+    if (reported && id !== gone) links.set(id, reported.established);
+  }
+  const unvisited = new Set(links.keys());
   const groups: HostAddress[][] = [];
-  for (const first of left) {
-    left.delete(first);
+  for (const first of unvisited) {
+    unvisited.delete(first);
+    // A breadth-first search: the group grows while it is walked.
     const group = [first];
-    for (const id of group) group.push(...(links.get(id) ?? []).filter((next) => left.delete(next)));
+    for (const id of group) {
+      for (const neighbour of links.get(id) ?? []) {
+        if (unvisited.delete(neighbour)) group.push(neighbour);
+      }
+    }
     groups.push(group);
   }
   return groups;

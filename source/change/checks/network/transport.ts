@@ -26,16 +26,14 @@ export const warnOfNewFallbacks: Check = check(
   'No link has fallen back to sleeve',
   ({ view, saved }) => {
     const old = new Set(transportState.read(saved).fallbacks);
-    return mergeIssues(
-      groupFallbacks(fallbacks(view).filter((end) => !old.has(pairOf(end)))).map(
-        ({ host, partners, ends }) => {
-          const { because, remedy } = diagnoseFallback(view, ends);
-          return warn(
-            msg`${describeFallbacks(host, partners.toSorted())}, which is slower. ${because} ${remedy}`,
-          );
-        },
-      ),
-    );
+    const added = fallbacks(view).filter((end) => !old.has(pairOf(end)));
+    const warnings = groupFallbacks(added).map(({ host, partners, ends }) => {
+      const { because, remedy } = diagnoseFallback(view, ends);
+      return warn(
+        msg`${describeFallbacks(host, partners.toSorted())}, which is slower. ${because} ${remedy}`,
+      );
+    });
+    return mergeIssues(warnings);
   },
 );
 
@@ -52,19 +50,19 @@ export const warnOfClosedVxlanPort = (
     const fast = context.view.peers.filter((peer) => members.includes(peer.id) && hasFastdp(peer));
     if (fast.length === 0) return pass('The peers do not use fast datapath.');
     const port = portAfterCopy(context.view, hosts, members) + 1;
+    const fastIds = fast.map(({ id }) => id);
     return mergeIssues(
       hosts.map((to) => {
         const entry = chosen(context, to);
-        const unheard = readableHosts(
-          context,
-          fast.map(({ id }) => id),
-        ).filter((on) => {
+        const unheard = readableHosts(context, fastIds).filter((on) => {
           const { facts } = lookUpHost(context, on);
           return facts?.reaches.get(entry) === 'refused' && facts.udpReaches?.get(entry) !== true;
         });
         if (unheard.length === 0) return null;
+        const advice =
+          'If it is blocked, these links fall back to the slower sleeve. A network that drops ICMP looks the same.';
         return warn(
-          msg`UDP port ${port} of ${listHosts([to])} gave no sign of being open to ${listHosts(unheard)}. If it is blocked, these links fall back to the slower sleeve. A network that drops ICMP looks the same.`,
+          msg`UDP port ${port} of ${listHosts([to])} gave no sign of being open to ${listHosts(unheard)}. ${advice}`,
         );
       }),
     );

@@ -77,8 +77,10 @@ export const unitLoaded = (id: HostAddress): Check =>
 export const unitCanBeEnabled = (id: HostAddress): Check =>
   predictable(
     unitCheck(id, 'can-be-enabled', msg`The unit of ${hostRef(id)} can be enabled`, (unit) => {
-      if (unit.enabled === 'static')
-        return msg`The unit of ${hostRef(id)} has no [Install] section, so it can't be enabled. Add WantedBy=multi-user.target to it on the peers.`;
+      if (unit.enabled === 'static') {
+        const advice = 'Add WantedBy=multi-user.target to it on the peers.';
+        return msg`The unit of ${hostRef(id)} has no [Install] section, so it can't be enabled. ${advice}`;
+      }
       return whyNotLoaded(id, unit);
     }),
   );
@@ -182,7 +184,8 @@ export const unitDisabled = (id: HostAddress, { orAway = false } = {}): Check =>
       return checkUnitFacts(context, id, ({ enabled, load }) => {
         if (load === 'not-found' || !enabled.startsWith('enabled')) return null;
         const runtime = enabled === 'enabled-runtime' ? ' --runtime' : '';
-        return msg`The unit of ${hostRef(id)} is ${enabled}: it could start weave again. Run systemctl disable${runtime} there.`;
+        const advice = msg`Run systemctl disable${runtime} there.`;
+        return msg`The unit of ${hostRef(id)} is ${enabled}: it could start weave again. ${advice}`;
       });
     }),
   );
@@ -261,7 +264,9 @@ export const restartsWithSameVersion = (id: HostAddress): Check =>
     const isRenamed =
       isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
       !launchVariable(facts, 'DOCKERHUB_USER');
-    if (isRenamed)
-      return msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`;
+    if (isRenamed) {
+      const advice = msg`Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`;
+      return msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. ${advice}`;
+    }
     return warn(msg`${hostRef(id)} runs weave ${report.version} and comes back with ${installed.value}.`);
   });

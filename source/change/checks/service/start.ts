@@ -61,9 +61,10 @@ export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 export const obstaclesToIssues = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly CheckIssue[] =>
-  groupObstacles(found).map(({ because, remedy, weight }) =>
-    (weight === 'fatal' ? block : warn)(remedy ? msg`${because} ${remedy}` : because),
-  );
+  groupObstacles(found).map(({ because, remedy, weight }) => {
+    const text = remedy ? msg`${because} ${remedy}` : because;
+    return weight === 'fatal' ? block(text) : warn(text);
+  });
 
 /** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
 type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => Message | null;
@@ -99,9 +100,8 @@ const obstacleCheck =
   ) =>
   (ids: readonly HostAddress[], template?: CopySourceLookup): Check =>
     checkOn(readsOn(ids, 'starts'), id, title, (context) => {
-      const hosts = (ids.length === 1 ? ids : readableHosts(context, ids)).map((one) =>
-        lookUpHost(context, one),
-      );
+      const asked = ids.length === 1 ? ids : readableHosts(context, ids);
+      const hosts = asked.map((host) => lookUpHost(context, host));
       const source = lookUpHost(context, template?.(context) ?? '').facts;
       return checkObstacles(
         hosts,
@@ -255,14 +255,21 @@ const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]
     const { facts } = lookUpHost(context, id);
     return facts && render(describeDockerUpdate(facts) ?? '', { clusterOptions: context.view.naming });
   });
-  return Object.fromEntries(
-    [...hosts].flatMap(([words, same], index) => (words ? [[`update:${index}`, [words, ...same]]] : [])),
-  );
+  const saved: Record<string, readonly string[]> = {};
+  for (const [index, [notice, group]] of [...hosts].entries()) {
+    if (notice) saved[`update:${index}`] = [notice, ...group];
+  }
+  return saved;
 };
 
 /** Returns the notice about a Docker update that was saved for the host, if any. */
-export const savedDockerUpdateNotice = (saved: SavedState, id: HostAddress): string | undefined =>
-  Object.entries(saved).find(([name, values]) => name.startsWith('update:') && values.includes(id))?.[1][0];
+export const savedDockerUpdateNotice = (saved: SavedState, id: HostAddress): string | undefined => {
+  for (const [key, values] of Object.entries(saved)) {
+    const [notice] = values;
+    if (key.startsWith('update:') && values.includes(id)) return notice;
+  }
+  return undefined;
+};
 
 /**
  * Returns, as saved state, the weave versions that the hosts will start next, and their notices about Docker

@@ -72,7 +72,9 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
         return over === undefined ? [] : { id: address, over };
       });
       if (found.length === 0) return null;
-      return msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.over}. If weave didn't come back, nobody could repair it. Connect by an address outside of weave.`;
+      const advice =
+        "If weave didn't come back, nobody could repair it. Connect by an address outside of weave.";
+      return msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.over}. ${advice}`;
     }),
   );
 

@@ -97,10 +97,10 @@ function requireConfigEntry(view: ClusterView, host: HostAddress, { from, to }: 
     throw new UsageProblem(
       `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
     );
-  if (entry.address !== from && entry.host === from)
-    throw new UsageProblem(
-      `SSH reaches ${host} at its old address ${from}. Correct that first, in your ssh_config or with: weave-console config edit`,
-    );
+  if (entry.address !== from && entry.host === from) {
+    const advice = 'Correct that first, in your ssh_config or with: weave-console config edit';
+    throw new UsageProblem(`SSH reaches ${host} at its old address ${from}. ${advice}`);
+  }
 }
 
 /** Finds out which peer has moved from where. Throws UsageProblem. */

@@ -35,7 +35,8 @@ function whyWrongType(name: string, value: string): string | undefined {
 const whyRefused = (name: string, value: string | null): Message | undefined => {
   if (mayBeSecret(name, value ?? '')) {
     const flag = value === null ? ' --off' : '';
-    return msg`${name} may hold a secret, and set writes its values into the log and the lock. For the password of weave, use ${consoleCommand('password')}${flag}. For any other secret, edit one host and use ${consoleCommand('sync')}.`;
+    const advice = msg`For the password of weave, use ${consoleCommand('password')}${flag}. For any other secret, edit one host and use ${consoleCommand('sync')}.`;
+    return msg`${name} may hold a secret, and set writes its values into the log and the lock. ${advice}`;
   }
   for (const [pattern, reason] of refusedSettings) {
     if (pattern.test(name.toUpperCase())) return msg`set doesn't change ${name}. ${reason}`;
