@@ -7,12 +7,12 @@ import { timeChange } from '../change/time-change.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { programs } from '../console.ts';
 import { figure, seconds, table } from '../markdown.ts';
-import { asAnotherMachine, CannotMeasure, end } from '../processes.ts';
+import { CannotMeasure, end } from '../processes.ts';
 import { inTurns, median } from '../stats.ts';
 import type { Part } from './part.ts';
 
 /** The part of the line of `demo --headless` that is needed here. */
-type Demo = { readonly config: string; readonly spares: readonly [string, ...string[]] };
+type Demo = { readonly config: string; readonly spares: readonly [{ readonly address: string }] };
 
 /** Starts a demo cluster of this size, and returns how long it takes to add a host to it. */
 const timeAdd = async (size: number, home: string, cleanup: Cleanup): Promise<number> => {
@@ -21,12 +21,11 @@ const timeAdd = async (size: number, home: string, cleanup: Cleanup): Promise<nu
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   cleanup.add(() => end(demo));
-  asAnotherMachine(demo);
   try {
     const firstLine = await createInterface(demo.stdout)[Symbol.asyncIterator]().next();
     if (firstLine.done) throw new CannotMeasure('the demo did not start');
     const { config, spares }: Demo = JSON.parse(firstLine.value);
-    return await timeChange([node, cli, 'add', spares[0], '--config', config], home, cleanup);
+    return await timeChange([node, cli, 'add', spares[0].address, '--config', config], home, cleanup);
   } finally {
     await end(demo);
   }
