@@ -159,8 +159,8 @@ export type RunEffect =
       readonly testsFor?: Step;
       readonly renews?: true;
     }
-  /** Evaluate the current step at once, since what it needs may be known already. */
-  | { readonly kind: 'evaluate' }
+  /** Evaluate the current step: at once, since what it needs may be known already, or with a new poll `after` this time. */
+  | { readonly kind: 'evaluate'; readonly after?: Millis }
   /** Send the command: its intent is in the journal before, its outcome afterwards. */
   | {
       readonly kind: 'run';

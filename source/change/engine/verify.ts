@@ -184,10 +184,15 @@ export const verifyStep = (
   const before = gap > maxContextAge ? null : phase.heldSince;
   const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
   if (heldSince !== null) {
-    if (now - heldSince >= stableTime(step, context) && run.lock.kind === 'held')
+    const remaining = heldSince + stableTime(step, context) - now;
+    if (remaining <= 0 && run.lock.kind === 'held')
       return markStepVerified(run, step, context, false, checks);
-    const testEffects = before === null ? earlyTestEffects(run, step) : [];
-    return withEffects(withPhase(run, { ...phase, checks, heldSince }), ...readEffects, ...testEffects);
+    const watching = withPhase(run, { ...phase, checks, heldSince });
+    if (before !== null || remaining <= 0) return [watching, readEffects];
+    return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), {
+      kind: 'evaluate',
+      after: remaining,
+    });
   }
   const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)

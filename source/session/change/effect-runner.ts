@@ -125,7 +125,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         inspector.inspect(effect, isRetry);
         return;
       case 'evaluate':
-        inspector.report();
+        if (effect.after === undefined) inspector.report();
+        else inspector.pollAfter(effect.after);
         return;
       case 'record':
         log.writeEffect(effect);

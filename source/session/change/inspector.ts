@@ -39,6 +39,7 @@ export const startInspector = (
 ) => {
   const news = createEmitter();
   const hasEnded = () => currentRun().ended !== null;
+  let cancelPoll = () => {};
   let cancelReport: (() => void) | null = null;
 
   const context = (): CheckContext => ({
@@ -88,6 +89,10 @@ export const startInspector = (
 
   return {
     report,
+    pollAfter: (delay: Millis): void => {
+      cancelPoll();
+      cancelPoll = clock.after(delay, () => polls.poll());
+    },
     invalidateTraffic: traffic.invalidate,
     /** `isRetry`: a person has asked for it, and gets a new test and a new login. */
     inspect: ({ hosts, testsFor, renews }: EffectOf<'inspect'>, isRetry: boolean): void => {
@@ -99,6 +104,7 @@ export const startInspector = (
     },
     stop: (): void => {
       polls.stop();
+      cancelPoll();
       cancelReport?.();
     },
   };

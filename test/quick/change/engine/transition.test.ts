@@ -140,6 +140,13 @@ const resume = (steps: readonly Step[], id: string, sent: LockStep['sent'] = 'ea
     ),
   );
 
+it('asks for a poll at the moment when a result will have held for long enough', () => {
+  const d = sent(stepOf('a', stableFor(5_000)));
+  d.ends();
+  expect(d.see()).toEqual([{ kind: 'evaluate', after: 5_000 }]);
+  expect(d.see()).toEqual([]);
+});
+
 describe('a step starts', () => {
   it('only by its own confirmation, once, with the command that was shown', () => {
     let name = 'one';
