@@ -81,9 +81,12 @@ export const fingerprint = ({ hosts }: Site): Promise<string[][]> =>
 export const expectClusterSurvivesReboot = async (site: Site): Promise<void> => {
   const { workload, peers } = site;
   const running = site.hosts.filter(({ isUp }) => isUp);
-  await workload.discard(running.flatMap((host) => workload.on(host)));
+  const endpoints = running.flatMap((host) => workload.on(host));
+  await workload.discard(endpoints);
   await site.reboot(running);
   await waitForCluster(peers);
+  // No address of `weave expose` outlives a reboot that the console doesn't guide.
+  for (const { host } of endpoints.filter(({ by }) => by === 'expose')) await workload.expose(host);
   await onAll(peers, (host) => workload.start(host, `fresh${host.number}`));
   await expectContainersTalk(site);
   for (const host of running.filter((one) => !peers.includes(one)))
