@@ -23,6 +23,10 @@ const offeredChange = ({ fix, remedy }: Finding): string[] | undefined => {
   return fix?.kind === 'adopt' ? ['adopt'] : advisedChange(remedy);
 };
 
+/** Runs an advised change. `sync` needs a source, for which a person takes a peer that was up all the time. */
+const runAdvised = ({ operator, firstPeer }: Site, change: readonly string[]): Promise<void> =>
+  runChange(operator, change.join(' ') === 'sync' ? ['sync', firstPeer.name] : change);
+
 /** The hosts that a text names, by name or by any address. */
 const hostsIn = (site: Site, text: string): Host[] => {
   const words: readonly string[] = text.match(/\w[\w.-]*\w/g) ?? [];
@@ -49,13 +53,13 @@ export const bringPeersBack = async (site: Site): Promise<void> => {
   await waitForCluster(site.peers);
   const { findings } = await site.operator.findings('status');
   const [change] = findings.map(offeredChange).filter(Boolean);
-  if (change) await runChange(site.operator, change);
+  if (change) await runAdvised(site, change);
 };
 
 /** Works on the site as the advice says. Throws if that is nothing that this site should need. */
 const repairSite = async (site: Site, blocking: readonly Check[], advice: string): Promise<void> => {
   const change = advisedChange(advice);
-  if (change) return runChange(site.operator, change);
+  if (change) return runAdvised(site, change);
   if (site.peersDown.length > 0 && blocking.some(({ id }) => id === 'majority')) return bringPeersBack(site);
   const commands = firewallCommands(site, advice);
   for (const { host, script } of commands) await host.run(script);

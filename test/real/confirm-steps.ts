@@ -50,7 +50,8 @@ const confirmSteps = async (screen: Screen, operator: Operator, manual?: ManualW
     if (/^(done|finished)/.test(title)) return;
     if (hasExited || /^(failed|result unknown|lock lost|paused)/.test(title))
       throw new Error('The change did not end.');
-    if (Date.now() - lastKey > patience[/blocked/.test(title) ? 'blocked' : 'working'])
+    const isIdle = /blocked/.test(title) || text.includes('lock free');
+    if (Date.now() - lastKey > patience[isIdle ? 'blocked' : 'working'])
       throw new Error('The change is stuck.');
 
     const word = /Type (\S+) to confirm: _/.exec(text)?.[1];
