@@ -6,7 +6,7 @@ import type { PeerView } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import type { RuleContext } from '../../cluster/rules/rule.ts';
-import { withoutDefaultPort } from '../../host/address.ts';
+import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connection-problem.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { createHost, type Host, type HostState } from '../../host/host-state.ts';
@@ -112,6 +112,10 @@ export const toRuleContext = (context: CheckContext, changing: HostAddress | nul
 /** Returns the host address for each entry of a PEERS list. An unknown entry is kept, without weave's default port. */
 export const resolvePeerList = (context: CheckContext, list: readonly string[]): readonly string[] =>
   list.map((entry) => indexHosts(context).hostOf(entry) ?? withoutDefaultPort(entry));
+
+/** Whether the address of a connection, with whatever port, is one of this host's. The config may know it by another. */
+export const isAddressOfHost = (context: CheckContext, address: string, id: HostAddress): boolean =>
+  resolvePeerList(context, [hostPart(address)]).includes(id);
 
 /** Returns why a host can't be read, as a sentence that stays the same while the problem does. */
 export const whyNotRead = ({ problem }: CheckedHost): string =>

@@ -1,10 +1,10 @@
 import { plural } from '../../base/text/formatting.ts';
-import { weaveEndpoint } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled } from '../../host/peer-state.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } from '../ipam/election.ts';
 import { detectPartition, type LinkFault } from '../link-states.ts';
+import { createEntryResolver } from '../members/entry-resolver.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
 import { formatHosts, renderForView } from './names.ts';
 import { displayName, type StatusText, type StyledText } from './peer-status.ts';
@@ -145,8 +145,9 @@ const whyMissing = (
       'one is a clone, and only one can join'
     );
   if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${formatFault(fault)}`;
+  const hostOf = createEntryResolver(view.peers.map(({ host }) => host));
   const dials = (source: typeof poll, target: HostAddress) =>
-    source?.kind === 'report' && source.report.targets.map(weaveEndpoint).includes(weaveEndpoint(target));
+    source?.kind === 'report' && source.report.targets.some((entry) => hostOf(entry) === target);
   const electorPoll = view.peers.find((one) => one.id === elector)?.host.poll;
   return electorPoll?.kind !== 'report' || dials(electorPoll, id) || dials(poll, elector)
     ? `${name} runs, but is not connected to ${from} yet`

@@ -73,7 +73,7 @@ export const makeDemoFolder = (places: readonly string[] = usualPlaces()): strin
   }
   throw new UsageProblem(
     [
-      'The practice cluster did not start: it has no place for its files.',
+      'The demo cluster did not start: it has no place for its files.',
       ...flaws,
       'Set TMPDIR to a folder where you can write files and run programs.',
     ].join('\n'),

@@ -98,7 +98,7 @@ export const sideStopped = (ids: readonly HostAddress[], split: Split): Check =>
   const stopped = mandatory(
     combineChecks('side-stopped', msg`Weave is stopped on ${listHosts(ids)}`, checks),
   );
-  const advice = 'It has started again, with its old data. Run systemctl stop weave there.';
+  const advice = "It has started again, with its old data. Stop weave's unit there with systemctl.";
   return amendResults('block', stopped, (result) => ({
     ...result,
     because: msg`${result.because} ${advice}`,

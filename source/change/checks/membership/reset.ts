@@ -18,7 +18,7 @@ import {
   warn,
   wrongChange,
 } from '../check.ts';
-import { lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { isAddressOfHost, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
 import { startFirst } from './absent-peer.ts';
@@ -121,7 +121,7 @@ const differsPermanently = (
     one.report.connections.some(
       ({ fault, peer, address }) =>
         (fault === 'seeded-apart' || fault === 'ring-conflict') &&
-        (peer === null ? address.startsWith(`${other.id}:`) : peer.name === other.report.name),
+        (peer === null ? isAddressOfHost(context, address, other.id) : peer.name === other.report.name),
     );
   return (
     hasStaleRing(own.report, theirs.report) ||

@@ -22,7 +22,7 @@ import {
 } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
 import { block, type Check, check, checkOn, inconclusive, mandatoryCheck, warn } from '../check.ts';
-import { lookUpHost, presentPeers, removedPeerName, whyNotRead } from '../host-lookup.ts';
+import { isAddressOfHost, lookUpHost, presentPeers, removedPeerName, whyNotRead } from '../host-lookup.ts';
 import { describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
 import {
@@ -86,7 +86,7 @@ export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as
       const name = removedPeerName(context, id);
       const isLinkedByAddress = ({ report }: HostReport) =>
         report.connections.some(
-          ({ state, address }) => state === 'established' && address.startsWith(`${id}:`),
+          ({ state, address }) => state === 'established' && isAddressOfHost(context, address, id),
         );
       const seeing = name === null ? reports.filter(isLinkedByAddress) : reportsSeeingPeer(reports, name);
       if (seeing.length === 0) return null;
