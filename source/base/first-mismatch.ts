@@ -1,5 +1,6 @@
 import * as z from 'zod';
 
+/** The keys that lead to a field. The empty path is the value itself. */
 type Path = readonly PropertyKey[];
 
 /** Checks the children of a value by their keys, and returns the path of the first mismatch; null if there is none. */
@@ -25,7 +26,7 @@ export const firstMismatch = (schema: z.core.$ZodType, value: unknown): Path | n
     if (schema instanceof z.ZodOptional || schema instanceof z.ZodNullable)
       return firstMismatch(schema.unwrap(), value);
     if (schema instanceof z.ZodUnion)
-      return schema.options.some((one) => !firstMismatch(one, value)) ? null : [];
+      return schema.options.some((option) => !firstMismatch(option, value)) ? null : [];
     if (schema instanceof z.ZodArray && Array.isArray(value))
       return firstAmong(value.keys(), (at) => firstMismatch(schema.element, value[at]));
     if (schema instanceof z.ZodObject && !Array.isArray(value))

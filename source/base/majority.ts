@@ -7,7 +7,7 @@ export function majorityOf(count: number): number {
 export type Group<T> = readonly [T, ...T[]];
 
 /** Groups the elements that have the same key. The groups are in the order in which their keys first occur. */
-export const groupsBy = <T>(all: Iterable<T>, keyOf: (one: T) => unknown): Group<T>[] =>
+export const groupsBy = <T>(all: Iterable<T>, keyOf: (element: T) => unknown): Group<T>[] =>
   [...Map.groupBy(all, keyOf).values()] as [T, ...T[]][];
 
 /** A comparator that sorts lists by length, longest first. */
@@ -18,6 +18,7 @@ export const largestFirst = (a: readonly unknown[], b: readonly unknown[]): numb
  * Nulls are ignored; without any value the result is null.
  */
 export function mostCommon<T>(values: readonly (T | null)[]): T | null {
-  const known = values.filter((value) => value !== null);
-  return groupsBy(known, (value) => value).sort(largestFirst)[0]?.[0] ?? null;
+  const present = values.filter((value) => value !== null);
+  const [largestGroup] = groupsBy(present, (value) => value).sort(largestFirst);
+  return largestGroup?.[0] ?? null;
 }

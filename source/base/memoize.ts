@@ -1,18 +1,18 @@
 /**
- * Wraps `read` so that its last result is cached for each first argument, while the other arguments stay the same.
- * Arguments are compared by identity, so they must never be mutated. `read` must have no default or rest parameters.
+ * Wraps `compute` so that its last result is cached for each first argument, while the other arguments stay the same.
+ * Arguments are compared by identity, so they must never be mutated. `compute` must have no default or rest
+ * parameters, which `Function.length` doesn't count.
  */
-export const memoize = <Value extends object, More extends readonly unknown[], Result>(
-  read: (value: Value, ...more: More) => Result,
-): ((value: Value, ...more: More) => Result) => {
-  const cache = new WeakMap<Value, { readonly more: readonly unknown[]; readonly result: Result }>();
-  return (value, ...more) => {
+export const memoize = <Value extends object, OtherArgs extends readonly unknown[], Result>(
+  compute: (value: Value, ...otherArgs: OtherArgs) => Result,
+): ((value: Value, ...otherArgs: OtherArgs) => Result) => {
+  const cache = new WeakMap<Value, { readonly otherArgs: readonly unknown[]; readonly result: Result }>();
+  return (value, ...otherArgs) => {
     const cached = cache.get(value);
-    if (cached?.more.every((one, index) => one === more[index])) return cached.result;
-    const result = read(value, ...more);
-    // `map` passes extra arguments, which must not count. `length` ends at the first default value, so `read` must have
-    // none.
-    cache.set(value, { more: more.slice(0, read.length - 1), result });
+    if (cached?.otherArgs.every((argument, index) => argument === otherArgs[index])) return cached.result;
+    const result = compute(value, ...otherArgs);
+    // Only declared parameters are compared: as a callback of `Array.map`, it also gets an index and the array.
+    cache.set(value, { otherArgs: otherArgs.slice(0, compute.length - 1), result });
     return result;
   };
 };

@@ -12,20 +12,20 @@ export type Queue = <T>(task: () => T | Promise<T>) => Promise<T>;
  */
 export const createQueue = (slots: number, pace?: { readonly clock: Clock; readonly gap: number }): Queue => {
   const waiting: (() => void)[] = [];
-  let free = slots;
-  const leave = (): void => {
+  let freeSlots = slots;
+  const releaseSlot = (): void => {
     const next = waiting.shift();
     if (next) next();
-    else free += 1;
+    else freeSlots += 1;
   };
   return async (task) => {
-    if (free > 0) free -= 1;
+    if (freeSlots > 0) freeSlots -= 1;
     else await new Promise<void>((start) => waiting.push(start));
-    pace?.clock.after(pace.gap, leave);
+    pace?.clock.after(pace.gap, releaseSlot);
     try {
       return await task();
     } finally {
-      if (!pace) leave();
+      if (!pace) releaseSlot();
     }
   };
 };

@@ -101,7 +101,7 @@ const runDemo = async (options: Options): Promise<number> => {
   try {
     if (!canKeepLogs()) process.env.XDG_STATE_HOME = dirname(child.config);
     const load = async (cluster?: string) =>
-      withHostsThatGoOff(
+      withRefusalAsUnreachable(
         await loadCluster({ config: child.config, cluster, color: options.color, isDemo: true }),
       );
     if (!options.clusters)
@@ -121,7 +121,7 @@ const runDemo = async (options: Options): Promise<number> => {
  * Lets a simulated host that is off look unreachable. All it can really do is refuse SSH, which would show
  * that it is on.
  */
-const withHostsThatGoOff = (cluster: Cluster): Cluster => {
+const withRefusalAsUnreachable = (cluster: Cluster): Cluster => {
   const unreachable = { name: 'Error', code: 'EHOSTUNREACH', message: '' };
   const hosts = cluster.inventory.hosts.map((host) => ({
     ...host,
@@ -164,7 +164,8 @@ const startChild = ({ scenario, containers }: Options): Promise<Child> =>
   new Promise((resolve, reject) => {
     const args = isSea() ? process.argv.slice(2) : [...process.execArgv, ...process.argv.slice(1)];
     // A person who just looks around should find some containers.
-    const workload = (scenario ?? containers) === undefined ? ['--containers', `${USUAL_CONTAINERS}`] : [];
+    const isDefaultDemo = scenario === undefined && containers === undefined;
+    const workload = isDefaultDemo ? ['--containers', `${USUAL_CONTAINERS}`] : [];
     const child = spawn(process.execPath, [...args, ...workload, '--headless'], {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       // Ctrl-C reaches only the console, which then ends the demo.

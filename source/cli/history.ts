@@ -65,7 +65,7 @@ export const selectLogs = (headings: readonly JournalHeading[], scope: Scope): r
   const isInScope = (log: JournalHeading): boolean => {
     if (cluster === undefined) return log.isDemo === demo;
     if (demo && !log.isDemo) return false;
-    return (log.cluster ?? cluster) === cluster;
+    return log.cluster === null || log.cluster === cluster;
   };
   return headings.filter(isInScope).toReversed();
 };
@@ -103,7 +103,7 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
  * their last ones at hand.
  */
 const createReconciler = ({ local, config }: Options) => {
-  const asked = new Map<string, Promise<ChangeEvidence>>();
+  const evidenceByCluster = new Map<string, Promise<ChangeEvidence>>();
   return async (
     run: string,
     record: ChangeRecord,
@@ -111,8 +111,8 @@ const createReconciler = ({ local, config }: Options) => {
   ): Promise<ChangeRecord> => {
     if (local || !shouldAsk) return reconcileRecord(record, noEvidence);
     const key = `${record.opened.cluster} ${record.opened.clusterOptions}`;
-    const answer = asked.get(key) ?? askPeers(record.opened, config);
-    asked.set(key, answer);
+    const answer = evidenceByCluster.get(key) ?? askPeers(record.opened, config);
+    evidenceByCluster.set(key, answer);
     const evidence = await answer;
     const note = record.release ? undefined : findRelease(record, evidence);
     // A log that can't be written only means that the peers are asked again.
@@ -141,7 +141,8 @@ const listChanges = async (options: Options): Promise<number> => {
   for (const { run } of logs) {
     // The reader has seen enough, as in `history | head`.
     if (process.stdout.errored) break;
-    const { entries = [], problems: [problem] = [] } = loadJournal(folder, run) ?? {};
+    const { entries = [], problems = [] } = loadJournal(folder, run) ?? {};
+    const [problem] = problems;
     const logged = buildChangeRecord(entries);
     const record = logged && (await reconcile(run, logged, { shouldAsk: hasUnknownEnd(logged) }));
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
@@ -172,6 +173,7 @@ const findChange = (id: string, options: Options, headings: readonly JournalHead
     if (newest === undefined) throw new UsageProblem(noChangeText(scope, headings));
     return newest.run;
   }
+  // Called only to reject an unknown or contradictory cluster name.
   if (options.target !== undefined) readScope(options, headings);
   const found = headings.map(({ run }) => run).filter((run) => run.startsWith(id));
   const [run] = found;

@@ -131,11 +131,11 @@ export const lockPage = (
   ];
   if (record !== null) {
     const { id, startedAt, version } = record;
-    const without = excludedPeers(record);
+    const excluded = excludedPeers(record);
     const minorityWarning = isUnfinished && minorityRecordWarning(record, view.evidence);
     lines.push(`  lock ${id}, since ${startedAt || 'just now'}, weave-console ${version}`);
-    if (without.length > 0)
-      lines.push(`  without a majority: ${without.map(nameOf).join(', ')} did not answer`);
+    if (excluded.length > 0)
+      lines.push(`  without a majority: ${excluded.map(nameOf).join(', ')} did not answer`);
     if (minorityWarning) lines.push(`  ${minorityWarning}`);
   }
   lines.push(...evidenceLines(view.evidence, nameOf));
@@ -174,8 +174,8 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
   return withSession(cluster.inventory, async (session, connections) => {
     // Every host in PEERS has a vote, so all files are read first.
     const areRead = () => (session.snapshot().view.peers.every(wasRead) ? true : null);
-    if ((await waitUntil<true | number>(session, areRead, untilStopped())) !== true)
-      return exitCode.unfinished;
+    const readOrExitCode = await waitUntil<true | number>(session, areRead, untilStopped());
+    if (readOrExitCode !== true) return exitCode.unfinished;
     const service = createChangeService(connections, session, cluster);
     const answer = await service.breakLock(refuseNewerLock(await service.lock()), options.id, options.reason);
     if (answer.ok) {
@@ -184,7 +184,8 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
     }
     print(answer.why);
     if (answer.lock !== null) print(...lockPage(answer.lock, session.snapshot().view, options));
-    if (answer.shortage?.whyNot === null)
+    const mayGoOnWithoutMajority = answer.shortage?.whyNot === null;
+    if (mayGoOnWithoutMajority)
       print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then press l, x and o.`);
     return answer.lock?.kind === 'free' ? exitCode.done : exitCode.locked;
   });

@@ -132,17 +132,18 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
       input: options,
       run: () => openCluster(withClusterFromEnvironment(options)),
     };
-  let job: ParsedCommand | null = null;
+  let parsed: ParsedCommand | null = null;
   let path = 'console';
   let output = '';
   const write = (text: string): void => {
     output += text;
   };
   const start: CommandLine['start'] = (run, input) => {
-    const before = program.opts<CommonOptions>();
-    const color = before.color && (input as Partial<CommonOptions>).color !== false;
-    const all = { ...before, ...input, color, ...(before.bell === false && { bell: false }) };
-    job = { command: path, input: all, run: () => run(withClusterFromEnvironment(all)) };
+    const programOptions = program.opts<CommonOptions>();
+    // `--no-color` and `--no-bell` count before the command as well as after it.
+    const color = programOptions.color && (input as Partial<CommonOptions>).color !== false;
+    const all = { ...programOptions, ...input, color, ...(programOptions.bell === false && { bell: false }) };
+    parsed = { command: path, input: all, run: () => run(withClusterFromEnvironment(all)) };
   };
   const program: Command = createProgram(version, write, start).hook('preAction', (_, command) => {
     path = commandPath(command);
@@ -154,13 +155,13 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     if (!(error instanceof CommanderError)) throw error;
     output = withListedCommands(output, program);
     const [word, ...more] = program.args;
-    const isName =
+    const isSingleWord =
       word !== undefined && more.length === 0 && program.opts<CommonOptions>().peers === undefined;
-    if (error.code !== 'commander.unknownCommand' || !isName) return textCommand(output, error, argv);
+    if (error.code !== 'commander.unknownCommand' || !isSingleWord) return textCommand(output, error, argv);
     // A single word that is no command may name a cluster or a host.
     const [, similar = ''] = /Did you mean (?:one of )?(.*)\?/.exec(output) ?? [];
     start(openNamed, { word, similar });
   }
-  if (job === null) throw new Error('no command was started');
-  return job;
+  if (parsed === null) throw new Error('no command was started');
+  return parsed;
 };

@@ -14,13 +14,14 @@ export const formatTable = (rows: readonly (readonly string[])[]): readonly stri
  */
 export const formatWideTable = (
   rows: readonly (readonly string[])[],
-  columns: number | undefined,
+  terminalWidth: number | undefined,
 ): readonly string[] => {
   const firstColumns = (count: number) => formatTable(rows.map((row) => row.slice(0, count)));
-  const all = rows[0]?.length ?? 0;
-  let count = all;
-  while (columns && count > 2 && firstColumns(count).some((line) => width(line) > columns)) count -= 1;
-  if (count === all) return formatTable(rows);
-  const rest = rows.map((row) => row.toSpliced(1, count - 1));
-  return [...firstColumns(count), '', ...formatWideTable(rest, columns)];
+  const columnCount = rows[0]?.length ?? 0;
+  const isTooWide = (count: number, limit: number) => firstColumns(count).some((line) => width(line) > limit);
+  let fittingCount = columnCount;
+  while (terminalWidth && fittingCount > 2 && isTooWide(fittingCount, terminalWidth)) fittingCount -= 1;
+  if (fittingCount === columnCount) return formatTable(rows);
+  const rest = rows.map((row) => row.toSpliced(1, fittingCount - 1));
+  return [...firstColumns(fittingCount), '', ...formatWideTable(rest, terminalWidth)];
 };

@@ -50,6 +50,7 @@ export const trafficCommand = ({ program, start }: CommandLine): void => {
         third: string | undefined,
         options: Options,
       ) => {
+        // The words are `[CLUSTER]`, `FROM TO` or `CLUSTER FROM TO`.
         if (first === undefined || second === undefined) start(runTraffic, { ...options, target: first });
         else if (third === undefined) start(runConnectionTest, { ...options, from: first, to: second });
         else start(runConnectionTest, { ...options, target: first, from: second, to: third });
@@ -79,8 +80,8 @@ const runTraffic = async (given: Options): Promise<number> => {
     given,
     'To test from a container, also name the target: traffic FROM TO',
   );
-  if (!options.json && !options.allPairs && isClusterName('traffic', options))
-    return openCluster({ ...options, cluster: 'traffic' });
+  const meansClusterNamedTraffic = !options.json && !options.allPairs && isClusterName('traffic', options);
+  if (meansClusterNamedTraffic) return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);
   refuseTestIfReadOnly(inventory);
   const { view, lock } = await readStatus(await connect(inventory), { allPairs: options.allPairs });

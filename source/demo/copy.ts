@@ -19,13 +19,18 @@ export type Copies = ReadonlyMap<Machine, HostBlueprint>;
 const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
 
 /** Adds a simulated host with the ids, Docker version, unit, environment file and tombstones of a real one. */
-const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
-  const { unit, startup, docker, marks } = plan;
-  const release = nearestRelease(plan.scriptVersion);
-  const machine = stage.add(plan.isPeer ? stage.peers : stage.spares, release, plan.ip, plan.names);
+const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine => {
+  const { unit, startup, docker, marks } = original;
+  const release = nearestRelease(original.scriptVersion);
+  const machine = stage.add(
+    original.isPeer ? stage.peers : stage.spares,
+    release,
+    original.ip,
+    original.names,
+  );
   const { files, host } = machine;
-  host.machineId = plan.machineId;
-  host.defaultMtu = plan.usualMtu ?? host.defaultMtu;
+  host.machineId = original.machineId;
+  host.defaultMtu = original.usualMtu ?? host.defaultMtu;
   machine.writeIds();
   if (docker)
     machine.system = {
@@ -35,12 +40,12 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
       newestDockerApi: docker.newestApi ?? systemByRelease['2.9.0'].newestDockerApi,
     };
   files.write('bin/weave', standInScript('weave', release), 0o755);
-  if (plan.isBare) machine.makeBare();
+  if (original.isBare) machine.makeBare();
   for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
-  const unitPlace = `etc/systemd/system/${startup.unitName}`;
+  const unitPath = `etc/systemd/system/${startup.unitName}`;
   if (startup.environmentFile !== null) files.write(startup.environmentPath, startup.environmentFile, 0o600);
-  if (startup.unit !== null) files.write(unitPlace, startup.unit);
-  if (unit?.isEnabled) files.link(wantsLink(startup.unitName), files.path(unitPlace));
+  if (startup.unit !== null) files.write(unitPath, startup.unit);
+  if (unit?.isEnabled) files.link(wantsLink(startup.unitName), files.path(unitPath));
   files.folder(hostPaths.stateDir, 0o700);
   if (marks !== '') files.write(`${hostPaths.stateDir}/reclaimed`, marks, 0o600);
   return machine;
@@ -48,7 +53,7 @@ const addCopy = (stage: Stage, plan: HostBlueprint, path: string): Machine => {
 
 /** Adds a simulated host for each host of the blueprint, with its files. `path` is the PATH of this machine. */
 export const addCopies = (stage: Stage, blueprint: Blueprint, path: string): Copies =>
-  new Map(blueprint.map((plan) => [addCopy(stage, plan, path), plan]));
+  new Map(blueprint.map((original) => [addCopy(stage, original, path), original]));
 
 /** Builds the simulated ring from the one that a real peer reported. */
 const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
@@ -108,16 +113,16 @@ const launchCopy = (machine: Machine, weave: NonNullable<HostBlueprint['weave']>
 export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
   const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
-  for (const [machine, plan] of copies) {
-    const { weave, state, unit, cutFrom, isUdpBlocked } = plan;
+  for (const [machine, original] of copies) {
+    const { weave, state, unit, cutFrom, isUdpBlocked } = original;
     const { host } = machine;
     const cutIds = cutFrom.flatMap((address) => ids.get(address) ?? []);
     world.cut([host.id], cutIds);
     host.udpBlocked = isUdpBlocked;
     if (weave !== null) {
       launchCopy(machine, weave);
-      restorePath(host, plan);
-      restoreContainers(machine, plan);
+      restorePath(host, original);
+      restoreContainers(machine, original);
       if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
       else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };
     }

@@ -14,6 +14,7 @@ const isRunning = (machine: Machine) => runningWeaver(machine.host) !== null;
 const isHung = (machine: Machine) => runningWeaver(machine.host)?.hung === true;
 const isAnswering = (machine: Machine) => isRunning(machine) && !isHung(machine);
 
+/** The faults and repairs for one host, by verb. `*` in their texts stands for the host's name. */
 const faults: Readonly<Record<string, Fault>> = {
   kill: {
     label: 'Kill weave on *',
@@ -151,11 +152,12 @@ export const createFaultMenu = (
   const [left, right] = sides;
   const labels = shortNames([...peers, ...spares].map(({ host }) => host.name));
   const labelOf = (name: string) => labels.get(name) ?? name;
-  const named = (ids: readonly string[]) => formatHostRange(ids.map((id) => labelOf(world.host(id).name)));
+  const formatSide = (ids: readonly string[]) =>
+    formatHostRange(ids.map((id) => labelOf(world.host(id).name)));
   const network = [
     {
       id: 'cut',
-      label: `Cut the network: ${named(left)} | ${named(right)}`,
+      label: `Cut the network: ${formatSide(left)} | ${formatSide(right)}`,
       isListed: true,
       possible: () => !world.isCut && left.length > 0,
       run: async () => {
@@ -178,36 +180,38 @@ export const createFaultMenu = (
   // In a large cluster only the first and the last peers.
   const listedPeers = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
   // To keep the menu short, it lists the faults of traffic for one peer. By their id they run on any.
-  const victim = peers[1] ?? peers[0];
+  const trafficFaultPeer = peers[1] ?? peers[0];
   const isListed = (verb: string, machine: Machine): boolean => {
-    if (verb in trafficFaults) return machine === victim;
+    if (verb in trafficFaults) return machine === trafficFaultPeer;
     return verb in trafficCures || listedPeers.includes(machine) || spares.includes(machine);
   };
   const onHosts = [...peers, ...spares].flatMap((machine) => {
     const server = servers.get(machine) as SshServer;
-    const text = (words: string) => words.replace('*', labelOf(machine.host.name));
+    const withHostName = (words: string) => words.replace('*', labelOf(machine.host.name));
     return Object.entries(faults).map(([verb, fault]) => ({
       id: `${verb} ${machine.host.id}`,
-      label: text(fault.label),
+      label: withHostName(fault.label),
       host: machine.host.address,
       isRepair: repairs.includes(verb),
       isListed: isListed(verb, machine),
-      possible: () =>
-        (peers.includes(machine) || machine.host.weaver !== null || forSpares.includes(verb)) &&
-        fault.possible(machine, server),
+      possible: () => {
+        const isSpareWithoutWeave = !peers.includes(machine) && machine.host.weaver === null;
+        if (isSpareWithoutWeave && !forSpares.includes(verb)) return false;
+        return fault.possible(machine, server);
+      },
       run: async () => {
         const result = await fault.run(machine, server);
-        return text(typeof result === 'string' ? result : (fault.done ?? 'Done.'));
+        return withHostName(typeof result === 'string' ? result : (fault.done ?? 'Done.'));
       },
     }));
   });
   const all = [...network, ...onHosts];
-  const listed = all.filter((one) => one.isListed);
+  const listed = all.filter((action) => action.isListed);
   return {
     items: () =>
       listed.filter(({ possible }) => possible()).map(({ possible, run, isListed, ...item }) => item),
     run: async (id) => {
-      const fault = all.find((one) => one.id === id);
+      const fault = all.find((action) => action.id === id);
       if (fault === undefined) throw new Error(`There is nothing called ${id} to do.`);
       tick();
       return fault.possible() ? fault.run() : 'That is not possible now.';

@@ -8,7 +8,8 @@ import { buildWeaveReport } from './world/report.ts';
 import { usesFastdp } from './world/transport.ts';
 import type { World } from './world/world.ts';
 
-const templates = new Map([
+/** For each Go template that the console sends as `/report?format=`, a function with the same output. */
+const renderersByFormat = new Map([
   [PROJECTION, JSON.stringify],
   [SUMMARY_TEMPLATE, renderSummary],
 ]);
@@ -33,9 +34,9 @@ const listNames = (world: World, { containers, path, weaver }: Host): string => 
  * Those of the plugin are not under their id.
  */
 const listAllocations = ({ containers }: Host): string => {
-  const owned = containers.flatMap(({ id, method, addresses }) =>
-    addresses.length > 0 && method !== 'plugin' ? { containerid: id, addrs: addresses } : [],
-  );
+  const owned = containers
+    .filter(({ method, addresses }) => addresses.length > 0 && method !== 'plugin')
+    .map(({ id, addresses }) => ({ containerid: id, addrs: addresses }));
   return `${JSON.stringify({ owned })}\n`;
 };
 
@@ -50,7 +51,7 @@ export const reportAnswer = (world: World, weaver: Weaver, path: string) => {
   if (pathname === '/ip') return { status: 200, body: listAllocations(weaver.host) };
   if (pathname === '/report' && format === DNS_NAMES_TEMPLATE)
     return { status: 200, body: listNames(world, weaver.host) };
-  const print = templates.get(format);
+  const print = renderersByFormat.get(format);
   return pathname === '/report' && print
     ? { status: 200, body: print(buildWeaveReport(world, weaver)) }
     : { status: 404, body: '404 page not found\n' };

@@ -14,7 +14,7 @@ const HOUR = 3_600_000;
 const DAY = 86_400_000;
 
 /** Until this simulated time a scenario builds its cluster. Its fault comes later. */
-const BUILT: Millis = 4 * MINUTE;
+const SETUP_END: Millis = 4 * MINUTE;
 
 // How long before the start of the demo each thing happened.
 const FIRST_BOOT = 41 * DAY + 3 * HOUR;
@@ -29,12 +29,13 @@ const RESTART_PACE = 40 * SECOND;
 const STARTED = 'Started weave.service - Weave Network.';
 const STOPPED = 'Stopped weave.service - Weave Network.';
 
+/** The history of a host. All times are ages: how long before the start of the demo something happened. */
 type Past = {
-  /**
-   * The ages of the boots, of systemd's earlier messages, and of the start of the weave that the scenario has launched.
-   */
+  /** Oldest first. */
   readonly boots: readonly Millis[];
+  /** The lines that systemd logged before `lastStart`. */
   readonly messages: readonly (readonly [age: Millis, text: string])[];
+  /** The start of the weave that the scenario has launched. */
   readonly lastStart: Millis;
 };
 
@@ -43,7 +44,8 @@ type Past = {
  * The second was rebooted.
  */
 function pastOf(index: number, count: number): Past {
-  if (index === count - 1 && count > 2)
+  const wasAddedLater = index === count - 1 && count > 2;
+  if (wasAddedLater)
     return { boots: [ADDITION + 25 * MINUTE], messages: [], lastStart: ADDITION + 20 * SECOND };
   const restart = ROLLING_RESTART + (count - index) * RESTART_PACE;
   const messages = [
@@ -60,10 +62,10 @@ function pastOf(index: number, count: number): Past {
 
 /** Moves what a host logged while its cluster was built into the past, and puts its earlier life in front. */
 function backdate({ host }: Machine, { boots, messages, lastStart }: Past): void {
-  const shift = (at: Millis) => (at < BUILT ? at + startTime - lastStart : at);
+  const shift = (at: Millis) => (at < SETUP_END ? at + startTime - lastStart : at);
   const earlier = messages.map(([age, text]) => ({ at: startTime - age, from: 'systemd', text }));
-  const own = host.log.splice(0).map((line) => ({ ...line, at: shift(line.at) }));
-  host.log.push(...earlier, ...own);
+  const scenarioLines = host.log.splice(0).map((line) => ({ ...line, at: shift(line.at) }));
+  host.log.push(...earlier, ...scenarioLines);
   host.boots = boots.map((age) => startTime - age);
   if (host.weaver !== null) host.weaver.startedAt = shift(host.weaver.startedAt);
 }

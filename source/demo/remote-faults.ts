@@ -45,8 +45,9 @@ export const remoteFaults = (child: Pick<ChildProcess, 'send' | 'on' | 'connecte
   const send = (request: Request) => {
     if (child.connected) child.send(request);
   };
-  child.on('message', ({ items: now, call = -1, result, failed }: Reply) => {
-    items = now ?? items;
+  child.on('message', ({ items: latestItems, call, result, failed }: Reply) => {
+    items = latestItems ?? items;
+    if (call === undefined) return;
     if (result === undefined) calls[call]?.reject(new Error(failed));
     else calls[call]?.resolve(result);
   });
@@ -89,8 +90,7 @@ export const faultsOfCluster = (all: Faults, name: string): Faults => ({
   items: () =>
     all
       .items()
-      .flatMap((item) =>
-        item.id.startsWith(`${name} `) ? { ...item, id: item.id.slice(name.length + 1) } : [],
-      ),
+      .filter((item) => item.id.startsWith(`${name} `))
+      .map((item) => ({ ...item, id: item.id.slice(name.length + 1) })),
   run: (id) => all.run(`${name} ${id}`),
 });

@@ -108,25 +108,26 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await stage.start(stage.peers);
     await primeAndUse(stage, stage.peers);
   },
+  // Each of two groups is primed while the other is stopped, so their rings conflict once all run.
   'seeded-apart': async (stage) => {
     if (stage.peers.length === 1) return healthy(stage);
     for (const machine of stage.peers) stage.install(machine);
-    const alone = stage.peers.slice(stage.peers.length >= 5 ? -2 : -1);
-    const others = stage.peers.slice(0, -alone.length);
-    const addresses = alone.map(({ host }) => host.address);
-    for (const machine of alone) stage.writeList(machine, addresses);
-    await stage.start(alone);
-    primeOn(stage, alone[0]);
+    const splitOff = stage.peers.slice(stage.peers.length >= 5 ? -2 : -1);
+    const others = stage.peers.slice(0, -splitOff.length);
+    const addresses = splitOff.map(({ host }) => host.address);
+    for (const machine of splitOff) stage.writeList(machine, addresses);
+    await stage.start(splitOff);
+    primeOn(stage, splitOff[0]);
     await stage.pass(5000);
-    await stage.complete(Promise.all(alone.map((machine) => machine.stop())));
-    for (const machine of alone) stage.writeList(machine);
+    await stage.complete(Promise.all(splitOff.map((machine) => machine.stop())));
+    for (const machine of splitOff) stage.writeList(machine);
     // One of two peers has no quorum with the whole list.
-    const single = others.length === 1 ? others : [];
-    for (const machine of single) stage.writeList(machine, [machine.host.address]);
+    const soleOther = others.length === 1 ? others : [];
+    for (const machine of soleOther) stage.writeList(machine, [machine.host.address]);
     await stage.start(others);
     await primeAndUse(stage, others);
-    for (const machine of single) stage.writeList(machine);
-    await stage.start(alone);
+    for (const machine of soleOther) stage.writeList(machine);
+    await stage.start(splitOff);
   },
   'moved-host': healthyThen(({ world, peers }) => {
     const { id } = last(peers).host;
@@ -142,13 +143,13 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await stage.pass(10_000);
     const remaining = first && runningWeaver(first.host);
     if (remaining) takeOverAddresses(stage.world, remaining, host.bridge ?? '');
-    // The mark that the console leaves when it removes a dead peer.
+    // The tombstone that the console leaves when it removes a dead peer.
     const seconds = Math.floor((stage.world.epoch + stage.world.now) / 1000);
-    const mark = `${host.bridge} ${host.address} ${host.id} ${seconds} demo-reclaim ${first?.host.address} begun\n`;
+    const line = `${host.bridge} ${host.address} ${host.id} ${seconds} demo-reclaim ${first?.host.address} begun\n`;
     for (const { files } of stage.peers.slice(0, -1)) {
-      // The console trusts the mark only in a folder that others can't write to.
+      // The console trusts it only in a folder that others can't write to.
       files.folder(hostPaths.stateDir, 0o700);
-      files.write(`${hostPaths.stateDir}/reclaimed`, mark, 0o600);
+      files.write(`${hostPaths.stateDir}/reclaimed`, line, 0o600);
     }
     await stage.pass(10_000);
     await stage.start([returned]);

@@ -26,15 +26,15 @@ export const startSeveralDemos = async (
   const demos = new Map<string, DemoCluster>();
   const stop = async () => void (await Promise.all([...demos.values()].map((demo) => demo.stop())));
   try {
-    let folder = '';
+    let firstDemoFolder = '';
     const entries: Record<string, unknown> = {};
-    for (const { name, ...own } of clusters) {
-      const demo = await startDemo({ ...options, ...own });
+    for (const { name, ...clusterOptions } of clusters) {
+      const demo = await startDemo({ ...options, ...clusterOptions });
       demos.set(name, demo);
-      folder ||= dirname(demo.configFile);
+      firstDemoFolder ||= dirname(demo.configFile);
       entries[name] = JSON.parse(readFileSync(demo.configFile, 'utf8')).clusters[demo.cluster];
     }
-    const configFile = join(folder, 'clusters.json');
+    const configFile = join(firstDemoFolder, 'clusters.json');
     writeFileSync(configFile, `${JSON.stringify({ schema: 1, clusters: entries }, null, 2)}\n`, {
       mode: 0o600,
     });

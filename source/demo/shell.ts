@@ -41,7 +41,8 @@ export const createHostShell = (folder: string, environment: Readonly<Record<str
         else channel.exit(code ?? 255);
       });
       child.once('close', () => {
-        for (const one of groups) if (!sendSignal(-one, 0)) groups.delete(one);
+        // Signal 0 only tests whether the group still has a process.
+        for (const groupId of groups) if (!sendSignal(-groupId, 0)) groups.delete(groupId);
         channel.end();
       });
       return {

@@ -7,12 +7,13 @@ import { deleteBridge, isConntrackFull } from './world/path.ts';
 
 const hasBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
 
-const isClosed = ({ host: { path } }: Machine): boolean =>
+const isBlockedByFirewalld = ({ host: { path } }: Machine): boolean =>
   path.firewalld?.forwards === false || path.firewalld?.answersLookups === false;
-const findNamed = ({ host }: Machine) => host.containers.find(({ dnsNames }) => dnsNames.length > 0);
+const findContainerWithDnsName = ({ host }: Machine) =>
+  host.containers.find(({ dnsNames }) => dnsNames.length > 0);
 const findAttachedByHand = ({ host }: Machine) =>
   host.containers.find(({ method, link }) => method === 'attach' && link !== null);
-const isLost = ({ link, dnsNames }: Container): boolean => link !== 'ok' || dnsNames.length === 0;
+const lacksLinkOrName = ({ link, dnsNames }: Container): boolean => link !== 'ok' || dnsNames.length === 0;
 
 /** Returns the next host that has weave, with which a host loses its large packets. */
 const neighbourOf = ({ world, host }: Machine): Host | undefined => {
@@ -40,7 +41,7 @@ const rebootWithSettings = (machine: Machine, text: string): void => {
 const changePath = (change: Partial<Host['path']>) => (machine: Machine) =>
   void Object.assign(machine.host.path, change);
 
-/** The faults that cut containers off while the routers stay linked. */
+/** The faults that cut containers off while the routers stay linked. `*` in their texts stands for the host. */
 export const trafficFaults = {
   flush: {
     label: 'Flush iptables on *',
@@ -60,7 +61,7 @@ export const trafficFaults = {
     done:
       "firewalld on * has weave's ports open, but rejects the packets of containers. " +
       'Only a traffic test shows that.',
-    possible: (machine) => hasBridge(machine) && !isClosed(machine),
+    possible: (machine) => hasBridge(machine) && !isBlockedByFirewalld(machine),
     run: changePath({ firewalld: { forwards: false, answersLookups: false } }),
   },
   vxlan: {
@@ -114,9 +115,9 @@ export const trafficFaults = {
   },
   'remove-name': {
     label: 'Remove the name of a container on *',
-    possible: (machine) => hasBridge(machine) && findNamed(machine) !== undefined,
+    possible: (machine) => hasBridge(machine) && findContainerWithDnsName(machine) !== undefined,
     run: (machine) => {
-      const container = findNamed(machine) as Container;
+      const container = findContainerWithDnsName(machine) as Container;
       removeDnsNames(container);
       return `${container.name} on * has no name in weaveDNS.`;
     },
@@ -125,7 +126,7 @@ export const trafficFaults = {
     label: 'Add a name for a dead address on *',
     possible: (machine) => hasBridge(machine) && machine.host.path.foreignNames.length === 0,
     run: (machine) => {
-      const name = findNamed(machine)?.dnsNames[0] ?? 'db.weave.local';
+      const name = findContainerWithDnsName(machine)?.dnsNames[0] ?? 'db.weave.local';
       machine.host.path.foreignNames = [{ owner: 'weave:extern', address: '10.32.9.9', name }];
       return `* has given ${name} the address 10.32.9.9, which no container has.`;
     },
@@ -152,7 +153,7 @@ export const trafficCures = {
   'open-firewalld': {
     label: 'Let containers through firewalld on *',
     done: 'firewalld on * lets the packets and the lookups of containers pass.',
-    possible: (machine) => machine.host.up && isClosed(machine),
+    possible: (machine) => machine.host.up && isBlockedByFirewalld(machine),
     run: changePath({ firewalld: { forwards: true, answersLookups: true } }),
   },
   'remove-dead-name': {
@@ -198,7 +199,7 @@ export const trafficCures = {
   'bring-back': {
     label: 'Bring the containers on * back',
     done: 'The containers on * run, with their links and names.',
-    possible: (machine) => hasBridge(machine) && machine.host.containers.some(isLost),
+    possible: (machine) => hasBridge(machine) && machine.host.containers.some(lacksLinkOrName),
     run: ({ world, host }) => restoreContainers(world, host),
   },
 } satisfies Record<string, Fault>;

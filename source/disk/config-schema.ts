@@ -103,16 +103,16 @@ const storedCluster = cluster
     transport: z.literal('ssh2').optional(),
   })
   .superRefine((stored, context) => {
-    const wrong = (path: PropertyKey[], message: string) =>
+    const addIssue = (path: PropertyKey[], message: string) =>
       context.addIssue({ code: 'custom', path, message });
-    if (!stored.hosts && !stored.peers) wrong(['hosts'], 'is missing');
+    if (!stored.hosts && !stored.peers) addIssue(['hosts'], 'is missing');
     const seen = new Set<string>();
     for (const list of hostLists) {
       if (list !== 'hosts' && stored.hosts && stored[list])
-        wrong([list], 'can\'t stand beside "hosts". Move its entries there');
+        addIssue([list], 'can\'t stand beside "hosts". Move its entries there');
       else
         stored[list]?.forEach(({ address }, index) => {
-          if (seen.has(address)) wrong([list, index, 'address'], `${address} is listed twice`);
+          if (seen.has(address)) addIssue([list, index, 'address'], `${address} is listed twice`);
           seen.add(address);
         });
     }

@@ -59,7 +59,7 @@ export const CONFIG_BYTES = 4_000_000;
 /** A problem whose message says that the config was not changed. */
 export class ConfigUnchanged extends UsageProblem {}
 
-const unusable = (path: string, error: unknown): UsageProblem =>
+const unusableConfigError = (path: string, error: unknown): UsageProblem =>
   new ConfigUnchanged(
     `${path} can't be used as the config: ${describeFileError(error)}.\nNothing was changed. ` +
       'Fix that, or name another file with --config.',
@@ -70,7 +70,7 @@ export const readConfigFile = (path: string, options?: { readonly pipes: boolean
   try {
     return unlessMissing(() => readBytes(path, CONFIG_BYTES, options));
   } catch (error) {
-    throw unusable(path, error);
+    throw unusableConfigError(path, error);
   }
 };
 
@@ -112,7 +112,7 @@ const validate = (json: unknown, path: string): StoredConfig => {
 
 const parseStored = (text: string, path: string): StoredConfig => validate(parseJson(text, path), path);
 
-/** A config file whose frame is valid. The entries of its clusters are as they were written, and may be wrong. */
+/** A config file whose top level is valid. The entries of its clusters are as they were written, and may be wrong. */
 export type UncheckedConfig = { readonly schema: 1; readonly clusters: Readonly<Record<string, unknown>> };
 
 /** Parses the text of a config file, and validates all but the entries of its clusters. Throws UsageProblem. */
@@ -169,7 +169,7 @@ export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void =
       (cluster[list] ?? []).map((entry, index) => ({ where: ['clusters', name, list, index], entry })),
     ),
   ]);
-  const wrong = entries.flatMap(({ where, entry }) => {
+  const problems = entries.flatMap(({ where, entry }) => {
     try {
       if (entry.unitFile !== undefined) readSiteUnit(entry.unitFile);
       return [];
@@ -177,8 +177,8 @@ export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void =
       return [`  ${clean(formatFieldPath([...where, 'unitFile']), 120)}: ${(error as Error).message}`];
     }
   });
-  if (wrong.length > 0)
-    throw new UsageProblem([`${path}: a unit can't be used:`, ...wrong, nextStep].join('\n'));
+  if (problems.length > 0)
+    throw new UsageProblem([`${path}: a unit can't be used:`, ...problems, nextStep].join('\n'));
 };
 
 /** The content of each config that came through a pipe, which can be read only once. */
@@ -200,7 +200,7 @@ const loadFile = <T extends Record<string, unknown>>(file: string | undefined, p
     const isPlain = isFile && detectUtf16(bytes) === null;
     return { path, stored: isPlain ? { ...openStore(path, parse).store } : parse(text, path) };
   } catch (error) {
-    throw error instanceof UsageProblem ? error : unusable(path, error);
+    throw error instanceof UsageProblem ? error : unusableConfigError(path, error);
   }
 };
 

@@ -58,10 +58,16 @@ const readToEnd = (file: number, limit: number, { isPipe }: { readonly isPipe: b
       continue;
     }
     size += length;
-    if (length > 0) pieces.push(Buffer.from(buffer.subarray(0, length)));
-    else if (size > 0 || !isPipe) return Buffer.concat(pieces);
-    else if (performance.now() - began < writerTimeout) blockBriefly();
-    else throw new Error('it is a pipe, and nothing was written to it');
+    if (length > 0) {
+      pieces.push(Buffer.from(buffer.subarray(0, length)));
+      continue;
+    }
+    // A pipe that has no writer yet reads like an empty file.
+    const mayAwaitWriter = isPipe && size === 0;
+    if (!mayAwaitWriter) return Buffer.concat(pieces);
+    if (performance.now() - began >= writerTimeout)
+      throw new Error('it is a pipe, and nothing was written to it');
+    blockBriefly();
   }
   throw tooLargeError(limit);
 };
@@ -90,13 +96,13 @@ export const readBytes = (path: string, limit: number, { pipes = false } = {}): 
     return withOpenFile(path, (file) => readToEnd(file, limit, { isPipe: false }));
   }
   // Some programs hand over a socket as standard input. It can't be opened by name.
-  const isInput = path === '/dev/stdin' && stats.isSocket();
-  const isPipe = isInput || stats.isFIFO();
+  const isStdinSocket = path === '/dev/stdin' && stats.isSocket();
+  const isPipe = isStdinSocket || stats.isFIFO();
   if (stats.isDirectory()) throw new Error('it is a folder, not a file');
   if (!isPipe) throw new Error('it is a device, not a file');
   if (!pipes) throw new Error('it is a pipe, not a file');
   const read = (file: number) => readToEnd(file, limit, { isPipe });
-  const bytes = piped.get(path) ?? (isInput ? read(0) : withOpenFile(path, read));
+  const bytes = piped.get(path) ?? (isStdinSocket ? read(0) : withOpenFile(path, read));
   piped.set(path, bytes);
   return bytes;
 };

@@ -172,26 +172,27 @@ export const readInventory = async (
   ssh: SshConfig,
   patience: Millis = 1000,
 ): Promise<InventoryReading> => {
-  const guessed = buildInventory(name, config, overrides);
-  const hosts = guessed.hosts.map((peer) =>
+  const withoutSshConfig = buildInventory(name, config, overrides);
+  const hosts = withoutSshConfig.hosts.map((peer) =>
     unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
   );
   const errors: unknown[] = [];
-  const resolving = guessed.hosts.map(async (guess, index) => {
+  const resolving = withoutSshConfig.hosts.map(async (provisionalHost, index) => {
     const singleHostConfig = { ...config, hosts: config.hosts.slice(index, index + 1) };
     try {
       await ssh.learn(sshTargets(singleHostConfig, overrides));
-      hosts[index] = buildInventory(name, singleHostConfig, overrides, ssh).hosts[0] ?? guess;
+      hosts[index] = buildInventory(name, singleHostConfig, overrides, ssh).hosts[0] ?? provisionalHost;
     } catch (error) {
       errors.push(error);
-      hosts[index] = unresolved(guess, { text: (error as Error).message.split('\n')[0] ?? '' });
+      hosts[index] = unresolved(provisionalHost, { text: (error as Error).message.split('\n')[0] ?? '' });
     }
     return hosts[index];
   });
   const currentInventory = (): Inventory => {
-    const fatal = errors.find((error) => errors.length === hosts.length || !(error instanceof SlowSshConfig));
+    const haveAllFailed = errors.length === hosts.length;
+    const fatal = errors.find((error) => haveAllFailed || !(error instanceof SlowSshConfig));
     if (fatal !== undefined) throw fatal;
-    return { ...guessed, hosts: [...hosts] };
+    return { ...withoutSshConfig, hosts: [...hosts] };
   };
   await Promise.race([Promise.all(resolving), pause(patience, undefined, { ref: false })]);
   return {

@@ -53,19 +53,19 @@ const readFiles = (folder: string, { cluster }: Cluster) =>
  * Never throws.
  */
 export const loadLastTraffic = (cluster: Cluster, folder?: string): TrafficTest | null =>
-  attempt(
-    () =>
-      readFiles(folder ?? trafficFolder(), cluster)
-        .filter(({ routes }) => areMostAmong(sshRoutes(cluster), routes))
-        .map(({ test }) => test)
-        .filter(({ wall }) => wall < Date.now() + CLOCK_TOLERANCE)
-        .sort((a, b) => b.wall - a.wall)[0],
-  ) ?? null;
+  attempt(() => {
+    const tests = readFiles(folder ?? trafficFolder(), cluster)
+      .filter(({ routes }) => areMostAmong(sshRoutes(cluster), routes))
+      .map(({ test }) => test)
+      .filter(({ wall }) => wall < Date.now() + CLOCK_TOLERANCE);
+    const [newest] = tests.sort((a, b) => b.wall - a.wall);
+    return newest;
+  }) ?? null;
 
 /** Keeps a test as the last one of its cluster, atomically and with mode 0600, if that is possible. Never throws. */
-export const saveLastTraffic = (cluster: Cluster, test: TrafficTest, given?: string): void =>
+export const saveLastTraffic = (cluster: Cluster, test: TrafficTest, customFolder?: string): void =>
   attempt(() => {
-    const folder = given ?? trafficFolder();
+    const folder = customFolder ?? trafficFolder();
     const routes = sshRoutes(cluster);
     const path = join(folder, `${digest(cluster.cluster)}-${digest(routes.join())}.json`);
     mkdirSync(folder, { recursive: true, mode: 0o700 });

@@ -20,10 +20,11 @@ const MAX_DEPTH = 20;
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const isDeeperThan = (depth: number, value: unknown): boolean =>
-  typeof value === 'object' &&
-  value !== null &&
-  (depth === 0 || Object.values(value).some((one) => isDeeperThan(depth - 1, one)));
+const isDeeperThan = (depth: number, value: unknown): boolean => {
+  if (typeof value !== 'object' || value === null) return false;
+  if (depth === 0) return true;
+  return Object.values(value).some((child) => isDeeperThan(depth - 1, child));
+};
 
 /**
  * Returns the checksum of a plan.
@@ -47,7 +48,7 @@ export const withChecksum = (plan: Omit<PlanDocument, 'checksum'>): PlanDocument
 /** Formats a plan as it is printed and saved, without the last line end. */
 export const formatPlan = (plan: PlanDocument): string => JSON.stringify(plan, null, 2);
 
-/** Parses the JSON of a plan file; undefined if it is none. */
+/** Parses the JSON of a plan file; undefined if it isn't valid JSON. */
 const parseJson = (text: string): unknown => {
   if (text.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS)
     throw new Error('it has more rows than any plan');
@@ -62,10 +63,11 @@ const parsePlan = (text: string): PlanDocument => {
   if (value === undefined) throw new Error('it is cut off, or not JSON. Use the file that plan --out wrote');
   if (!isObject(value) || !('request' in value || 'checksum' in value))
     throw new Error('it is not a plan. To make one: weave-console plan CHANGE --out FILE');
-  const { data: format } = z.number().gt(1).safeParse(value.schema);
-  if (format !== undefined) throw new Error(`it has format ${format}, written by a newer weave-console`);
-  const wrong = firstMismatch(planSchema, value);
-  if (wrong) throw new Error(`its field ${formatFieldPath(wrong)} is missing or wrong`);
+  const { data: newerFormat } = z.number().gt(1).safeParse(value.schema);
+  if (newerFormat !== undefined)
+    throw new Error(`it has format ${newerFormat}, written by a newer weave-console`);
+  const mismatchPath = firstMismatch(planSchema, value);
+  if (mismatchPath) throw new Error(`its field ${formatFieldPath(mismatchPath)} is missing or wrong`);
   if (isDeeperThan(MAX_DEPTH, value)) throw new Error('its fields are nested deeper than those of any plan');
   if (planChecksum(value) !== value.checksum)
     throw new Error(

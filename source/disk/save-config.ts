@@ -109,7 +109,7 @@ const followSymlinks = (path: string): string => {
 
 /**
  * Replaces a config file, which keeps its owner and mode; a new one gets mode 0600.
- * Returns false and writes nothing if the file no longer equals `before`. Throws UsageProblem.
+ * Returns false and writes nothing if the file no longer equals `before` (null: no file). Throws UsageProblem.
  */
 export const replaceConfig = (
   path: string,
@@ -122,7 +122,8 @@ export const replaceConfig = (
     const file = followSymlinks(path);
     return withLockFile(file, staleAfter, () => {
       const bytes = readConfigFile(file);
-      if ((bytes && decodeFile(bytes)) !== before) return false;
+      const currentText = bytes && decodeFile(bytes);
+      if (currentText !== before) return false;
       if (isFormat1(before) && !isFormat1(text)) backUpFormat1(file);
       if (bytes === null) writeAtomically(file, text);
       else rewriteFile(file, text);
@@ -202,15 +203,16 @@ export const removeCluster = (name: string, file?: string) => {
 
 /**
  * Adds a cluster to `file`, or to the user's own config file, and creates the file if necessary. Returns the path and
- * the name used. If the name is taken, `anyName` appends a number. Throws UsageProblem for a taken name without
- * `anyName`, an invalid cluster, or a file that can't be written.
+ * the name used. Throws UsageProblem for a taken name without `numberIfTaken`, an invalid cluster, or a file that
+ * can't be written.
  */
-export const addCluster = (name: string, cluster: ClusterConfig, file?: string, anyName = false) => {
+export const addCluster = (name: string, cluster: ClusterConfig, file?: string, numberIfTaken = false) => {
   const path = file === undefined ? configPath() : resolve(file);
   let freeName = name;
   changeClusters(path, (taken) => {
     freeName = name;
-    if (anyName) for (let next = 2; Object.hasOwn(taken, freeName); next++) freeName = `${name}-${next}`;
+    if (numberIfTaken)
+      for (let next = 2; Object.hasOwn(taken, freeName); next++) freeName = `${name}-${next}`;
     if (Object.hasOwn(taken, freeName)) {
       const option = file === undefined ? '' : ` --config ${quote(file)}`;
       throw new UsageProblem(

@@ -10,7 +10,8 @@ const MAX_BYTES = 65_536;
 /** Returns why this text can't be the unit for weave; null if it can. */
 const findUnitProblem = (text: string): string | null => {
   if (Buffer.byteLength(text) > MAX_BYTES) return 'is larger than 64 KiB';
-  if (text.includes('\0') || /^(?![ \t]*[#;]).*\ufffd/m.test(text)) return 'is not text in UTF-8';
+  const hasInvalidByteOutsideComments = /^(?![ \t]*[#;]).*\ufffd/m.test(text);
+  if (text.includes('\0') || hasInvalidByteOutsideComments) return 'is not text in UTF-8';
   if (!/^[ \t]*ExecStart[ \t]*=/m.test(text)) return 'has no ExecStart= line: is it a unit?';
   // Every user of a host can read its units, and the console shows them.
   const withoutComments = text.replace(/^\s*[#;].*$/gm, '');

@@ -39,7 +39,8 @@ export const unwrapJson = (stored: Buffer): string => {
   if (archive !== undefined) throw new Error(`it is a ${archive.name} archive. Unpack it first`);
   const text = decodeFile(bytes);
   // No line of JSON begins with a fence.
-  return text.split(/^(?:```|~~~).*$/m, 2)[1] ?? text;
+  const [, fenced] = text.split(/^(?:```|~~~).*$/m, 2);
+  return fenced ?? text;
 };
 
 /** Reads a snapshot from a file or pipe, also if it is gzipped or in a Markdown fence. Throws UsageProblem. */

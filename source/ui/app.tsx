@@ -76,7 +76,7 @@ export type AppProps = ChangeSources & {
 const screenReaderColumns = 100;
 
 /** A memoized `draw`, because handling one key asks several times what is on the screen. */
-const drawOnce = memoize(draw);
+const memoizedDraw = memoize(draw);
 
 const changeSnapshot = ({ change }: ChangeUiState) => change?.snapshot() ?? null;
 
@@ -144,6 +144,7 @@ export function App(props: AppProps) {
   const { session, options, faults, shownFrame, questions, testTraffic } = props;
   const { state, current, set } = useLatest(initialStateAt(props.opening));
   const { at } = state;
+  // A dialog lies on top of the screen that opened it.
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
   const maintenance = useChange(props, baseScreen === 'lock');
   const suspend = useSuspend();
@@ -153,7 +154,7 @@ export function App(props: AppProps) {
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
   const currentContext = () =>
     buildContext(session.snapshot(), maintenance.current(), changeSnapshot(maintenance.current()), current());
-  const drawing = () => drawOnce(currentContext());
+  const drawing = () => memoizedDraw(currentContext());
   const update = (next: Update) => set(next({ ...current(), notice: null }, drawing()));
   const ui: Ui = {
     session,
@@ -191,8 +192,8 @@ export function App(props: AppProps) {
 
   // biome-ignore lint/correctness/useExhaustiveDependencies: no item may come, go or move while the menu is open.
   const allItems = useMemo(() => menuItems(at.screen, currentContext(), faults), [at.screen]);
-  const typed = fieldText(state);
-  const items = useMemo(() => allItems && filterItems(allItems, typed), [allItems, typed]);
+  const menuFilter = fieldText(state);
+  const items = useMemo(() => allItems && filterItems(allItems, menuFilter), [allItems, menuFilter]);
   const frame = useFrame(
     session,
     maintenance.state.change,
@@ -200,13 +201,11 @@ export function App(props: AppProps) {
       (model: Model): Frame => {
         const context = buildContext(model, maintenance.state, changeSnapshot(maintenance.state), state);
         const { change } = context;
-        const drawn = drawOnce(context);
+        const drawn = memoizedDraw(context);
+        const isWholeQuestionShown = baseScreen === 'change' && change !== null && !drawn.cut;
         return {
           content: screenContent(context, drawn),
-          confirmationId:
-            baseScreen === 'change' && change !== null && !drawn.cut
-              ? pendingQuestionKey(change, context.panel)
-              : null,
+          confirmationId: isWholeQuestionShown ? pendingQuestionKey(change, context.panel) : null,
           ask: at.screen === 'dialog' ? at.dialog : null,
           need: neededAttention(context),
           menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
@@ -227,7 +226,7 @@ export function App(props: AppProps) {
   const { body } = frame.content;
   const menu = body.kind === 'menu' && (
     <Menu
-      key={`${at.screen} ${typed}`}
+      key={`${at.screen} ${menuFilter}`}
       labels={frame.menu}
       room={body.room}
       width={textWidth(body.pane.width)}

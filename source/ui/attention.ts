@@ -16,12 +16,15 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
     if (view.quorum.ipam.phase === 'awaiting-consensus') return 'wait';
     return view.space.rings.length > 0 ? 'prime: done' : 'prime: not done';
   }
+  if (panel === null) return null;
   // A person who has paused the change is at the terminal already.
-  if (panel === null || (change?.run.ended?.how === 'paused' && !change.run.pausing)) return null;
+  const isPaused = change?.run.ended?.how === 'paused' && !change.run.pausing;
+  if (isPaused) return null;
   if (panel.kind === 'busy') return 'wait';
-  const what = panel.kind === 'decision' ? 'decide' : panel.shortTitle;
-  const [first] = panel.lines;
-  return `${what}: ${first?.text.slice(first.label?.length)}`;
+  const topic = panel.kind === 'decision' ? 'decide' : panel.shortTitle;
+  const [headline] = panel.lines;
+  const headlineWithoutLabel = headline?.text.slice(headline.label?.length);
+  return `${topic}: ${headlineWithoutLabel}`;
 };
 
 /** After a wait of this length, a person is probably looking at something else. */
@@ -42,14 +45,15 @@ export const createAttentionSignal = (write: (text: string) => void, now: () => 
   return (need: Attention): void => {
     // A terminal that can't restore a title gets an empty one.
     if (hasTitle) write(`${setTitle('')}${restoreTitle}`);
-    const isLate = waitsSince !== null && now() - waitsSince > longWait;
+    const hasWaitedLong = waitsSince !== null && now() - waitsSince > longWait;
     const needsPerson = need !== 'wait' && need !== null;
-    hasTitle = needsPerson && (isLate || hasTitle);
+    hasTitle = needsPerson && (hasWaitedLong || hasTitle);
     if (hasTitle) {
       const title = setTitle(`weave-console: ${need}`);
-      const sound = bell && isLate ? ringBell : '';
+      const sound = bell && hasWaitedLong ? ringBell : '';
       write(saveTitle + title + sound);
     }
-    waitsSince = need === 'wait' ? (waitsSince ?? now()) : null;
+    if (need === 'wait') waitsSince ??= now();
+    else waitsSince = null;
   };
 };

@@ -17,7 +17,10 @@ const maxNameWidth = 24;
 
 const truncateName = (name: string): string => fitText(name, Math.min(width(name), maxNameWidth));
 
-/** Returns the part that says who may change the cluster now: this console, another one, or nobody. */
+/**
+ * Returns the part that says who may change the cluster now: this console, another one, or nobody. The `texts` of a
+ * part go from longest to shortest; an empty one hides it in a narrow terminal.
+ */
 function lockPart(context: ScreenContext): Part {
   const { lock, can, change, model } = context;
   const run = change?.run;
@@ -26,23 +29,24 @@ function lockPart(context: ScreenContext): Part {
     if (run.lock.kind !== 'held') return { tone: 'critical', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
   }
-  const part = holderPart(isReleasingOwnLock(context) ? null : lock.view);
+  const part = otherLockPart(isReleasingOwnLock(context) ? null : lock.view);
   if (can.change) return part;
   // The SNAPSHOT badge implies READ-ONLY, so that word may be dropped.
   const isSnapshot = model.inventory.copy?.kind === 'snapshot';
-  if (part.tone === 'plain') return { tone: 'strong', texts: isSnapshot ? ['READ-ONLY', ''] : ['READ-ONLY'] };
+  const isLockUnremarkable = part.tone === 'plain';
+  if (isLockUnremarkable) return { tone: 'strong', texts: isSnapshot ? ['READ-ONLY', ''] : ['READ-ONLY'] };
   const [long, short = long] = part.texts;
   const texts: Part['texts'] = [`READ-ONLY · ${long}`, `READ-ONLY · ${short}`];
   return { tone: part.tone, texts: isSnapshot ? [...texts, short] : texts };
 }
 
 /** Returns the part for a lock that no open change of this console holds. */
-function holderPart(view: LockView | null): Part {
+function otherLockPart(view: LockView | null): Part {
   const who = hasKnownOwner(view) ? formatLockOwner(view) : '';
   const by = who === '' ? '' : ` by ${truncateName(who)}`;
   switch (view?.kind) {
     case 'held':
-      // A lock without a record is being taken or released. So is our own, because our change is over.
+      // A lock without a record is being taken or released. Ours is being released, since our change has ended.
       if (view.record === null || view.whose === 'this-console')
         return { tone: 'plain', texts: ['lock busy', 'lock busy', ''] };
       return { tone: 'badge-yellow', texts: [`LOCKED${by}`, 'LOCKED'] };
@@ -62,10 +66,8 @@ function trafficPart({ model: { traffic, view }, wall }: ScreenContext): Part {
   if (traffic.isRunning) return { tone: 'info', texts: ['testing traffic', 'testing'] };
   const { tone, text, isStale } = describeLastTest(view, wall);
   if (view.traffic === undefined) return { tone, texts: [text] };
-  const sign =
-    isStale || trafficVerdict(view.traffic) === 'unknown'
-      ? '?'
-      : severityGlyph[describeTraffic(view.traffic).tone];
+  const isInconclusive = isStale || trafficVerdict(view.traffic) === 'unknown';
+  const sign = isInconclusive ? '?' : severityGlyph[describeTraffic(view.traffic).tone];
   return { tone, texts: [text, `traffic ${sign} ${formatDuration(testAge(view.traffic, wall))} ago`] };
 }
 

@@ -23,15 +23,18 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
   };
   const hints = new Map<string, KeyHint>();
   for (const binding of keyBindings) {
-    const label = binding.on.includes(on) ? bindingLabel(binding, { context, on, target }) : null;
+    if (!binding.on.includes(on)) continue;
+    const label = bindingLabel(binding, { context, on, target });
     const key = binding.keys.map(keyLabel).join(' ');
-    if (typeof label !== 'string' || label === '' || hints.has(key)) continue;
+    const belongsOnBar = typeof label === 'string' && label !== '';
+    if (!belongsOnBar || hints.has(key)) continue;
     const nameless = bindingLabel(binding, { context, on, target, isNameless: true });
+    const hasHostName = typeof nameless === 'string' && nameless !== label;
     hints.set(key, {
       key,
       label,
       isEssential: binding.keys.some(isEssential),
-      ...(typeof nameless === 'string' && nameless !== label && { nameless }),
+      ...(hasHostName && { nameless }),
     });
   }
   return [...hints.values()];
@@ -40,7 +43,7 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
 /** The columns between two keys of the bar. */
 export const hintGap = 2;
 
-/** The columns that a host's name in a label may take from other hints, with its space. A longer name is dropped. */
+/** The columns reserved for a host name in a label, with its space. A longer name stays only if room is left. */
 const roomForName = 3;
 
 const barWidth = (hints: readonly KeyHint[], labelWidth = ({ label }: KeyHint) => width(label)): number =>
@@ -55,11 +58,11 @@ function withFewerNames(hints: readonly KeyHint[], columns: number): readonly Ke
 }
 
 function indexToDrop(hints: readonly KeyHint[]): number {
-  const optional = hints.findLastIndex(({ isEssential }) => !isEssential);
-  if (optional >= 0) return optional;
-  const essential = hints.findLastIndex(({ key }) => key !== '?' && key !== 'q');
+  const lastOptional = hints.findLastIndex(({ isEssential }) => !isEssential);
+  if (lastOptional >= 0) return lastOptional;
+  const lastEssential = hints.findLastIndex(({ key }) => key !== '?' && key !== 'q');
   // The first hint always stays.
-  return essential > 0 ? essential : hints.length - 1;
+  return lastEssential > 0 ? lastEssential : hints.length - 1;
 }
 
 /**

@@ -40,7 +40,8 @@ export const guardPastes = (keyboard: NodeJS.ReadStream): (() => void) => {
     const recent = tail + text;
     const start = recent.lastIndexOf(pasteStart);
     const end = recent.lastIndexOf(pasteEnd);
-    if (start !== end) isPasting = start > end;
+    const hasMark = start >= 0 || end >= 0;
+    if (hasMark) isPasting = start > end;
     tail = recent.slice(1 - pasteStart.length);
     return text;
   };

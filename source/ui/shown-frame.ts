@@ -58,8 +58,10 @@ export class ShownFrame {
   /** Records that a key was pressed, and decides whether it came too soon. */
   keyed(): void {
     const now = this.#now();
+    const isQuestionTooNew = now - this.#shownSince < this.#quiet;
     // A held key repeats for the first time after up to 660 ms, which is longer than the quiet time.
-    this.#tooSoon = now - this.#shownSince < this.#quiet || now - this.#lastKey < this.#quiet * 1.5;
+    const mayBeKeyRepeat = now - this.#lastKey < this.#quiet * 1.5;
+    this.#tooSoon = isQuestionTooNew || mayBeKeyRepeat;
     this.#lastKey = now;
   }
 }

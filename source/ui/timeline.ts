@@ -58,9 +58,12 @@ const cache = new WeakMap<
 /** Returns what happened in the cluster, newest first. It is the same list until something new is known. */
 export function timeline(context: ScreenContext): readonly EventLine[] {
   const inputs = timelineInputs(context);
-  const last = cache.get(context.model.inventory);
-  if (last?.inputs.length === inputs.length && last.inputs.every((input, index) => input === inputs[index]))
-    return last.events;
+  const cached = cache.get(context.model.inventory);
+  if (
+    cached?.inputs.length === inputs.length &&
+    cached.inputs.every((input, index) => input === inputs[index])
+  )
+    return cached.events;
   const events = currentTimeline(context);
   cache.set(context.model.inventory, { inputs, events });
   return events;
@@ -72,7 +75,8 @@ export const timeOfDay = (wall: number): string => new Date(wall).toTimeString()
 /** Draws one event in one line: its time, or its date if it is not of the day of `wall`, then its sign and its text. */
 export function eventLine({ wall: at, severity, text }: EventLine, wall: number): Line {
   const day = new Date(at).toDateString();
-  const when = day === new Date(wall).toDateString() ? timeOfDay(at) : day.slice(4, 10);
+  const monthAndDay = day.slice(4, 10);
+  const when = day === new Date(wall).toDateString() ? timeOfDay(at) : monthAndDay;
   return [span(`${when.padEnd(6)} `, 'dim'), span(`${severityGlyph[severity]} `, severity), span(text)];
 }
 

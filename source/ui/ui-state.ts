@@ -155,9 +155,10 @@ export const goBack: Update = (before) => {
   if (before.at.screen === 'change' && before.at.open !== undefined)
     return { ...before, at: { screen: 'change' } };
   const state = before.at.screen === 'filter' ? { ...before, filter: before.at.former } : before;
-  const at = state.back.at(-1);
-  if (at === undefined) return { ...state, filter: '' };
-  return { ...state, at, back: state.back.slice(0, -1), ...(before.at.screen === 'change' && resetCursor) };
+  const previousScreen = state.back.at(-1);
+  if (previousScreen === undefined) return { ...state, filter: '' };
+  const next = { ...state, at: previousScreen, back: state.back.slice(0, -1) };
+  return before.at.screen === 'change' ? { ...next, ...resetCursor } : next;
 };
 
 /** Forgets the cursor after a change, so that the dashboard puts it on the peer with the worst problem. */

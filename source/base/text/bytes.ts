@@ -48,8 +48,11 @@ export const encodeLossless = (text: string): Uint8Array => {
  * Detects UTF-16 by its byte order mark, or by a zero in one of the first two bytes. Returns null for any other file.
  */
 export const detectUtf16 = ([first, second]: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
-  if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  return (first === 0xfe && second === 0xff) || (first === 0 && second !== 0) ? 'utf-16be' : null;
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  if (first === 0xfe && second === 0xff) return 'utf-16be';
+  if (first !== 0 && second === 0) return 'utf-16le';
+  if (first === 0 && second !== 0) return 'utf-16be';
+  return null;
 };
 
 /** Decodes a file in UTF-8, or in the UTF-16 of Windows programs, and drops its byte order mark. */

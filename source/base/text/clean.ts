@@ -77,5 +77,6 @@ function cutToLength(text: string, max: number): string {
   if (start > 0) return window.slice(0, start) + ELLIPSIS;
   // The first grapheme alone is too long: cut it, but not inside a surrogate pair.
   const unit = window.charCodeAt(at - 1);
-  return window.slice(0, unit >= 0xd800 && unit <= 0xdbff ? at - 1 : at) + ELLIPSIS;
+  const endsInHighSurrogate = unit >= 0xd800 && unit <= 0xdbff;
+  return window.slice(0, endsInHighSurrogate ? at - 1 : at) + ELLIPSIS;
 }

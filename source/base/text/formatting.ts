@@ -3,7 +3,10 @@ import { hostRef, joinMessages, type Message, msg, partsOf } from './message.ts'
 /** A plain string for a string, and otherwise any message. */
 type SameKind<Text extends Message> = Text extends string ? string : Message;
 
-/** Changes the words at one end of a message. A name or a command there stays as it is. */
+/**
+ * Changes the first (`at` 0) or last (`at` -1) part of a message. A host or command there stays as it is, but a
+ * suffix that `change` adds, such as a full stop, is still appended to the last part.
+ */
 const changeEnd = <Text extends Message>(text: Text, at: 0 | -1, change: (words: string) => string) => {
   const parts = partsOf(text);
   const end = parts.at(at);
@@ -29,10 +32,10 @@ export const upperFirst = <Text extends Message>(text: Text) =>
  * Only exactly 0 gives 0%, and only 1 gives 100%.
  */
 export const formatPercent = (share: number): string => {
-  const figure = share * 100;
-  if (figure > 0 && figure < 0.1) return '<.1%';
-  if (figure > 0 && figure < 0.95) return `${figure.toFixed(1)}%`;
-  return `${figure < 100 ? Math.min(99, Math.round(figure)) : 100}%`;
+  const percent = share * 100;
+  if (percent > 0 && percent < 0.1) return '<.1%';
+  if (percent > 0 && percent < 0.95) return `${percent.toFixed(1)}%`;
+  return `${percent < 100 ? Math.min(99, Math.round(percent)) : 100}%`;
 };
 
 /**
@@ -59,8 +62,8 @@ export const formatTimeout = (ms: number): string => {
 export const formatCount = (value: number): string => String(value).replace(/\B(?=(\d{3})+$)/g, ',');
 
 /** Formats a number with its noun in the singular or plural: `1 peer`, `5 peers`. */
-export const plural = (n: number, one: string, many = `${one}s`): string =>
-  `${formatCount(n)} ${n === 1 ? one : many}`;
+export const plural = (n: number, singular: string, pluralForm = `${singular}s`): string =>
+  `${formatCount(n)} ${n === 1 ? singular : pluralForm}`;
 
 /** Returns the message of an error, or any other thrown value as text. */
 export const errorMessage = (error: unknown): string =>
@@ -82,11 +85,11 @@ type Addressed = string | { readonly id: string };
 
 /** Lists hosts for a sentence, as `listNames` does. */
 export const listHosts = (hosts: readonly Addressed[]): Message =>
-  listNames(hosts.map((one) => hostRef(typeof one === 'string' ? one : one.id)));
+  listNames(hosts.map((host) => hostRef(typeof host === 'string' ? host : host.id)));
 
 /** Lists hosts, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
-export const hostsWithVerb = (hosts: readonly Addressed[], one: string, many: string): Message =>
-  msg`${listHosts(hosts)} ${hosts.length === 1 ? one : many}`;
+export const hostsWithVerb = (hosts: readonly Addressed[], singular: string, pluralForm: string): Message =>
+  msg`${listHosts(hosts)} ${hosts.length === 1 ? singular : pluralForm}`;
 
 /** Lists all names, as `h1-h5` if they are three or more of one word with numbers that count up. */
 export const formatNameRange = (names: readonly string[]): string => {
@@ -96,5 +99,5 @@ export const formatNameRange = (names: readonly string[]): string => {
 };
 
 /** Lists names, followed by the singular or plural form of a verb: `h1 answers`, `h1 h2 answer`. */
-export const namesWithVerb = (names: readonly string[], one: string, many: string): string =>
-  `${listNames(names)} ${names.length === 1 ? one : many}`;
+export const namesWithVerb = (names: readonly string[], singular: string, pluralForm: string): string =>
+  `${listNames(names)} ${names.length === 1 ? singular : pluralForm}`;

@@ -91,9 +91,10 @@ const HARMLESS_FORM = new RegExp(
  * Whether a piece is a small number with its unit, a version, or a known word or one letter with a short number
  * (`docker0`).
  */
-const isKnown = (piece: string): boolean => {
+const isHarmlessPiece = (piece: string): boolean => {
   const word = piece.toLowerCase().replace(/\d{1,2}$/, '');
-  return /^v?\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i.test(piece) || word.length === 1 || WORDS.has(word);
+  const isSmallNumber = /^v?\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i.test(piece);
+  return isSmallNumber || word.length === 1 || WORDS.has(word);
 };
 
 /**
@@ -101,11 +102,11 @@ const isKnown = (piece: string): boolean => {
  */
 export const isHarmlessText = (text: string): boolean => {
   const rest = text.replace(HARMLESS_FORM, ' ');
-  return (
-    /^[\w\s.,:;=/()[\]{}<>|'"`‘’“”…%+*?!\\-]*$/.test(rest) &&
-    (rest.match(/[A-Za-z\d]+/g) ?? []).every((piece) => {
-      const parts = piece.split(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/);
-      return isKnown(piece) || parts.every((part) => WORDS.has(part.toLowerCase()));
-    })
-  );
+  const hasOnlyUsualCharacters = /^[\w\s.,:;=/()[\]{}<>|'"`‘’“”…%+*?!\\-]*$/.test(rest);
+  if (!hasOnlyUsualCharacters) return false;
+  const pieces = rest.match(/[A-Za-z\d]+/g) ?? [];
+  return pieces.every((piece) => {
+    const camelCaseParts = piece.split(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/);
+    return isHarmlessPiece(piece) || camelCaseParts.every((part) => WORDS.has(part.toLowerCase()));
+  });
 };

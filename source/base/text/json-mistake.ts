@@ -46,7 +46,7 @@ const readString = (token: string): string | { readonly why: string } => {
   }
 };
 
-/** A bracket that is still open. For an object, `names` has the position of each of its keys. */
+/** A bracket that is still open. For an object, `names` has the position of each key; for an array it is null. */
 type OpenBracket = { readonly index: number; readonly names: Map<string, number> | null };
 
 const lineAt = (text: string, index: number): number => text.slice(0, index).split('\n').length;

@@ -80,8 +80,10 @@ export type PastedCommand = string | ReturnType<typeof consoleCommand>;
 
 /** Gives each command a line of its own. */
 export const commandLines = (commands: readonly PastedCommand[]): Message => ({
-  parts: commands.map((one) =>
-    typeof one === 'string' ? { kind: 'shell', line: one } : { ...one.parts[0], hasOwnLine: true },
+  parts: commands.map((command) =>
+    typeof command === 'string'
+      ? { kind: 'shell', line: command }
+      : { ...command.parts[0], hasOwnLine: true },
   ),
 });
 
@@ -89,7 +91,10 @@ export const commandLines = (commands: readonly PastedCommand[]): Message => ({
 export const hasPart = (message: Message, ...kinds: readonly Exclude<Part, string>['kind'][]): boolean =>
   partsOf(message).some((part) => typeof part !== 'string' && kinds.includes(part.kind));
 
-/** Returns a string that is equal for messages with equal parts. The host `except` counts as equal to any other. */
+/**
+ * Returns a string that is equal for messages with equal parts. The address `except` is left out, so that the same
+ * message about two hosts can get the same key.
+ */
 export const messageKey = (
   message: Message | readonly Message[] | null | undefined,
   except?: string,
@@ -100,7 +105,7 @@ export const messageKey = (
 
 /** Returns each of the messages once. */
 export const uniqueMessages = (messages: readonly Message[]): readonly Message[] => [
-  ...new Map(messages.map((one) => [messageKey(one), one])).values(),
+  ...new Map(messages.map((message) => [messageKey(message), message])).values(),
 ];
 
 /** Returns the addresses of the hosts that a message names outside of commands. */

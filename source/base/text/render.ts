@@ -46,6 +46,7 @@ const withListsWritten = (parts: readonly Part[], { hosts }: Names): readonly Pa
   for (const [at, part] of parts.entries()) {
     const address = addressOf(part);
     if (address === undefined) {
+      // Inside a list, this part is the space between two hosts, and is dropped.
       if (list.length === 0) written.push(part);
       continue;
     }

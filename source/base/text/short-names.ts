@@ -14,13 +14,13 @@ const areDistinct = (names: readonly string[]): boolean => new Set(names).size =
 
 const fits = (name: string): boolean => name !== '' && width(name) <= MAX_SHORT_NAME;
 
-/** Returns the names from the first character in which they differ, after as much of what is before it as fits. */
+/** Cuts the names to a window of `SHORT_ENOUGH` characters around the first position at which they differ. */
 const aroundDifference = (names: readonly string[]): readonly string[] => {
   const letters = names.map((name) => [...name]);
   const [first = []] = letters;
-  const shared = first.findIndex((letter, at) => letters.some((other) => other[at] !== letter));
+  const firstDifference = first.findIndex((letter, at) => letters.some((other) => other[at] !== letter));
   const longest = Math.max(...letters.map(({ length }) => length));
-  const from = Math.max(0, Math.min(shared - 2, longest - SHORT_ENOUGH));
+  const from = Math.max(0, Math.min(firstDifference - 2, longest - SHORT_ENOUGH));
   return letters.map((name) => wordsOf(name.slice(from, from + SHORT_ENOUGH).join('')).join('-'));
 };
 
@@ -54,13 +54,17 @@ const shortenAlike = (names: readonly string[]): readonly string[] => {
 
 /**
  * Returns a short form for each of these host names, which leaves out what they share: `worker-01` for
- * `prod-frankfurt-docker-worker-01`. A name is missing in the result if it has no short form of its own.
+ * `prod-frankfurt-docker-worker-01`. A name is missing in the result if it has no unique short form.
  */
 export const shortNames = (given: readonly string[]): ReadonlyMap<string, string> => {
   const names = [...new Set(given)];
   const byStem = Map.groupBy(names, withoutDomain);
-  const stemOf = (name: string) =>
-    width(name) > SHORT_ENOUGH && byStem.get(withoutDomain(name))?.length === 1 ? withoutDomain(name) : name;
+  const stemOf = (name: string) => {
+    if (width(name) <= SHORT_ENOUGH) return name;
+    const stem = withoutDomain(name);
+    const isUnique = byStem.get(stem)?.length === 1;
+    return isUnique ? stem : name;
+  };
   const short = new Map(names.map((name) => [name, stemOf(name)]));
   const long = names.filter((name) => !fits(stemOf(name)));
   for (const alike of Map.groupBy(long, (name) => wordsOf(stemOf(name)).length).values()) {
@@ -81,10 +85,9 @@ export const shortNames = (given: readonly string[]): ReadonlyMap<string, string
       short.set(name, uniqueWord.slice(0, room) + suffix);
     }
   }
-  const holders = Map.groupBy(short.values(), (form) => form);
-  return new Map(
-    [...short].filter(([name, form]) => fits(form) && (form === name || holders.get(form)?.length === 1)),
-  );
+  const occurrences = Map.groupBy(short.values(), (form) => form);
+  const isUnambiguous = (name: string, form: string) => form === name || occurrences.get(form)?.length === 1;
+  return new Map([...short].filter(([name, form]) => fits(form) && isUnambiguous(name, form)));
 };
 
 /** Splits a name around its last number. */

@@ -62,11 +62,11 @@ const localFileOptions = [
 const parseRequest = ({ request }: PlanDocument, files: LocalFiles): TypedChange => {
   const [word = '', ...words] = request;
   const commandLine = clean(request.join(' '), 200);
-  const unknown = new UsageProblem(
+  const unknownCommand = new UsageProblem(
     `This version of weave-console doesn't know the plan's command: ${commandLine}. Nothing was changed.`,
   );
   const verb = changeKindsByCommand.get(word);
-  if (verb === undefined) throw unknown;
+  if (verb === undefined) throw unknownCommand;
   const command = addDeclaredOptions(new Command(), kindsOfCommand(verb)).allowExcessArguments();
   try {
     command
@@ -75,7 +75,7 @@ const parseRequest = ({ request }: PlanDocument, files: LocalFiles): TypedChange
       .configureOutput({ writeErr: () => {} })
       .parse(words, { from: 'user' });
   } catch (error) {
-    throw error instanceof CommanderError ? unknown : error;
+    throw error instanceof CommanderError ? unknownCommand : error;
   }
   const args = command.opts();
   for (const { key, flag } of localFileOptions) {
@@ -104,8 +104,9 @@ const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
     throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
   // The order of hosts decides which peer primes or reclaims, and each config may have its own.
   const order = plan.hosts.map(({ address }) => address);
-  const place = (address: string) => (order.includes(address) ? order.indexOf(address) : order.length);
-  const ordered = hosts.toSorted((one, other) => place(one.address) - place(other.address));
+  const positionInPlan = (address: string) =>
+    order.includes(address) ? order.indexOf(address) : order.length;
+  const ordered = hosts.toSorted((a, b) => positionInPlan(a.address) - positionInPlan(b.address));
   return { cluster: { ...cluster, inventory: { ...cluster.inventory, hosts: ordered } }, options };
 };
 
@@ -134,18 +135,19 @@ const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, o
           `  ${lockLine(lock, viewNames(context.view))}`,
         ],
       };
-    const now = planContent(procedure, context);
-    if (now.hosts.every(({ weave, files }) => weave === null && files === null)) {
+    const currentPlan = planContent(procedure, context);
+    const isNoHostRead = currentPlan.hosts.every(({ weave, files }) => weave === null && files === null);
+    if (isNoHostRead) {
       const why = `To see why: ${formatCommandLine(['status', '--once'], options)}`;
       return {
         code: exitCode.noAnswer,
         lines: [`The plan can't be compared, because no host answers. ${why}`],
       };
     }
-    const differences = planDifferences(plan, now);
+    const differences = planDifferences(plan, currentPlan);
     if (differences.length > 0) return stale(differences);
-    if (!now.blocked) return { code: exitCode.done, holds: true, lines: ['The plan still holds.'] };
-    const blocks = now.checks.filter(({ level }) => level === 'block' || level === 'unknown');
+    if (!currentPlan.blocked) return { code: exitCode.done, holds: true, lines: ['The plan still holds.'] };
+    const blocks = currentPlan.checks.filter(({ level }) => level === 'block' || level === 'unknown');
     const lines = ['The plan is the same, and is still blocked:', ...blocks.map(({ text }) => `  ${text}`)];
     return { code: exitCode.degraded, holds: true, lines };
     // The request was possible when it was planned, so a refusal is a difference, too.
@@ -169,17 +171,18 @@ const runApply = async (given: Options & { readonly words: readonly string[] }):
   if (file === undefined || more.length > 0)
     throw new UsageProblem('apply takes one plan file: weave-console apply [CLUSTER] FILE');
   const plan = loadPlan(file);
-  const { cluster: known, options } = await loadPlannedCluster(plan, named);
+  const { cluster: configured, options } = await loadPlannedCluster(plan, named);
   const typed = parseRequest(plan, options);
   const { kind, args } = typed;
-  const [target = null, ...newHosts] = hostWords(typed, known.inventory);
+  const [target = null, ...newHosts] = hostWords(typed, configured.inventory);
   const instead = `To compare the plan: ${formatCommandLine(['apply', file, '--check'], options)}`;
   const terminal = options.check ? null : requireTerminal(options, 'apply', instead);
-  if (terminal) refuseReadOnly(known, options);
-  const cluster = await clusterForChange(kind, typed.hosts, known);
-  if (terminal === null || (await canReadWithoutQuestions(cluster))) {
-    const { code, holds, lines } = await comparePlan(plan, typed, known, options);
-    if (terminal === null || !holds) {
+  if (terminal) refuseReadOnly(configured, options);
+  const cluster = await clusterForChange(kind, typed.hosts, configured);
+  const isCheckOnly = terminal === null;
+  if (isCheckOnly || (await canReadWithoutQuestions(cluster))) {
+    const { code, holds, lines } = await comparePlan(plan, typed, configured, options);
+    if (isCheckOnly || !holds) {
       const made = `planned ${plan.at.slice(0, 16).replace('T', ' ')} UTC`;
       print(clean(`${plan.title} in ${plan.cluster}, ${made}`), `Checksum: ${plan.checksum}`, '', ...lines);
       return code;

@@ -73,8 +73,10 @@ export const splitClusterFromChange = <Options extends CommonOptions>(
 ) => {
   const spec = procedures[selectedKind(verb, options)];
   // An optional peer counts as needed: `upgrade --back PEER` must never become a rollback of all peers.
-  const single = positionalSpecs(spec.params?.args).filter(([, { syntax }]) => !syntax.includes('...'));
-  const needed = (spec.scope === 'cluster' ? 0 : 1) + single.length;
+  const singleWordArguments = positionalSpecs(spec.params?.args).filter(
+    ([, { syntax }]) => !syntax.includes('...'),
+  );
+  const needed = (spec.scope === 'cluster' ? 0 : 1) + singleWordArguments.length;
   return splitClusterWord(words, options, { needed, takesHosts: needed > 0 || spec.members === 'new' });
 };
 
@@ -100,6 +102,7 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   const forms = positionalSpecs(params.args)
     .filter(([, { replacedBy }]) => replacedBy === undefined || given[replacedBy] === undefined)
     .map(([, { syntax }]) => syntax);
+  // The syntax of a required argument is `<NAME>`.
   const required = forms.filter((form) => form.startsWith('<')).length;
   if (required > 0 && words.length < peerForms.length + required) {
     const usage = [command, ...peerForms, ...forms].join(' ');
@@ -117,14 +120,18 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
 };
 
 /** Returns the error text for a change that needs a host, and was given none. */
-function missingHostText(kind: ChangeKind, known: Inventory['hosts'], question = 'which host?'): string {
+function missingHostText(
+  kind: ChangeKind,
+  configuredHosts: Inventory['hosts'],
+  question = 'which host?',
+): string {
   const { command, scope } = procedures[kind];
-  const forAll = kindsOfCommand(kind)
+  const clusterWideVariant = kindsOfCommand(kind)
     .map((other) => procedures[other])
     .find((spec) => spec.scope === 'cluster');
   const sentences = [`${command}: ${question}`];
-  if (forAll?.variant) sentences.push(`Or add --${forAll.variant.flag}.`);
-  sentences.push(`The config has ${listNames(known.map(({ address }) => address))}.`);
+  if (clusterWideVariant?.variant) sentences.push(`Or add --${clusterWideVariant.variant.flag}.`);
+  sentences.push(`The config has ${listNames(configuredHosts.map(({ address }) => address))}.`);
   if (scope === 'spare') sentences.push('Any other host that SSH reaches can be added, too.');
   return sentences.join(' ');
 }
@@ -135,18 +142,20 @@ function missingHostText(kind: ChangeKind, known: Inventory['hosts'], question =
  */
 export const hostWords = (
   { kind, hosts }: TypedChange,
-  { hosts: known }: Pick<Inventory, 'hosts'>,
+  { hosts: configuredHosts }: Pick<Inventory, 'hosts'>,
 ): readonly string[] => {
   const spec = procedures[kind];
   const { command } = spec;
   const [host = null, ...more] =
     spec.members === 'new' ? [] : hosts.map((word) => parseDestination(word).host);
   if (spec.scope !== 'cluster' && host === null)
-    throw new UsageProblem(missingHostText(kind, known, spec.targetQuestion));
+    throw new UsageProblem(missingHostText(kind, configuredHosts, spec.targetQuestion));
   if (spec.scope === 'cluster' && host !== null)
     throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
-  if (kindsOfCommand(kind).some((candidate) => takesNewHosts(procedures[candidate], more.length)))
-    return host === null ? [] : [host, ...more];
+  const acceptsHostCount = kindsOfCommand(kind).some((candidate) =>
+    takesNewHosts(procedures[candidate], more.length),
+  );
+  if (acceptsHostCount) return host === null ? [] : [host, ...more];
   throw new UsageProblem(
     takesNewHosts(spec, 1)
       ? `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`

@@ -14,7 +14,10 @@ import { addCommonOptions, type CommonOptions } from '../options.ts';
 /** What is known of a cluster that can't be asked. */
 export const noEvidence: ChangeEvidence = { lock: null };
 
-/** Loads the cluster of a log; null if its options lead to none any more. `config` replaces the file that they name. */
+/**
+ * Loads the cluster that a log's command-line options select; null if they no longer select any. `config` overrides
+ * the config file in those options.
+ */
 const loadLoggedCluster = async ({ cluster, clusterOptions = '' }: OpenedEntry, config?: string) => {
   const parser = addCommonOptions(new Command())
     .exitOverride()
@@ -22,7 +25,8 @@ const loadLoggedCluster = async ({ cluster, clusterOptions = '' }: OpenedEntry, 
   try {
     parser.parseOptions(unquoteWords(clusterOptions));
     const logged = parser.opts<CommonOptions>();
-    return await loadCluster(logged.peers ? logged : { ...logged, cluster, config: config ?? logged.config });
+    if (logged.peers) return await loadCluster(logged);
+    return await loadCluster({ ...logged, cluster, config: config ?? logged.config });
   } catch (error) {
     if (error instanceof UsageProblem || error instanceof CommanderError) return null;
     throw error;

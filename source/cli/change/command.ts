@@ -39,7 +39,7 @@ import {
 import { primeWithoutTerminal } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
 
-/** Declares the positional arguments of a change's command: its hosts, then its own. */
+/** Declares the positional arguments of a change's command: its hosts, then those of the procedure. */
 function addPositionalArguments(command: Command, verb: ChangeKind): void {
   const spec = procedures[verb];
   if (spec.members === 'new') {
@@ -54,8 +54,10 @@ function addPositionalArguments(command: Command, verb: ChangeKind): void {
 
   // Commander must take them as optional, because a variant or `plan` may need others. `parseChange` reports
   // a missing one.
-  const ownArguments = kindsOfCommand(verb).flatMap((kind) => positionalSpecs(procedures[kind].params?.args));
-  for (const [, { syntax, description }] of ownArguments)
+  const procedureArguments = kindsOfCommand(verb).flatMap((kind) =>
+    positionalSpecs(procedures[kind].params?.args),
+  );
+  for (const [, { syntax, description }] of procedureArguments)
     command.argument(`[${syntax.slice(1, -1)}]`, description);
 }
 
@@ -97,12 +99,13 @@ type ChangeOptions = CommonOptions & {
 /** Runs the command of a change: opens the console, usually at its plan. Only `prime` also runs without a terminal. */
 const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   const { verb, reason } = given;
-  const { options, words: ownWords } = splitClusterFromChange(verb, given.hosts, given);
+  const { options, words: changeWords } = splitClusterFromChange(verb, given.hosts, given);
   const { command, yieldsToCluster } = procedures[verb];
-  if (yieldsToCluster && reason === '' && isClusterName(command, options))
-    return openCluster({ ...options, cluster: command });
+  // A cluster that has the name of this command still opens by that name, as in earlier releases.
+  const meansCluster = yieldsToCluster && reason === '' && isClusterName(command, options);
+  if (meansCluster) return openCluster({ ...options, cluster: command });
 
-  const typed = parseChange(verb, ownWords, options);
+  const typed = parseChange(verb, changeWords, options);
   const { kind, hosts, args } = typed;
   if (kind === primePeer.kind && hosts.length > 1)
     throw new UsageProblem(`prime: one host at a time. Leave out ${hosts.slice(1).join(' ')}.`);
@@ -126,10 +129,10 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
       id: hosts[0] === undefined ? null : await findTarget(kind, hosts[0], inventory),
     });
   // Without a host, `sync` shows how the hosts differ, and a person chooses the right one there.
-  const isChoice = kind === syncConfig.kind && hosts.length === 0;
-  const words = isChoice ? [] : hostWords(typed, inventory);
+  const choosesSyncSource = kind === syncConfig.kind && hosts.length === 0;
+  const words = choosesSyncSource ? [] : hostWords(typed, inventory);
   refuseReadOnly(cluster, options);
-  if (isChoice) return open({ screen: 'config' });
+  if (choosesSyncSource) return open({ screen: 'config' });
   const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
   const named = await findHostsForConsole(kind, words, inventory, async (view, read) =>

@@ -88,17 +88,17 @@ export const planCommand = ({ program, start }: CommandLine): void => {
 
 /** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
 const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
-  const own = declaredOptions(kindsOfCommand(verb));
+  const allowed = declaredOptions(kindsOfCommand(verb));
   for (const kind of changeKinds.filter((candidate) => candidate !== restartAllPeers.kind))
     for (const [key, { syntax }] of declaredOptions([kind]))
-      if (key in options && !own.has(key))
+      if (key in options && !allowed.has(key))
         throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
 };
 
 type PlanOptions = Options & { readonly word: string; readonly hosts: readonly string[] };
 
 /**
- * Returns the change that the words of `plan` name, and its own words. A cluster may stand before or after
+ * Returns the change that the words of `plan` name, and its arguments. A cluster may stand before or after
  * the change.
  */
 const readPlanWords = (given: PlanOptions) => {
@@ -175,19 +175,17 @@ function nextStep(
 
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
-  const { word, verb, options, words: ownWords } = readPlanWords(given);
+  const { word, verb, options, words: changeWords } = readPlanWords(given);
   const { commands, json, out } = options;
   refuseForeignOptions(verb, options);
-  const parsed = parseChange(verb, ownWords, options);
+  const parsed = parseChange(verb, changeWords, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
-  const known = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
-  const hosts =
-    word === syncConfig.alias && ownWords.length === 0
-      ? await withPoll(known.inventory, findMostTypicalPeer)
-      : parsed.hosts;
+  const cluster = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
+  const needsDefaultSource = word === syncConfig.alias && changeWords.length === 0;
+  const hosts = needsDefaultSource ? await withPoll(cluster.inventory, findMostTypicalPeer) : parsed.hosts;
   const typed = { ...parsed, hosts };
 
-  return withPlan(typed, known, async (plan) => {
+  return withPlan(typed, cluster, async (plan) => {
     const code = planExitCode(plan);
     const savedLines: string[] = [];
     if (json || out !== undefined) {
@@ -207,7 +205,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
       print(...planScripts(plan.procedure, plan.context));
       return code;
     }
-    const { advice, line } = nextStep(plan, typed, known.inventory, options);
+    const { advice, line } = nextStep(plan, typed, cluster.inventory, options);
     print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
     return code;
   });
@@ -224,16 +222,20 @@ type ReadPlan = Awaited<ReturnType<typeof preparePlan>> & {
 
 /**
  * Reads the hosts and the lock once, plans the change, and runs `work` on the plan. Throws UsageProblem if
- * there is none.
+ * the change isn't possible.
  */
 export const withPlan = async <T>(
   typed: TypedChange,
-  known: Cluster,
+  cluster: Cluster,
   work: (plan: ReadPlan) => T | Promise<T>,
 ): Promise<T> => {
   const { kind, hosts, args } = typed;
-  const words = hostWords(typed, known.inventory);
-  const { inventory, params } = await followMovedHost(kind, args, await clusterForChange(kind, hosts, known));
+  const words = hostWords(typed, cluster.inventory);
+  const { inventory, params } = await followMovedHost(
+    kind,
+    args,
+    await clusterForChange(kind, hosts, cluster),
+  );
   const connections = await connect(inventory);
   const plan = async (view: ClusterView, read: PlanParts['read']) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
@@ -243,7 +245,7 @@ export const withPlan = async <T>(
       args,
       params,
       read,
-      reachHost: outsideHostReacher(connections, known.hostAt),
+      reachHost: outsideHostReacher(connections, cluster.hostAt),
       clock: systemClock,
     });
     const { target, newHosts = [] } = resolveHosts(kind, words, inventory, view);
@@ -303,10 +305,10 @@ export const preparePlan = async (
   const chosen = chooseKind(kind, { ...hosts, args }, view);
   const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);
-  const readOne = createHostReader(procedure, read, clock);
+  const readHost = createHostReader(procedure, read, clock);
   const readings = new Map(
     await Promise.all(
-      procedure.hosts.map(async ({ address }) => [address, await readOne(address, { view })] as const),
+      procedure.hosts.map(async ({ address }) => [address, await readHost(address, { view })] as const),
     ),
   );
   // Each host is polled once. The wait for a slow one must not make the reports of the others too old.

@@ -30,8 +30,8 @@ const primeExitCode = (election: Election | null): number | null => {
   if (election === null || election.split) return exitCode.failed;
   if (election.done) return exitCode.done;
   if (election.allocated.agree.length > 0) return null;
-  const isKnown = election.answers || election.stopped;
-  return isKnown && !isPrimeWaiting(election) ? exitCode.noQuorum : null;
+  const isPeerStateKnown = election.answers || election.stopped;
+  return isPeerStateKnown && !isPrimeWaiting(election) ? exitCode.noQuorum : null;
 };
 
 type Options = CommonOptions & { readonly reason: string; readonly absent?: readonly string[] };
@@ -41,7 +41,7 @@ type Options = CommonOptions & { readonly reason: string; readonly absent?: read
  * lines that were there at the previous call.
  */
 const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
-  let last = new Set<string>();
+  let previousLines = new Set<string>();
   return () => {
     const { view } = session.snapshot();
     const election = readElection(view, peer);
@@ -49,16 +49,16 @@ const createElectionPrinter = (session: Session, peer: HostAddress): (() => Elec
       ? describeElection(view, election)
       : [{ text: `${peer} is not a peer of this cluster` }];
     const time = new Date(systemClock.wall()).toISOString();
-    for (const { text, short = text } of lines) if (!last.has(short)) print(`${time} ${text}`);
-    last = new Set(lines.map(({ text, short = text }) => short));
+    for (const { text, short = text } of lines) if (!previousLines.has(short)) print(`${time} ${text}`);
+    previousLines = new Set(lines.map(({ text, short = text }) => short));
     return election;
   };
 };
 
 /** Prints the progress of a prime on `peer` until it has a result or `stop` resolves. Returns the exit code. */
 const watchPrime = async (session: Session, peer: HostAddress, stop: Promise<number>): Promise<number> => {
-  const printNews = createElectionPrinter(session, peer);
-  const code = await waitUntil(session, () => primeExitCode(printNews()), stop);
+  const printProgress = createElectionPrinter(session, peer);
+  const code = await waitUntil(session, () => primeExitCode(printProgress()), stop);
   const { view } = session.snapshot();
   const advice = msg`weave prime keeps waiting on ${hostRef(peer)}. To watch it: ${consoleCommand('prime')}`;
   if (code === exitCode.unfinished && mayStillBePriming(view, peer)) print(renderForView(view, advice));
@@ -83,10 +83,10 @@ const runPrime = async (
     return page === null ? exitCode.failed : exitCode.locked;
   }
   const change = begun.maintenance;
-  const printNews = createElectionPrinter(session, target);
+  const printProgress = createElectionPrinter(session, target);
   change.subscribe(() => {
     const { sent, ended } = change.snapshot().run;
-    if (sent.size > 0 || ended?.how === 'finished') printNews();
+    if (sent.size > 0 || ended?.how === 'finished') printProgress();
   });
   const reasonWords = reason ? ['--reason', reason] : [];
   const formatCommand = (ids: readonly HostAddress[]) =>
@@ -106,11 +106,13 @@ export const primeWithoutTerminal = async (options: Options, host: string | null
     const isRead = createFirstReadCheck();
     const stop = untilStopped();
     const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
-    if ((await waitUntil<true | number>(session, isReady, stop)) !== true) return exitCode.unfinished;
+    const readyOrExitCode = await waitUntil<true | number>(session, isReady, stop);
+    if (readyOrExitCode !== true) return exitCode.unfinished;
     const { inventory, view } = session.snapshot();
     const { peers, space } = view;
     const target = host === null ? null : resolveHost(host, inventory, view).address;
-    const peer = target ?? findPrimingPeer({ peers }) ?? space.rings[0]?.observers[0] ?? peers[0]?.id;
+    const peerWithRing = space.rings[0]?.observers[0];
+    const peer = target ?? findPrimingPeer({ peers }) ?? peerWithRing ?? peers[0]?.id;
     if (peer === undefined || !peers.some((peer) => peer.host.poll?.kind === 'report')) {
       print('No peer answers.');
       return exitCode.noAnswer;

@@ -42,14 +42,20 @@ const nextMove = (
       return now - phase.since > graceTimes.uncertain ? { code: exitCode.resultUnknown } : null;
     case 'blocked': {
       const checks = currentUnresolvedChecks(run);
-      const named = checks.find((one) => absent.includes(absentPeer(one) ?? ''));
-      if (named !== undefined) return { kind: 'acknowledged', check: named.check };
-      const away = checks.flatMap((one) => absentPeer(one) ?? []);
-      const isAbsence = away.length === checks.length;
-      if (checks.length === 0 || now - phase.since < (isAbsence ? graceTimes.absent : graceTimes.blocked))
-        return null;
-      const advice = isAbsence
-        ? ['If you know that they are away, name them:', `  ${formatCommand([...absent, ...away])}`]
+      const acceptedWarning = checks.find((record) => {
+        const peer = absentPeer(record);
+        return peer !== undefined && absent.includes(peer);
+      });
+      if (acceptedWarning !== undefined) return { kind: 'acknowledged', check: acceptedWarning.check };
+      const otherAbsentPeers = checks.map(absentPeer).filter((peer) => peer !== undefined);
+      const areAllAbsences = otherAbsentPeers.length === checks.length;
+      const graceTime = areAllAbsences ? graceTimes.absent : graceTimes.blocked;
+      if (checks.length === 0 || now - phase.since < graceTime) return null;
+      const advice = areAllAbsences
+        ? [
+            'If you know that they are away, name them:',
+            `  ${formatCommand([...absent, ...otherAbsentPeers])}`,
+          ]
         : ['This needs your decision. Run the same command in a terminal.'];
       return {
         code: exitCode.failed,
@@ -76,21 +82,23 @@ export const runUnattended = async (
   given: UnattendedOptions,
   stop: Promise<number>,
 ): Promise<number> => {
-  let answered: ChangeState['run'] | null = null;
+  let lastAnsweredRun: ChangeState['run'] | null = null;
   const act = (): Exit | null => {
     const model = change.snapshot();
     const move = nextMove(model, given);
     if (move === null || 'code' in move) return move;
-    // An answer that is refused leaves the run as it is. It is given again when there is news.
-    if (answered !== model.run) queueMicrotask(() => change.send(move));
-    answered = model.run;
+    // A refused event leaves the run unchanged. It is sent again only after the run has changed.
+    if (lastAnsweredRun !== model.run) queueMicrotask(() => change.send(move));
+    lastAnsweredRun = model.run;
     return null;
   };
   const stopped = stop.then((code): Exit => ({ code }));
   const { code, lines = [] } = await waitUntil(change, act, stopped);
   const isSettled = () => {
     const { run } = change.snapshot();
-    return run.ended !== null || run.phases[run.at]?.phase !== 'running' || null;
+    const isCommandRunning = run.ended === null && run.phases[run.at]?.phase === 'running';
+    // Null keeps `waitUntil` waiting.
+    return isCommandRunning ? null : true;
   };
   await waitUntil(change, isSettled);
   change.send({ kind: 'pause' });

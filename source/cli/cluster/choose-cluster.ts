@@ -58,7 +58,7 @@ export const clusterFromEntry = async (
 ): Promise<Cluster> => {
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
-  // Printed commands must get past a cluster that has the name of a command.
+  // `weave-console NAME` opens a cluster that is named like a command, so printed commands need `--cluster`.
   const isShadowedByCommand =
     ['traffic', 'find'].includes(name) ||
     Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
@@ -110,8 +110,9 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
   const word = JSON.stringify(clean(target, 100));
   if (cluster !== undefined) throw new UsageProblem(`Name either ${word} or --cluster, not both.`);
   const named = withNamedTarget(target, options);
-  if (named.peers === undefined || (named.peers.every(isAddress) && (await canResolveHost(named))))
-    return named;
+  if (named.peers === undefined) return named;
+  const isResolvableHost = named.peers.every(isAddress) && (await canResolveHost(named));
+  if (isResolvableHost) return named;
   const names = listClusterNames(configuredEntries(options));
   const sentences = [`${word} is neither a cluster of the config nor a host that can be found.`];
   if (names !== '') sentences.push(`The config has: ${names}.`);
@@ -168,11 +169,14 @@ const withHost = async (cluster: Cluster, destination: string): Promise<Cluster>
  */
 const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => {
   const { host, user } = parseDestination(word);
-  const wider = await withHost(cluster, word);
-  if (wider.inventory.hosts.length === cluster.inventory.hosts.length) return wider;
-  const [known, other] = await findHostsNamed(host, cluster.inventory);
-  if (known === undefined) return wider;
-  return user === undefined || other !== undefined ? cluster : withHost(cluster, `${user}@${known.address}`);
+  const extended = await withHost(cluster, word);
+  const wasAlreadyListed = extended.inventory.hosts.length === cluster.inventory.hosts.length;
+  if (wasAlreadyListed) return extended;
+  const [existingHost, secondMatch] = await findHostsNamed(host, cluster.inventory);
+  if (existingHost === undefined) return extended;
+  const isAmbiguous = secondMatch !== undefined;
+  if (user === undefined || isAmbiguous) return cluster;
+  return withHost(cluster, `${user}@${existingHost.address}`);
 };
 
 const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({

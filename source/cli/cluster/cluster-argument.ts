@@ -56,27 +56,27 @@ const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>
   entry.config.hosts.some(({ address, host }) => word === address || word === host);
 
 /** How many words a command needs for itself, and whether the first may be a host. */
-type OwnWords = { readonly needed?: number; readonly takesHosts?: boolean };
+type ExpectedArguments = { readonly needed?: number; readonly takesHosts?: boolean };
 
 /**
- * Splits the arguments of a command into the cluster, if the first one names it, and the command's own
- * `words`.
- *
- * A cluster that was saved from one host has the name of that host. So where the command has a cluster
- * without the word, a host of that cluster stays a host, and so does a word that the command can't do
- * without.
+ * Moves the first word into `options.cluster` if it names a cluster, and returns the remaining `words`. The word
+ * stays if it is also a host of the default cluster, or if the config has only one cluster and the command would lack
+ * an argument without it.
  */
 export const splitClusterWord = <Options extends Selection>(
   words: readonly string[],
   options: Options,
-  { needed = 0, takesHosts = false }: OwnWords = {},
+  { needed = 0, takesHosts = false }: ExpectedArguments = {},
 ): { readonly options: Options; readonly words: readonly string[] } => {
   const [first, ...rest] = words;
   const typed = typedOptions(options);
   if (first === undefined || !isClusterName(first, typed)) return { options, words };
   const entries = configuredEntries(options);
   const isOnlyCluster = entries.length === 1;
-  const implied = isOnlyCluster ? entries[0] : entries.find(({ name }) => name === options.cluster);
-  const isOwnWord = (takesHosts && hasHost(implied, first)) || (isOnlyCluster && rest.length < needed);
-  return isOwnWord ? { options, words } : { options: { ...typed, cluster: first }, words: rest };
+  const defaultCluster = isOnlyCluster ? entries[0] : entries.find(({ name }) => name === options.cluster);
+  // A cluster that was saved from one host has the name of that host.
+  const namesHost = takesHosts && hasHost(defaultCluster, first);
+  const isRequiredArgument = isOnlyCluster && rest.length < needed;
+  if (namesHost || isRequiredArgument) return { options, words };
+  return { options: { ...typed, cluster: first }, words: rest };
 };

@@ -64,9 +64,9 @@ const resolvePlanned = (
   const resolveHost = async ({ entry, routes }: PlannedHost): Promise<HostConfig> => {
     const host = await resolveEntry(entry);
     if (routes === undefined) return host;
-    const resolved = routes.map(async ({ entry: own, ...route }) => ({
+    const resolved = routes.map(async ({ entry: routeEntry, ...route }) => ({
       ...route,
-      login: await resolveEntry(own),
+      login: await resolveEntry(routeEntry),
     }));
     return { ...host, routes: await Promise.all(resolved) };
   };
@@ -75,10 +75,17 @@ const resolvePlanned = (
 
 /**
  * Returns the entry to save for a host: that of the route that has worked, or else of the first one that
- * needs no proof.
+ * needs no check of the host's identity (`expected`).
  */
-const entryToSave = ({ entry, routes = [] }: PlannedHost, taken: Route['kind'] | undefined): HostEntry =>
-  routes.find(({ kind, expected }) => (taken ? kind === taken : expected === undefined))?.entry ?? entry;
+const entryToSave = (
+  { entry, routes = [] }: PlannedHost,
+  workingRoute: Route['kind'] | undefined,
+): HostEntry => {
+  const route = workingRoute
+    ? routes.find(({ kind }) => kind === workingRoute)
+    : routes.find(({ expected }) => expected === undefined);
+  return route?.entry ?? entry;
+};
 
 /**
  * Returns a config entry for this address with the settings of the first host that is not reached through
@@ -107,7 +114,7 @@ const hostFinders = (
   overrides: Overrides,
   discovery: () => Discovery | null = () => null,
 ) => {
-  const named = new Map<string, PlannedHost>();
+  const plannedByAddress = new Map<string, PlannedHost>();
   const planLogin = async (address: string): Promise<PlannedHost> => {
     const entry = current().hosts.find((host) => host.address === address);
     if (entry !== undefined) return { entry };
@@ -120,7 +127,7 @@ const hostFinders = (
       const { address, user } = requireDestination(destination);
       const usual = await planLogin(address);
       const planned = user === undefined ? usual : withUser(usual, user);
-      named.set(address, planned);
+      plannedByAddress.set(address, planned);
       return resolveOne(planned, user === undefined ? overrides : { ...overrides, user });
     },
     movedHost: (change: AddressChange) => {
@@ -138,7 +145,7 @@ const hostFinders = (
     },
     /** Returns the entry to save for a host that `hostAt` has found. */
     newEntry: (address: string, route?: Route['kind']): HostEntry =>
-      entryToSave(named.get(address) ?? { entry: entryLikeOthers(current(), address) }, route),
+      entryToSave(plannedByAddress.get(address) ?? { entry: entryLikeOthers(current(), address) }, route),
   };
 };
 
@@ -210,7 +217,8 @@ export const clusterFromPeers = async (
   { user, jump, ...overrides }: Overrides,
 ): Promise<Cluster> => {
   let config = configFromPeers(peers, { user, jump });
-  const name = given ?? (peers.length === 1 ? parseDestination(peers[0] ?? '').host : 'unnamed');
+  const defaultName = () => (peers.length === 1 ? parseDestination(peers[0] ?? '').host : 'unnamed');
+  const name = given ?? defaultName();
   let discovery: Discovery | null = null;
   let saved: { readonly path: string; readonly name: string } | null = null;
   const { newEntry, ...finders } = hostFinders(

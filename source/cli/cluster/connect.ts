@@ -43,8 +43,8 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
   });
   // The salt is made on first use, and is the same for all hosts.
-  let made: string | undefined;
-  const salt = () => (made ??= randomBytes(16).toString('hex'));
+  let cachedSalt: string | undefined;
+  const salt = () => (cachedSalt ??= randomBytes(16).toString('hex'));
   return {
     parts: {
       inventory,
@@ -66,6 +66,7 @@ export const outsideHostReacher =
   ({ parts }: Connections, hostAt: (destination: string) => Promise<HostConfig>) =>
   async (destination: string): Promise<HostConfig> => {
     const host = await hostAt(destination);
+    // Creating a poller registers the host with the connections.
     parts.pollerOf(host);
     return host;
   };

@@ -11,7 +11,7 @@ import type { HostState } from '../../host/host-state.ts';
 import { formatHostPort, type Route } from '../../host/inventory.ts';
 import type { SshConfig, SshTarget } from '../../ssh/ssh-config.ts';
 
-/** A route with the entry of the config that takes it, in place of its resolved settings. */
+/** A way to reach a host, as a config entry that is not yet resolved against ssh_config. */
 export type PlannedRoute = Omit<Route, 'login'> & { readonly entry: HostEntry };
 
 /** The entry of a host, and its routes if there is more than one to try. */
@@ -22,7 +22,7 @@ type LoginSettings = Pick<HostEntry, 'user' | 'port' | 'jump' | 'identity'>;
 /** How to reach the cluster of the one host that was named. */
 export type Discovery = {
   readonly hosts: readonly PlannedHost[];
-  /** The settings of the named host, which hosts get that have none in ssh_config. */
+  /** The login settings of the named host. Hosts without settings in ssh_config inherit them. */
   readonly inherited: LoginSettings;
   /** Plans the login to a host that is no peer yet. */
   readonly newHost: (address: string) => Promise<PlannedHost>;
@@ -39,37 +39,38 @@ const resolveHere = (name: string): Promise<readonly string[]> =>
 
 /** Returns the questions that discovery asks of ssh_config. `given`: what the command line says about every host. */
 const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) => {
-  const way = (host: string) => sshConfig.way({ ...given, host });
+  const resolvedLogin = (host: string) => sshConfig.way({ ...given, host });
   const settingsOf = (host: string): Readonly<Record<string, unknown>> => {
-    const { user, port, proxyJump, identity } = way(host) ?? {};
+    const { user, port, proxyJump, identity } = resolvedLogin(host) ?? {};
     return { user, port, jump: given.jump ?? proxyJump, identity };
   };
-  /** Returns the settings that a host has, and not every host. */
-  const ownSettings = (host: string): LoginSettings => {
-    const usual = settingsOf(ANY_HOST);
-    const isOwn = ([key, value]: [string, unknown]) =>
-      value !== undefined && JSON.stringify(value) !== JSON.stringify(usual[key]);
-    return Object.fromEntries(Object.entries(settingsOf(host)).filter(isOwn));
+  /** Returns the settings in which a host differs from `Host *`. */
+  const specificSettings = (host: string): LoginSettings => {
+    const sharedSettings = settingsOf(ANY_HOST);
+    const isSpecific = ([key, value]: [string, unknown]) =>
+      value !== undefined && JSON.stringify(value) !== JSON.stringify(sharedSettings[key]);
+    return Object.fromEntries(Object.entries(settingsOf(host)).filter(isSpecific));
   };
-  const hasOwnSettings = (host: string) => Object.keys(ownSettings(host)).length > 0;
-  const hasHostName = (host: string) => (way(host)?.host ?? host).toLowerCase() !== host.toLowerCase();
-  const hasProxyCommand = (host: string) => way(host)?.ssh.hasProxyCommand === true;
+  const hasSpecificSettings = (host: string) => Object.keys(specificSettings(host)).length > 0;
+  const hasHostName = (host: string) =>
+    (resolvedLogin(host)?.host ?? host).toLowerCase() !== host.toLowerCase();
+  const hasProxyCommand = (host: string) => resolvedLogin(host)?.ssh.hasProxyCommand === true;
   return {
     learn: (hosts: readonly string[]) =>
       sshConfig.learn([...hosts, ANY_HOST].map((host) => ({ ...given, host }))),
-    ownSettings,
-    hasOwnSettings,
+    specificSettings,
+    hasSpecificSettings,
     hasEntry: (host: string) =>
-      hasHostName(host) || hasOwnSettings(host) || (hasProxyCommand(host) && !hasProxyCommand(ANY_HOST)),
+      hasHostName(host) || hasSpecificSettings(host) || (hasProxyCommand(host) && !hasProxyCommand(ANY_HOST)),
     /** Whether this machine itself looks the name up. */
     isDirect: (host: string) =>
-      !hasHostName(host) && way(host)?.proxyJump === undefined && !hasProxyCommand(host),
+      !hasHostName(host) && resolvedLogin(host)?.proxyJump === undefined && !hasProxyCommand(host),
   };
 };
 
 /**
- * Returns the names by which ssh_config may know a peer. They come from the cluster, so only an entry of the
- * user's own makes one count.
+ * Returns the names by which ssh_config may know a peer. They come from the cluster, so a name is used only if the
+ * user's ssh_config has an entry for it.
  */
 const possibleAliases = ({ entry, nickname }: ListedPeer): readonly string[] => {
   const names = [nickname ?? entry, entry].flatMap((name) => [name, shortName(name)]);
@@ -94,20 +95,22 @@ export const planLogins = async (
   given: Omit<SshTarget, 'host'>,
   sshConfig: SshConfig,
 ): Promise<Discovery> => {
-  const { address: word, user, port } = named.peer;
+  const { address: typedHost, user, port } = named.peer;
   const ssh = sshConfigQueries(sshConfig, given);
   const peers = describeListedPeers(named, listed).filter(({ entry }) => isAddress(entry));
-  await ssh.learn([word, ...peers.flatMap((peer) => [peer.entry, ...possibleAliases(peer)])]);
-  const inherited = peers.some(({ entry }) => ssh.hasOwnSettings(entry)) ? {} : ssh.ownSettings(word);
-  const isSeparate = await hasSeparateLogin(named, listed);
+  await ssh.learn([typedHost, ...peers.flatMap((peer) => [peer.entry, ...possibleAliases(peer)])]);
+  const inherited = peers.some(({ entry }) => ssh.hasSpecificSettings(entry))
+    ? {}
+    : ssh.specificSettings(typedHost);
+  const hasSeparateLoginAddress = await hasSeparateLogin(named, listed);
 
   // To go through the named host, it becomes the last jump host.
-  const namedHop = `${user}@${formatHostPort({ host: word, port })}`;
+  const namedHop = `${user}@${formatHostPort({ host: typedHost, port })}`;
   const hasJump = given.jump !== undefined && given.jump !== 'none';
   const jump = hasJump ? `${given.jump},${namedHop}` : namedHop;
   const jumpRoutes = (address: string): readonly PlannedRoute[] => {
     if (!jumpSchema.safeParse(jump).success) return [];
-    return [{ kind: 'jump', through: listed.itself ?? word, entry: { address, ...inherited, jump } }];
+    return [{ kind: 'jump', through: listed.itself ?? typedHost, entry: { address, ...inherited, jump } }];
   };
 
   /**
@@ -115,9 +118,9 @@ export const planLogins = async (
    * address that they find.
    */
   const directEntry = async ({ entry: address, ip }: ListedPeer): Promise<HostEntry> => {
-    const isUnknown =
+    const resolvesOnlyOnPeers =
       ip !== null && isAddress(ip) && ssh.isDirect(address) && (await resolveHere(address)).length === 0;
-    return { address, ...(isUnknown && { host: ip }), ...inherited };
+    return { address, ...(resolvesOnlyOnPeers && { host: ip }), ...inherited };
   };
 
   const planPeer = async (peer: ListedPeer): Promise<PlannedHost> => {
@@ -125,13 +128,13 @@ export const planLogins = async (
     const entry = await directEntry(peer);
     const isLinked = name !== null;
     // On one network, a peer that has no link and doesn't answer is down. Further routes would only cost time.
-    if (ssh.hasEntry(address) || (!isSeparate && !isLinked)) return { entry };
+    if (ssh.hasEntry(address) || (!hasSeparateLoginAddress && !isLinked)) return { entry };
     const expected = { name, ip };
     const alias = possibleAliases(peer).find(ssh.hasEntry);
     const byAlias: PlannedRoute[] = alias
       ? [{ kind: 'ssh-config', expected, entry: { address, host: alias } }]
       : [];
-    if (!isSeparate)
+    if (!hasSeparateLoginAddress)
       return { entry, routes: [{ kind: 'direct', entry }, ...byAlias, ...jumpRoutes(address)] };
     // From here, a private address may lead nowhere, or to a machine on another network.
     const direct: PlannedRoute = { kind: 'direct', entry, expected, isUnlikely: true };
@@ -141,7 +144,7 @@ export const planLogins = async (
   const planMember = (address: string): PlannedHost | Promise<PlannedHost> => {
     const peer = peers.find(({ entry }) => entry === address);
     if (peer !== undefined) return planPeer(peer);
-    return { entry: { address, ...(address !== word && { host: word }), ...inherited } };
+    return { entry: { address, ...(address !== typedHost && { host: typedHost }), ...inherited } };
   };
 
   return {
@@ -149,11 +152,11 @@ export const planLogins = async (
     inherited,
     newHost: async (address) => {
       await ssh.learn([address]);
-      const entry = { address, ...(!ssh.hasOwnSettings(address) && inherited) };
-      const isNeighbour = named.lastReading?.facts.addresses?.some(({ subnet }) =>
+      const entry = { address, ...(!ssh.hasSpecificSettings(address) && inherited) };
+      const isInSameSubnet = named.lastReading?.facts.addresses?.some(({ subnet }) =>
         rangesOverlap(subnet, address),
       );
-      if (!isNeighbour || ssh.hasEntry(address)) return { entry };
+      if (!isInSameSubnet || ssh.hasEntry(address)) return { entry };
       return { entry, routes: [{ kind: 'direct', entry }, ...jumpRoutes(address)] };
     },
   };

@@ -59,16 +59,17 @@ const withDiscovery = (
   discover: NonNullable<Cluster['discover']>,
   adopt: (inventory: Inventory) => void,
 ) => {
-  let isDone = false;
+  let hasStartedDiscovery = false;
   return (peer: HostConfig): HostPoller => {
     const poller = pollerOf(peer);
-    if (isDone || peer.address !== named?.address) return poller;
+    if (hasStartedDiscovery || peer.address !== named?.address) return poller;
     return {
       ...poller,
       poll: async (onlyWatching) => {
         const result = await poller.poll(onlyWatching);
-        if (isDone || (result.kind === 'silent' && result.why.layer === 'ssh')) return result;
-        isDone = true;
+        const hasSshFailed = result.kind === 'silent' && result.why.layer === 'ssh';
+        if (hasStartedDiscovery || hasSshFailed) return result;
+        hasStartedDiscovery = true;
         const host = await pollHostOnce(peer, { ...poller, poll: async () => result });
         try {
           const inventory = await discover(host);
@@ -119,7 +120,7 @@ export const watchCluster = async (
   const connections = given ?? (await connect(inventory, questions));
   // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
   const isReal = clusterOptions !== null;
-  // The overview shows no timeline, and a snapshot has its own.
+  // The hosts' history is read only once a console opens: the overview shows no timeline, and a snapshot stores it.
   let needsHistory = false;
   const parts = {
     ...connections.parts,

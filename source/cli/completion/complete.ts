@@ -40,12 +40,12 @@ const readWords = (program: Command, words: readonly string[]): Typed => {
   const options = new Map<string, string>();
   for (const word of words.flatMap(splitAssignment)) {
     const option = command.options.find(({ short, long }) => [short, long].includes(word));
-    const next = command.commands.find((subcommand) =>
+    const namedSubcommand = command.commands.find((subcommand) =>
       [subcommand.name(), ...subcommand.aliases()].includes(word),
     );
     if (pendingOption) options.set(pendingOption.long ?? '', word);
     else if (option) options.set(option.long ?? '', '');
-    else if (next && args.length === 0) command = next;
+    else if (namedSubcommand && args.length === 0) command = namedSubcommand;
     else args.push(word);
     pendingOption = !pendingOption && option?.required ? option : undefined;
   }
@@ -90,11 +90,13 @@ const offerNames = (
   if (!command.options.some(({ long }) => long === '--cluster')) return [];
 
   const [verb = '', ...args] = isPlan ? typed.args : [command.name(), ...typed.args];
-  const canName = !options.has('--cluster') && !options.has('--peers');
-  const named = canName && names.includes(args[0] ?? '') ? args.shift() : undefined;
-  const cluster = named ?? options.get('--cluster') ?? defaultCluster;
+  const acceptsClusterWord = !options.has('--cluster') && !options.has('--peers');
+  const startsWithCluster = acceptsClusterWord && names.includes(args[0] ?? '');
+  const typedCluster = startsWithCluster ? args.shift() : undefined;
+  const cluster = typedCluster ?? options.get('--cluster') ?? defaultCluster;
   const isAll = verb === 'status' && options.has('--all');
-  const clusters = canName && named === undefined && args.length === 0 && !isAll ? names : [];
+  const mayClusterFollow = acceptsClusterWord && typedCluster === undefined && args.length === 0 && !isAll;
+  const clusters = mayClusterFollow ? names : [];
   if (parent === 'history') {
     const logs = selectLogs(local.logs(), { cluster, demo: options.has('--demo') });
     return args.length === 0 && logs.length > 0 ? [LAST_CHANGE, ...logs.map(({ run }) => run)] : [];

@@ -35,13 +35,16 @@ const openSeveral = async (
 ) => {
   const { openOverview } = await import('./open-overview.ts');
   const load = async (entry: ConfigEntry) => {
-    const own = { ...options, cluster: entry.name };
-    return { cluster: await clusterFromEntry(config.path, entry, own), clusterOptions: resumeOptions(own) };
+    const entryOptions = { ...options, cluster: entry.name };
+    return {
+      cluster: await clusterFromEntry(config.path, entry, entryOptions),
+      clusterOptions: resumeOptions(entryOptions),
+    };
   };
   return openOverview(config, terminal, load, first);
 };
 
-/** A word that is no command, and the commands that are like it. */
+/** A word that isn't a command. `similar` lists the commands that resemble it, and is empty if none does. */
 type UnknownWord = CommonOptions & { readonly word: string; readonly similar: string };
 
 /**

@@ -34,23 +34,23 @@ type ExitState = {
  * returns the current state of both for `buildExitSummary`.
  */
 export const trackLastChange = (service: ChangeService) => {
-  let last: ActiveChange | null = null;
+  let lastChange: ActiveChange | null = null;
   let lock: ObservedLock | undefined;
-  let pending = 0;
+  let pendingOperations = 0;
   let differences: ExitState['differences'];
   const track = async <T>(work: Promise<T>): Promise<T> => {
-    pending += 1;
+    pendingOperations += 1;
     return work.finally(() => {
-      pending -= 1;
+      pendingOperations -= 1;
     });
   };
   const start = async (answer: ReturnType<ChangeService['begin']>) => {
     const started = await track(answer);
     differences = started.ok ? undefined : started.differences;
     if (started.ok) {
-      last = started.maintenance;
+      lastChange = started.maintenance;
       lock = undefined;
-      void track(last.ended);
+      void track(lastChange.ended);
     }
     return started;
   };
@@ -58,9 +58,9 @@ export const trackLastChange = (service: ChangeService) => {
     service: {
       ...service,
       lock: async () => {
-        const during = last;
+        const changeAtStart = lastChange;
         const view = await service.lock();
-        if (last === during) lock = view;
+        if (lastChange === changeAtStart) lock = view;
         return view;
       },
       begin: (...args) => start(service.begin(...args)),
@@ -69,16 +69,18 @@ export const trackLastChange = (service: ChangeService) => {
         const answer = await track(service.breakLock(...args));
         // Without a lock there is nothing to resume.
         if (answer.ok) {
-          last = null;
+          lastChange = null;
           lock = undefined;
         }
         return answer;
       },
     } satisfies ChangeService,
     left: (): ExitState => {
-      const model = last?.snapshot() ?? null;
+      const model = lastChange?.snapshot() ?? null;
       const isRunning = model !== null && model.run.ended === null;
-      return { model, lock, differences, isLocking: pending > (isRunning ? 1 : 0) };
+      // A running change counts as one pending operation. Any further one takes or releases the lock.
+      const isLocking = pendingOperations > (isRunning ? 1 : 0);
+      return { model, lock, differences, isLocking };
     },
   };
 };

@@ -39,12 +39,13 @@ export const openOverview = async (
   const watch = (loaded: Loaded) => watchCluster(loaded.cluster, loaded);
   const watched = new Map<string, WatchedCluster>();
   if (first) watched.set(first.cluster.inventory.cluster, await watch(first));
-  let isOver = false;
+  let hasQuit = false;
+  /** Starts to watch a cluster. Resolves with the error message if it can't be loaded. */
   const start = async (entry: ConfigEntry): Promise<WatchedCluster | string> => {
     try {
       const cluster = watched.get(entry.name) ?? (await watch(await load(entry)));
       watched.set(entry.name, cluster);
-      if (isOver) await cluster.session.stop();
+      if (hasQuit) await cluster.session.stop();
       return cluster;
     } catch (error) {
       if (!(error instanceof UsageProblem)) throw error;
@@ -71,7 +72,7 @@ export const openOverview = async (
     },
     report: () => reportChanges(watched),
     stop: () => {
-      isOver = true;
+      hasQuit = true;
       return Promise.all([...watched.values()].map(({ session }) => session.stop()));
     },
   });

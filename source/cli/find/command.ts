@@ -31,20 +31,20 @@ export const findCommand = ({ program, start }: CommandLine): void => {
 
 const findPage = (view: ClusterView, search: ContainerSearch): readonly string[] => {
   const { query, matches, isExact, unknown } = search;
-  const gaps = describeSearchNotes(view, search);
-  const peers = view.peers.flatMap(({ id, nickname }) =>
-    id === query || nickname === query ? `${nameWithAddress(view, id)} is a peer.` : [],
-  );
+  const searchNotes = describeSearchNotes(view, search);
+  const peerNotes = view.peers
+    .filter(({ id, nickname }) => id === query || nickname === query)
+    .map(({ id }) => `${nameWithAddress(view, id)} is a peer.`);
   if (matches.length === 0) {
     const container = unknown.length > 0 ? 'known container' : 'container';
-    return [`No ${container} matches "${query}".`, ...peers, ...gaps];
+    return [`No ${container} matches "${query}".`, ...peerNotes, ...searchNotes];
   }
   const rows = matches.map(({ host, container }) => {
     const { name, addresses, attached, dnsNames } = describeContainerRow(container);
     return [nameWithAddress(view, host), name, container.id, addresses, attached, dnsNames];
   });
   const table = formatTable([['HOST', 'CONTAINER', 'ID', 'ADDRESS', 'ATTACHED', 'DNS NAMES'], ...rows]);
-  const notes = isExact ? gaps : [`No container matches "${query}" exactly.`, ...gaps];
+  const notes = isExact ? searchNotes : [`No container matches "${query}" exactly.`, ...searchNotes];
   return notes.length === 0 ? table : [...table, '', ...notes];
 };
 
@@ -62,8 +62,9 @@ const runFind = async (given: Options & { readonly words: readonly string[] }): 
       `find takes one query, and before it at most a cluster of the config. Leave out ${clean(more.join(' '), 100)}.`,
     );
   const { json, snapshot } = options;
-  if (typed === undefined && !json && snapshot === undefined && isClusterName('find', options))
-    return openCluster({ ...options, cluster: 'find' });
+  const meansClusterNamedFind =
+    typed === undefined && !json && snapshot === undefined && isClusterName('find', options);
+  if (meansClusterNamedFind) return openCluster({ ...options, cluster: 'find' });
   const query = clean(typed ?? '', 300).trim();
   if (query === '')
     throw new UsageProblem(

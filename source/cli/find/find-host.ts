@@ -23,11 +23,12 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
   const { hosts } = inventory;
   const quoted = JSON.stringify(word);
   const found = hostsNamed(word, hosts, view);
-  const [only, other] = found;
+  const [match, secondMatch] = found;
   const list = (some: readonly HostConfig[]) =>
     some.map(({ address }) => nameWithAddress(view, address)).join(', ');
-  if (other) throw new UsageProblem(`${quoted} is more than one host: ${list(found)}. Use the address.`);
-  if (only) return only;
+  if (secondMatch)
+    throw new UsageProblem(`${quoted} is more than one host: ${list(found)}. Use the address.`);
+  if (match) return match;
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
   if (ownersNamed(word, view).length > 0 && nameless.length > 0)
     throw new UsageProblem(
@@ -54,19 +55,19 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
  * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
  */
 export const resolveTarget = (kind: ChangeKind, word: string, inventory: Inventory, view: ClusterView) => {
-  const old = findOldNames(view).filter(
+  const oldNames = findOldNames(view).filter(
     ({ name, nickname, isSure }) =>
       targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
   );
   // A host of that name wins, unless the word is certainly an old peer name.
-  const isOldName = old.some(({ name, isSure }) => isSure && name === word);
+  const isOldName = oldNames.some(({ name, isSure }) => isSure && name === word);
   const isHost = !isOldName && hostsNamed(word, inventory.hosts, view).length > 0;
-  const [first] = old;
+  const [first] = oldNames;
   if (isHost || first === undefined) return resolveHost(word, inventory, view).address;
-  if (old.length > 1)
-    throw new UsageProblem(
-      `${JSON.stringify(word)} had several peer names: ${old.map(({ name }) => name).join(', ')}. Use one of them.`,
-    );
+  if (oldNames.length > 1) {
+    const names = oldNames.map(({ name }) => name).join(', ');
+    throw new UsageProblem(`${JSON.stringify(word)} had several peer names: ${names}. Use one of them.`);
+  }
   return first.name;
 };
 
@@ -121,7 +122,7 @@ export const findHostsForConsole = async (
     const hosts = resolveHosts(kind, words, inventory, view);
     const chosen = chooseKind(kind, hosts, view);
     const why = impossibleReason(chosen, hosts.target, { inventory, view }, hosts.newHosts);
-    // Half of a change may make it look impossible. The console then shows the lock.
+    // A half-done change may make it look impossible. The console then shows the lock.
     if (why !== null && !(await isLocked(view, read))) throw new UsageProblem(why);
     return hosts;
   };

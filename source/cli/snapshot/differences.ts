@@ -43,12 +43,12 @@ const findingsOnlyIn = (view: ClusterView, other: ClusterView): readonly string[
 /** Describes how the peers and findings of `after` differ from `before`, as indented lines. */
 export const describeDifferences = (before: ClusterView, after: ClusterView): readonly string[] => {
   const peerDifferences = (id: string): readonly string[] => {
-    const was = comparedFacts(before, id);
-    const is = comparedFacts(after, id);
-    if (!was || !is) return [`${id}: ${is ? 'a new peer' : 'no longer a peer'}`];
-    return Object.keys(was)
-      .filter((key) => was[key] !== is[key])
-      .map((key) => `${id}: ${key} ${is[key] ?? 'unknown'} (was ${was[key] ?? 'unknown'})`);
+    const oldFacts = comparedFacts(before, id);
+    const newFacts = comparedFacts(after, id);
+    if (!oldFacts || !newFacts) return [`${id}: ${newFacts ? 'a new peer' : 'no longer a peer'}`];
+    return Object.keys(oldFacts)
+      .filter((key) => oldFacts[key] !== newFacts[key])
+      .map((key) => `${id}: ${key} ${newFacts[key] ?? 'unknown'} (was ${oldFacts[key] ?? 'unknown'})`);
   };
   const ids = new Set([...before.peers, ...after.peers].map(({ id }) => id));
   return [

@@ -33,26 +33,27 @@ export const startRehearsal = async (
     speed,
     interval,
   });
-  const practice = await loadCluster({ config: demo.configFile, color: false, isDemo: true }).catch(
+  const simulated = await loadCluster({ config: demo.configFile, color: false, isDemo: true }).catch(
     async (error: unknown) => {
       await demo.stop();
       throw error;
     },
   );
   const inventory: Inventory = {
-    ...practice.inventory,
+    ...simulated.inventory,
     cluster: real.cluster,
-    hosts: practice.inventory.hosts.map((host) => {
+    hosts: simulated.inventory.hosts.map((host) => {
       const reading = allHosts(real).find(({ peer }) => peer.address === host.address)?.reading;
+      // The copy of a host that couldn't be read reports the same problem when it refuses SSH.
       return reading?.kind === 'none' ? { ...host, refusedAs: reading.why } : host;
     }),
     color: 'magenta',
     copy: { kind: 'rehearsal' },
   };
   const cluster: Cluster = {
-    ...practice,
+    ...simulated,
     inventory,
-    // Any other address would be a real one.
+    // Both must keep SSH on the demo's servers: resolving a new address would lead to a real host.
     movedHost: async (change) => {
       const old = requireHost(inventory.hosts, change.from);
       return { ...old, address: change.to };

@@ -116,16 +116,17 @@ export const rehearsalSummary = (
  * console on it.
  */
 const runRehearseCommand = async ({ from, ...options }: Options): Promise<number> => {
-  const given = from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
+  const fromFile =
+    from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
   const instead = `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`;
   const terminal = requireTerminal(options, 'rehearse', instead);
-  const named = given ? typedOptions(options) : withNamedTarget(from, options);
-  const snapshot = given?.snapshot ?? (await takeSnapshot(named));
+  const clusterOptions = fromFile ? typedOptions(options) : withNamedTarget(from, options);
+  const snapshot = fromFile?.snapshot ?? (await takeSnapshot(clusterOptions));
   refuseUnusableSnapshot(snapshot, options.spare ?? [], from);
-  const file = given?.file ?? saveTemporarySnapshot(snapshot);
-  const stored = replaySnapshot(snapshot);
-  const real = await withPoll(stored, (view) => view);
-  const lock = await readLock(stored.parts.inventory, real, stored.read);
+  const file = fromFile?.file ?? saveTemporarySnapshot(snapshot);
+  const replay = replaySnapshot(snapshot);
+  const real = await withPoll(replay, (view) => view);
+  const lock = await readLock(replay.parts.inventory, real, replay.read);
 
   print(`Building a copy of ${real.cluster}.`);
   const [{ startRehearsal }, { openConsole }] = await Promise.all([
@@ -153,7 +154,7 @@ const runRehearseCommand = async ({ from, ...options }: Options): Promise<number
       onLeave: () => {
         const folder = journalFolder();
         const logs = listJournals(folder).map((run) => loadJournal(folder, run)?.entries ?? []);
-        print(...wrapForTerminal(rehearsalSummary(logs, file, named)));
+        print(...wrapForTerminal(rehearsalSummary(logs, file, clusterOptions)));
         return demo.stop();
       },
     });

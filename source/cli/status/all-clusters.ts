@@ -47,9 +47,9 @@ const checkCluster = async (path: string, entry: ConfigEntry, options: CommonOpt
  */
 const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Promise<readonly Checked[]> => {
   const { path, entries } = requireClusters(options);
-  const open = new Set(entries.map(({ name }) => name));
+  const pendingNames = new Set(entries.map(({ name }) => name));
   const checks = entries.map((entry) => {
-    const check = checkCluster(path, entry, options).finally(() => open.delete(entry.name));
+    const check = checkCluster(path, entry, options).finally(() => pendingNames.delete(entry.name));
     if (timeLimit === undefined) return check;
     return withinTimeLimit(timeLimit, check, {
       summary: summarizeTimeout(entry.name, timeLimit),
@@ -57,10 +57,10 @@ const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Pro
     });
   });
   const printResult = ({ summary: { name, headline } }: Checked) => {
-    if (open.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
+    if (pendingNames.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
   };
   const cancel = systemClock.after(noticeTime, () => {
-    printWaitNotice(`Still checking ${clean([...open].join(', '))}.`);
+    printWaitNotice(`Still checking ${clean([...pendingNames].join(', '))}.`);
     for (const check of checks) check.then(printResult, () => {});
   });
   return (await Promise.all(checks).finally(cancel)).sort((a, b) => worstFirst(a.summary, b.summary));
@@ -71,14 +71,16 @@ const problemLines = (checked: Checked): readonly string[] =>
   isKnownVerdict(verdictOf(checked)) ? [] : checked.summary.details.map(({ text }) => text);
 
 const problemReport = (all: readonly Checked[]): readonly string[] =>
-  all.flatMap((one) => {
-    const lines = problemLines(one).map((text) => `  ${text}`);
-    return lines.length > 0 ? [`${clean(one.summary.name, 100)}:`, ...lines] : [];
+  all.flatMap((checked) => {
+    const lines = problemLines(checked).map((text) => `  ${text}`);
+    return lines.length > 0 ? [`${clean(checked.summary.name, 100)}:`, ...lines] : [];
   });
 
 const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly string[] => {
   const problems = problemReport(all);
-  const worst = all.find((one) => isKnownVerdict(verdictOf(one)) && one.summary.headline.tone !== 'good');
+  const worst = all.find(
+    (checked) => isKnownVerdict(verdictOf(checked)) && checked.summary.headline.tone !== 'good',
+  );
   const rows = all.map(({ summary: { name, ready, lock, headline } }) => [
     clean(name, 100),
     ready ?? '?',
@@ -97,13 +99,13 @@ const allDocument = (all: readonly Checked[], exitCode: number): StatusAllDocume
   schema: 1,
   at: new Date(systemClock.wall()).toISOString(),
   exitCode,
-  clusters: all.map((one) => ({
-    cluster: one.status?.view.cluster ?? clean(one.summary.name, 100),
-    verdict: verdictOf(one),
-    exitCode: verdictExitCodes[verdictOf(one)],
-    summary: one.summary.headline.text,
-    problem: problemLines(one).join('\n') || null,
-    status: one.status && toDocument(one.status),
+  clusters: all.map((checked) => ({
+    cluster: checked.status?.view.cluster ?? clean(checked.summary.name, 100),
+    verdict: verdictOf(checked),
+    exitCode: verdictExitCodes[verdictOf(checked)],
+    summary: checked.summary.headline.text,
+    problem: problemLines(checked).join('\n') || null,
+    status: checked.status && toDocument(checked.status),
   })),
 });
 
@@ -118,7 +120,8 @@ export const printAllClusters = async (
     const clusters = all.map(({ summary, status }) => ({ summary, view: status?.view }));
     return printPluginResult(checkResult(clusters, { isAll: true }));
   }
-  const code = verdictExitCodes[all.map(verdictOf)[0] ?? 'bad-config'];
+  const worstVerdict = all.map(verdictOf)[0] ?? 'bad-config';
+  const code = verdictExitCodes[worstVerdict];
   if (format === 'text') print(...overviewPage(all, options));
   else if (format === 'json') print(JSON.stringify(allDocument(all, code), null, 2));
   else {

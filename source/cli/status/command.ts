@@ -89,7 +89,8 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
 /** Throws UsageProblem for options that contradict each other. Commander can't: some may stand before the command. */
 const refuseContradictions = (options: Options): void => {
   const { all, watch, format, target, cluster, peers, snapshot } = typedOptions(options);
-  if (all && (target ?? cluster ?? peers ?? snapshot) !== undefined)
+  const namesOneCluster = (target ?? cluster ?? peers ?? snapshot) !== undefined;
+  if (all && namesOneCluster)
     throw new UsageProblem(
       '--all is for all clusters of the config. Name either one cluster or --all, not both.',
     );
@@ -145,14 +146,15 @@ const runStatus = async (given: Options): Promise<number> => {
   if (given.all) return printAllClusters(typedOptions(given), format);
   if (snapshot !== undefined) return printStatus(replaySnapshot(loadSnapshot(snapshot)), format);
   const inventory = await loadInventory(given);
-  const isWatch =
-    given.watch ?? (!once && !given.traffic && format === 'text' && process.stdout.isTTY === true);
+  const watchesByDefault = !once && !given.traffic && format === 'text' && process.stdout.isTTY === true;
+  const isWatch = given.watch ?? watchesByDefault;
   if (!isWatch) return printStatus(await connect(inventory), format, given.traffic);
   if (given.watch === undefined) process.stderr.write(WATCHING);
   const stopped = untilStopped();
-  return withSession(inventory, (session, { read }) =>
-    stopped.finally(watchStatus(session, read, format === 'json')),
-  );
+  return withSession(inventory, (session, { read }) => {
+    const stopWatching = watchStatus(session, read, format === 'json');
+    return stopped.finally(stopWatching);
+  });
 };
 
 /**
@@ -161,10 +163,11 @@ const runStatus = async (given: Options): Promise<number> => {
  * printed.
  */
 const createEarlyPrinter = () => {
-  let due = systemClock.now() + (process.stderr.isTTY ? 0 : 5_000);
+  const due = systemClock.now() + (process.stderr.isTTY ? 0 : 5_000);
+  let hasPrinted = false;
   return (view: ClusterView): void => {
-    if (view.at < due) return;
-    due = Number.POSITIVE_INFINITY;
+    if (hasPrinted || view.at < due) return;
+    hasPrinted = true;
     process.stderr.write(`${earlyStatusLines(view).join('\n')}\n\n`);
   };
 };
@@ -206,7 +209,7 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
   let lockReadAt = Number.NEGATIVE_INFINITY;
   let lastTraffic: TrafficTest | null = null;
   let printedAt: number | null = null;
-  let lastEvent = 0;
+  let lastEventAt = 0;
   const describeLock = (view: LockView) => lockLine(view, viewNames(session.snapshot().view));
   const onLockRead = (next: LockView): void => {
     if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
@@ -234,11 +237,12 @@ const watchStatus = (session: Session, read: Connections['read'], asJson: boolea
     if (asJson) print(JSON.stringify(toDocument(status)));
     else if (printedAt === null) print(...statusPage(status, process.stdout.columns));
     else {
-      const newEvents = events.filter((event) => event.at > lastEvent);
+      // The session lists its events newest first.
+      const newEvents = events.filter((event) => event.at > lastEventAt);
       print(...newEvents.map(eventText).reverse());
     }
     printedAt = now;
-    lastEvent = events[0]?.at ?? lastEvent;
+    lastEventAt = events[0]?.at ?? lastEventAt;
   };
   return session.subscribe(update);
 };

@@ -60,20 +60,20 @@ type CheckedCluster = {
   readonly isUnproved?: boolean;
 };
 
-/** Returns the plugin's state and text for one cluster. `known` is its view, if its peers have answered. */
+/** Returns the plugin's state and text for one cluster. `answeredView` is its view, if its peers have answered. */
 const judge = ({
   summary,
   view,
   isUnproved,
-}: CheckedCluster): { state: PluginState; text: string; known?: ClusterView } => {
+}: CheckedCluster): { state: PluginState; text: string; answeredView?: ClusterView } => {
   const { name, verdict, headline, ready, lock, details } = summary;
   if (verdict === null || !isKnownVerdict(verdict))
     return { state: 'UNKNOWN', text: `${name}: ${headline.text}. ${details[0]?.text ?? ''}`.trimEnd() };
   const lockNote = lock?.tone === 'critical' ? `, lock ${lock.text}` : '';
-  const result = (state: PluginState, news = headline.text) => ({
+  const result = (state: PluginState, description = headline.text) => ({
     state,
-    text: `${name}: ${news}, ${ready} peers ready${lockNote}`,
-    known: view,
+    text: `${name}: ${description}, ${ready} peers ready${lockNote}`,
+    answeredView: view,
   });
   if (verdict === 'healthy' && isUnproved) return result('UNKNOWN', 'some traffic could not be tested');
   if (verdict === 'healthy') return result('OK');
@@ -87,14 +87,14 @@ const judge = ({
  */
 export const checkResult = (clusters: readonly CheckedCluster[], { isAll = false } = {}): PluginResult => {
   const rank = ({ state }: { state: PluginState }) => Object.keys(pluginExitCodes).indexOf(state);
-  const all = clusters.map(judge).sort((a, b) => rank(a) - rank(b));
-  const faults = all.filter(({ state }) => state !== 'OK').map(({ text }) => text);
+  const judged = clusters.map(judge).sort((a, b) => rank(a) - rank(b));
+  const faults = judged.filter(({ state }) => state !== 'OK').map(({ text }) => text);
   const texts = isAll
-    ? [`${all.length - faults.length} of ${all.length} clusters healthy`, ...faults]
-    : all.map(({ text }) => text);
-  const views = all.flatMap(({ known }) => known ?? []);
+    ? [`${judged.length - faults.length} of ${judged.length} clusters healthy`, ...faults]
+    : judged.map(({ text }) => text);
+  const views = judged.flatMap(({ answeredView }) => answeredView ?? []);
   const data = views.flatMap((view) => performanceData(view, isAll ? view.cluster : ''));
-  return pluginResult(all[0]?.state ?? 'UNKNOWN', texts.join('; '), data);
+  return pluginResult(judged[0]?.state ?? 'UNKNOWN', texts.join('; '), data);
 };
 
 /** Prints the result of a monitoring plugin, and returns its exit code. */

@@ -44,8 +44,8 @@ export const runningAdd = (lock: LockView): RunningChange | null => {
 /** Returns the view with what findings must know of the change that holds the lock. */
 export const withRunningChange = (view: ClusterView, lock: LockView): ClusterView => {
   const change = changeUnderLock(lock);
-  const writesLists = change?.effect === 'adds' || change?.effect === 'removes';
-  return { ...view, change: runningAdd(lock), relistedHosts: writesLists ? changedHosts(change) : [] };
+  const rewritesPeerLists = change?.effect === 'adds' || change?.effect === 'removes';
+  return { ...view, change: runningAdd(lock), relistedHosts: rewritesPeerLists ? changedHosts(change) : [] };
 };
 
 /** Throws UsageProblem if this cluster may not be tested. */

@@ -42,31 +42,31 @@ export class HostFiles {
   }
 
   /** Returns where a path of the simulated host is on this machine. One that is below the root already stays. */
-  path(place: string): string {
-    return place.startsWith(this.root) ? place : join(this.root, place);
+  path(hostPath: string): string {
+    return hostPath.startsWith(this.root) ? hostPath : join(this.root, hostPath);
   }
 
   /** Returns the text of a file, or null if it is missing or unreadable. */
-  read(place: string): string | null {
+  read(hostPath: string): string | null {
     try {
-      return readFileSync(this.path(place), 'utf8');
+      return readFileSync(this.path(hostPath), 'utf8');
     } catch {
       return null;
     }
   }
 
-  has(place: string): boolean {
-    return existsSync(this.path(place));
+  has(hostPath: string): boolean {
+    return existsSync(this.path(hostPath));
   }
 
   /** Returns the sorted names in a folder; none if it is missing. */
-  list(place: string): readonly string[] {
-    return this.has(place) ? readdirSync(this.path(place)).sort() : [];
+  list(hostPath: string): readonly string[] {
+    return this.has(hostPath) ? readdirSync(this.path(hostPath)).sort() : [];
   }
 
   /** Replaces the file, so a read-only one needs no root. The mode holds whatever the umask is. */
-  write(place: string, text: string, mode = 0o644): void {
-    const path = this.path(place);
+  write(hostPath: string, text: string, mode = 0o644): void {
+    const path = this.path(hostPath);
     mkdirSync(dirname(path), { recursive: true });
     const draft = `${path}.draft`;
     writeFileSync(draft, text);
@@ -74,18 +74,18 @@ export class HostFiles {
     renameSync(draft, path);
   }
 
-  remove(place: string): void {
-    rmSync(this.path(place), { recursive: true, force: true });
+  remove(hostPath: string): void {
+    rmSync(this.path(hostPath), { recursive: true, force: true });
   }
 
   /** Creates a folder with its parents. */
-  folder(place: string, mode = 0o755): void {
-    mkdirSync(this.path(place), { recursive: true, mode });
+  folder(hostPath: string, mode = 0o755): void {
+    mkdirSync(this.path(hostPath), { recursive: true, mode });
   }
 
   /** Creates or replaces a symlink. */
-  link(place: string, to: string): void {
-    const path = this.path(place);
+  link(hostPath: string, to: string): void {
+    const path = this.path(hostPath);
     mkdirSync(dirname(path), { recursive: true });
     rmSync(path, { force: true });
     symlinkSync(to, path);

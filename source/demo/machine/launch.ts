@@ -31,17 +31,18 @@ export const readUnit = (files: HostFiles, name: string, hostname: string): Unit
   const dropIns = [UNIT_FOLDER, 'run/systemd/system'].flatMap((folder) =>
     files
       .list(`${folder}/${name}.d`)
-      .flatMap((file) => (file.endsWith('.conf') ? `${folder}/${name}.d/${file}` : [])),
+      .filter((file) => file.endsWith('.conf'))
+      .map((file) => `${folder}/${name}.d/${file}`),
   );
-  const texts = [path, ...dropIns].map((place) => files.read(place) ?? '');
+  const texts = [path, ...dropIns].map((file) => files.read(file) ?? '');
   return {
     name,
     path: files.path(path),
-    dropIns: dropIns.map((place) => files.path(place)),
+    dropIns: dropIns.map((file) => files.path(file)),
     directives: effectiveDirectives(texts.flatMap((text) => parseDirectives(text, path))),
-    environmentFiles: parseEnvironmentPaths(texts.join('\n'), name, hostname).map((one) => ({
-      ...one,
-      path: files.path(one.path),
+    environmentFiles: parseEnvironmentPaths(texts.join('\n'), name, hostname).map((file) => ({
+      ...file,
+      path: files.path(file.path),
     })),
   };
 };
@@ -54,7 +55,7 @@ export const weaveUnitName = (files: HostFiles): string =>
 
 /** Returns the last value of a key such as `Restart` in a unit, or null if it has none. */
 export const unitValue = (unit: Unit | null, key: string): string | null =>
-  unit?.directives.findLast((one) => one.key === key)?.value ?? null;
+  unit?.directives.findLast((directive) => directive.key === key)?.value ?? null;
 
 /**
  * Expands variables and `%H` in the words of a command line. `$NAME` becomes one word for each word of its value,
@@ -79,22 +80,22 @@ export const parseWeaverOptions = (
   args: readonly string[],
   environment: ReadonlyMap<string, string> = new Map(),
 ): LaunchOptions => {
-  const all = parseArguments(args.map((text) => ({ text })));
-  const value = (name: string) => all.findLast(({ option }) => option === name)?.value ?? null;
-  const isForRouter = ({ option }: (typeof all)[number]) =>
+  const parsed = parseArguments(args.map((text) => ({ text })));
+  const value = (name: string) => parsed.findLast(({ option }) => option === name)?.value ?? null;
+  const isForRouter = ({ option }: (typeof parsed)[number]) =>
     !['password', 'ipalloc-range', 'no-restart', 'port'].includes(option ?? '');
   const variables = Object.fromEntries([...environment].filter(([name]) => name !== 'WEAVE_PASSWORD'));
   const port = value('port');
   if (port !== null) variables.WEAVE_PORT = port;
   return {
-    peers: all.flatMap((one) => (one.option === null ? one.value : [])),
+    peers: parsed.flatMap((argument) => (argument.option === null ? argument.value : [])),
     name: value('name'),
     nickname: value('nickname'),
     password: (value('password') ?? environment.get('WEAVE_PASSWORD')) || null,
     range: value('ipalloc-range') ?? '10.32.0.0/12',
     mtu: Number(value('mtu') ?? environment.get('WEAVE_MTU')) || undefined,
     restarts: value('no-restart') === null,
-    typed: all.filter(isForRouter).flatMap(({ words }) => words.map(({ text }) => text)),
+    typed: parsed.filter(isForRouter).flatMap(({ words }) => words.map(({ text }) => text)),
     variables,
   };
 };
@@ -108,7 +109,8 @@ const expandWildcard = (files: HostFiles, pattern: string): readonly string[] =>
   const folder = pattern.replace(/\/[^/]*$/, '');
   return files
     .list(folder)
-    .flatMap((name) => (name.startsWith('.') ? [] : `${folder}/${name}`))
+    .filter((name) => !name.startsWith('.'))
+    .map((name) => `${folder}/${name}`)
     .filter((path) => matchesFilePattern(pattern, path));
 };
 
@@ -117,14 +119,14 @@ const expandWildcard = (files: HostFiles, pattern: string): readonly string[] =>
  * Null if it has no `weave launch` line, or a required file is missing.
  */
 export const unitLaunchOptions = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
-  const assigned = unit.directives.flatMap(({ key, value }) =>
+  const assignments = unit.directives.flatMap(({ key, value }) =>
     key === 'Environment' ? splitUnitWords(value) : [],
   );
   const variables = new Map(
-    assigned.map(({ text }) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=/, '')]),
+    assignments.map(({ text }) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=/, '')]),
   );
   for (const { path, optional } of unit.environmentFiles) {
-    const texts = expandWildcard(files, path).flatMap((one) => files.read(one) ?? []);
+    const texts = expandWildcard(files, path).flatMap((file) => files.read(file) ?? []);
     if (texts.length === 0 && !optional) return null;
     for (const { name, value } of texts.flatMap((text) => parseEnvironmentFile(text).entries))
       variables.set(name, value);

@@ -103,7 +103,7 @@ export class Machine {
   }
 
   /** Whether the unit stays active without a process, and so doesn't notice when weave ends. */
-  get #remains(): boolean {
+  get #remainsAfterExit(): boolean {
     return /^(?:yes|true)$/.test(unitValue(this.readUnit(), 'RemainAfterExit') ?? '');
   }
 
@@ -111,17 +111,17 @@ export class Machine {
     appendToJournal(this.host, this.world.now, text, from);
   }
 
-  /** Runs the `weave launch` line of the unit. Returns an error message if it fails. */
+  /** Runs the `weave launch` line of the unit. Returns null on success, else an error message, maybe empty. */
   async #launch(): Promise<string | null> {
     const { world, host } = this;
     const unit = this.readUnit();
-    const runs = (verb: string) => findWeaveCalls(unit?.directives ?? [], verb).length > 0;
-    // It only attaches to a weave that runs.
-    if (!runs('launch') && runningWeaver(host) !== null) return null;
+    const callsWeave = (verb: string) => findWeaveCalls(unit?.directives ?? [], verb).length > 0;
+    // A unit without a launch line only attaches to the running weave.
+    if (!callsWeave('launch') && runningWeaver(host) !== null) return null;
     const options = unit && unitLaunchOptions(this.files, unit, host.name);
     if (options === null) return 'Failed to load environment files';
     await this.sleep(700);
-    if (host.up && runs('reset')) {
+    if (host.up && callsWeave('reset')) {
       world.exit(host.id, 0);
       world.wipe(host.id);
     }
@@ -130,11 +130,11 @@ export class Machine {
     if (host.weaver !== null && isFork(host.weaver.version) !== isFork(this.scriptVersion))
       return "Found another container named 'weave'. Aborting.";
     const weaver = world.launch(host.id, options, this.scriptVersion);
-    const unknown = options.peers.find(
+    const unresolvablePeer = options.peers.find(
       (peer) => world.resolve(peer) === null && !/^[\d.]+(:\d+)?$/.test(peer),
     );
-    if (unknown !== undefined) {
-      world.log(weaver, `lookup ${unknown} on 10.255.255.53:53: no such host`, 'FATA');
+    if (unresolvablePeer !== undefined) {
+      world.log(weaver, `lookup ${unresolvablePeer} on 10.255.255.53:53: no such host`, 'FATA');
       world.exit(host.id, 1);
       await this.sleep(2000);
       return 'The weave container has died. Consult the container logs for further details.';
@@ -160,7 +160,7 @@ export class Machine {
     }
     const isAttached = /\b(?:attach|logs|wait)\b/.test(unitValue(this.readUnit(), 'ExecStart') ?? '');
     if (isAttached) this.unit = { ...INACTIVE, active: 'active', sub: 'running' };
-    else if (this.#remains) this.unit = { ...INACTIVE, active: 'active', sub: 'exited' };
+    else if (this.#remainsAfterExit) this.unit = { ...INACTIVE, active: 'active', sub: 'exited' };
     else this.unit = INACTIVE;
     this.#log('Started weave.service - Weave Network.');
     return true;
@@ -225,7 +225,7 @@ export class Machine {
     const running = runningWeaver(host) !== null;
     const ended = this.#wasRunning && !running;
     this.#wasRunning = running;
-    if (!ended || this.unit.active !== 'active' || this.#remains) return;
+    if (!ended || this.unit.active !== 'active' || this.#remainsAfterExit) return;
     const code = host.weaver?.exitCode ?? 0;
     if (code === 0) this.#succeed();
     else this.#fail('Main', code);

@@ -43,13 +43,13 @@ export class ProcFiles {
     this.#set('sys/net/netfilter/nf_conntrack_count', String(path.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(path.conntrack.max));
     // Docker itself tells the addresses of the plugin's containers.
-    const now = new Map<number, string>();
+    const processes = new Map<number, string>();
     for (const container of containers)
       if (container.pid !== null && container.method !== 'plugin')
-        now.set(container.pid, processText(container));
-    for (const pid of this.#processes.keys()) if (!now.has(pid)) this.#files.remove(`proc/${pid}`);
-    for (const [pid, text] of now) if (this.#processes.get(pid) !== text) this.#writeProcess(pid, text);
-    this.#processes = now;
+        processes.set(container.pid, processText(container));
+    for (const pid of this.#processes.keys()) if (!processes.has(pid)) this.#files.remove(`proc/${pid}`);
+    for (const [pid, text] of processes) if (this.#processes.get(pid) !== text) this.#writeProcess(pid, text);
+    this.#processes = processes;
   }
 
   #set(place: string, value: string): void {

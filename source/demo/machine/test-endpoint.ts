@@ -19,8 +19,8 @@ export type TestScript = {
 type TestEndpoint = TestScript & { readonly test: number; address?: string };
 
 /** How long the three pings to a silent end take, and a test that passes, in ms. */
-const SILENCE = 3000;
-const EXCHANGE = 100;
+const FAILED_TEST_DURATION = 3000;
+const PASSED_TEST_DURATION = 100;
 
 const endpointsByWeaver = new WeakMap<Weaver, readonly TestEndpoint[]>();
 
@@ -55,8 +55,8 @@ const traceLines = ({ path }: Host): readonly string[] => {
 };
 
 /**
- * Starts the trace, or the end of the test with this number, on a host whose weave runs.
- * Or it returns the line by which it refuses. `isAlive` tells whether the process that asked for it is still there.
+ * Starts a script on a host: the trace, or, if `role` is a number, the endpoint of the test with that number. If it
+ * can't start, returns the line that it prints instead. `isAlive` tells whether the calling process still runs.
  */
 export const openTestScript = (
   machine: Machine,
@@ -76,7 +76,7 @@ export const openTestScript = (
   hostsByAddress.set(world, hosts);
   let hasTcp = true;
 
-  const test = (target: string): string => {
+  const resultLine = (target: string): string => {
     if (target === 'dns') return `lookup ${lookUpName(host)}`;
     const other = hosts.get(target);
     const isUp = other !== undefined && endpointsOn(other).some(({ address }) => address === target);
@@ -95,9 +95,9 @@ export const openTestScript = (
     }
     if (request !== 'test') return request ? ['done'] : [];
     const targets = words.filter((word) => word !== 'dns');
-    const hasFailure = () => targets.some((target) => !test(target).includes(' ok '));
-    if (targets.length > 0) await machine.sleep(hasFailure() ? SILENCE : EXCHANGE);
-    return [...words.map(test), 'done'];
+    const hasFailure = () => targets.some((target) => !resultLine(target).includes(' ok '));
+    if (targets.length > 0) await machine.sleep(hasFailure() ? FAILED_TEST_DURATION : PASSED_TEST_DURATION);
+    return [...words.map(resultLine), 'done'];
   };
   const used = ['used', ...host.containers.flatMap(({ addresses }) => addresses)].join(' ');
   const start = ['tcp', used, 'docker 172.17.0.1/16', 'dns 53', 'done'];

@@ -21,22 +21,22 @@ const listenerOf = ({ name }: Container): string => LISTENERS[name.replace(/-.*/
 const addressOf = ({ addresses }: Container): string => addresses[0]?.replace(/\/.*/, '') ?? '-';
 const linkedContainers = (hosts: Iterable<Host>) =>
   [...hosts].flatMap((host) =>
-    host.containers.flatMap((container) => (container.link === null ? [] : { host, container })),
+    host.containers.filter(({ link }) => link !== null).map((container) => ({ host, container })),
   );
 
 /** Simulates a container's DNS lookup, and returns the line that `connection/inside.sh` would print. */
 const lookUp = ({ world, host }: Machine, name: string): string => {
   if (lookUpName(host) !== 'ok') return 'lookup silent 172.17.0.1 172.17.0.2';
-  const whole = name.includes('.') ? name.replace(/\.$/, '') : `${name}.weave.local`;
+  const fullName = name.includes('.') ? name.replace(/\.$/, '') : `${name}.weave.local`;
   const hosts = [...world.hosts.values()].filter(runningWeaver);
-  const found = [
-    ...linkedContainers(hosts).flatMap(({ container }) =>
-      container.dnsNames.includes(whole) ? addressOf(container) : [],
-    ),
-    ...hosts.flatMap(({ path }) =>
-      path.foreignNames.flatMap((one) => (one.name === whole ? one.address : [])),
-    ),
-  ];
+  const containerAddresses = linkedContainers(hosts)
+    .filter(({ container }) => container.dnsNames.includes(fullName))
+    .map(({ container }) => addressOf(container));
+  const foreignAddresses = hosts
+    .flatMap(({ path }) => path.foreignNames)
+    .filter((entry) => entry.name === fullName)
+    .map(({ address }) => address);
+  const found = [...containerAddresses, ...foreignAddresses];
   return found.length > 0
     ? `lookup found 172.17.0.1 - ${found.join(' ')}`
     : 'lookup missing 172.17.0.1 172.17.0.2';
@@ -60,16 +60,18 @@ const reach = ({ world, host }: Machine, from: Container, address: string, port:
 };
 
 /** Answers as `connection/inside.sh` does, but only asks the simulation. No packet is sent. */
-export const insideContainer: StandIn = (machine, [pid, request, first = '', ...addresses]) => {
-  const from = machine.host.containers.find((one) => String(one.pid) === pid);
+export const insideContainer: StandIn = (machine, [pid, request, nameOrPort = '', ...addresses]) => {
+  const from = machine.host.containers.find((container) => String(container.pid) === pid);
   if (from === undefined || runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
-  if (request === 'lookup') return result(0, lines([lookUp(machine, first)]));
+  if (request === 'lookup') return result(0, lines([lookUp(machine, nameOrPort)]));
   if (request === 'listeners') return result(0, `listeners ${listenerOf(from)}\n`);
   if (request === 'loss') {
     const lostPings = (to: string) => (reach(machine, from, to, '-').startsWith('lost') ? 60 : 0);
     return result(0, lines(addresses.map((to) => `loss ${to} ${lostPings(to)}/60`)));
   }
   if (request !== 'reach') return result(0);
-  const attempts = addresses.map((to) => `to ${to} ${reach(machine, from, to, first)} ${addressOf(from)}`);
+  const attempts = addresses.map(
+    (to) => `to ${to} ${reach(machine, from, to, nameOrPort)} ${addressOf(from)}`,
+  );
   return result(0, lines(attempts));
 };

@@ -6,6 +6,9 @@ import { standInScript } from '../sandbox/scripts.ts';
 import { runningWeaver } from '../world/host.ts';
 import { failure, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
+/** The exit codes of curl. */
+const EXIT = { unresolved: 6, refused: 7, httpError: 22, timeout: 28, unknownOption: 48 };
+
 /** Answers one kind of URL. `format` is the value of `-w`, and `wait` waits until curl would give up. */
 type Request = (machine: Machine, url: URL, format: string, wait: () => Promise<void>) => Promise<Result>;
 
@@ -14,20 +17,27 @@ const testPort: Request = async ({ world, host, system }, { hostname, port }, fo
   const answer = (code: number, ...lines: string[]): Result =>
     result(
       code,
-      format.replaceAll('\\n', '\n').replace('%{time_connect}', code === 48 ? '0.000214' : '0.000000'),
+      format
+        .replaceAll('\\n', '\n')
+        .replace('%{time_connect}', code === EXIT.unknownOption ? '0.000214' : '0.000000'),
       lines.map((line) => `* ${line}\n`).join(''),
     );
   const target = world.resolve(hostname);
-  if (target === null && !/^[\d.]+$/.test(hostname)) return answer(6, `Could not resolve host: ${hostname}`);
+  if (target === null && !/^[\d.]+$/.test(hostname))
+    return answer(EXIT.unresolved, `Could not resolve host: ${hostname}`);
   const trying = `  Trying ${target?.address ?? hostname}:${port}...`;
   if (target === null || !world.reaches(host.id, target.id)) {
     await wait();
-    return answer(28, trying, `Failed to connect to ${hostname} port ${port}: Timeout was reached`);
+    return answer(EXIT.timeout, trying, `Failed to connect to ${hostname} port ${port}: Timeout was reached`);
   }
   if (port !== '6783' || runningWeaver(target) === null)
-    return answer(7, trying, `connect to ${target.address} port ${port} failed: Connection refused`);
-  // It hangs up at the unknown telnet option.
-  return answer(48, trying, system.curlConnected(hostname, target.address, port));
+    return answer(
+      EXIT.refused,
+      trying,
+      `connect to ${target.address} port ${port} failed: Connection refused`,
+    );
+  // The port is open: curl connects, then exits because the probe passes an unknown telnet option.
+  return answer(EXIT.unknownOption, trying, system.curlConnected(hostname, target.address, port));
 };
 
 /** Answers a GET on one of weave's own ports. */
@@ -37,10 +47,10 @@ const getReport: Request = async ({ world, host, system }, url, format, wait) =>
     return code === 0 ? result(0, text + end) : result(code, end, `curl: (${code}) ${text}\n`);
   };
   const weaver = runningWeaver(host);
-  if (weaver === null) return answer(7, 0, system.curlRefused(url.hostname, url.port));
+  if (weaver === null) return answer(EXIT.refused, 0, system.curlRefused(url.hostname, url.port));
   if (weaver.hung) {
     await wait();
-    return answer(28, 0, 'Operation timed out with 0 bytes received');
+    return answer(EXIT.timeout, 0, 'Operation timed out with 0 bytes received');
   }
   const { status, body } = reportAnswer(world, weaver, url.pathname + url.search);
   return answer(0, status, body);
@@ -48,17 +58,17 @@ const getReport: Request = async ({ world, host, system }, url, format, wait) =>
 
 /** Answers the download of a release's weave script. */
 const download = ({ system }: Machine, { href, hostname, port }: URL): Result => {
-  if (port !== '') return failure(7, `curl: (7) ${system.curlRefused(hostname, port)}`);
-  const release = releases.find((one) => downloadUrl(one) === href);
+  if (port !== '') return failure(EXIT.refused, `curl: (7) ${system.curlRefused(hostname, port)}`);
+  const release = releases.find((version) => downloadUrl(version) === href);
   return release
     ? result(0, standInScript('weave', release))
-    : failure(22, 'curl: (22) The requested URL returned error: 404');
+    : failure(EXIT.httpError, 'curl: (22) The requested URL returned error: 404');
 };
 
 /** Answers `PUT /name/OWNER/ADDRESS`, which adds a name to weaveDNS. */
 const addName = ({ host, system }: Machine, url: URL, field: string): Result => {
   if (runningWeaver(host) === null)
-    return failure(7, `curl: (7) ${system.curlRefused(url.hostname, url.port)}`);
+    return failure(EXIT.refused, `curl: (7) ${system.curlRefused(url.hostname, url.port)}`);
   const [owner = '', address = ''] = url.pathname.split('/').slice(2);
   const name = field.replace('fqdn=', '');
   const container = host.containers.find(

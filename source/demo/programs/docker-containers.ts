@@ -16,7 +16,7 @@ type Listed = Partial<Pick<Container, 'dnsNames'>> &
 
 /** Returns all containers of a host, including weave's own, newest first as `docker ps` lists them. */
 export const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
-  const own = (index: number, name: string, command: string, pid: number | null): Listed => ({
+  const weaveContainer = (index: number, name: string, command: string, pid: number | null): Listed => ({
     id: `${index}${host.machineId.slice(-11)}`.padEnd(64, 'e'),
     name,
     command,
@@ -26,10 +26,15 @@ export const listContainers = ({ host, scriptVersion }: Machine): readonly Liste
   const volumes = host.volume === null ? [] : [`weavevolumes-${scriptVersion}`, 'weavedb'];
   return [
     ...host.containers
-      .map((one) => ({ ...one, command: `${one.method === 'proxy' ? '/w/w ' : ''}/bin/serve` }))
+      .map((container) => ({
+        ...container,
+        command: `${container.method === 'proxy' ? '/w/w ' : ''}/bin/serve`,
+      }))
       .toReversed(),
-    ...(host.weaver ? [own(1, 'weave', '/home/weave/weaver …', runningWeaver(host)?.pid ?? null)] : []),
-    ...volumes.map((name, index) => own(index + 2, name, 'data-only', null)),
+    ...(host.weaver
+      ? [weaveContainer(1, 'weave', '/home/weave/weaver …', runningWeaver(host)?.pid ?? null)]
+      : []),
+    ...volumes.map((name, index) => weaveContainer(index + 2, name, 'data-only', null)),
   ];
 };
 
@@ -38,7 +43,7 @@ const shortId = ({ id }: Listed): string => id.slice(0, 12);
 /** A line of `docker ps`, for each format that the console uses. */
 const listFormats: Readonly<Record<string, (container: Listed) => string>> = {
   '{{.Names}}': ({ name }) => name,
-  '{{.ID}} {{.Names}}': (one) => `${shortId(one)} ${one.name}`,
+  '{{.ID}} {{.Names}}': (container) => `${shortId(container)} ${container.name}`,
   [RUNNING_FORMAT]: (container) => {
     const status = container.pid ? 'Up 10 minutes' : 'Exited (0) 10 minutes ago';
     return `${shortId(container)} ${container.name} "${container.command}" ${status} on=bridge`;
@@ -68,9 +73,9 @@ const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = 
 export const inspectContainers: StandIn = (machine, args) => {
   const print = inspectFormats[optionValue(args, '-f') ?? ''];
   if (print === undefined) return unknownCall('docker inspect', args);
-  const byId = new Map(listContainers(machine).map((one) => [shortId(one), print(one)]));
+  const byId = new Map(listContainers(machine).map((container) => [shortId(container), print(container)]));
   const ids = args.slice(args.indexOf('container') + 1);
-  const errors = ids.flatMap((id) => (byId.has(id) ? [] : `Error: No such container: ${id}`));
+  const errors = ids.filter((id) => !byId.has(id)).map((id) => `Error: No such container: ${id}`);
   const found = ids.flatMap((id) => byId.get(id) ?? []);
   return result(errors.length > 0 ? 1 : 0, lines(found), lines(errors));
 };
@@ -103,8 +108,8 @@ const scriptsByPid = new WeakMap<Machine, Map<string, TestScript>>();
  * `PID start ROLE ARGUMENT...`, and then `PID LINE` for each line of input.
  */
 export const trafficScript: StandIn = async (machine, [pid = '', line = '', role = '', ...args]) => {
-  const known = [...(scriptsByPid.get(machine) ?? [])];
-  const scripts = new Map(known.filter(([, { isThere }]) => isThere()));
+  const earlierScripts = [...(scriptsByPid.get(machine) ?? [])];
+  const scripts = new Map(earlierScripts.filter(([, { isThere }]) => isThere()));
   scriptsByPid.set(machine, scripts);
   if (line === 'start') {
     if (runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);

@@ -47,7 +47,10 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world:
 const imagesOn = ({ images, scriptVersion, wasBare }: Machine): readonly string[] =>
   wasBare ? [...images] : [...new Set([...releaseImages(scriptVersion), ...images])];
 
-/** The verbs of docker for images. An archive is filler and a last line with the names, so a cut one has none. */
+/**
+ * The docker commands for images. A simulated archive is filler, then a line with the image names and `end`. `load`
+ * gets only the last line from `stand-in.sh`, and takes an archive without `end` as cut off.
+ */
 const imageVerbs: Readonly<Record<string, StandIn>> = {
   images: (machine) => result(0, lines(imagesOn(machine))),
   image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
@@ -67,8 +70,8 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
     names.every((name) => imagesOn(machine).includes(name))
       ? result(0, `${'layer\n'.repeat(500_000)}${names.join(' ')} end\n`)
       : failure(1, 'Error response from daemon: reference does not exist'),
-  load: async (machine, [last = '']) => {
-    const names = last.split(' ');
+  load: async (machine, [lastLine = '']) => {
+    const names = lastLine.split(' ');
     if (names.pop() !== 'end') return failure(1, machine.system.archiveCut);
     await machine.sleep(1500);
     for (const name of names) machine.images.add(name);

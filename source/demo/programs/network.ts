@@ -32,9 +32,9 @@ const listLinks = (host: Host): readonly string[] => {
   add('eth0', 1500, 'ok');
   if (bridge !== null) add('weave', path.mtu, path.isBridgeUp ? 'ok' : 'down');
   if (path.hasRouterLink && stateOf('vethwe-bridge') !== 'missing') {
-    const farEnd = path.hasFastdp ? 'vethwe-datapath' : 'vethwe-pcap';
-    add(`${farEnd}@vethwe-bridge`, path.mtu, stateOf(farEnd));
-    addBridgePort(`vethwe-bridge@${farEnd}`, bridge === null ? 'off-bridge' : stateOf('vethwe-bridge'));
+    const routerEnd = path.hasFastdp ? 'vethwe-datapath' : 'vethwe-pcap';
+    add(`${routerEnd}@vethwe-bridge`, path.mtu, stateOf(routerEnd));
+    addBridgePort(`vethwe-bridge@${routerEnd}`, bridge === null ? 'off-bridge' : stateOf('vethwe-bridge'));
   }
   if (path.hasFastdp) {
     add('datapath', path.mtu, 'ok');
@@ -51,10 +51,14 @@ export const nsenter: StandIn = ({ host }, args) => {
   const [, pid, call] =
     /^-t (\d+) -n ip (-o link show|link set dev ethwe mtu \d+)$/.exec(args.join(' ')) ?? [];
   if (call === undefined) return unknownCall('nsenter', args);
-  const container = host.containers.find((one) => one.pid === Number(pid) && one.link !== null);
-  const at = container ? listLinks(host).findIndex((line) => line.includes(` ${linkName(container)}@`)) : -1;
-  if (call !== '-o link show' || at < 0) return result(0);
-  return result(0, `2: ethwe@if${at + 1}: <BROADCAST,MULTICAST,UP> mtu ${host.path.mtu}\n`);
+  const container = host.containers.find(
+    (candidate) => candidate.pid === Number(pid) && candidate.link !== null,
+  );
+  const linkIndex = container
+    ? listLinks(host).findIndex((line) => line.includes(` ${linkName(container)}@`))
+    : -1;
+  if (call !== '-o link show' || linkIndex < 0) return result(0);
+  return result(0, `2: ethwe@if${linkIndex + 1}: <BROADCAST,MULTICAST,UP> mtu ${host.path.mtu}\n`);
 };
 
 const listAddresses = (address: string): readonly string[] =>
@@ -86,7 +90,7 @@ export const ip: StandIn = ({ host, proc }, args) => {
   }
   const [, name] = /^-o link show dev (lo|weave)$/.exec(call) ?? [];
   if (name === undefined) return unknownCall('ip', args);
-  const line = listLinks(host).find((one) => one.includes(`: ${name}: `));
+  const line = listLinks(host).find((link) => link.includes(`: ${name}: `));
   return line ? result(0, `${line}\n`) : failure(1, `Device "${name}" does not exist.`);
 };
 
@@ -124,7 +128,10 @@ export const iptablesSave: StandIn = ({ host, proc }, args) => {
   if (args.length > 0) return unknownCall('iptables-save', args);
   proc.update(host);
   const chains = [':INPUT ACCEPT', ':FORWARD DROP', ':OUTPUT ACCEPT', ':DOCKER-USER -', ':WEAVE-EXPOSE -'];
-  return result(0, lines(['*filter', ...chains.map((one) => `${one} [0:0]`), ...listRules(host), 'COMMIT']));
+  return result(
+    0,
+    lines(['*filter', ...chains.map((chain) => `${chain} [0:0]`), ...listRules(host), 'COMMIT']),
+  );
 };
 
 /** The simulated nft, which lists the table of firewalld. `stand-in.sh` answers for a host without one. */

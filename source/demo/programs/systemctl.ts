@@ -35,10 +35,10 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
 const KERNEL_TIME = 2000;
 
 /**
- * Prints the times that the history of a host asks for, in microseconds since its kernel started.
- * It reads the uptime next, so that file is written here.
+ * Prints timestamps of systemd, in microseconds since the kernel started; 0 for what hasn't happened. The script that
+ * asks for them reads /proc/uptime next, so that file is updated here.
  */
-const showTimes = ({ host, world, files }: Machine, wanted: readonly string[]): Result => {
+const showTimes = ({ host, world, files }: Machine, propertyNames: readonly string[]): Result => {
   const bootedAt = host.boots.at(-1) ?? 0;
   const sinceKernel = (at: number) => world.wallAt(at) - world.wallAt(bootedAt) + KERNEL_TIME;
   const lastLogged = (pattern: RegExp) =>
@@ -50,16 +50,16 @@ const showTimes = ({ host, world, files }: Machine, wanted: readonly string[]): 
   };
   files.write(hostPaths.uptime, `${(sinceKernel(world.now) / 1000).toFixed(2)} 0.00\n`);
   const micros = (at: number | undefined) => (at === undefined ? 0 : Math.round(sinceKernel(at) * 1000));
-  return result(0, lines(wanted.map((name) => `${name}=${micros(times[name])}`)));
+  return result(0, lines(propertyNames.map((name) => `${name}=${micros(times[name])}`)));
 };
 
 /** Simulates `systemctl show UNIT -p PROPERTY,...`. */
 const show = (machine: Machine, args: readonly string[]): Result => {
-  const wanted = optionValue(args, '-p') ?? '';
-  if (wanted.endsWith('TimestampMonotonic')) return showTimes(machine, wanted.split(','));
-  const name = args.slice(1).find((word) => !word.startsWith('-') && word !== wanted) ?? '';
+  const propertyNames = optionValue(args, '-p') ?? '';
+  if (propertyNames.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames.split(','));
+  const name = args.slice(1).find((word) => !word.startsWith('-') && word !== propertyNames) ?? '';
   const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
-  const shown = all.filter(([key]) => wanted.split(',').includes(key));
+  const shown = all.filter(([key]) => propertyNames.split(',').includes(key));
   return result(
     0,
     lines(shown.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}`))),
@@ -93,9 +93,9 @@ export const systemctl: StandIn = async (machine, args) => {
   if (verb === 'show') return show(machine, args);
   if (!name.endsWith('.service')) return unknownCall('systemctl', args);
   if (name !== machine.unitName || machine.readUnit() === null) return noUnit(machine, verb, name);
-  const place = (unit: string) => `etc/systemd/system/${unit}`;
+  const unitFile = (unit: string) => `etc/systemd/system/${unit}`;
   const linkPath = `/${wantsLink(name)}`;
-  const unitPath = `/${place(name)}`;
+  const unitPath = `/${unitFile(name)}`;
   switch (verb) {
     case 'start':
       return start(machine, name);
@@ -110,10 +110,10 @@ export const systemctl: StandIn = async (machine, args) => {
       return result(0);
     case 'enable': {
       for (const unit of [name, ...args.filter((word) => word.endsWith('.target'))])
-        files.link(wantsLink(unit), files.path(place(unit)));
-      const made = enabled ? '' : `${system.linkMade(linkPath, unitPath)}\n`;
+        files.link(wantsLink(unit), files.path(unitFile(unit)));
+      const linkMessage = enabled ? '' : `${system.linkMade(linkPath, unitPath)}\n`;
       const { code, stderr } = args.includes('--now') ? await start(machine, name) : result(0);
-      return result(code, '', made + stderr);
+      return result(code, '', linkMessage + stderr);
     }
     case 'disable':
       files.remove(wantsLink(name));

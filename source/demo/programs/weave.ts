@@ -36,11 +36,11 @@ const resetRefused = failure(
 
 /** Returns the warning of `weave stop` and `weave reset` about containers of the plugin. */
 const pluginWarning = ({ containers }: Host): string => {
-  const left = containers.filter(({ method, link }) => method === 'plugin' && link !== null);
-  if (left.length === 0) return '';
+  const stillAttached = containers.filter(({ method, link }) => method === 'plugin' && link !== null);
+  if (stillAttached.length === 0) return '';
   return lines([
     'WARNING: the following containers are still attached to network "weave":',
-    `  ${left.map(({ id }) => id.slice(0, 12)).join(' ')} `,
+    `  ${stillAttached.map(({ id }) => id.slice(0, 12)).join(' ')} `,
     'Docker operations involving those containers may pause or fail',
     'while Weave is not running',
   ]);
@@ -81,11 +81,13 @@ const peerWithLinks = (weaver: Weaver): string => {
   return lines([formatPeer(weaver), ...links]);
 };
 
-/** Returns the line of `weave ps` for a container. It lists only those whose link is on the bridge. */
-const psLine = ({ id, link, addresses }: Container): string | readonly [] =>
-  link === null || link === 'off-bridge'
-    ? []
-    : [id.slice(0, 12), `b2:${id.slice(0, 10).match(/../g)?.join(':')}`, ...addresses].join(' ');
+const isOnBridge = ({ link }: Container): boolean => link !== null && link !== 'off-bridge';
+
+/** Returns the line of `weave ps` for a container. */
+const psLine = ({ id, addresses }: Container): string => {
+  const mac = `b2:${id.slice(0, 10).match(/../g)?.join(':')}`;
+  return [id.slice(0, 12), mac, ...addresses].join(' ');
+};
 
 /** The part of the script that runs in a container of the image weaveexec. */
 const weaveexec: StandIn = async (machine, [name, ...args]) => {
@@ -97,7 +99,10 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
       if (host.bridge === null) return failure(1, 'Link not found');
       return machine.dockerRefusesWeave
         ? failure(1, `${apiTooOldError('1.18')}\n`)
-        : result(0, lines([`weave:expose ${host.bridge}`, ...host.containers.flatMap(psLine)]));
+        : result(
+            0,
+            lines([`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)]),
+          );
     case 'status':
       if (peer !== 'peers') return unknownCall('weave status', args);
       return withWeaver(machine, 1, (weaver) =>

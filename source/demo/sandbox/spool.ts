@@ -26,7 +26,7 @@ export const openSpool = (
   // Read and write, so that the pipe never ends. Non-blocking, so that it takes no thread.
   const fd = openSync(pipe, constants.O_RDWR | constants.O_NONBLOCK);
   const socket = new Socket({ fd, readable: true, writable: false });
-  let rest = '';
+  let partialLine = '';
 
   /** Answers one call: reads its arguments from `PID.ask`, writes `PID.answer`, and wakes the caller by its pipe. */
   const serve = async (host: string, pid: string, pipeNumber: string): Promise<void> => {
@@ -55,9 +55,10 @@ export const openSpool = (
   };
 
   socket.on('data', (data) => {
-    const lines = (rest + data.toString()).split('\n');
-    rest = lines.pop() ?? '';
+    const lines = (partialLine + data.toString()).split('\n');
+    partialLine = lines.pop() ?? '';
     for (const line of lines) {
+      // `HOST PID PIPE` announces a call, and `HOST free PIPE` releases its wake-up pipe.
       const [host = '', pid = '', pipeNumber = ''] = line.split(' ');
       if (pid === 'free') rmSync(join(folderOf(host), `${pipeNumber}.busy`), { force: true });
       else serve(host, pid, pipeNumber).catch(() => {});

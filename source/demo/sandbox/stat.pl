@@ -1,5 +1,6 @@
 #!/usr/bin/env perl
-# Stands in for the stat of Linux on macOS, whose own has other options: stat [-L] -c FORMAT -- FILE. FORMAT knows %a, %u, %g and %Y.
+# Stands in for the stat of Linux on macOS, whose stat has other options: stat [-L] -c FORMAT -- FILE.
+# FORMAT knows %a, %u, %g and %Y.
 # Exit codes: 0, or 1 if there is no such file.
 my ($format, undef, $path) = @ARGV[-3 .. -1];
 my @status = ($ARGV[0] eq '-L' ? stat($path) : lstat($path)) or exit 1;

@@ -46,7 +46,10 @@ export const createContainer = (
 export const attachContainer = (world: Network, host: Host, container: Container): void => {
   const weaver = runningWeaver(host);
   if (weaver === null || host.bridge === null || container.pid === null) return;
-  if (!container.addresses.some((one) => weaver.allocated.includes(addressNumber(one)))) {
+  const hasAllocatedAddress = container.addresses.some((cidr) =>
+    weaver.allocated.includes(addressNumber(cidr)),
+  );
+  if (!hasAllocatedAddress) {
     const address = allocate(world, weaver);
     if (address === null) return;
     container.addresses = [`${address}/${weaver.options.range.split('/')[1]}`];
@@ -84,7 +87,9 @@ export const restartContainer = (world: Network, host: Host, container: Containe
  * Does what a person does for lost containers: starts, links and names them, and creates anew those that can't start.
  */
 export const restoreContainers = (world: Network, host: Host): void => {
-  for (const old of host.containers.filter((one) => one.lacksEntryPoint && one.link === null)) {
+  for (const old of host.containers.filter(
+    (container) => container.lacksEntryPoint && container.link === null,
+  )) {
     host.containers.splice(host.containers.indexOf(old), 1);
     createContainer(world, host, old);
   }

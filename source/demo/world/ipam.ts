@@ -45,9 +45,10 @@ const receiveRing = (world: Network, end: LinkEnd, { isNewLink = false } = {}): 
     return true;
   }
   const times = refusals.get(end.owner) ?? new Map<Weaver, Millis>();
-  const last = times.get(end.peer) ?? Number.NEGATIVE_INFINITY;
-  const isAboutOwner = /^(?:Received update|Inconsistent)/.test(result.conflict);
-  if (isAboutOwner && world.now - last < (isNewLink ? 25_000 : 2000)) return false;
+  const lastRefusedAt = times.get(end.peer) ?? Number.NEGATIVE_INFINITY;
+  const isOwnershipConflict = /^(?:Received update|Inconsistent)/.test(result.conflict);
+  const minRefusalGap = isNewLink ? 25_000 : 2000;
+  if (isOwnershipConflict && world.now - lastRefusedAt < minRefusalGap) return false;
   refusals.set(end.owner, times.set(end.peer, world.now));
   refuseLink(world, end, result.conflict);
   return false;
@@ -99,14 +100,17 @@ const broadcast = (world: Network, from: Weaver, delay = world.random.between(50
   world.after(delay, () => {
     if (!from.running || from.hung) return;
     const reached = new Set([from]);
-    const all = world.weavers().length;
-    for (const one of reached) {
-      if (reached.size === all) return;
-      for (const end of [...one.ends]) {
+    const weaverCount = world.weavers().length;
+    for (const sender of reached) {
+      if (reached.size === weaverCount) return;
+      for (const end of [...sender.ends]) {
         if (reached.has(end.peer)) continue;
-        const there = otherEnd(end);
-        const open = there.up && !there.owner.hung && world.reaches(one.host.id, there.owner.host.id);
-        if (open && receiveRing(world, there)) reached.add(there.owner);
+        const receivingEnd = otherEnd(end);
+        const canReceive =
+          receivingEnd.up &&
+          !receivingEnd.owner.hung &&
+          world.reaches(sender.host.id, receivingEnd.owner.host.id);
+        if (canReceive && receiveRing(world, receivingEnd)) reached.add(receivingEnd.owner);
       }
     }
   });
@@ -155,14 +159,14 @@ export const tallyElection = (world: Network, weaver: Weaver): void => {
     election.forming = false;
     const present = [...computeReachability(world.weavers())(weaver)].filter(({ hung }) => !hung);
     if (weaver.election !== election || !weaver.running || present.length < election.quorum) return;
-    const ready = present.find(({ ring }) => !isEmpty(ring));
+    const primedPeer = present.find(({ ring }) => !isEmpty(ring));
     // Late votes get no share. On a real cluster that was one peer of five and one of three.
     const votesInTime = present.length > 3 ? election.quorum + 1 : election.quorum;
-    const places = Math.min(present.length, votesInTime);
-    const others = world.random.shuffle(present.filter((one) => one !== weaver));
-    const seeds = [weaver, ...others].slice(0, places).map(seedOf);
-    if (ready === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
-    broadcast(world, ready ?? weaver);
+    const seedCount = Math.min(present.length, votesInTime);
+    const others = world.random.shuffle(present.filter((peer) => peer !== weaver));
+    const seeds = [weaver, ...others].slice(0, seedCount).map(seedOf);
+    if (primedPeer === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
+    broadcast(world, primedPeer ?? weaver);
   });
 };
 
@@ -188,7 +192,7 @@ export const allocate = (world: Network, weaver: Weaver): string | null => {
 /** Asks the neighbour with the most space for some of it. */
 const askForSpace = (world: Network, weaver: Weaver): boolean => {
   const donors = [...weaver.known.keys()]
-    .filter((one) => one.running && !one.hung && world.reaches(weaver.host.id, one.host.id))
+    .filter((peer) => peer.running && !peer.hung && world.reaches(weaver.host.id, peer.host.id))
     .sort((a, b) => countAddressesInRing(b.ring, b.name) - countAddressesInRing(a.ring, a.name));
   for (const donor of donors) {
     const ring = donate(donor.ring, donor.name, seedOf(weaver), donor.allocated);
@@ -215,11 +219,13 @@ const withAddressesFreed = (ring: Ring, heir: PeerName, before: Ring, from: Peer
 
 /** Simulates `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
 export const takeOverAddresses = (world: Network, weaver: Weaver, id: string): number => {
-  const name: PeerName | undefined = [...weaver.ring.nicknames].find(
-    ([one, nickname]) => one !== weaver.name && (one === id || nickname === id),
-  )?.[0];
-  const count = name === undefined ? 0 : countAddressesInRing(weaver.ring, name);
-  if (name === undefined || count === 0) return 0;
+  const entry = [...weaver.ring.nicknames].find(
+    ([peerName, nickname]) => peerName !== weaver.name && (peerName === id || nickname === id),
+  );
+  if (entry === undefined) return 0;
+  const [name] = entry;
+  const count = countAddressesInRing(weaver.ring, name);
+  if (count === 0) return 0;
   setRing(
     weaver,
     withAddressesFreed(transfer(weaver.ring, name, seedOf(weaver)), weaver.name, weaver.ring, name),
@@ -233,9 +239,10 @@ export const takeOverAddresses = (world: Network, weaver: Weaver, id: string): n
  * to any connected peer. Returns false if there is no such peer, or if packets don't reach it.
  */
 export const handOverAddresses = (world: Network, weaver: Weaver): boolean => {
-  const near = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
+  const neighbours = [...weaver.ends].filter(({ link }) => link.established).map(({ peer }) => peer);
   const { ring } = weaver;
-  const heir = ring.tokens.flatMap(({ owner }) => near.filter(({ name }) => name === owner))[0] ?? near[0];
+  const connectedOwners = ring.tokens.flatMap(({ owner }) => neighbours.filter(({ name }) => name === owner));
+  const heir = connectedOwners[0] ?? neighbours[0];
   if (heir === undefined || !world.reaches(weaver.host.id, heir.host.id)) return false;
   setRing(weaver, transfer(weaver.ring, weaver.name, seedOf(heir)));
   broadcast(world, weaver, 60);

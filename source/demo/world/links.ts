@@ -76,14 +76,14 @@ export const closeAllLinks = (world: Network, weaver: Weaver): void => {
  * a real cluster.
  */
 export const networkChanged = (world: Network): void => {
-  const lost = (end: LinkEnd): 'tcp' | 'udp' | null => {
-    const mine = end.owner.host;
-    const theirs = end.peer.host;
-    if (!world.reaches(mine.id, theirs.id) || !isResponsive(end.peer)) return 'tcp';
-    return end.link.established && (mine.udpBlocked || theirs.udpBlocked) ? 'udp' : null;
+  const lostProtocol = (end: LinkEnd): 'tcp' | 'udp' | null => {
+    const localHost = end.owner.host;
+    const remoteHost = end.peer.host;
+    if (!world.reaches(localHost.id, remoteHost.id) || !isResponsive(end.peer)) return 'tcp';
+    return end.link.established && (localHost.udpBlocked || remoteHost.udpBlocked) ? 'udp' : null;
   };
   for (const end of [...world.hosts.values()].flatMap(({ weaver }) => [...(weaver?.ends ?? [])])) {
-    const why = lost(end);
+    const why = lostProtocol(end);
     if (why === null) {
       end.cancelTimeout?.();
       end.cancelTimeout = null;
@@ -91,7 +91,7 @@ export const networkChanged = (world: Network): void => {
       const other = otherEnd(end);
       if (!other.up && other.owner.running)
         world.after(world.random.between(200, 5000), () => {
-          if (lost(end) === null) dropByReset(world, end);
+          if (lostProtocol(end) === null) dropByReset(world, end);
         });
       continue;
     }
@@ -99,9 +99,9 @@ export const networkChanged = (world: Network): void => {
       why === 'tcp' ? world.random.between(34_000, 53_000) : world.random.between(45_000, 60_000);
     end.cancelTimeout ??= world.after(timeout, () => {
       end.cancelTimeout = null;
-      const still = lost(end);
-      if (still === null || !isResponsive(end.owner)) return;
-      if (still === 'tcp') closeEnd(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
+      const stillLost = lostProtocol(end);
+      if (stillLost === null || !isResponsive(end.owner)) return;
+      if (stillLost === 'tcp') closeEnd(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
       else refuseLink(world, end, `no working forwarders to ${formatPeer(end.peer)}`);
     });
   }

@@ -15,7 +15,7 @@ import { closeEnd, initialInterval, nextTryLater, nextTryNow, refuseLink } from 
 import type { Network } from './network.ts';
 
 const port = 6783;
-const ourself = 'cannot connect to ourself';
+const selfConnectionError = 'cannot connect to ourself';
 
 /** Returns the address and port that weave dials for a peer: `h3` becomes `10.0.0.3:6783`. */
 const dialAddress = (world: Network, peer: string): string => {
@@ -35,8 +35,8 @@ const addressesToDial = (world: Network, weaver: Weaver): ReadonlySet<string> =>
   for (const peer of weaver.direct) {
     const address = dialAddress(world, peer);
     const hasDialledIn = inboundHosts.has(address.slice(0, address.lastIndexOf(':')));
-    const hasOwnPort = peer.includes(':');
-    if (!hasDialledIn || hasOwnPort) addresses.add(address);
+    const hasExplicitPort = peer.includes(':');
+    if (!hasDialledIn || hasExplicitPort) addresses.add(address);
   }
   // Peer discovery: also connect to the peers of our peers.
   for (const other of hasDiscovery(weaver) ? weaver.known.keys() : []) {
@@ -66,7 +66,7 @@ export const dialDueTargets = (world: Network, weaver: Weaver): void => {
     });
   }
 
-  let next = Number.POSITIVE_INFINITY;
+  let nextAttemptAt = Number.POSITIVE_INFINITY;
   for (const [address, target] of weaver.targets) {
     if (target.state !== 'waiting' && target.state !== 'suspended') continue;
     if (!wanted.has(address)) {
@@ -76,12 +76,12 @@ export const dialDueTargets = (world: Network, weaver: Weaver): void => {
     }
     if (target.tryAfter === null) continue;
     target.state = 'waiting';
-    if (target.tryAfter > world.now) next = Math.min(next, target.tryAfter);
+    if (target.tryAfter > world.now) nextAttemptAt = Math.min(nextAttemptAt, target.tryAfter);
     else dial(world, weaver, address, target);
   }
   weaver.cancelCheck =
-    next < Number.POSITIVE_INFINITY
-      ? world.after(next - world.now, () => dialDueTargets(world, weaver))
+    nextAttemptAt < Number.POSITIVE_INFINITY
+      ? world.after(nextAttemptAt - world.now, () => dialDueTargets(world, weaver))
       : () => {};
 };
 
@@ -89,7 +89,8 @@ export const dialDueTargets = (world: Network, weaver: Weaver): void => {
 const recordFailedAttempt = (world: Network, weaver: Weaver, target: Target, error: string): void => {
   target.state = 'waiting';
   target.lastError = error;
-  if (error === ourself || error.endsWith('peer names collision')) target.tryAfter = null;
+  const isNeverRetried = error === selfConnectionError || error.endsWith('peer names collision');
+  if (isNeverRetried) target.tryAfter = null;
   else nextTryLater(world, target);
   dialDueTargets(world, weaver);
 };
@@ -108,12 +109,13 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
   };
   const fail = (delay: Millis, error: string): void =>
     later(delay, () => {
-      if (error !== ourself) world.log(weaver, `->[${address}] error during connection attempt: ${error}`);
+      if (error !== selfConnectionError)
+        world.log(weaver, `->[${address}] error during connection attempt: ${error}`);
       recordFailedAttempt(world, weaver, target, error);
     });
   world.log(weaver, `->[${address}] attempting connection`);
   const trip = world.random.between(0.5, 5) + world.latency;
-  if (host === weaver.host) fail(5, ourself);
+  if (host === weaver.host) fail(5, selfConnectionError);
   else if (host === null || !world.reaches(weaver.host.id, host.id))
     // In the same network: no answer to ARP for 3 s.
     fail(world.random.between(2900, 3100), `dial tcp :0->${address}: connect: no route to host`);
@@ -144,11 +146,11 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
     });
     return;
   }
-  const ours = weaver.options.password;
-  const theirs = peer.options.password;
-  if (ours !== null && theirs === null)
+  const ourPassword = weaver.options.password;
+  const theirPassword = peer.options.password;
+  if (ourPassword !== null && theirPassword === null)
     return refuse('password specified, but peer requested an unencrypted connection');
-  if (ours === null && theirs !== null)
+  if (ourPassword === null && theirPassword !== null)
     return refuse('no password specified, but peer requested an encrypted connection');
   if (weaver.name === peer.name)
     return refuse(`local "${formatPeer(weaver)}" and remote "${formatPeer(peer)}" peer names collision`);
@@ -159,9 +161,11 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
   const duplicateError = (end: Pick<LinkEnd, 'owner' | 'peer'>) =>
     `Multiple connections to ${formatPeer(end.peer)} added to ${formatPeer(end.owner)}`;
   if (ourLinks.length + theirLinks.length > 0) {
-    // Either of two connections may win. The same for two peers with one name.
-    const clones = [...ourLinks, ...theirLinks].some((end) => end.peer !== peer && end.peer !== weaver);
-    if (!clones || world.random.next() < 0.5)
+    // A second connection to the same peer is refused. Between clones, which share a name, either one may win.
+    const involvesClone = [...ourLinks, ...theirLinks].some(
+      (end) => end.peer !== peer && end.peer !== weaver,
+    );
+    if (!involvesClone || world.random.next() < 0.5)
       return refuse(
         ourLinks.length > 0
           ? duplicateError({ owner: weaver, peer })
@@ -233,6 +237,6 @@ export const addTarget = (world: Network, weaver: Weaver, peer: string): void =>
  * Any other text is silently ignored, as by weave.
  */
 export const removeTarget = (world: Network, weaver: Weaver, peer: string): void => {
-  weaver.direct = weaver.direct.filter((one) => one !== peer);
+  weaver.direct = weaver.direct.filter((target) => target !== peer);
   dialDueTargets(world, weaver);
 };

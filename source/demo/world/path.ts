@@ -1,6 +1,6 @@
 import { FASTDP_MTU, type Host, type LaunchOptions, SLEEVE_MTU } from './host.ts';
 
-/** Does to the path what a start of weave does. Its options count only if the host has no bridge yet. */
+/** Sets up a host's bridge and firewall rules, as a start of weave does. `options` apply only to a new bridge. */
 export const setUpPath = ({ bridge, path, defaultMtu }: Host, options?: LaunchOptions): void => {
   const { variables = {}, typed = [], mtu } = options ?? {};
   const hasFastdp = defaultMtu !== SLEEVE_MTU && !variables.WEAVE_NO_FASTDP && !typed.includes('--no-fastdp');

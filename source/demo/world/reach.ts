@@ -5,23 +5,23 @@ import type { Weaver } from './host.ts';
  * A connection counts only if both its ends are up.
  */
 const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {
-  const group = new Map<Weaver, number>();
+  const groupOf = new Map<Weaver, number>();
   let count = 0;
   for (const start of weavers) {
-    if (group.has(start)) continue;
+    if (groupOf.has(start)) continue;
     const stack = [start];
-    group.set(start, count);
-    for (let one = stack.pop(); one !== undefined; one = stack.pop()) {
-      for (const end of one.ends) {
-        const both = end.link.dialer.up && end.link.acceptor.up;
-        if (!both || group.has(end.peer)) continue;
-        group.set(end.peer, count);
+    groupOf.set(start, count);
+    for (let weaver = stack.pop(); weaver !== undefined; weaver = stack.pop()) {
+      for (const end of weaver.ends) {
+        const areBothEndsUp = end.link.dialer.up && end.link.acceptor.up;
+        if (!areBothEndsUp || groupOf.has(end.peer)) continue;
+        groupOf.set(end.peer, count);
         stack.push(end.peer);
       }
     }
     count++;
   }
-  return group;
+  return groupOf;
 };
 
 /**
@@ -30,29 +30,31 @@ const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {
  * end.
  */
 export const computeReachability = (weavers: readonly Weaver[]): ((from: Weaver) => ReadonlySet<Weaver>) => {
-  const group = connectedGroups(weavers);
+  const groupOf = connectedGroups(weavers);
   const members = new Map<number, Weaver[]>();
+  /** For each group, the other groups to which it has a connection that is up only at its end. */
   const edges = new Map<number, Set<number>>();
-  for (const [weaver, own] of group) {
-    members.set(own, [...(members.get(own) ?? []), weaver]);
-    const out = edges.get(own) ?? new Set<number>();
-    edges.set(own, out);
+  for (const [weaver, group] of groupOf) {
+    members.set(group, [...(members.get(group) ?? []), weaver]);
+    const linkedGroups = edges.get(group) ?? new Set<number>();
+    edges.set(group, linkedGroups);
     for (const { peer } of weaver.ends) {
-      const there = group.get(peer);
-      if (there !== undefined && there !== own) out.add(there);
+      const peerGroup = groupOf.get(peer);
+      if (peerGroup !== undefined && peerGroup !== group) linkedGroups.add(peerGroup);
     }
   }
-  const reached = new Map<number, ReadonlySet<Weaver>>();
+  const reachableByGroup = new Map<number, ReadonlySet<Weaver>>();
   const reachGroup = (from: number): ReadonlySet<Weaver> => {
     const seen = new Set([from]);
-    for (const one of seen) for (const next of edges.get(one) ?? []) seen.add(next);
-    return new Set([...seen].flatMap((one) => members.get(one) ?? []));
+    // The loop also visits the groups that it adds.
+    for (const seenGroup of seen) for (const next of edges.get(seenGroup) ?? []) seen.add(next);
+    return new Set([...seen].flatMap((seenGroup) => members.get(seenGroup) ?? []));
   };
   return (from) => {
-    const own = group.get(from);
-    if (own === undefined) return new Set([from]);
-    const set = reached.get(own) ?? reachGroup(own);
-    reached.set(own, set);
-    return set;
+    const group = groupOf.get(from);
+    if (group === undefined) return new Set([from]);
+    const reachable = reachableByGroup.get(group) ?? reachGroup(group);
+    reachableByGroup.set(group, reachable);
+    return reachable;
   };
 };

@@ -48,7 +48,8 @@ const peersOf = (weaver: Weaver): Weaver[] => {
   const others = [...weaver.known.keys()].sort(
     (a, b) => Number(linked.has(a)) - Number(linked.has(b)) || a.startedAt - b.startedAt,
   );
-  return [...new Map([...others, weaver].map((one) => [one.name, one])).values()];
+  // The map keeps the last peer of each name, so the preferred ones are sorted last.
+  return [...new Map([...others, weaver].map((peer) => [peer.name, peer])).values()];
 };
 
 /** Returns null for an empty list, as Go's JSON has it. */

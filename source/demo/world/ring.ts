@@ -104,23 +104,26 @@ export const donate = (
     .filter(({ owner }) => owner === donor)
     .map((share) => {
       const end = share.start + share.size;
-      const free = Math.max(share.start, ...used.filter((one) => one < end).map((one) => one + 1));
-      return { ...largestBlock(free, end), share, isUsed: free > share.start };
+      const firstFree = Math.max(
+        share.start,
+        ...used.filter((address) => address < end).map((address) => address + 1),
+      );
+      return { ...largestBlock(firstFree, end), share, isUsed: firstFree > share.start };
     })
     .sort((a, b) => b.size - a.size || b.start - a.start);
   if (block === undefined || block.size < 2) return null;
-  const { size: shareSize, ...old } = block.share;
+  const { size: shareSize, ...donorToken } = block.share;
   const end = block.start + block.size;
   const freeSpace = countAddressesInRing(ring, donor) - used.length;
   const start = block.size > freeSpace / 2 ? end - block.size / 2 : block.start;
 
-  const tokens = ring.tokens.filter((token) => token.start !== old.start);
+  const tokens = ring.tokens.filter((token) => token.start !== donorToken.start);
   // The donor keeps what its share has before and after the block.
-  if (start > old.start) {
-    tokens.push({ ...old, version: old.version + (block.isUsed ? 2 : 1) });
+  if (start > donorToken.start) {
+    tokens.push({ ...donorToken, version: donorToken.version + (block.isUsed ? 2 : 1) });
     tokens.push({ start, owner: to.name, version: 0 });
-  } else tokens.push({ start, owner: to.name, version: old.version + 1 });
-  if (end < old.start + shareSize) tokens.push({ start: end, owner: donor, version: 0 });
+  } else tokens.push({ start, owner: to.name, version: donorToken.version + 1 });
+  if (end < donorToken.start + shareSize) tokens.push({ start: end, owner: donor, version: 0 });
   tokens.sort((a, b) => a.start - b.start);
   return { ...ring, tokens, nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]) };
 };
@@ -154,30 +157,32 @@ export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   const merged = new Map(mine.tokens.map((token) => [token.start, token]));
   let isUnchanged = true;
   for (const token of theirs.tokens) {
-    const own = merged.get(token.start);
-    if (own === undefined || own.version < token.version) {
-      if (own?.owner === self)
+    const myToken = merged.get(token.start);
+    if (myToken === undefined || myToken.version < token.version) {
+      if (myToken?.owner === self)
         return {
           conflict:
-            `Received update for IP range I own at ${formatIpv4(token.start)} v${own.version}: ` +
+            `Received update for IP range I own at ${formatIpv4(token.start)} v${myToken.version}: ` +
             `incoming message says owner ${token.owner} v${token.version}`,
         };
       merged.set(token.start, token);
       isUnchanged = false;
-    } else if (own.version === token.version && own.owner !== token.owner) {
+    } else if (myToken.version === token.version && myToken.owner !== token.owner) {
       return {
         conflict:
           `Inconsistent entries for ${formatIpv4(token.start)}: ` +
-          `owned by ${own.owner} but incoming message says ${token.owner}`,
+          `owned by ${myToken.owner} but incoming message says ${token.owner}`,
       };
     }
   }
   if (isUnchanged) return { ring: mine };
   const tokens = [...merged.values()].sort((a, b) => a.start - b.start);
   // Share equal rings between peers, so that most merges end at the first line.
-  const same =
+  const equalsTheirs =
     tokens.length === theirs.tokens.length && tokens.every((token, at) => token === theirs.tokens[at]);
   return {
-    ring: same ? theirs : { ...mine, tokens, nicknames: new Map([...mine.nicknames, ...theirs.nicknames]) },
+    ring: equalsTheirs
+      ? theirs
+      : { ...mine, tokens, nicknames: new Map([...mine.nicknames, ...theirs.nicknames]) },
   };
 };

@@ -6,7 +6,7 @@ import type { Network } from './network.ts';
 import { computeReachability } from './reach.ts';
 
 /** How long an unreachable peer stays in Peers, as seen on a real cluster. */
-const lingering = 2000;
+const lostPeerTimeout = 2000;
 
 /** The networks for which the early and the late refresh are scheduled. */
 const early = new WeakSet<Network>();
@@ -26,7 +26,7 @@ const scheduleRefresh = (world: Network, scheduled: WeakSet<Network>, delay: Mil
  */
 export const topologyChanged = (world: Network): void => {
   if (!early.has(world)) scheduleRefresh(world, early, world.random.between(120, 250) + world.latency);
-  if (!late.has(world)) scheduleRefresh(world, late, lingering + 300);
+  if (!late.has(world)) scheduleRefresh(world, late, lostPeerTimeout + 300);
 };
 
 /** Updates what all weavers know of each other. */
@@ -41,12 +41,13 @@ const refresh = (world: Network): void => {
     for (const other of reachable) {
       if (other === weaver) continue;
       if (!weaver.known.has(other)) hasChanged = true;
+      // `known` maps each peer to the time at which it was lost, or to null while it is reachable.
       weaver.known.set(other, null);
     }
     for (const [other, lostAt] of weaver.known) {
       if (reachable.has(other)) continue;
       if (lostAt === null) weaver.known.set(other, world.now);
-      else if (world.now - lostAt >= lingering) {
+      else if (world.now - lostAt >= lostPeerTimeout) {
         weaver.known.delete(other);
         hasChanged = true;
         world.log(weaver, `Removed unreachable peer ${formatPeer(other)}`);

@@ -12,6 +12,7 @@ const isInRoutes = (end: LinkEnd): boolean => end.link.established && otherEnd(e
  */
 const findRoute = (from: Weaver, to: Weaver): readonly LinkEnd[] | null => {
   const routes = new Map<Weaver, readonly LinkEnd[]>([[from, []]]);
+  // Breadth-first search: the loop also visits the routes that it adds.
   for (const [weaver, route] of routes) {
     for (const end of weaver.ends)
       if (isInRoutes(end) && !routes.has(end.peer)) routes.set(end.peer, [...route, end]);
@@ -22,7 +23,7 @@ const findRoute = (from: Weaver, to: Weaver): readonly LinkEnd[] | null => {
 
 const carries = (world: Network, { owner, peer }: LinkEnd): boolean =>
   world.reaches(owner.host.id, peer.host.id) &&
-  [owner, peer].every((one) => isResponsive(one) && !one.host.udpBlocked);
+  [owner, peer].every((weaver) => isResponsive(weaver) && !weaver.host.udpBlocked);
 
 /** Returns what becomes of the packets that a container on one host sends to a container on another. */
 export const sendPackets = (world: Network, from: Host, to: Host): PairResult => {
@@ -38,6 +39,7 @@ export const sendPackets = (world: Network, from: Host, to: Host): PairResult =>
 
 /** Returns what becomes of a lookup in the weaveDNS of a host. */
 export const lookUpName = (host: Host): DnsResult => {
-  if (runningWeaver(host)?.hung !== false) return 'unknown';
+  const weaver = runningWeaver(host);
+  if (weaver === null || weaver.hung) return 'unknown';
   return isConntrackFull(host) || host.path.firewalld?.answersLookups === false ? 'silent' : 'ok';
 };

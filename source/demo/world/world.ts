@@ -56,8 +56,9 @@ export class World extends Network {
   launch(id: HostId, options: LaunchOptions, version: string): Weaver {
     const host = this.host(id);
     const name = options.name ?? host.bridge ?? host.volume?.name ?? derivePeerName(host);
-    const saved = host.volume?.name === name ? host.volume.ring : null;
+    const savedRing = host.volume?.name === name ? host.volume.ring : null;
     const range = parseRange(options.range);
+    const reusesRing = savedRing?.range.cidr === range.cidr;
     const weaver: Weaver = {
       host,
       name,
@@ -74,10 +75,10 @@ export class World extends Network {
       ends: new Set(),
       known: new Map(),
       terminations: 0,
-      ring: saved?.range.cidr === range.cidr ? saved : emptyRing(range),
+      ring: reusesRing ? savedRing : emptyRing(range),
       election: null,
       waiters: new Set(),
-      allocated: saved?.range.cidr === range.cidr ? (host.weaver?.allocated ?? []) : [],
+      allocated: reusesRing ? (host.weaver?.allocated ?? []) : [],
       cancelCheck: () => {},
     };
     host.weaver = weaver;

@@ -50,15 +50,17 @@ function useListenFromFirstFrame(key: string): void {
  * End and pages, and the moves that a slow link delivers at once, of which `SelectInput` follows only one.
  */
 export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: MenuProps) {
-  // `SelectInput` can't be told where its cursor is, so after a jump it starts anew there.
-  const [jumps, setJumps] = useState(0);
-  const selectKey = `${jumps} ${room}`;
+  // `SelectInput` takes a cursor position only when it mounts, so each jump remounts it with a new key.
+  const [jumpCount, setJumpCount] = useState(0);
+  const selectKey = `${jumpCount} ${room}`;
   useListenFromFirstFrame(selectKey);
+  /** The index of the item that Enter chooses. */
   const cursor = useRef(0);
+  /** The index that `SelectInput` last reported. It is trusted only after a single arrow key. */
   const highlighted = useRef(0);
-  const isEnter = useRef(false);
+  const wasLastKeyEnter = useRef(false);
   useInput((input, key) => {
-    isEnter.current = key.return;
+    wasLastKeyEnter.current = key.return;
     const count = labels.length;
     const moves: typeof arrowMoves = {
       ...arrowMoves,
@@ -70,22 +72,22 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
     const names = parseKeys(input, key);
     if (names.length === 0 || names.some((name) => moves[name] === undefined)) return;
     const jump = () => {
-      const by = names.reduce((sum, name) => sum + (moves[name] ?? 0), 0);
-      cursor.current = clamp(cursor.current + by, 0, count - 1);
-      setJumps((before) => before + 1);
+      const distance = names.reduce((sum, name) => sum + (moves[name] ?? 0), 0);
+      cursor.current = clamp(cursor.current + distance, 0, count - 1);
+      setJumpCount((before) => before + 1);
     };
-    const follow = () => {
+    const adoptHighlighted = () => {
       cursor.current = highlighted.current;
     };
     const isSingleArrow = names.join() in arrowMoves;
-    if (isSingleArrow) singleKey.whenAlone(follow, jump);
+    if (isSingleArrow) singleKey.whenAlone(adoptHighlighted, jump);
     else jump();
   });
-  // `SelectInput` also chooses by a digit, which no item shows.
+  // `SelectInput` also selects when a digit is pressed. The items show no numbers, so only Enter counts.
   const choose = () =>
     singleKey.whenAlone(
-      () => isEnter.current && onSelect(cursor.current),
-      () => isEnter.current && onRefused(),
+      () => wasLastKeyEnter.current && onSelect(cursor.current),
+      () => wasLastKeyEnter.current && onRefused(),
     );
   if (labels.length === 0) return <TextLine line={line('Nothing matches.', 'dim')} width={width} />;
   return (

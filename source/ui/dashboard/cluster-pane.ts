@@ -18,7 +18,8 @@ import { severityGlyph } from '../text/glyphs.ts';
 import { type Line, span } from '../text/spans.ts';
 import { smallClusterSize } from './peer-list.ts';
 
-const distinct = (texts: readonly string[]): readonly string[] =>
+/** Returns each text once, without the placeholder `-` for a missing value. */
+const distinctValues = (texts: readonly string[]): readonly string[] =>
   [...new Set(texts)].filter((text) => text !== '-');
 
 /** Says whether the peers encrypt their traffic; empty if none of them reports it. */
@@ -32,18 +33,18 @@ function describeEncryption(reports: ClusterView['reports']): string {
 /** Returns the versions, datapaths and encryption of the peers that answer: `2.8.1, sleeve, encrypted`. */
 function describeWeave({ reports }: ClusterView): string {
   const all = reports.map(({ report }) => report);
-  const versions = listNames(distinct(all.map(({ version }) => version)));
-  const datapaths = distinct(all.map(describeDatapath)).join(' and ');
+  const versions = listNames(distinctValues(all.map(({ version }) => version)));
+  const datapaths = distinctValues(all.map(describeDatapath)).join(' and ');
   const parts = [versions, datapaths, describeEncryption(reports)];
   return parts.filter((text) => text !== '').join(', ') || 'no peer answers';
 }
 
 function describeContainers({ peers }: ClusterView): string {
   const counts = peers.flatMap(({ host }) => currentContainerCount(host) ?? []);
-  const unknown = peers.length - counts.length;
+  const uncountedPeers = peers.length - counts.length;
   if (counts.length === 0) return 'not known';
   const total = formatCount(counts.reduce((sum, count) => sum + count, 0));
-  return unknown > 0 ? `at least ${total}; not known on ${plural(unknown, 'peer')}` : total;
+  return uncountedPeers > 0 ? `at least ${total}; not known on ${plural(uncountedPeers, 'peer')}` : total;
 }
 
 function describeAddresses(view: ClusterView): string {
@@ -78,6 +79,7 @@ function lastChangeField(context: ScreenContext): readonly Field[] {
 
 /** Draws one sign for each peer, in the order of the config, so that a cluster of hundreds is seen at once. */
 const heatMap = memoize((view: ClusterView, columns: number): readonly Line[] => {
+  // A sign takes two columns, and a line holds a multiple of ten signs.
   const perLine = Math.max(10, Math.floor(columns / 20) * 10);
   const signs = view.peers.map((peer) => {
     const { tone } = describePeer(peer, view);

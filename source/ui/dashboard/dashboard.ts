@@ -34,6 +34,7 @@ type Layout = {
   readonly list: PeerList;
   readonly width: number;
   readonly height: number;
+  /** Whether a column of panes stands to the right of the peers. */
   readonly hasSide: boolean;
 };
 
@@ -43,11 +44,11 @@ const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...pane
 function lockBanner(context: ScreenContext): Line | null {
   const { lock, change, model } = context;
   if (isChangeOpen(change) || isReleasingOwnLock(context) || !hasKnownOwner(lock.view)) return null;
-  const { view: held } = lock;
-  const key = held.kind === 'left-behind' && context.can.change ? 'u resume' : '';
+  const { view: lockView } = lock;
+  const key = lockView.kind === 'left-behind' && context.can.change ? 'u resume' : '';
   const names = viewNames(model.view);
   const banner = (host: typeof names.host) =>
-    withRight([span('▲ ', 'warning'), span(lockLine(held, { ...names, host }), 'strong')], key, 'key');
+    withRight([span('▲ ', 'warning'), span(lockLine(lockView, { ...names, host }), 'strong')], key, 'key');
   const named = banner(names.host);
   if (lineWidth(named) < usableWidth(context.columns)) return named;
   // A long host name is dropped, so that the step stays visible.
@@ -57,7 +58,8 @@ function lockBanner(context: ScreenContext): Line | null {
 
 /** Returns how many panes of links and traffic stand beside the first pane. */
 const networkPaneCount = ({ context: { columns, model }, width }: Layout): number => {
-  if (columns < wideColumns || width < usableWidth(columns) || model.view.peers.length < 2) return 0;
+  const hasSideColumn = width < usableWidth(columns);
+  if (columns < wideColumns || hasSideColumn || model.view.peers.length < 2) return 0;
   return columns < veryWideColumns ? 1 : 2;
 };
 
@@ -84,14 +86,14 @@ function bottomRow({ context, list, width, hasSide }: Layout, height: number): r
   if (hasSide || peer === undefined || context.columns < wideColumns)
     return [timelinePane(context, width, room)];
   if (context.columns < veryWideColumns) {
-    const left = Math.floor(width * 0.42);
-    return [peerPane(context, peer, left, room), timelinePane(context, width - left, room)];
+    const leftWidth = Math.floor(width * 0.42);
+    return [peerPane(context, peer, leftWidth, room), timelinePane(context, width - leftWidth, room)];
   }
-  const left = Math.floor(width * 0.29);
+  const leftWidth = Math.floor(width * 0.29);
   return [
-    factsPane(context, peer, left, room),
-    containersPane(context, peer, left, room),
-    timelinePane(context, width - 2 * left, room),
+    factsPane(context, peer, leftWidth, room),
+    containersPane(context, peer, leftWidth, room),
+    timelinePane(context, width - 2 * leftWidth, room),
   ];
 }
 
@@ -103,10 +105,10 @@ function sideColumn({ context, list, height }: Layout): readonly PaneContent[] {
   const peer = list.peers[list.cursor];
   const cluster = clusterPane(context, sideWidth);
   const fixed = [cluster, linksOrTraffic(context, sideWidth, Math.max(1, Math.floor(height / 8)))];
-  const left = height - fixed.reduce((sum, pane) => sum + paneHeight(pane), 0);
-  if (left < 0) return [{ ...cluster, lines: cluster.lines.slice(0, height - frameHeight) }];
-  if (peer && left >= minPaneHeight)
-    return [...fixed, peerPane(context, peer, sideWidth, left - frameHeight)];
+  const freeLines = height - fixed.reduce((sum, pane) => sum + paneHeight(pane), 0);
+  if (freeLines < 0) return [{ ...cluster, lines: cluster.lines.slice(0, height - frameHeight) }];
+  if (peer && freeLines >= minPaneHeight)
+    return [...fixed, peerPane(context, peer, sideWidth, freeLines - frameHeight)];
   return fixed;
 }
 

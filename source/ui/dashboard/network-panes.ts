@@ -73,7 +73,7 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
     return thinPane('traffic', width, lines.slice(0, room));
   }
   const { text, tone, isStale } = describeLastTest(model.view, wall);
-  // A matrix in which all works must not stand below a test that has failed, or that is stale.
+  // A test can be stale or report a problem although every pair passed. Its all-green matrix would hide that.
   const isMisleading = tone !== 'plain' && last.pairs.every(({ result }) => result === 'ok');
   if (!isMisleading && hasRoomForMatrix(model, width, room))
     return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);

@@ -27,13 +27,13 @@ function formatUptime(uptime: number | null): string {
 }
 
 const allRows = (view: ClusterView, wall: number): ReadonlyMap<PeerView, Row> => {
-  const largest = Math.max(0, ...view.peers.map(({ ipam }) => ipam.share ?? 0));
+  const largestShare = Math.max(0, ...view.peers.map(({ ipam }) => ipam.share ?? 0));
   return new Map(
     view.peers.map((peer) => {
       const report = currentReport(peer.host);
       const row: Row = {
         ...describeRow(view, peer),
-        bar: largest === 0 ? 0 : (peer.ipam.share ?? 0) / largest,
+        bar: largestShare === 0 ? 0 : (peer.ipam.share ?? 0) / largestShare,
         isFullyLinked: peer.links.established >= peer.links.expected,
         path: report ? describeDatapath(report) : '-',
         version: peer.version ?? '?',
@@ -132,13 +132,13 @@ const selectedTones: Partial<Readonly<Record<Tone, Tone>>> = {
 };
 
 /** Draws a row as one bar across the table. */
-const highlighted = (row: Line, room: number): Line => [
+const highlightRow = (row: Line, room: number): Line => [
   ...row.flatMap(({ text, tone, isBar }) => {
-    const [, before = '', words = '', after = ''] = /^( *)(.*?)( *)$/.exec(text) ?? [];
+    const [, leadingSpaces = '', words = '', trailingSpaces = ''] = /^( *)(.*?)( *)$/.exec(text) ?? [];
     return [
-      span(before, 'selected'),
+      span(leadingSpaces, 'selected'),
       { text: words, tone: selectedTones[tone] ?? 'selected', isBar },
-      span(after, 'selected'),
+      span(trailingSpaces, 'selected'),
     ];
   }),
   span(' '.repeat(Math.max(0, room - lineWidth(row))), 'selected'),
@@ -155,7 +155,7 @@ export const layOutPeers = memoize((view: ClusterView, wall: number, room: numbe
     drawRow: (peer: PeerView, isSelected: boolean): Line => {
       const row = rows.get(peer);
       if (row === undefined) return [];
-      return isSelected ? highlighted(drawRow(row, true), room) : plainRow(row);
+      return isSelected ? highlightRow(drawRow(row, true), room) : plainRow(row);
     },
   };
 });

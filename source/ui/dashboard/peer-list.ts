@@ -13,6 +13,7 @@ export const smallClusterSize = 12;
 /** The peers that the dashboard lists, and the one under the cursor. */
 export type PeerList = {
   readonly peers: readonly PeerView[];
+  /** The index of the selected peer in `peers`. */
   readonly cursor: number;
   /** The containers that the filter finds; null if the filter is empty, or only about peers. */
   readonly search: ContainerSearch | null;
@@ -20,14 +21,14 @@ export type PeerList = {
 
 /** Returns the peers with the worst state first, then those that a finding names, then the rest. */
 export const troubleFirst = memoize((view: ClusterView): readonly PeerView[] => {
-  const named = new Set(
+  const peersWithProblems = new Set(
     collectFindings(view).flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)),
   );
   const rank = memoize((peer: PeerView) => {
     const { tone } = describePeer(peer, view);
     if (tone === 'critical') return 0;
     if (tone === 'warning') return 1;
-    return named.has(peer.id) ? 2 : 3;
+    return peersWithProblems.has(peer.id) ? 2 : 3;
   });
   return view.peers.toSorted((a, b) => rank(a) - rank(b));
 });
@@ -57,13 +58,13 @@ function defaultCursor(
 ): HostAddress | null {
   const linkCounts = new Map(view.peers.map(({ id, links }) => [id, links.established]));
   const byLinks = (a: string, b: string) => (linkCounts.get(a) ?? 0) - (linkCounts.get(b) ?? 0);
-  const candidates = [
-    ...collectFindings(view).flatMap((finding) => finding.peers.toSorted(byLinks)),
-    ...view.peers.flatMap(({ id, state }) =>
-      ['silent', 'hung', 'stopped', 'garbled'].includes(state) ? id : [],
-    ),
-    change?.run.procedure.target ?? '',
-  ];
+  const inFindings = collectFindings(view).flatMap((finding) => finding.peers.toSorted(byLinks));
+  const notReporting = view.peers.filter(({ state }) =>
+    ['silent', 'hung', 'stopped', 'garbled'].includes(state),
+  );
+  const changeTarget = change?.run.procedure.target;
+  const candidates = [...inFindings, ...notReporting.map(({ id }) => id)];
+  if (changeTarget) candidates.push(changeTarget);
   return candidates.find((id) => ids.includes(id)) ?? null;
 }
 
@@ -72,14 +73,15 @@ export function listPeers(context: ScreenContext): PeerList {
   const { view } = context.model;
   const { filter, cursor } = context.state;
   const all = view.peers.length > smallClusterSize ? troubleFirst(view) : view.peers;
-  const matching = filter === '' ? all : all.filter((peer) => matchesFilter(view, peer, filter));
+  const matchingPeers = filter === '' ? all : all.filter((peer) => matchesFilter(view, peer, filter));
   const search = findContainers(view, filter);
-  const hosts = new Set(search.matches.map(({ host }) => host));
-  const peers = matching.length > 0 ? matching : all.filter(({ id }) => hosts.has(id));
+  const containerHosts = new Set(search.matches.map(({ host }) => host));
+  const peers = matchingPeers.length > 0 ? matchingPeers : all.filter(({ id }) => containerHosts.has(id));
   const ids = peers.map(({ id }) => id);
+  const showsContainerSearch = search.query !== '' && (containerHosts.size > 0 || matchingPeers.length === 0);
   return {
     peers,
     cursor: cursorIndex(cursor ?? defaultCursor(context, ids), ids),
-    search: search.query !== '' && (hosts.size > 0 || matching.length === 0) ? search : null,
+    search: showsContainerSearch ? search : null,
   };
 }

@@ -70,22 +70,24 @@ export function peerTable(
 ): PeerTableContent {
   const { view } = context.model;
   const { peers, cursor } = list;
-  const room = textWidth(paneWidth);
+  const innerWidth = textWidth(paneWidth);
   const isFramed = height >= minFramedHeight - 1;
-  const space = Math.max(1, height - 1 - (isFramed ? frameHeight : 0));
-  const notes = noteLines(context, list, room).slice(0, Math.max(0, space - Math.min(3, peers.length)));
-  const page = Math.max(1, space - notes.length);
-  const top = windowTop(context.state.top, cursor, page, peers.length);
-  const shown = peers.slice(top, top + page);
-  // Whole seconds, so that keys in a row find the layout cached.
-  const { header, drawRow } = layOutPeers(view, context.wall - (context.wall % 1000), room);
-  const where = shown.length < peers.length ? `${top + 1}-${top + shown.length} of ${peers.length}` : '';
-  const spares = describeSpares(view, room - where.length - 6);
+  const linesBelowHeader = Math.max(1, height - 1 - (isFramed ? frameHeight : 0));
+  const minPeerRows = Math.min(3, peers.length);
+  const notes = noteLines(context, list, innerWidth).slice(0, Math.max(0, linesBelowHeader - minPeerRows));
+  const pageRows = Math.max(1, linesBelowHeader - notes.length);
+  const top = windowTop(context.state.top, cursor, pageRows, peers.length);
+  const shown = peers.slice(top, top + pageRows);
+  // The time is rounded to seconds, so that quick key presses reuse the memoized layout.
+  const { header, drawRow } = layOutPeers(view, context.wall - (context.wall % 1000), innerWidth);
+  const scrollPosition =
+    shown.length < peers.length ? `${top + 1}-${top + shown.length} of ${peers.length}` : '';
+  const spares = describeSpares(view, innerWidth - scrollPosition.length - 6);
   return {
     pane: {
       ...thinPane(tableTitle(context), paneWidth, notes),
       ...(!isFramed && { frame: 'none' }),
-      footer: withRight(spares === '' ? [] : line(` ${spares} `, 'dim'), where),
+      footer: withRight(spares === '' ? [] : line(` ${spares} `, 'dim'), scrollPosition),
     },
     header,
     rows: shown.map((peer, index) => ({ id: peer.id, line: drawRow(peer, top + index === cursor) })),

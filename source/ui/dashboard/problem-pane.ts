@@ -41,7 +41,9 @@ export function findProblem(
   if (otherTitles.length > 0) lines.push(line('Also:', 'dim'), ...otherTitles);
 
   const fix = findFixKey(context, first);
-  const offersFix = fix !== null && details.length <= room && (fix.target ?? target) === target;
+  const isFixVisible = fix !== null && details.length <= room;
+  // A fix without a target works whichever peer is selected.
+  const offersFix = isFixVisible && (fix.target ?? target) === target;
   return {
     pane: {
       title: others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (f)`,

@@ -109,8 +109,9 @@ type Store = {
 function createStore(current: Store['current'], set: (state: ChangeUiState) => void): Store {
   const update = (next: Partial<ChangeUiState>): void => {
     const { earlier, change } = current();
-    const replaced = 'change' in next ? change?.snapshot().log : undefined;
-    set({ ...current(), ...next, earlier: withRecord(earlier, replaced ?? []) });
+    const replacesChange = 'change' in next;
+    const replacedLog = replacesChange ? change?.snapshot().log : undefined;
+    set({ ...current(), ...next, earlier: withRecord(earlier, replacedLog ?? []) });
   };
   return {
     current,
@@ -125,12 +126,12 @@ function planControls(
   { service, session, questions }: Pick<ChangeSources, 'service' | 'session' | 'questions'>,
   { current, update }: Store,
 ) {
-  /** Discards the current plan. `next`: the hosts of the plan that replaces it, which stay watched. */
-  const cancelPlan = (next: readonly HostAddress[] = []): void => {
+  /** Discards the current plan. `hostsToKeep`: the hosts of the plan that replaces it, which stay watched. */
+  const cancelPlan = (hostsToKeep: readonly HostAddress[] = []): void => {
     const { planned, change } = current();
     if (planned === null) return;
     change?.send({ kind: 'pause' });
-    for (const host of changedHosts(planned)) if (!next.includes(host)) service?.forget(host);
+    for (const host of changedHosts(planned)) if (!hostsToKeep.includes(host)) service?.forget(host);
     update({ change: null, planned: null });
   };
 
@@ -140,9 +141,9 @@ function planControls(
   return {
     afterLogins: whenLoggedIn,
     cancelPlan: () => cancelPlan(),
-    plan: async (typed: ChangeRequest) => {
-      const asked = withoutUsers(typed);
-      let request = asked;
+    plan: async (typedRequest: ChangeRequest) => {
+      const hostRequest = withoutUsers(typedRequest);
+      let request = hostRequest;
       if (service === null) return 'This console is read-only.';
       questions?.allowSudo();
       const { change } = current();
@@ -150,22 +151,26 @@ function planControls(
       // The change before may still be releasing its lock, which would keep the new one from starting.
       if (change !== null && change.snapshot().run.ended !== null) await change.ended;
 
-      const refused = (why: string): string => {
-        for (const host of changedHosts(asked)) service.forget(host);
+      const abandonPlan = (why: string): string => {
+        for (const host of changedHosts(hostRequest)) service.forget(host);
         return why;
       };
       try {
-        for (const host of [typed.target, ...(typed.newHosts ?? [])]) await service.prepare(host);
-        request = { ...asked, kind: chooseKind(asked.kind, asked, session.snapshot().view) };
+        for (const host of [typedRequest.target, ...(typedRequest.newHosts ?? [])])
+          await service.prepare(host);
+        request = {
+          ...hostRequest,
+          kind: chooseKind(hostRequest.kind, hostRequest, session.snapshot().view),
+        };
         const { kind, args } = request;
         if (procedures[kind].params)
           request = { ...request, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
       } catch (error) {
-        return refused(errorMessage(error));
+        return abandonPlan(errorMessage(error));
       }
 
       const planned = service.plan(request);
-      if (!planned.ok) return refused(planned.why);
+      if (!planned.ok) return abandonPlan(planned.why);
       cancelPlan(changedHosts(request));
       update({ change: planned.maintenance, planned: request });
       return null;
@@ -213,10 +218,11 @@ function lockControls(
       const before = current().lock;
       if (before.busy !== null) return;
       const view = await readLock().catch(unreadLock);
-      // Whatever happened to the lock meanwhile is newer.
+      // The state was updated during the read, so this result is outdated.
       if (current().lock !== before) return;
       updateLock({ view });
-      if (hasKnownOwner(before.view) && !hasKnownOwner(view)) loadRecordOf(before.view.record.id);
+      const isOwnerGone = hasKnownOwner(before.view) && !hasKnownOwner(view);
+      if (isOwnerGone) loadRecordOf(before.view.record.id);
     },
   };
 }
@@ -260,8 +266,9 @@ function mayPollInBackground(
 ): boolean {
   const { peers } = session.snapshot().view;
   // A read-only console doesn't ask for a sudo password until the lock screen is opened.
-  const wouldAsk = service === null && peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
-  if (wouldAsk && (lock.view === null || lock.view.kind === 'unknown')) return false;
+  const wouldAskPassword =
+    service === null && peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
+  if (wouldAskPassword && (lock.view === null || lock.view.kind === 'unknown')) return false;
   if (planned !== null) return true;
   // The hosts are read first. While a change runs here, it watches the lock itself.
   const isReadingHosts = peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');

@@ -16,19 +16,19 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
   const { planned, lock } = maintenance.state;
   const mustClosePlan =
     planned !== null && at.screen === 'change' && lock.busy === null && isLockedOut(lock.view);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: it runs only when the condition becomes true.
   useEffect(() => {
     if (mustClosePlan) closePlanForLock(ui);
   }, [mustClosePlan]);
-  const question = `${changeStateKey(change)} ${change && openWarningsKey(change.run)} ${ui.context().columns}`;
+  const questionKey = `${changeStateKey(change)} ${change && openWarningsKey(change.run)} ${ui.context().columns}`;
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
-    const { at: now } = ui.state();
-    if (now.screen === 'change' && now.scroll) update(toTop);
-  }, [question]);
+    const { at: currentScreen } = ui.state();
+    if (currentScreen.screen === 'change' && currentScreen.scroll) update(toTop);
+  }, [questionKey]);
 
   const isQuitDialogObsolete = at.screen === 'dialog' && at.dialog.leaves === true && !isChangeOpen(change);
-  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: it runs only when the condition becomes true.
   useEffect(() => {
     if (isQuitDialogObsolete) update(goBack);
   }, [isQuitDialogObsolete]);

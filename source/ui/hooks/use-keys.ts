@@ -21,7 +21,7 @@ import { askAddressToAdd } from '../keys/open-plan.ts';
 import { isChangeOpen } from '../screen-context.ts';
 import { editField, fieldLength, fieldText, type Screen, type UiState, updateDialog } from '../ui-state.ts';
 
-const onlyYes = 'Only y and Esc answer this.';
+const yesOrEscNotice = 'Only y and Esc answer this.';
 const severalKeysNotice = 'Several keys came at once: none was taken.';
 
 const isYesNoDialog = (at: Screen): boolean => at.screen === 'dialog' && at.dialog.yes === true;
@@ -35,7 +35,8 @@ const keyContext = (ui: Ui): KeyContext => ({
 /** Runs a binding, or shows why it is refused. */
 function runBinding(ui: Ui, binding: KeyBinding): void {
   const label = bindingLabel(binding, keyContext(ui));
-  if (typeof label === 'object' && label !== null) ui.say(label.no);
+  const isRefused = typeof label === 'object' && label !== null;
+  if (isRefused) ui.say(label.no);
   else binding.run(ui);
 }
 
@@ -44,7 +45,7 @@ function ignoredKeysNotice(ui: Ui, names: readonly KeyName[]): string | null {
   const { at } = ui.state();
   const [name] = names;
   if (name === undefined) return null;
-  if (isYesNoDialog(at)) return onlyYes;
+  if (isYesNoDialog(at)) return yesOrEscNotice;
   if (menuScreens.includes(at.screen) || inputScreens.includes(at.screen)) return null;
   if (names.length > 1) return severalKeysNotice;
   const isAwayFromChange = at.screen !== 'change' && isChangeOpen(ui.context().change);
@@ -56,7 +57,7 @@ function ignoredKeysNotice(ui: Ui, names: readonly KeyName[]): string | null {
 function enterText(ui: Ui, text: string, source: 'typed' | 'pasted') {
   if (ui.state().at.screen === 'add') askAddressToAdd(ui);
   const { at } = ui.state();
-  if (isYesNoDialog(at)) return ui.say(onlyYes);
+  if (isYesNoDialog(at)) return ui.say(yesOrEscNotice);
 
   const isPaste = source === 'pasted' || [...text].length > maxTypedAtOnce;
   if (at.screen === 'dialog' && at.dialog.word !== undefined && isPaste)
@@ -78,14 +79,14 @@ function isMeantAsText(state: UiState, input: string, names: readonly KeyName[])
   const { at } = state;
   if (inputScreens.includes(at.screen) && !isYesNoDialog(at)) return true;
 
-  const isOnlyMoves = !/[^jk]/.test(input);
+  const hasOnlyJOrK = !/[^jk]/.test(input);
   // Not every terminal marks a paste, and an address may be typed straight into the list of hosts.
-  const maxKeys = at.screen === 'add' ? 0 : maxTypedAtOnce;
-  if (printable(input).length > maxKeys && !isOnlyMoves) return true;
+  const maxCommandKeys = at.screen === 'add' ? 0 : maxTypedAtOnce;
+  if (printable(input).length > maxCommandKeys && !hasOnlyJOrK) return true;
 
   if (!filteredMenus.includes(at.screen) || names.length === 0) return false;
   // In a menu, j and k move until something else was typed.
-  return fieldText(state) !== '' || !isOnlyMoves;
+  return fieldText(state) !== '' || !hasOnlyJOrK;
 }
 
 /**

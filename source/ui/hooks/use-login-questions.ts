@@ -25,14 +25,17 @@ export function useLoginQuestions(ui: Ui, at: Screen, questions: Questions | nul
     questions?.subscribe ?? subscribeToNothing,
     () => questions?.current() ?? null,
   );
-  const asked = at.screen === 'dialog' ? (at.dialog.login ?? null) : null;
+  const shownQuestion = at.screen === 'dialog' ? (at.dialog.login ?? null) : null;
   const mayOpenDialog = mayInterrupt(ui, at);
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new question or another screen counts.
   useEffect(() => {
-    if (asked !== null && asked !== question) ui.update(goBack);
-    else if (asked === null && question !== null && questions !== null) {
-      if (mayOpenDialog) ui.ask(loginDialog(question, questions.reply));
-      else ui.say(`${question.where} waits for a login: go back to the dashboard to answer.`);
+    if (shownQuestion !== null) {
+      const isObsolete = shownQuestion !== question;
+      if (isObsolete) ui.update(goBack);
+      return;
     }
-  }, [question, asked, at.screen, mayOpenDialog]);
+    if (question === null || questions === null) return;
+    if (mayOpenDialog) ui.ask(loginDialog(question, questions.reply));
+    else ui.say(`${question.where} waits for a login: go back to the dashboard to answer.`);
+  }, [question, shownQuestion, at.screen, mayOpenDialog]);
 }

@@ -16,14 +16,16 @@ type OpeningSources = Pick<ChangeSources, 'service' | 'questions'> & {
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
 };
 
-/** Whether the first SSH login to a host is still under way. */
-const isLoggingIn = ({ poll }: HostState): boolean =>
-  ['host', 'ssh_config'].includes(loginWaitsFor(poll) ?? '');
+/** The result by which a callback of `waitUntil` asks to be called again. */
+const KEEP_WAITING = null;
 
-/**
- * Tries to open the plan of a change whose hosts may be named by any word. Resolves with why that failed, or
- * with null.
- */
+/** Whether the first SSH login to a host is still under way. */
+const isLoggingIn = ({ poll }: HostState): boolean => {
+  const awaited = loginWaitsFor(poll);
+  return awaited === 'host' || awaited === 'ssh_config';
+};
+
+/** Resolves the host names of a request and opens its plan. Resolves with why that failed, or with null. */
 const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, request: ChangeRequest) => {
   const { kind, target, newHosts = [] } = request;
   let why: string | null = null;
@@ -56,10 +58,13 @@ const loggingInNotice = (ids: readonly string[]) =>
 async function waitForTargets(ui: Ui, request: ChangeRequest): Promise<void> {
   const pending = () => hostsWhere(ui, isLoggingIn).filter((id) => changedHosts(request).includes(id));
   if (pending().length > 0) ui.say(loggingInNotice(pending()), { stays: true });
-  await waitUntil(ui.session, () => pending().length === 0 || null);
+  await waitUntil(ui.session, () => (pending().length === 0 ? true : KEEP_WAITING));
 }
 
-/** Waits after a refusal. Resolves with true if more is known than `before`, and with false if a key dismisses it. */
+/**
+ * Waits after a refused plan. Resolves with true once a login asks or ends, or another host was read; with false if a
+ * key dismisses the refusal.
+ */
 function waitForRetry(
   ui: Ui,
   { questions }: OpeningSources,
@@ -72,7 +77,7 @@ function waitForRetry(
     // A key dismisses a refusal, but doesn't end the wait for a login.
     if (before.loggingIn.length === 0 && ui.state().notice !== notice) return false;
     if (unreadHosts(ui).length < before.unread.length) return true;
-    return null;
+    return KEEP_WAITING;
   });
 }
 
@@ -98,7 +103,7 @@ const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeReque
         ui.update((state) => ({ ...state, back: [initialUiState.at] }));
       return;
     }
-    // Half of another change may make this one look impossible.
+    // Another, half-done change may make this one look impossible.
     await maintenance.checkLock();
     if (isLockedOut(maintenance.current().lock.view)) return closePlanForLock(ui);
 
@@ -120,14 +125,16 @@ export function useOpening(ui: Ui, sources: OpeningSources): void {
       openRequest(ui, sources, request).catch((error) => ui.say(errorMessage(error), { stays: true }));
   }, []);
 
-  // Only the first answer counts. A change that a colleague pauses later must not be taken from them without a key.
+  // Only the first definite lock state is resumed. A change that a colleague pauses later must not be taken over
+  // without a key press.
   const shouldResume = useRef(resumes);
   const { kind = 'unknown' } = ui.maintenance.state.lock.view ?? {};
   const { screen } = ui.state().at;
-  // biome-ignore lint/correctness/useExhaustiveDependencies: only that moment counts.
+  // biome-ignore lint/correctness/useExhaustiveDependencies: only a new lock state or screen counts.
   useEffect(() => {
     if (!shouldResume.current || screen === 'dialog') return;
-    shouldResume.current = screen === 'lock' && ['unknown', 'too-few'].includes(kind);
+    const isLockUndetermined = ['unknown', 'too-few'].includes(kind);
+    shouldResume.current = screen === 'lock' && isLockUndetermined;
     if (screen === 'lock') resumeChange(ui);
   }, [kind, screen]);
 }

@@ -32,10 +32,10 @@ export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
  * run's id, because a plan and the change that starts from it use the same confirmation ids.
  */
 export const pendingQuestionKey = (model: ChangeState, panel: Panel | null): string | null => {
-  const answerable = panel?.accepts
+  const questionKey = panel?.accepts
     ? `${panel.accepts.length} ${openWarningsKey(model.run)}`
     : pendingConfirmationId(model);
-  return answerable === null ? null : `${model.run.id} ${answerable}`;
+  return questionKey === null ? null : `${model.run.id} ${questionKey}`;
 };
 
 /** What the handler of a key on the change screen gets: the change, its state and its current step. */
@@ -47,34 +47,34 @@ type StepKeyContext = {
 };
 
 /** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
-const ifRead = (decide: (current: StepKeyContext) => void) => (current: StepKeyContext) => {
+const onlyIfQuestionWasRead = (decide: (current: StepKeyContext) => void) => (current: StepKeyContext) => {
   const { ui, model } = current;
-  const answerable = pendingQuestionKey(model, ui.context().panel);
+  const questionKey = pendingQuestionKey(model, ui.context().panel);
   if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
-  else if (answerable === null || answerable !== ui.shownFrame.shown.confirmationId)
+  else if (questionKey === null || questionKey !== ui.shownFrame.shown.confirmationId)
     ui.say(screenChangedNotice);
   else decide(current);
 };
 
-/** Sends a decision about a step, unless that step is over or `holds` is false for the newest state. */
+/** Sends a decision about a step, unless that step is over or `isStillValid` is false for the newest state. */
 const sendIfStillCurrent = (
   { ui, change, step }: StepKeyContext,
   event: HumanEvent,
-  holds = (_: ChangeState) => true,
+  isStillValid = (_: ChangeState) => true,
 ) => {
   const model = change.snapshot();
-  if (model.run.ended !== null || model.steps[model.run.at]?.id !== step.id || !holds(model))
-    return ui.say(screenChangedNotice);
+  const isStepOver = model.run.ended !== null || model.steps[model.run.at]?.id !== step.id;
+  if (isStepOver || !isStillValid(model)) return ui.say(screenChangedNotice);
   change.send(event);
-  // Nothing is confirmed on old readings: the hosts are read once more.
+  // A confirmation that is still pending was not accepted: the readings were too old, and are being renewed.
   if (event.kind === 'confirmed' && pendingConfirmationId(change.snapshot()) === event.confirmationId)
     ui.say('The hosts are checked once more. Press the key again in a moment.');
 };
 
 /**
- * Confirms the current step, all steps of its question, or those and the later turns. Asks for the typed word
- * if the step needs one.
+ * Confirms the current `step`, the `group` of steps in its question, or also the `rest` of the peers. Asks for the
+ * typed word if the step needs one.
  */
 const confirm = (current: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
   const { ui, model, step } = current;
@@ -90,11 +90,11 @@ const confirm = (current: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
 const override = (current: StepKeyContext) => {
   const { ui, model } = current;
-  const first = currentUnresolvedChecks(model.run).find(
+  const overridable = currentUnresolvedChecks(model.run).find(
     ({ level, mandatory }) => level !== 'warn' && !mandatory,
   );
-  if (first === undefined) return;
-  const { check, because } = first;
+  if (overridable === undefined) return;
+  const { check, because } = overridable;
   const cluster = model.run.context?.view.cluster ?? '';
   const quotes = renderForRun(model.run, because);
   const question = `Override this check? ${quotes}`;
@@ -254,21 +254,21 @@ const enterTicket = ({ ask, maintenance }: Ui) =>
 
 /** The key bindings of the change screen. */
 export const changeKeys: readonly KeyBinding[] = [
-  stepKey('yes', 'y', 'do what the box asks', ifRead(confirmOrStart)),
+  stepKey('yes', 'y', 'do what the box asks', onlyIfQuestionWasRead(confirmOrStart)),
   stepKey(
     'first',
     '1',
     'only the first host, then ask again',
-    ifRead((current) => confirm(current, 'step')),
+    onlyIfQuestionWasRead((current) => confirm(current, 'step')),
   ),
   stepKey(
     'rest',
     'A',
     'this peer and the rest without asking',
-    ifRead((current) => confirm(current, 'rest')),
+    onlyIfQuestionWasRead((current) => confirm(current, 'rest')),
   ),
   stepKey('choice', 'm', 'modify the plan, as the box offers', modifyPlan),
-  stepKey('accept', 'a', 'accept the warnings in the box', ifRead(accept)),
+  stepKey('accept', 'a', 'accept the warnings in the box', onlyIfQuestionWasRead(accept)),
   stepKey('override', 'o', 'override the failed check', override),
   stepKey('log', 'o', 'after a failed start: the log', showLog),
   stepKey('start', 'R', 'start a peer that prime waits for', startMissing),

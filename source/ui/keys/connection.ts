@@ -39,15 +39,15 @@ const askFor = <T>(
   });
 
 /** Shows that the test runs, and then its answer, also if another screen has been opened on top meanwhile. */
-const start = async (ui: Ui, given: ConnectionRequest) => {
+const runTest = async (ui: Ui, given: ConnectionRequest) => {
   // The copy identifies this test, so that a late answer can't land on the screen of a repeated one.
   const request = { ...given };
   const running: Screen = { screen: 'connection', request };
   ui.update((state, viewport) => ({ ...showScreen(running)(state, viewport), at: running }));
   const report = await ui.testConnection?.(request);
-  const answer = (at: Screen): Screen =>
+  const withReport = (at: Screen): Screen =>
     at.screen === 'connection' && at.request === request ? { ...at, report } : at;
-  ui.update((state) => ({ ...state, at: answer(state.at), back: state.back.map(answer) }));
+  ui.update((state) => ({ ...state, at: withReport(state.at), back: state.back.map(withReport) }));
 };
 
 const askForTarget = (ui: Ui, from: ContainerMatch) => {
@@ -57,7 +57,7 @@ const askForTarget = (ui: Ui, from: ContainerMatch) => {
     'Name a container, DNS name or address, as in db:5432. Without a port it is pinged.',
   ];
   const plan = (text: string) => planConnection(view, from, parseTarget(text));
-  askFor(ui, about, 'TO[:PORT]', plan, (request) => void start(ui, request));
+  askFor(ui, about, 'TO[:PORT]', plan, (request) => void runTest(ui, request));
 };
 
 /** Returns the containers that the screen lists: those of its peer, or those that the filter finds. */
@@ -71,7 +71,7 @@ const shownContainers = ({ model: { view }, state }: ScreenContext): readonly Co
 };
 
 /** Asks for both ends. The source needs no question if the screen shows only one container. */
-const askForEnds = (ui: Ui) => {
+const askForSourceAndTarget = (ui: Ui) => {
   const { view } = ui.context().model;
   const { at } = ui.state();
   const shown = shownContainers(ui.context());
@@ -97,11 +97,12 @@ export const connectionKey: KeyBinding = {
     if (!can.testTraffic) return { no: "This console can't test: it is read-only, or shows a snapshot." };
     if (state.at.screen === 'connection')
       return state.at.report ? 'test again' : { no: 'The test is still running.' };
+    // With an empty label the key works, but isn't on the key bar.
     return shownContainers(context).length > 0 ? 'test connection' : '';
   },
   run: (ui) => {
     const { at } = ui.state();
-    if (at.screen === 'connection') void start(ui, at.request);
-    else askForEnds(ui);
+    if (at.screen === 'connection') void runTest(ui, at.request);
+    else askForSourceAndTarget(ui);
   },
 };

@@ -42,11 +42,12 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   if (dialog.decides && drawing().cut)
     return say('Make the terminal larger: not all of the question is shown. Nothing was done.');
   // A password may begin with a space.
-  const text = dialog.login === undefined && !dialog.hidden ? at.text.trim() : at.text;
+  const mayBePassword = dialog.login !== undefined || dialog.hidden;
+  const text = mayBePassword ? at.text : at.text.trim();
   const why = validateAnswer(dialog, text);
   // A refused answer stays to be corrected, unless it can't be read or must be typed in one go.
-  const kept = dialog.hidden || dialog.word !== undefined ? '' : at.text;
-  if (why !== null) return update(updateDialog(() => ({ text: kept, wrong: why })));
+  const textToCorrect = dialog.hidden || dialog.word !== undefined ? '' : at.text;
+  if (why !== null) return update(updateDialog(() => ({ text: textToCorrect, wrong: why })));
   update(goBack);
   dialog.onAnswer(text);
 };
@@ -57,14 +58,15 @@ const quitRequested = new WeakSet<object>();
 /** Quits without a question, once this console has released the cluster's lock. An unfinished change keeps its lock. */
 const quitNow = ({ maintenance, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
-  if (change === null || planned !== null || quitRequested.has(change)) return quit();
+  const hasStartedChange = change !== null && planned === null;
+  if (!hasStartedChange || quitRequested.has(change)) return quit();
   const { run } = change.snapshot();
   if (run.ended === null && !needsNoResume(run)) return quit();
   if (run.ended === null) change.send({ kind: 'pause' });
   quitRequested.add(change);
   // The shown lock can't tell whether the release is over, because it isn't read during the console's own change.
-  const isReleased = run.ended?.how === 'finished' || needsNoResume(run);
-  say(`${isReleased ? 'Releasing the lock' : 'Ending the change'}; q again leaves at once.`);
+  const releasesLock = run.ended?.how === 'finished' || needsNoResume(run);
+  say(`${releasesLock ? 'Releasing the lock' : 'Ending the change'}; q again leaves at once.`);
   void change.ended.then(quit);
 };
 
@@ -98,7 +100,8 @@ const askToQuit = (ui: Ui) => {
   const { change, planned } = ui.maintenance.current();
   const model = change?.snapshot();
   const isOpen = model?.run.ended === null && planned === null;
-  if (!isOpen || (at.screen === 'dialog' && at.dialog.leaves)) return quitNow(ui);
+  const isAlreadyAsking = at.screen === 'dialog' && at.dialog.leaves;
+  if (!isOpen || isAlreadyAsking) return quitNow(ui);
   ui.ask({
     about: quitQuestion(model, ui.session.snapshot().view),
     prompt: 'leave',
@@ -158,7 +161,10 @@ const moveKey = (keys: KeyBinding['keys'], on: KeyBinding['on'], help: string, u
 
 const allScreens = [...browseScreens, ...inputScreens, ...menuScreens];
 
-/** The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. */
+/**
+ * The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. An empty label keeps a
+ * working key off the key bar, null disables it, and `{ no }` refuses it with that message.
+ */
 export const generalKeys: readonly KeyBinding[] = [
   {
     keys: ['esc'],

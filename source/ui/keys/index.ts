@@ -42,15 +42,15 @@ export const worksOn = (binding: KeyBinding, where: KeyContext): boolean =>
  * are movement keys or all are Esc.
  */
 export function findBindings(keys: readonly KeyName[], where: KeyContext): readonly KeyBinding[] {
-  const here = keyBindings.filter(({ on }) => on.includes(where.on));
+  const onThisScreen = keyBindings.filter(({ on }) => on.includes(where.on));
   const found = keys.map((key) =>
-    here.find((binding) => binding.keys.includes(key) && bindingLabel(binding, where) !== null),
+    onThisScreen.find((binding) => binding.keys.includes(key) && bindingLabel(binding, where) !== null),
   );
-  const together = found.every((binding) => binding?.moves) || keys.every((key) => key === 'esc');
-  if (keys.length > 1 && !together) return [];
+  const mayRunTogether = found.every((binding) => binding?.moves) || keys.every((key) => key === 'esc');
+  if (keys.length > 1 && !mayRunTogether) return [];
   // Several moves at once would scroll past lines of a question that were never on the screen.
-  const isReading = where.on === 'change' && found[0]?.moves;
-  const taken = isReading ? found.slice(0, 1) : found;
+  const scrollsQuestion = where.on === 'change' && found[0]?.moves;
+  const taken = scrollsQuestion ? found.slice(0, 1) : found;
   return taken.filter((binding) => binding !== undefined);
 }
 
@@ -60,7 +60,7 @@ export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[
   const offered = [...dashboardKeys, ...startKeys, ...pageKeys].filter((binding) =>
     worksOn(binding, { context, on: 'dashboard', target }),
   );
-  // Restarting all peers has no key, and is the last.
+  // Actions without a key, such as restarting all peers, come last.
   return offered.toSorted((a, b) => b.keys.length - a.keys.length);
 };
 
@@ -75,18 +75,19 @@ export function findFixKey(
   if (fix === undefined || whyChangeCannotStart(context) !== null) return null;
   const target = fix.target ?? peers[0] ?? null;
   const binding = keyBindings.find(({ starts }) => starts === fix.kind);
-  const [key] = binding?.keys ?? [];
-  const label = binding && bindingLabel(binding, { context, on: binding.on[0] ?? 'dashboard', target });
+  if (binding === undefined) return null;
+  const [key] = binding.keys;
+  const label = bindingLabel(binding, { context, on: binding.on[0] ?? 'dashboard', target });
   if (key === undefined || typeof label !== 'string') return null;
-  const only = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
+  const caveat = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
   // These two keys first open a page.
   if (fix.kind === syncConfig.kind)
     return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
   if (fix.kind === primePeer.kind)
     return { key: keyLabel(key), does: 'see whether prime can finish, then run it', target: null };
-  // A reset finds its host by itself, and an old name has none.
+  // A reset finds its host by itself, and an old peer name belongs to no host.
   const needsNoSelection = fix.kind === resetPeer.kind || targetsOldName(fix.kind, fix.target);
-  return { key: keyLabel(key), does: `${label}${only}`, target: needsNoSelection ? null : fix.target };
+  return { key: keyLabel(key), does: `${label}${caveat}`, target: needsNoSelection ? null : fix.target };
 }
 
 /** Returns the key that replaces a dead peer, if the fix of this finding is to remove it. Otherwise returns null. */

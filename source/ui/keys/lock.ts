@@ -40,6 +40,7 @@ export const closePlanForLock = ({ maintenance, update, say }: Ui) => {
   say('The cluster is locked, so your plan was closed. Nothing was changed.');
 };
 
+/** Whether the lock may be forced: its owner has left, or it is unreadable and not from a newer release. */
 const canUnlock = (view: LockView | null): boolean =>
   view?.kind === 'left-behind' || (view?.kind === 'broken' && !view.isNewer);
 
@@ -91,7 +92,10 @@ export const resumeChange = (ui: Ui): void => {
 
 const nothingToResume = { no: 'There is no change to resume.' };
 
-/** The key bindings for the lock: resume, force unlock, go on without a majority, and check again. */
+/**
+ * The key bindings for the lock: resume, force unlock, go on without a majority, and check again. An empty label
+ * keeps a working key off the key bar, null disables it, and `{ no }` refuses it with that message.
+ */
 export const lockKeys: readonly KeyBinding[] = [
   {
     keys: ['u'],
@@ -132,9 +136,9 @@ export const lockKeys: readonly KeyBinding[] = [
     help: 'go on without the missing peers',
     offer: 'go on without the missing peers: only if they are dead',
     label: ({ context }) => {
-      const whyNot = context.lock.refused?.shortage?.whyNot;
-      if (whyNot === undefined) return null;
-      return whyNot === null ? 'go on without them' : { no: whyNot };
+      const shortage = context.lock.refused?.shortage;
+      if (!shortage) return null;
+      return shortage.whyNot === null ? 'go on without them' : { no: shortage.whyNot };
     },
     decides: true,
     run: askToGoOnWithoutMajority,

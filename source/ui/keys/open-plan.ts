@@ -55,7 +55,7 @@ const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => 
 };
 
 /** Returns why these typed hosts can't be taken, or null. */
-const refuseHosts = (hosts: readonly string[]): string | null => {
+const whyHostsAreInvalid = (hosts: readonly string[]): string | null => {
   if (hosts.length === 0) return 'Type an address, or press Esc.';
   const wrong = hosts.find((host) => !isWeaveAddress(parseDestination(host).host));
   return wrong === undefined ? null : `"${wrong}" is not an address.`;
@@ -65,12 +65,16 @@ const refuseHosts = (hosts: readonly string[]): string | null => {
  * Returns why a change can't apply to these hosts, so that the prompt stays open with the reason. Null leaves
  * it to the plan, which first reads the hosts and takes in those that the config lacks.
  */
-const refuseChange = ({ session }: Ui, kind: ChangeKind, hosts: readonly HostAddress[]): string | null => {
-  const known = session.snapshot();
-  const isInConfig = (id: HostAddress) => known.inventory.hosts.some(({ address }) => address === id);
-  if (!known.view.peers.every(wasRead) || !hosts.every(isInConfig)) return null;
+const whyChangeIsImpossible = (
+  { session }: Ui,
+  kind: ChangeKind,
+  hosts: readonly HostAddress[],
+): string | null => {
+  const model = session.snapshot();
+  const isInConfig = (id: HostAddress) => model.inventory.hosts.some(({ address }) => address === id);
+  if (!model.view.peers.every(wasRead) || !hosts.every(isInConfig)) return null;
   const [target = null, ...newHosts] = hosts;
-  return impossibleReason(chooseKind(kind, { target, newHosts }, known.view), target, known, newHosts);
+  return impossibleReason(chooseKind(kind, { target, newHosts }, model.view), target, model, newHosts);
 };
 
 /** Shows the plan to add these hosts. */
@@ -83,7 +87,8 @@ export const askAddressToAdd = (ui: Ui) =>
     about: ['Add which hosts? Name each as you log in to it, [USER@]HOST, with spaces between them.'],
     prompt: 'Address',
     refuse: (text) =>
-      refuseHosts(typedHosts(ui, text)) ?? refuseChange(ui, addPeer.kind, typedHosts(ui, text)),
+      whyHostsAreInvalid(typedHosts(ui, text)) ??
+      whyChangeIsImpossible(ui, addPeer.kind, typedHosts(ui, text)),
     onAnswer: (text) => openPlanToAdd(ui, typedHosts(ui, text)),
   });
 
@@ -103,7 +108,7 @@ export const askReplacement = (ui: Ui): void => {
     refuse: (text) => {
       const hosts = typedHosts(ui, text);
       if (hosts.length > 1) return 'Type one address.';
-      return refuseHosts(hosts) ?? refuseChange(ui, replacePeer.kind, [cursor, ...hosts]);
+      return whyHostsAreInvalid(hosts) ?? whyChangeIsImpossible(ui, replacePeer.kind, [cursor, ...hosts]);
     },
     onAnswer: (text) =>
       void openChangePlan(ui, { kind: replacePeer.kind, target: cursor, newHosts: typedHosts(ui, text) }),

@@ -41,7 +41,8 @@ const showLastChange = ({ maintenance, update }: Ui) => {
 
 /**
  * The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy,
- * filter, open a shell.
+ * filter, open a shell. An empty label keeps a working key off the key bar, null disables it, and `{ no }` refuses
+ * it with that message.
  */
 export const pageKeys: readonly KeyBinding[] = [
   {

@@ -62,10 +62,11 @@ export const removalRefusals: Refusals = {
  * decides.
  */
 export const aliveRefusal = ({ host, seenBy, state }: PeerView, status: PeerStatus): string | undefined => {
-  const life = polledLiveness(host, seenBy).state;
+  const liveness = polledLiveness(host, seenBy).state;
   if (status in notReady) return notReady[status];
-  if (life === 'unknown' && state === 'silent') return 'This peer may be alive. Fix SSH to it first.';
-  if (life !== 'alive' && state !== 'garbled') return undefined;
+  if (liveness === 'unknown' && state === 'silent') return 'This peer may be alive. Fix SSH to it first.';
+  const showsLife = liveness === 'alive' || state === 'garbled';
+  if (!showsLife) return undefined;
   return state === 'hung' ? hangs : 'This peer is alive: remove it with d.';
 };
 

@@ -7,7 +7,9 @@ const moveToMatch =
   (state, { matches = [] }) => {
     if (state.at.screen !== 'command' || matches.length === 0) return state;
     const match = ((state.at.match ?? 0) + by + matches.length) % matches.length;
-    return { ...state, at: { ...state.at, match, scroll: Math.max(0, (matches[match] ?? 0) - 2) } };
+    const matchLine = matches[match] ?? 0;
+    const linesAboveMatch = 2;
+    return { ...state, at: { ...state.at, match, scroll: Math.max(0, matchLine - linesAboveMatch) } };
   };
 
 const search = ({ ask, update }: Ui) =>

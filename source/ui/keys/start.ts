@@ -70,14 +70,16 @@ const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress |
  * Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean
  * nothing else.
  */
-const removableOldName = (view: ClusterView): string | null =>
-  collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target))?.fix?.target ?? null;
+const removableOldName = (view: ClusterView): string | null => {
+  const finding = collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target));
+  return finding?.fix?.target ?? null;
+};
 
 /**
  * The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before
- * removing it.
+ * removing it. An empty label keeps a working key off the key bar, null disables it, and `{ no }` refuses it.
  */
-const specialKeys: readonly KeyBinding[] = [
+const stateDependentKeys: readonly KeyBinding[] = [
   {
     on: ['dashboard', 'peer', 'findings', 'traffic'],
     help: 'reset a host that came back with old data',
@@ -152,7 +154,7 @@ const specialKeys: readonly KeyBinding[] = [
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
     ...planKeyFields(createCluster.kind),
-    run: (ui) => declaredKey(createCluster.kind).run?.(ui),
+    run: (ui) => bindingFromSpec(createCluster.kind).run?.(ui),
   },
   {
     on: ['config'],
@@ -198,7 +200,7 @@ function openPlanWithArguments(ui: Ui, kind: ChangeKind, prompt: Prompt) {
 }
 
 /** Builds the key binding of a procedure from its spec alone. */
-const declaredKey = (kind: ChangeKind): KeyBinding => {
+const bindingFromSpec = (kind: ChangeKind): KeyBinding => {
   const spec = procedures[kind];
   const { key, scope, description, variant } = spec;
   const command = variant?.flag ? `${spec.command} ${variant.flag}` : spec.command;
@@ -218,8 +220,9 @@ const declaredKey = (kind: ChangeKind): KeyBinding => {
 
 /** The keys that start changes: one for every procedure. Adding a peer starts from a menu of hosts. */
 export const startKeys: readonly KeyBinding[] = [
-  ...specialKeys,
+  ...stateDependentKeys,
   ...changeKinds
-    .filter((kind) => !procedures[kind].isChosen && !specialKeys.some((key) => key.starts === kind))
-    .map(declaredKey),
+    // A procedure with `isChosen` needs no key: it is picked automatically in place of another one.
+    .filter((kind) => !procedures[kind].isChosen && !stateDependentKeys.some((key) => key.starts === kind))
+    .map(bindingFromSpec),
 ];

@@ -24,6 +24,7 @@ export const trafficKey: KeyBinding = {
     const canTest = whyNoTrafficTest(context) === null;
     const hasResult = context.model.view.traffic !== undefined;
     if (on === 'traffic' && canTest) return hasResult ? 'test again' : 'test';
+    // With an empty label the key works, but isn't on the key bar.
     if (on !== 'dashboard' && on !== 'findings') return '';
     return context.can.testTraffic || hasResult ? 'traffic' : '';
   },

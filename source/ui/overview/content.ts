@@ -22,15 +22,15 @@ import { fitText, type Line, line, plainText, type Span, span, wrap, wrapWithLab
 import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
 
 /**
- * The text by which the overview filters its clusters. While it is typed, `former` is the text that Esc
- * brings back.
+ * The text by which the overview filters its clusters. While it is typed, `former` is the text that Esc brings back;
+ * otherwise `former` is null.
  */
 export type OverviewFilter = { readonly text: string; readonly former: string | null };
 
 /** The filter that lets every cluster through. */
 export const noFilter: OverviewFilter = { text: '', former: null };
 
-/** Returns the name of a cluster as it can be printed. That of a wrong entry may have any characters. */
+/** Returns the name of a cluster as it can be printed. An invalid config entry may have any characters. */
 const printableName = ({ name }: OverviewRow): string => clean(name, 100);
 
 const signOf = ({ tone }: SummaryText): string => (tone === 'unknown' ? '?' : severityGlyph[tone]);
@@ -64,7 +64,7 @@ const padding = [0, 2] as const;
 /** Returns the columns of the table for a text of this width. The state gets what the others leave. */
 const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly Column<OverviewRow>[] => {
   const maxWidth = Math.max(7, Math.floor(width / 4));
-  const before: readonly Column<OverviewRow>[] = [
+  const leadingColumns: readonly Column<OverviewRow>[] = [
     { cell: (_, isSelected) => (isSelected ? '▸' : ''), width: 2 },
     {
       title: 'CLUSTER',
@@ -76,12 +76,12 @@ const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly C
     { title: 'LOCK', cell: (row) => span(lockText(row), row.lock?.tone), minWidth: 4, maxWidth, padding },
   ];
   let used = 0;
-  for (const column of before) {
+  for (const column of leadingColumns) {
     const [left, right] = column.padding ?? [0, 0];
     used += left + columnWidth(column, rows) + right;
   }
   return [
-    ...before,
+    ...leadingColumns,
     { title: 'STATE', cell: ({ headline }) => withSign(headline), width: Math.max(1, width - used) },
   ];
 };
@@ -139,9 +139,10 @@ const detailPanes = (row: OverviewRow | undefined, columns: number, room: number
     firstLines(lines, room - frameHeight, row.canOpen ? 'Enter' : 'weave-console status --all');
   const details = detailLines(row, textWidth(width));
   const { tone } = row.headline;
+  const needsAttention = tone === 'critical' || tone === 'warning' || tone === 'unknown';
   const main: PaneContent = {
     ...thinPane(printableName(row), width, fitted(separated(details, sideWidth > 0 ? [] : peers))),
-    ...((tone === 'critical' || tone === 'warning' || tone === 'unknown') && { frame: 'heavy', tone }),
+    ...(needsAttention && { frame: 'heavy', tone }),
   };
   return sideWidth > 0 ? [main, thinPane(`peers: ${row.ready} ready`, sideWidth, fitted(peers))] : [main];
 };
@@ -166,7 +167,8 @@ const helpPanes = (columns: number, room: number): readonly PaneContent[] => {
 const keysFor = (row: OverviewRow | undefined, filter = noFilter, columns = 200): readonly KeyHint[] => {
   const hint = (key: string, label: string): KeyHint => ({ key, label, isEssential: false });
   const essential = (key: string, label: string): KeyHint => ({ key, label, isEssential: true });
-  if (filter.former !== null) return [essential('Enter', 'keep'), essential('Esc', 'cancel')];
+  const isTypingFilter = filter.former !== null;
+  if (isTypingFilter) return [essential('Enter', 'keep'), essential('Esc', 'cancel')];
   const filtering = filter.text === '' ? hint('/', 'filter') : hint('Esc', 'clear filter');
   const always = [hint('Up Down', 'select'), filtering, hint('?', 'help'), essential('q', 'quit')];
   if (!row?.canOpen) return always;

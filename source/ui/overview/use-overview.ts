@@ -28,11 +28,17 @@ const moves = (page: number): Readonly<Record<KeyName, number>> => ({
   home: Number.NEGATIVE_INFINITY,
 });
 
-const indexOf = (rows: readonly OverviewRow[], name: string | null): number =>
+const indexOrFirst = (rows: readonly OverviewRow[], name: string | null): number =>
   Math.max(
     0,
     rows.findIndex((row) => row.name === name),
   );
+
+/** Returns the row that is `step` rows from index `from`. Single steps wrap around, as in every menu. */
+function rowAfterMove(rows: readonly OverviewRow[], from: number, step: number): OverviewRow | undefined {
+  if (Math.abs(step) === 1) return rows.at((from + step) % rows.length);
+  return rows.at(Math.min(Math.max(0, from + step), rows.length - 1));
+}
 
 /** Returns the clusters whose name, state, lock or peers have all words of the filter. */
 const matching = (rows: readonly OverviewRow[], { text }: OverviewFilter): readonly OverviewRow[] =>
@@ -76,12 +82,13 @@ export function useOverview(controls: OverviewControls, page: number) {
   const [showsHelp, setShowsHelp] = useState(false);
   const [singleKey] = useState(() => new SingleKey());
   const suspend = useSuspend();
-  const settledOn = all.every(({ verdict }) => verdict !== null) ? all[0]?.name : undefined;
+  const areAllChecked = all.every(({ verdict }) => verdict !== null);
+  const worstCluster = areAllChecked ? all[0]?.name : undefined;
   useEffect(() => {
-    if (cursor.current() === null && settledOn !== undefined) cursor.set(settledOn);
-  }, [settledOn, cursor.current, cursor.set]);
+    if (cursor.current() === null && worstCluster !== undefined) cursor.set(worstCluster);
+  }, [worstCluster, cursor.current, cursor.set]);
 
-  const type = (added: string): void => {
+  const typeIntoFilter = (added: string): void => {
     if (filter.current().former !== null) filter.set(withTypedText(filter.current(), added));
   };
   const onKey = (name: KeyName): void => {
@@ -93,14 +100,11 @@ export function useOverview(controls: OverviewControls, page: number) {
     }
 
     const rows = matching(all, filter.current());
-    const at = indexOf(rows, cursor.current());
+    const at = indexOrFirst(rows, cursor.current());
     const step = moves(page)[name] ?? 0;
-    // The arrows wrap around, as in every menu.
-    const next =
-      Math.abs(step) === 1 ? (at + step) % rows.length : Math.min(Math.max(0, at + step), rows.length - 1);
-    const row = rows.at(next);
+    const row = rowAfterMove(rows, at, step);
     if (row) cursor.set(row.name);
-    // The keys that came with Enter were not typed for the console that would get them.
+    // Enter must come alone, or the keys behind it would land in the console that it opens.
     if (name === 'enter' && row?.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
     if (name === 'r' && row) overview.checkAgain(row.name);
     if (name === 'ctrl-l') controls.repair();
@@ -111,12 +115,12 @@ export function useOverview(controls: OverviewControls, page: number) {
   useInput((input, key) => {
     singleKey.count();
     const names = parseKeys(input, key);
-    if (names.length === 0 && !key.ctrl) type(input);
+    if (names.length === 0 && !key.ctrl) typeIntoFilter(input);
     for (const name of names) onKey(name);
   });
-  usePaste(type);
+  usePaste(typeIntoFilter);
   const rows = matching(all, filter.state);
-  return { all, rows, selected: indexOf(rows, cursor.state), showsHelp, filter: filter.state };
+  return { all, rows, selected: indexOrFirst(rows, cursor.state), showsHelp, filter: filter.state };
 }
 
 const ignore = () => {};

@@ -17,14 +17,14 @@ const ownerName = ({ nickname, name }: OwnerShare): string => nickname || name;
 
 /** Draws one line for each owner of addresses: its name, a bar, its share, and how many it owns, uses and has free. */
 const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: number): readonly Line[] => {
-  const uses = new Map(view.peers.map((peer) => [peer.name, peerAddressUse(view, peer)]));
+  const useByPeerName = new Map(view.peers.map((peer) => [peer.name, peerAddressUse(view, peer)]));
   const labels = new Map(view.peers.map(({ id, name }) => [name, view.labels?.get(id)?.label]));
-  const count = (kind: 'used' | 'free'): Column<OwnerShare> => ({
-    cell: ({ name }) => `${formatKnownCount(uses.get(name)?.[kind] ?? null)} ${kind}`,
+  const countColumn = (kind: 'used' | 'free'): Column<OwnerShare> => ({
+    cell: ({ name }) => `${formatKnownCount(useByPeerName.get(name)?.[kind] ?? null)} ${kind}`,
     align: 'right',
     padding: [2, 0],
   });
-  const counts = [count('used'), count('free')];
+  const counts = [countColumn('used'), countColumn('free')];
   const countsWidth = counts.reduce((sum, column) => sum + columnWidth(column, shares) + 2, 0);
   const name: Column<OwnerShare> = {
     cell: (owner) => labels.get(owner.name) ?? labelOfName(view, ownerName(owner)),
@@ -37,9 +37,9 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
     [
       name,
       {
-        cell: ({ share, known }) => ({
+        cell: ({ share, known: isReachable }) => ({
           text: shareBar(share, barWidth),
-          tone: known ? 'good' : 'critical',
+          tone: isReachable ? 'good' : 'critical',
           isBar: true,
         }),
         width: barWidth,
@@ -47,7 +47,7 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
       { cell: ({ share }) => formatPercent(share), minWidth: 4, align: 'right', padding: [2, 0] },
       { cell: ({ size }) => formatCount(size), minWidth: 9, align: 'right', padding: [2, 0] },
       ...counts,
-      { cell: ({ known }) => span(known ? '' : '  unreachable', 'critical') },
+      { cell: ({ known: isReachable }) => span(isReachable ? '' : '  unreachable', 'critical') },
     ],
     shares.toSorted((a, b) => compareNumerically(ownerName(a), ownerName(b))),
   );
@@ -57,10 +57,10 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
 export function addressesScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;
-  const holders = (ring: RingVersion): string => formatHosts(model.view, ring.observers);
+  const observerNames = (ring: RingVersion): string => formatHosts(model.view, ring.observers);
   const heading = (ring: RingVersion): readonly Line[] => {
     if (rings.length === 1) return [line(` All ${ring.observers.length} peers that answer agree.`, 'good')];
-    return wrapWithLabel(' ', `${holders(ring)} say:`, columns - 1, 'critical');
+    return wrapWithLabel(' ', `${observerNames(ring)} say:`, columns - 1, 'critical');
   };
   const title = `ADDRESSES ${range ?? ''}`;
   const lines: Line[] = [];

@@ -34,10 +34,10 @@ const checkSigns = {
 function checkLines(model: ChangeState, columns: number): readonly Line[] {
   const phase = model.run.phases[model.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
-  const open = checks.filter(({ level }) => level !== 'pass');
+  const unresolved = checks.filter(({ level }) => level !== 'pass');
   const passed = checks.filter(({ level }) => level === 'pass');
   const lines = [line(' CHECKS', 'strong')];
-  for (const { level, title, because } of [...open, ...passed]) {
+  for (const { level, title, because } of [...unresolved, ...passed]) {
     const text = renderForRun(model.run, level === 'pass' ? title : because);
     lines.push(...wrapWithLabel(checkSigns[level], text, columns));
   }
@@ -72,8 +72,8 @@ function linesBelowPane(context: ScreenContext, run: Run, panel: Panel): readonl
   if (danger !== null) lines.push(...wrapWithLabel(' ', danger, width, 'critical'));
   const passed = countPassedChecks(run);
   if (passed > 0) lines.push([checkSigns.pass, span(`${plural(passed, 'check')} passed just now (v)`)]);
-  for (const { text, keep } of panel.below) {
-    if (keep) lines.push(...wrapCommand(text, width - 1).map((part) => line(` ${part}`)));
+  for (const { text, keep: isCommand } of panel.below) {
+    if (isCommand) lines.push(...wrapCommand(text, width - 1).map((part) => line(` ${part}`)));
     else lines.push(...wrapWithLabel(' ', text, width));
   }
   return lines;
@@ -107,6 +107,7 @@ function changeKeyHints(
   const hints = keyHints({ ...context, panel: { ...panel, actions } });
   if (cut || isScrolled) return hints;
 
+  // The pane lists each action that has a description in `does`, so the bar needn't repeat it.
   const onlyInPane = panel.actions
     .filter(({ action, does }) => does !== '' && !repeatedActions.includes(action))
     .map(({ action }) => keyLabelForAction(action));
@@ -114,12 +115,15 @@ function changeKeyHints(
 }
 
 /** Returns the pane of a change. The question of an open dialog takes the place of a line that it quotes. */
-function changePane(context: ScreenContext, panel: Panel, field: readonly Line[] | null): PaneContent {
+function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly Line[] | null): PaneContent {
   const quoted = currentDialog(context)?.quotes;
-  const unquoted = panel.lines.filter(({ text, indent }) => !indent || text === '' || text !== quoted);
+  const unquoted = panel.lines.filter(({ text, indent }) => {
+    const isQuotedByDialog = indent && text !== '' && text === quoted;
+    return !isQuotedByDialog;
+  });
   // That may leave two blank lines in a row.
   const lines = unquoted.filter(({ text }, index) => text !== '' || unquoted[index - 1]?.text !== '');
-  return panelPane({ ...panel, lines }, context.columns, field);
+  return panelPane({ ...panel, lines }, context.columns, dialogLines);
 }
 
 /**
@@ -132,7 +136,8 @@ function layOutProgress(context: ScreenContext, change: ChangeState) {
   const isPlan = change.run.lock.kind === 'none';
   const isWide = columns >= wideColumns && height >= minFramedHeight;
   const hasTitleBeside = isWide && titleBeside(change, columns) !== null;
-  const above = isPlan || hasTitleBeside || height <= minFramedHeight ? null : stageLine(change, columns);
+  const omitsStageLine = isPlan || hasTitleBeside || height <= minFramedHeight;
+  const above = omitsStageLine ? null : stageLine(change, columns);
   const room = height - (above === null ? 0 : 1);
   const withProgress = (body: FocusBody): FocusBody => {
     if (isPlan) return body;
@@ -145,13 +150,13 @@ function layOutProgress(context: ScreenContext, change: ChangeState) {
 
 /**
  * Draws the screen of a change or plan: a pane with what to decide or wait for, the checklist beside or below
- * it, and the checks below it if they were opened. `field`: the lines of an open dialog, which are drawn
+ * it, and the checks below it if they were opened. `dialogLines`: the lines of an open dialog, which are drawn
  * inside the pane.
  */
 export function changeScreen(
   context: ScreenContext,
   at: ScreenOf<'change'>,
-  field: readonly Line[] | null = null,
+  dialogLines: readonly Line[] | null = null,
 ): Drawing {
   const { change: model, panel, columns } = context;
   if (model === null || panel === null)
@@ -159,20 +164,20 @@ export function changeScreen(
 
   const { room, withProgress } = layOutProgress(context, model);
   const isPlan = model.run.lock.kind === 'none';
-  const pane = changePane(context, panel, field);
+  const pane = changePane(context, panel, dialogLines);
   const below = isPlan ? [] : linesBelowPane(context, model.run, panel);
   const subject = {
     name: 'the change',
     text: () => [fullTitle(model.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
   };
-  if (field !== null) {
-    const { body, cut } = showQuestion(pane, field.length, room, below);
+  if (dialogLines !== null) {
+    const { body, cut } = showQuestion(pane, dialogLines.length, room, below);
     return createDrawing(withProgress(body), keyHints(context), { cut, subject });
   }
 
   const checks = at.open === 'checks' ? checkLines(model, mainPaneWidth(columns)) : [];
   // The list of checks replaces a pane that leaves it no room.
-  const isReplaced = checks.length > 0 && room - paneHeight(pane) < roomForChecks;
+  const showsOnlyChecks = checks.length > 0 && room - paneHeight(pane) < roomForChecks;
   const wayBack: PaneContent = {
     ...pane,
     frame: 'none',
@@ -181,13 +186,14 @@ export function changeScreen(
   const isOpen = model.run.ended === null;
   const belowWithChecks = checks.length > 0 ? [...below, blank, ...checks] : below;
   const { body, page, maxScroll, isUnread } = scrollPane(
-    isReplaced ? wayBack : pane,
-    isReplaced ? checks : belowWithChecks,
+    showsOnlyChecks ? wayBack : pane,
+    showsOnlyChecks ? checks : belowWithChecks,
     room,
     at.scroll ?? 0,
     isOpen ? 'read to the end to decide' : 'more lines',
   );
-  const cut = isReplaced || (isOpen && isUnread);
+  // While a part of the question is off the screen, it can't be confirmed.
+  const cut = showsOnlyChecks || (isOpen && isUnread);
   const readOn = isUnread ? [{ key: 'Space', label: 'read on', isEssential: true }] : [];
   const isScrolled = isUnread || body.pane === null;
   const keys = [...readOn, ...changeKeyHints(context, panel, { cut, isScrolled })];

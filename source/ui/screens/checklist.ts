@@ -76,15 +76,16 @@ function checklistPane(
 ): PaneContent {
   const run = withPlannedState(given);
   const stages = buildStages(run);
-  const open = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
-  const drawn = stages.map((stage, index) =>
-    stageLines(run, stages, stage, index === open ? 'strong' : 'plain', textWidth(width)),
+  const currentStageIndex = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
+  const linesByStage = stages.map((stage, index) =>
+    stageLines(run, stages, stage, index === currentStageIndex ? 'strong' : 'plain', textWidth(width)),
   );
   const page = Math.max(1, height - frameHeight);
-  const lines = drawn.flat();
-  const current = open < 0 ? lines.length - 1 : drawn.slice(0, open).flat().length;
+  const lines = linesByStage.flat();
+  const areAllDone = currentStageIndex < 0;
+  const currentLine = areAllDone ? lines.length - 1 : linesByStage.slice(0, currentStageIndex).flat().length;
   const linesAbove = Math.min(2, Math.floor(page / 4));
-  const top = windowTop(current - linesAbove, current, page, lines.length);
+  const top = windowTop(currentLine - linesAbove, currentLine, page, lines.length);
   return {
     ...thinPane(title, width, lines.slice(top, top + page)),
     footer: reason === '' ? [] : line(` ${reason} `, 'dim'),
@@ -97,8 +98,8 @@ function checklistPane(
  */
 function peersPane(view: ClusterView, width: number, height: number): PaneContent {
   const room = height - frameHeight;
-  const isOneByOne = view.peers.length <= room;
-  const groups = isOneByOne
+  const hasLinePerPeer = view.peers.length <= room;
+  const groups = hasLinePerPeer
     ? groupsBy(view.peers, ({ id }) => id)
     : groupsBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
   const rows = groups.map((peers) => {
@@ -138,8 +139,8 @@ export function progressBeside(
   const width = sidePaneWidth(columns);
   const reserved = height >= 3 * minHeight ? minHeight : 0;
   const checklist = checklistPane(change, titleBeside(change, columns) ?? 'steps', width, height - reserved);
-  const left = height - paneHeight(checklist);
-  return left < minHeight ? [checklist] : [checklist, peersPane(model.view, width, left)];
+  const freeLines = height - paneHeight(checklist);
+  return freeLines < minHeight ? [checklist] : [checklist, peersPane(model.view, width, freeLines)];
 }
 
 /** Returns the checklist and, beside it, the peers, for the `height` lines that are free below the question. */
@@ -161,10 +162,10 @@ export function progressBelow(
 export function stageLine(model: ChangeState, columns: number): Line {
   const run = withPlannedState(model.run);
   const stages = buildStages(run);
-  const where = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
+  const position = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
   const withTitle = (title: string): Line => [
     span(title, 'strong'),
-    span(where === '' ? '   ' : `   ${where}   `),
+    span(position === '' ? '   ' : `   ${position}   `),
     ...stagesToConfirm(stages).map(({ phase }) => phaseSigns[phase]),
   ];
   // To keep the current step visible, a long line drops first the addresses and then the full names.

@@ -7,23 +7,25 @@ import type { ScreenOf } from '../ui-state.ts';
 import { drawPage } from './page.ts';
 
 /**
- * Draws the searchable page that shows what a step will do, and its exact command. `field`: the search dialog, while it
- * is open.
+ * Draws the searchable page that shows what a step will do, and its exact command. `dialogLines`: the search dialog,
+ * while it is open.
  */
 export function commandScreen(
   context: ScreenContext,
   { scroll, search = '', match = 0 }: ScreenOf<'command'>,
-  field: readonly Line[] | null = null,
+  dialogLines: readonly Line[] | null = null,
 ): Drawing {
   const { change, columns } = context;
   const sections = change === null ? [] : commandSections(change.run, change.output);
   const lines: Line[] = [];
+  /** The index in `lines` at which each search match begins. */
   const matches: number[] = [];
-  const add = (text: string, parts: readonly string[], indent: number, tone: Tone) => {
+  const add = (text: string, wrappedLines: readonly string[], indent: number, tone: Tone) => {
     const isMatch = search !== '' && text.toLowerCase().includes(search.toLowerCase());
-    const mark = isMatch && matches.length === match ? '▸' : ' ';
+    const isCurrentMatch = isMatch && matches.length === match;
+    const mark = isCurrentMatch ? '▸' : ' ';
     if (isMatch) matches.push(lines.length);
-    for (const part of parts)
+    for (const part of wrappedLines)
       lines.push([span(mark + ' '.repeat(indent)), span(part, isMatch ? 'inverse' : tone)]);
   };
   for (const section of sections) {
@@ -31,16 +33,16 @@ export function commandScreen(
       lines.push(blank);
       add(section.title, wrap(section.title, columns - 2), 0, 'strong');
     }
-    for (const { text, keep, tone, indent = 0 } of section.lines) {
+    for (const { text, keep: isVerbatim, tone, indent = 0 } of section.lines) {
       const room = columns - indent - 2;
-      add(text, keep ? exactWrap(text, room) : wrap(text, room), indent, tone);
+      add(text, isVerbatim ? exactWrap(text, room) : wrap(text, room), indent, tone);
     }
   }
   const found =
     matches.length === 0 ? 'not found' : `${Math.min(match + 1, matches.length)} of ${matches.length}`;
   const title = search === '' ? 'WHAT WILL HAPPEN' : `WHAT WILL HAPPEN   "${search}": ${found}`;
   const drawn = drawPage(context, {
-    title: field === null ? title : field.map(plainText).join(' '),
+    title: dialogLines === null ? title : dialogLines.map(plainText).join(' '),
     lines,
     scroll,
     name: 'the command',

@@ -38,20 +38,20 @@ function rowLines(view: ClusterView, row: ConfigRow, columns: number): readonly 
   return lines.map((parts, index) => [index === 0 ? rowSign(row) : span('   '), ...parts]);
 }
 
-/** Draws a sentence for each group of peers that could not be compared in the same settings. */
+/** Draws which settings are unknown on which peers. Peers that lack the same settings share a sentence. */
 function unknownLines(view: ClusterView, rows: readonly ConfigRow[], columns: number): readonly Line[] {
-  const known = rows.filter(({ unknown }) => unknown.length < view.peers.length);
-  const missingOn = (id: HostAddress) => known.filter(({ unknown }) => unknown.includes(id));
+  const comparedRows = rows.filter(({ unknown }) => unknown.length < view.peers.length);
+  const missingOn = (id: HostAddress) => comparedRows.filter(({ unknown }) => unknown.includes(id));
   const ids = view.peers.map(({ id }) => id).filter((id) => missingOn(id).length > 0);
-  const labels = (id: HostAddress) =>
+  const missingLabels = (id: HostAddress) =>
     missingOn(id)
       .map(({ label }) => label)
       .join(', ');
-  return groupsBy(ids, labels).flatMap((same) => {
+  return groupsBy(ids, missingLabels).flatMap((peerGroup) => {
     const text =
-      missingOn(same[0]).length === known.length
-        ? `Nothing is known of ${formatHostRange(view, same)}.`
-        : `Not known of ${formatHostRange(view, same)}: ${labels(same[0])}.`;
+      missingOn(peerGroup[0]).length === comparedRows.length
+        ? `Nothing is known of ${formatHostRange(view, peerGroup)}.`
+        : `Not known of ${formatHostRange(view, peerGroup)}: ${missingLabels(peerGroup[0])}.`;
     return wrapWithLabel(span(' ? ', 'info'), text, columns - 1);
   });
 }
@@ -66,15 +66,17 @@ export function configScreen(context: ScreenContext): Drawing {
   const rows = configRows(view);
   const faulty = rows.filter(isFaulty);
   const differing = new Set(faulty.flatMap(({ differences }) => differences.flatMap(({ peers }) => peers)));
-  const isWhole = rows.every(({ unknown, mayDiffer }) => mayDiffer || unknown.length === 0);
-  const same = isWhole ? 'the same on all peers' : 'no difference found';
+  const isFullyCompared = rows.every(({ unknown, mayDiffer }) => mayDiffer || unknown.length === 0);
+  const noDifferenceText = isFullyCompared ? 'the same on all peers' : 'no difference found';
   const lines = separated(
     faulty.flatMap((row) => rowLines(view, row, columns)),
     unknownLines(view, rows, columns),
     rows.filter((row) => !isFaulty(row)).flatMap((row) => rowLines(view, row, columns)),
   );
+  const summary =
+    differing.size === 0 ? noDifferenceText : plural(differing.size, 'peer differs', 'peers differ');
   return drawPage(context, {
-    title: `CONFIG: ${differing.size === 0 ? same : plural(differing.size, 'peer differs', 'peers differ')}`,
+    title: `CONFIG: ${summary}`,
     lines,
     name: 'the config',
   });

@@ -54,22 +54,23 @@ const containerTable = memoize((containers: HostContainers, columns: number): re
 
 /** Draws the containers of a host under their title. If they are not known now, it shows those of the last reading. */
 export function containerSection(host: HostState, columns: number): readonly Line[] {
-  const now = currentContainers(host);
-  if (now.known) {
-    const title = line(` CONTAINERS: ${formatCount(countContainers(now.value))}`, 'strong');
-    const lines = [title, ...containerTable(now.value, columns)];
+  const containers = currentContainers(host);
+  if (containers.known) {
+    const title = line(` CONTAINERS: ${formatCount(countContainers(containers.value))}`, 'strong');
+    const lines = [title, ...containerTable(containers.value, columns)];
     for (const { name, unstarted } of listUnstarted(host)) {
       if (unstarted) lines.push(...wrapWithLabel('   ', describeUnstarted(name, unstarted), columns));
     }
-    if (now.value.unlisted) lines.push(line(`   ${formatCount(now.value.unlisted)} more are not listed.`));
+    if (containers.value.unlisted)
+      lines.push(line(`   ${formatCount(containers.value.unlisted)} more are not listed.`));
     return lines;
   }
   const last = host.lastReading?.facts.containers;
-  const former = last?.known ? containerTable(last.value, columns) : [];
+  const lastReadingTable = last?.known ? containerTable(last.value, columns) : [];
   return [
-    line(former.length > 0 ? ' CONTAINERS at the last reading, not now' : ' CONTAINERS', 'strong'),
-    ...wrapWithLabel('   ', endSentence(`not known: ${now.because}`), columns),
-    ...former,
+    line(lastReadingTable.length > 0 ? ' CONTAINERS at the last reading, not now' : ' CONTAINERS', 'strong'),
+    ...wrapWithLabel('   ', endSentence(`not known: ${containers.because}`), columns),
+    ...lastReadingTable,
   ];
 }
 
@@ -93,9 +94,9 @@ export function searchPane(
   room: number,
 ): PaneContent {
   const { matches, isExact } = search;
-  const gaps = describeSearchNotes(view, search).flatMap((text) => paragraph(text, textWidth(width)));
-  if (matches.length === 0) return thinPane('no container matches', width, gaps.slice(0, room));
-  const shown = matches.slice(0, Math.max(1, room - 1 - Math.min(2, gaps.length)));
+  const noteLines = describeSearchNotes(view, search).flatMap((text) => paragraph(text, textWidth(width)));
+  if (matches.length === 0) return thinPane('no container matches', width, noteLines.slice(0, room));
+  const shown = matches.slice(0, Math.max(1, room - 1 - Math.min(2, noteLines.length)));
   const rows = shown.map(({ host, container }) => ({ ...toRow(container), host: displayName(view, host) }));
   const hostColumn: Column<Row> = {
     title: 'HOST',
@@ -110,5 +111,5 @@ export function searchPane(
   if (shown.length < matches.length) title += `, ${shown.length} shown`;
   // A single line shows a match, not the header.
   const tableLines = room > 1 ? table : table.slice(1);
-  return thinPane(title, width, [...tableLines, ...gaps].slice(0, room));
+  return thinPane(title, width, [...tableLines, ...noteLines].slice(0, room));
 }

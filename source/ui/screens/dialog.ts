@@ -6,7 +6,8 @@ import { blank, type Line, paragraph, span, wrapWithLabel } from '../text/spans.
 function yesNoLines(prompt: string, room: number): readonly Line[] {
   const confirm = wrapWithLabel(span('y  ', 'key'), prompt, room);
   const cancel = [span('Esc', 'key'), span('  cancel')];
-  if (width(prompt) + 20 > room) return [...confirm, cancel];
+  const widthOfKeys = 'y  '.length + '      Esc  cancel'.length;
+  if (width(prompt) + widthOfKeys > room) return [...confirm, cancel];
   return [[...confirm.flat(), span('      '), ...cancel]];
 }
 
@@ -17,7 +18,8 @@ function inputLines(prompt: string, text: string, room: number): readonly Line[]
     return [span(visible), span('_', 'strong')];
   };
   // A long name that must be typed has lines of its own, so that all of it can be read.
-  if (width(prompt) + 11 > room) return [...paragraph(`${prompt}:`, room, 'strong'), field(room - 1)];
+  const leavesNoRoomToType = width(prompt) + 11 > room;
+  if (leavesNoRoomToType) return [...paragraph(`${prompt}:`, room, 'strong'), field(room - 1)];
   return [[span(`${prompt}: `, 'strong'), ...field(room - width(prompt) - 3)]];
 }
 

@@ -74,10 +74,8 @@ function fixKeyLines(
 ): readonly Line[] {
   const fix = findFixKey(context, finding);
   if (fix === null) return [];
-  const selectFirst =
-    fix.target === null || fix.target === target
-      ? ''
-      : `Select ${displayName(context.model.view, fix.target)}, then `;
+  const needsNoSelection = fix.target === null || fix.target === target;
+  const selectFirst = needsNoSelection ? '' : `Select ${displayName(context.model.view, fix.target)}, then `;
   const replace = findReplaceKey(context, finding);
   const offers = replace === null ? [fix] : [fix, replace];
   return offers.flatMap(({ key, does }) =>
@@ -135,13 +133,13 @@ export function findingsScreen(context: ScreenContext): Drawing {
   const findings = findingsInWorkOrder(context.model.view);
   const target = firstFixTarget(context, findings);
   const lines = findingBlocks(context, findings, target).flatMap((block) => [...block, blank]);
-  const none = context.model.view.peers.some(isBeingChecked)
+  const emptyText = context.model.view.peers.some(isBeingChecked)
     ? 'Still checking the peers.'
     : 'Nothing is wrong.';
   return drawPage(context, {
     title: findingsTitle(findings),
     lines: [
-      ...(findings.length > 0 ? lines : [line(` ${none}`)]),
+      ...(findings.length > 0 ? lines : [line(` ${emptyText}`)]),
       ...uncheckedLines(context, context.columns - 1),
     ],
     name: plural(findings.length, 'finding'),

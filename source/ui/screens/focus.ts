@@ -44,13 +44,13 @@ const moreLinesHint = (count: number): Line => line(` ${plural(count, 'more line
  * reached, where it hides no line.
  */
 export function scrollPane(
-  whole: PaneContent,
+  fullPane: PaneContent,
   below: readonly Line[],
   room: number,
   wantedScroll: number,
   unreadHint: string,
 ): ScrolledPane {
-  const pane = framedIfRoom(whole, room);
+  const pane = framedIfRoom(fullPane, room);
   const roomBelow = room - paneHeight(pane);
   const roomInPane = room - (pane.frame === 'none' ? 0 : frameHeight);
   const isPaneFixed = roomBelow >= Math.min(minRoomBelow, below.length);
@@ -81,15 +81,15 @@ export function scrollPane(
 
 /**
  * Fits a pane that ends with a question of `questionLength` lines into `room` lines. What doesn't fit goes off the top.
- * `cut` says whether that is a part of the question, or all that it is about.
+ * `cut` is true if the question itself doesn't fit with its frame.
  */
 export function showQuestion(
-  whole: PaneContent,
+  fullPane: PaneContent,
   questionLength: number,
   room: number,
   below: readonly Line[] = [],
 ): { readonly body: FocusBody; readonly cut: boolean } {
-  const pane = framedIfRoom(whole, room);
+  const pane = framedIfRoom(fullPane, room);
   const space = room - (pane.frame === 'none' ? 0 : frameHeight);
   const lines = pane.lines.slice(Math.max(0, pane.lines.length - space));
   return {

@@ -50,8 +50,10 @@ const commandOfKey: Partial<Readonly<Record<KeyName, string>>> = {
 const EXAMPLES =
   'To add a host, press a. To remove a peer, select it and press d. You see the plan before anything changes.';
 
-const commandOf = ({ starts, keys: [key] }: KeyBinding): string | undefined =>
-  starts ? procedures[starts].command : key && commandOfKey[key];
+const commandOf = ({ starts, keys: [key] }: KeyBinding): string | undefined => {
+  if (starts) return procedures[starts].command;
+  return key && commandOfKey[key];
+};
 
 /** Returns the place of a key in its group. */
 const placeOf = (binding: KeyBinding): number => {
@@ -75,9 +77,9 @@ const groupOf = (binding: KeyBinding): (typeof groups)[number] => {
 
 /** Draws rows of a word and what it means, with the words in one column. */
 function definitionLines(rows: readonly Definition[], columns: number, tone: Tone): readonly Line[] {
-  const label = Math.max(...rows.map(([word]) => width(word)));
+  const wordWidth = Math.max(...rows.map(([word]) => width(word)));
   return rows.flatMap(([word, text]) =>
-    wrapWithLabel(span(` ${fitText(word, label)}  `, tone), text, Math.max(label + 11, columns)),
+    wrapWithLabel(span(` ${fitText(word, wordWidth)}  `, tone), text, Math.max(wordWidth + 11, columns)),
   );
 }
 
@@ -85,18 +87,18 @@ function definitionLines(rows: readonly Definition[], columns: number, tone: Ton
 export function helpScreen(context: ScreenContext): Drawing {
   const { can, columns, state } = context;
   const from = state.back.at(-1)?.screen ?? 'dashboard';
-  const usable = keyBindings.filter(
-    (binding) =>
-      binding.on.includes(from) &&
-      binding.keys.length > 0 &&
-      (can.change || !(binding.decides || binding.starts)) &&
-      (binding.requires === undefined || can[binding.requires]),
-  );
+  const usable = keyBindings.filter((binding) => {
+    if (!binding.on.includes(from) || binding.keys.length === 0) return false;
+    const needsWriteAccess = binding.decides || binding.starts;
+    if (needsWriteAccess && !can.change) return false;
+    return binding.requires === undefined || can[binding.requires];
+  });
   const target = state.cursor ?? context.model.view.peers[0]?.id ?? null;
   const currentGroupOf = (binding: KeyBinding) => {
     const group = groupOf(binding);
-    const isIdle = group !== 'Moving around' && bindingLabel(binding, { context, on: from, target }) === null;
-    return isIdle ? 'Not needed now' : group;
+    const isDisabled =
+      group !== 'Moving around' && bindingLabel(binding, { context, on: from, target }) === null;
+    return isDisabled ? 'Not needed now' : group;
   };
   const section = (group: (typeof groups)[number]): readonly Line[] => {
     const rows = usable

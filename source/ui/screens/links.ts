@@ -60,14 +60,14 @@ const fittingPeerCount = (model: Model, columns: number): number =>
   Math.max(1, Math.floor((columns - labelWidth(model)) / cellWidth));
 
 /**
- * Draws a matrix of all pairs of peers from column `from` on: a row has the `sign` from its peer to each other peer.
+ * Draws a matrix of all pairs of peers from `firstColumn` on: a row has the `sign` from its peer to each other peer.
  * Names that don't fit above the cells are replaced by numbers there.
  */
 export function peerMatrix(
   model: Model,
   columns: number,
   sign: (from: PeerView, to: HostAddress) => Span,
-  from = 0,
+  firstColumn = 0,
 ): readonly Line[] {
   const { view } = model;
   const short = hasShortNames(model);
@@ -81,7 +81,7 @@ export function peerMatrix(
     cell: ({ name, number }) => (short ? name : `${number.padStart(2)} ${name}`),
     width: labelWidth(model),
   };
-  const targets = rows.slice(from, from + fittingPeerCount(model, columns)).map(
+  const targets = rows.slice(firstColumn, firstColumn + fittingPeerCount(model, columns)).map(
     (target): Column<Row> => ({
       title: short ? target.name : target.number,
       cell: (row) => (row === target ? span('·', 'dim') : sign(row.peer, target.peer.id)),
@@ -106,8 +106,8 @@ const linksProveLittle =
 function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const { cliques, answering } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
-  const alone = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
-  if (cliques.length === 1 && alone.length === 0) {
+  const isolated = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
+  if (cliques.length === 1 && isolated.length === 0) {
     if (answering < view.peers.length)
       return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
     const isPartial = view.peers.some(({ indirect }) => indirect);
@@ -116,20 +116,20 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
       return [line(' Some peers reach each other only through others.', 'warning')];
     return [line(allIsWell, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
   }
-  const named = (label: string, ids: readonly string[]): readonly Line[] =>
+  const groupLine = (label: string, ids: readonly string[]): readonly Line[] =>
     wrapWithLabel(' ', `${label}: ${formatHosts(view, ids)}`, columns);
   return [
-    ...cliques.flatMap((ids, index) => named(`group ${index + 1}`, ids)),
-    ...(alone.length === 0 ? [] : named('no link to anybody', alone)),
+    ...cliques.flatMap((ids, index) => groupLine(`group ${index + 1}`, ids)),
+    ...(isolated.length === 0 ? [] : groupLine('no link to anybody', isolated)),
   ];
 }
 
 /** Draws the screen with the links between all pairs of peers. */
 export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Drawing {
   const { model, columns } = context;
-  const all = model.view.peers.length;
-  const fits = fittingPeerCount(model, columns - 1);
-  const maxLeft = Math.max(0, all - fits);
+  const peerCount = model.view.peers.length;
+  const visibleCount = fittingPeerCount(model, columns - 1);
+  const maxLeft = Math.max(0, peerCount - visibleCount);
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
   const lacking = brokenLinkLines(model.view, columns - 1).map(indented);
@@ -138,7 +138,10 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   );
   const joining = describeJoining(model.view);
   const drawn = drawPage(context, {
-    title: maxLeft === 0 ? 'LINKS' : `LINKS   columns ${left + 1}-${left + fits} of ${all} (Left, Right)`,
+    title:
+      maxLeft === 0
+        ? 'LINKS'
+        : `LINKS   columns ${left + 1}-${left + visibleCount} of ${peerCount} (Left, Right)`,
     lines: [
       ...separated(lacking, table, [indented(linkLegend)], groupLines(context), transports),
       ...(joining === null ? [] : [line(` ${joining}`)]),

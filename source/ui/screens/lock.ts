@@ -26,10 +26,10 @@ import type { FrameTone } from '../text/palette.ts';
 import { blank, type Line, paragraph, wrapWithLabel } from '../text/spans.ts';
 import { detailsOf, scrollPane, showQuestion } from './focus.ts';
 
-/** Formats how long ago the holder was last active, by the clocks of the peers. */
+/** Formats how long ago the lock's owner was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly LockEvidence[]): string {
-  const ages = evidence.flatMap(({ lease }) => lease?.beatAge ?? []);
-  return ages.length === 0 ? 'not known' : formatTimeAgo(Math.min(...ages) * 1000);
+  const heartbeatAges = evidence.flatMap(({ lease }) => lease?.beatAge ?? []);
+  return heartbeatAges.length === 0 ? 'not known' : formatTimeAgo(Math.min(...heartbeatAges) * 1000);
 }
 
 /** Says whether a command of the unfinished change still runs on a peer. */
@@ -39,8 +39,9 @@ function describeRunningCommand(
   evidence: readonly LockEvidence[],
 ): string {
   if (evidence.some(({ running }) => running !== null)) return 'a command is still running on a peer';
-  const unknown = evidence.flatMap(({ peer, lease }) => (lease === null ? peer : []));
-  unknown.push(...changedHosts(record).filter((id) => !evidence.some(({ peer }) => peer === id)));
+  const unreadPeers = evidence.filter(({ lease }) => lease === null).map(({ peer }) => peer);
+  const hostsWithoutEvidence = changedHosts(record).filter((id) => !evidence.some(({ peer }) => peer === id));
+  const unknown = [...unreadPeers, ...hostsWithoutEvidence];
   if (unknown.length === 0) return 'no command is running on any peer';
   const names = unknown.map((id) => hostDisplayName(view, id)).join(' ');
   return `not known whether a command still runs on ${names}`;
@@ -144,7 +145,7 @@ function describeLockFile(record: LockEvidence['record']): string {
   return `${record.who}, ${record.id.slice(0, 6)}`;
 }
 
-/** Says what one peer shows of the lock: its file, whether the holder is active, and what runs. */
+/** Says what one peer shows of the lock: its file, whether its owner is active, and what runs. */
 function describeEvidence({ record, lease, running, problem }: LockEvidence): string {
   const parts = [describeLockFile(record)];
   if (lease !== null && record !== 'none') parts.push(lease.kind === 'busy' ? 'active' : 'not active');
@@ -182,9 +183,9 @@ function refusalLines({ lock: { refused }, columns }: ScreenContext): readonly L
 
 /**
  * Draws the lock screen: who changes the cluster or what was left unfinished, and the keys to deal with it.
- * `field`: the lines of an open dialog, which replace the keys.
+ * `dialogLines`: the lines of an open dialog, which replace the keys.
  */
-export function lockScreen(context: ScreenContext, field: readonly Line[] | null = null): Drawing {
+export function lockScreen(context: ScreenContext, dialogLines: readonly Line[] | null = null): Drawing {
   const { columns } = context;
   const { busy, refused, view } = context.lock;
   const progress = busy ?? 'Checking the lock on each peer';
@@ -196,15 +197,15 @@ export function lockScreen(context: ScreenContext, field: readonly Line[] | null
     columns,
     title,
     refused === null ? tone : 'critical',
-    separated(refusalLines(context), lines, field ?? offeredKeys(context, 'lock')),
+    separated(refusalLines(context), lines, dialogLines ?? offeredKeys(context, 'lock')),
   );
   const room = bodyHeight(context);
   const { below, aside } = detailsOf('LOCK ON THE PEERS', columns, room, (width) =>
     view === null || view.kind === 'free' ? [] : evidenceLines(context, view.evidence, width),
   );
   const subject = { name: 'the lock', text: () => clipboardText(lines) };
-  const { body, ...viewport } = field
-    ? showQuestion(pane, field.length, room, below)
+  const { body, ...viewport } = dialogLines
+    ? showQuestion(pane, dialogLines.length, room, below)
     : scrollPane(pane, below, room, context.state.at.scroll ?? 0, 'more lines');
   return createDrawing({ ...body, aside }, keyHints(context), { ...viewport, subject });
 }

@@ -42,13 +42,13 @@ const joinDistinct = (...parts: readonly string[]): string => [...new Set(parts)
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   const ids = view.outside.map(({ peer }) => peer.address);
   const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
-  const isDead = (id: HostAddress) => tombstone(id) !== undefined;
+  const wasRemovedAsDead = (id: HostAddress) => tombstone(id) !== undefined;
   // A dead peer that owned no addresses leaves no tombstone.
   const silent = view.outside
     .filter((host) => currentReading(host)?.kind === 'none' && polledLiveness(host, []).state === 'dead')
     .map((host) => host.peer.address)
-    .filter((id) => !isDead(id));
-  const spares = ids.filter((id) => !isDead(id) && !silent.includes(id));
+    .filter((id) => !wasRemovedAsDead(id));
+  const spares = ids.filter((id) => !wasRemovedAsDead(id) && !silent.includes(id));
   const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
     label: joinDistinct(tombstone(id)?.nickname || hostDisplayName(view, id), id, ...notes),
     run: (ui) => openPlanToAdd(ui, [id]),
@@ -62,7 +62,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     ...(spares.length > 1 ? [all] : []),
     { label: 'other hosts: type one address or several', run: askAddressToAdd },
     ...silent.map((id) => item(id, "doesn't answer")),
-    ...ids.filter(isDead).map((id) => item(id, 'removed as dead')),
+    ...ids.filter(wasRemovedAsDead).map((id) => item(id, 'removed as dead')),
   ];
 };
 
@@ -122,13 +122,16 @@ export function menuItems(
  * Returns the current labels for the items of an open menu. The items keep their places, so that Enter never chooses
  * another one than a moment ago.
  */
-export const refreshLabels = (items: readonly MenuItem[], now: readonly MenuItem[]): readonly string[] =>
-  items.map(({ host, label }) => now.find((one) => host !== undefined && one.host === host)?.label ?? label);
+export const refreshLabels = (
+  items: readonly MenuItem[],
+  latestItems: readonly MenuItem[],
+): readonly string[] =>
+  items.map(({ host, label }) => {
+    if (host === undefined) return label;
+    return latestItems.find((item) => item.host === host)?.label ?? label;
+  });
 
-/**
- * Returns the items that have all words of the filter: first the one whose key it is, then those found by
- * their labels alone.
- */
+/** Returns the items that match the filter: first by their key, then by their label, then with their synonyms. */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
   // A synonym must match from its start: "lock" must not find an action by the hidden word "blocked".
   const typed = filter.toLowerCase().split(/\s+/);

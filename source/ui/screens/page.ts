@@ -17,7 +17,7 @@ type PageContent = {
   readonly target?: HostAddress | null;
 };
 
-/** The columns of a page that its lines can't use: the frame, and the padding at the right. They begin with a space. */
+/** The columns that a page's frame and right padding take. Its lines begin with a space as their left padding. */
 const frameWidth = 3;
 
 /** Returns the context for the content of a page: its `columns` are those inside the frame. */
@@ -37,13 +37,14 @@ export function drawPage(context: ScreenContext, content: PageContent): Drawing 
   const maxScroll = Math.max(0, pane.lines.length - page);
   const scroll = Math.min(content.scroll ?? context.state.at.scroll ?? 0, maxScroll);
   const shown = pane.lines.slice(scroll, scroll + page);
-  const where = maxScroll === 0 ? '' : `lines ${scroll + 1}-${scroll + shown.length} of ${pane.lines.length}`;
+  const scrollPosition =
+    maxScroll === 0 ? '' : `lines ${scroll + 1}-${scroll + shown.length} of ${pane.lines.length}`;
 
   const keys = [...keyHints(context, cursor)];
   if (scroll < maxScroll) keys.push({ key: 'Space', label: 'page down', isEssential: false });
   else if (maxScroll > 0) keys.push({ key: 'b', label: 'page up', isEssential: false });
   return createDrawing(
-    { kind: 'page', pane: { ...pane, lines: shown, footer: withRight([], where) } },
+    { kind: 'page', pane: { ...pane, lines: shown, footer: withRight([], scrollPosition) } },
     keys,
     { page, maxScroll, cursor, subject: { name, text: () => clipboardText([line(title), ...lines]) } },
   );

@@ -32,7 +32,8 @@ function panelLines(source: PanelLine, index: number, room: number): readonly Li
   const isHeadline = index === 0 && (source.tone === 'plain' || source.tone === 'warning');
   const tone: Tone = isHeadline ? 'strong' : source.tone;
   const indent = ' '.repeat(source.indent ?? 0);
-  if (source.keep) {
+  const isVerbatim = source.keep;
+  if (isVerbatim) {
     const isRemovedInDiff = source.text.startsWith('-') && tone !== 'plain';
     const [first = '', ...rest] = exactWrap(source.text, room - indent.length - 2);
     const parts = [first, ...rest.map((part) => `  ${part}`)];
@@ -45,35 +46,42 @@ function panelLines(source: PanelLine, index: number, room: number): readonly Li
   const text = source.text.slice(label.length);
   const right = source.right ?? '';
   const hasRoomBeside = right.length < room / 2;
-  const lines = wrapWithLabel(head, text, right && hasRoomBeside ? room - right.length - 1 : room, tone);
+  const roomForText = right && hasRoomBeside ? room - right.length - 1 : room;
+  const lines = wrapWithLabel(head, text, roomForText, tone);
   if (!hasRoomBeside) return [...lines, ...wrapWithLabel(indent, right, room)];
   return lines.with(0, withRight(lines[0] ?? blank, right));
 }
 
-/** Draws the keys of a panel, as many in a line as fit. */
+/** Draws the keys of a panel, as many in a line as fit. Those without a description are only on the key bar. */
 function actionLines({ actions }: Panel, room: number): readonly Line[] {
   const lines: Line[] = [];
   for (const { action, does } of actions.filter((offer) => offer.does !== '')) {
     const [first = blank, ...rest] = wrapWithLabel(span(`${keyLabelForAction(action)}  `, 'key'), does, room);
     const last = lines.at(-1);
-    if (last !== undefined && rest.length === 0 && lineWidth(last) + 6 + lineWidth(first) <= room)
-      lines[lines.length - 1] = [...last, span('      '), ...first];
+    const gap = '      ';
+    const fitsOnLastLine =
+      last !== undefined && rest.length === 0 && lineWidth(last) + gap.length + lineWidth(first) <= room;
+    if (fitsOnLastLine) lines[lines.length - 1] = [...last, span(gap), ...first];
     else lines.push(first, ...rest);
   }
   return lines;
 }
 
 /**
- * Returns the pane for the panel of a change, which ends with its keys. `field`, the lines of an open dialog,
+ * Returns the pane for the panel of a change, which ends with its keys. `dialogLines`, the lines of an open dialog,
  * replaces the keys.
  */
-export function panelPane(panel: Panel, columns: number, field: readonly Line[] | null = null): PaneContent {
+export function panelPane(
+  panel: Panel,
+  columns: number,
+  dialogLines: readonly Line[] | null = null,
+): PaneContent {
   const room = mainTextWidth(columns);
   // A line that is too wide may have a form for narrow panes.
   const fitting = panel.lines.flatMap((source) =>
     source.narrow && source.narrow.columns > room - 2 ? source.narrow.lines : source,
   );
   const drawn = fitting.flatMap((source, index) => panelLines(source, index, room));
-  const lines = separated(drawn, field ?? actionLines(panel, room));
+  const lines = separated(drawn, dialogLines ?? actionLines(panel, room));
   return mainPane(columns, panel.title, frameTones[panel.kind], lines);
 }

@@ -29,7 +29,7 @@ import { linkSign } from './links.ts';
 import { logLines } from './log.ts';
 import { drawPage } from './page.ts';
 
-/** A labelled fact about a peer. */
+/** A labelled fact about a peer. With an empty label, it is a note between the facts. */
 export type Field = readonly [label: string, text: string, tone?: Tone];
 
 /** Draws facts as a column of dim labels, each with its text beside it. */
@@ -65,12 +65,12 @@ function describeSeenBy(view: ClusterView, { seenBy }: PeerView): string {
   return formatHosts(view, seenBy) || 'no other peer';
 }
 
-/** Returns what weave reports of a peer, and why it doesn't. */
+/** Returns the fields of a peer's weave report, preceded by the reason if there is no current report. */
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   const { host, ipam, links, version, name, seenBy } = peer;
   const { poll, lastReport } = host;
-  if (poll?.kind === 'silent' && poll.why.waitsFor !== undefined && seenBy.length === 0)
-    return [['login', poll.why.text]];
+  const isLoginPending = poll?.kind === 'silent' && poll.why.waitsFor !== undefined;
+  if (isLoginPending && seenBy.length === 0) return [['login', poll.why.text]];
 
   const problems: Field[] = [];
   if (poll?.kind === 'silent')

@@ -47,27 +47,32 @@ export function primeScreen(context: ScreenContext, at: ScreenOf<'prime'>): Draw
   const { view, elections, now } = model;
   const id = primeScreenPeer(view, elections, at.id ?? null);
   const election = id === null ? null : readElection(view, id);
-  const [first, ...rest] = election === null ? [] : describeElection(view, election);
-  if (id === null || election === null || first === undefined)
+  const [headline, ...explanations] = election === null ? [] : describeElection(view, election);
+  if (id === null || election === null || headline === undefined)
     return createDrawing(placeholderBody('No peer answers.'), keyHints(context, id));
 
   const name = displayName(view, id);
   const isWaiting = isPrimeWaiting(election);
   const since = elections.get(id) ?? null;
-  const waiting = since === null ? '' : `waiting ${formatDuration(now - since)}`;
+  const waitingTime = since === null ? '' : `waiting ${formatDuration(now - since)}`;
   const room = mainTextWidth(columns);
-  const [title = '', ...more] = wrap(`${severityGlyph[first.tone]} ${first.text}`, room - waiting.length - 2);
+  const [title = '', ...titleOverflow] = wrap(
+    `${severityGlyph[headline.tone]} ${headline.text}`,
+    room - waitingTime.length - 2,
+  );
   const activity = isWaiting ? `weave prime is waiting on ${name}` : `weave prime on ${name}`;
-  const pane = mainPane(columns, election.done ? 'prime: done' : activity, first.tone, [
-    withRight(line(title, 'strong'), waiting),
-    ...more.map((text) => line(text)),
+  const pane = mainPane(columns, election.done ? 'prime: done' : activity, headline.tone, [
+    withRight(line(title, 'strong'), waitingTime),
+    ...titleOverflow.map((text) => line(text)),
     blank,
     ...stateLines(context),
     ...(isWaiting ? waitingAdvice(context, name) : []),
   ]);
 
   const details = (width: number) =>
-    rest.flatMap(({ tone, text }) => wrapWithLabel(span(`${severityGlyph[tone]} `, tone), text, width));
+    explanations.flatMap(({ tone, text }) =>
+      wrapWithLabel(span(`${severityGlyph[tone]} `, tone), text, width),
+    );
   const height = bodyHeight(context);
   const { below, aside } = detailsOf('DETAILS', columns, height, details);
   const { body, page, maxScroll } = scrollPane(pane, below, height, at.scroll ?? 0, 'more lines');

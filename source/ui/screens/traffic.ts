@@ -39,54 +39,54 @@ const matrixLines = memoize((test: TrafficTest, names: string, columns: number):
 });
 
 /**
- * Draws the screen with the last traffic test: its verdict, the findings with their cures, the matrix, and
+ * Draws the screen with the last traffic test: its verdict, the findings with their remedies, the matrix, and
  * what is not known.
  */
 export function trafficScreen(context: ScreenContext): Drawing {
   const { model, columns, wall } = context;
   const { view } = model;
-  const last = view.traffic;
+  const lastTest = view.traffic;
   const { isRunning } = model.traffic;
   const sentences = (texts: readonly Message[]) =>
     texts.flatMap((text) => [blank, ...wrapWithLabel(' ', renderForView(view, text), columns - 1)]);
-  const running = isRunning
+  const progressLines = isRunning
     ? [line(` ${severityGlyph.info} Sending test packets between the hosts.`, 'info')]
     : [];
   const page = { title: 'TRAFFIC', name: 'the traffic test' };
-  if (last === undefined) {
-    const none = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
-    const first = isRunning ? running : wrapWithLabel(' ', none, columns - 1);
+  if (lastTest === undefined) {
+    const untestedText = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
+    const first = isRunning ? progressLines : wrapWithLabel(' ', untestedText, columns - 1);
     return drawPage(context, { ...page, lines: [...first, ...sentences(describeUnchecked(view))] });
   }
-  const findings = trafficFindings(view, last);
-  const stale = describeStaleness(view);
+  const findings = trafficFindings(view, lastTest);
+  const stalenessNotes = describeStaleness(view);
   const verdict: StyledText =
-    stale.length > 0
+    stalenessNotes.length > 0
       ? { tone: 'warning', text: 'hosts have changed since the last test' }
-      : describeTraffic(last);
+      : describeTraffic(lastTest);
   const target = firstFixTarget(context, findings);
-  const names = last.hosts.map(({ id }) => hostDisplayName(view, id)).join('\n');
-  const matrix = [blank, ...matrixLines(last, names, columns)];
+  const names = lastTest.hosts.map(({ id }) => hostDisplayName(view, id)).join('\n');
+  const matrix = [blank, ...matrixLines(lastTest, names, columns)];
   const advice = [
     ...findingBlocks(context, findings, target).flatMap((lines) => [blank, ...lines]),
     ...sentences([
-      ...stale,
-      ...describeUntested(last),
-      ...describeStandIns(last),
+      ...stalenessNotes,
+      ...describeUntested(lastTest),
+      ...describeStandIns(lastTest),
       ...describeUnchecked(view),
     ]),
   ];
-  // A long matrix must not push the cure off the screen.
+  // A long matrix must not push the remedy off the screen.
   const isMatrixFirst = matrix.length <= context.height / 2;
   return drawPage(context, {
     ...page,
     lines: [
-      ...running,
+      ...progressLines,
       [
         span(` ${severityGlyph[verdict.tone]} ${verdict.text}`, verdict.tone),
-        span(`, tested ${formatTimeAgo(testAge(last, wall))}`),
+        span(`, tested ${formatTimeAgo(testAge(lastTest, wall))}`),
       ],
-      ...wrapWithLabel(' ', summarizeTraffic(last), columns - 1),
+      ...wrapWithLabel(' ', summarizeTraffic(lastTest), columns - 1),
       ...(isMatrixFirst ? [...matrix, ...advice] : [...advice, ...matrix]),
     ],
     target,

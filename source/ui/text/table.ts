@@ -34,6 +34,7 @@ export function layOutTable<Row>(columns: readonly Column<Row>[], rows: readonly
   const hasOpenEnd = columns.at(-1)?.width === undefined;
   const sized = columns.map((column, index) => ({
     column,
+    // Null: the cell is neither cut nor filled.
     size: hasOpenEnd && index === columns.length - 1 ? null : columnWidth(column, rows),
     before: ' '.repeat(column.padding?.[0] ?? 0),
     after: ' '.repeat(column.padding?.[1] ?? 0),
