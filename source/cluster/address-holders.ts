@@ -29,7 +29,7 @@ export const holdersOnHost = memoize(
       ip: withoutPrefix(cidr),
     });
     return [
-      ...attached.flatMap((one) => one.addresses.map(heldBy(one))),
+      ...attached.flatMap((container) => container.addresses.map(heldBy(container))),
       ...bridgeAddresses.map(heldBy(null)),
     ];
   },
@@ -38,8 +38,9 @@ export const holdersOnHost = memoize(
 type HolderIndex = ReadonlyMap<string, readonly AddressHolder[]>;
 
 /**
- * The last index of each cluster, by the holders of its first host.
- * Views are built far more often than hosts are read.
+ * A cache of each cluster's last index, since views are built far more often than hosts are read.
+ * The key is the memoized holder list of the cluster's first host. `byHost` are the lists that the index was built
+ * from.
  */
 const lastIndexes = new WeakMap<
   object,
@@ -52,13 +53,13 @@ export const addressHolders = memoize(({ peers }: Peers): HolderIndex => {
     const containers = currentContainers(host);
     return containers.known ? [holdersOnHost(containers.value, id)] : [];
   });
-  const [first = []] = byHost;
-  const last = lastIndexes.get(first);
+  const [cacheKey = []] = byHost;
+  const last = lastIndexes.get(cacheKey);
   const isUnchanged =
     last?.byHost.length === byHost.length && byHost.every((holders, at) => holders === last.byHost[at]);
   if (isUnchanged) return last.index;
   const index = Map.groupBy(byHost.flat(), ({ ip }) => ip);
-  lastIndexes.set(first, { byHost, index });
+  lastIndexes.set(cacheKey, { byHost, index });
   return index;
 });
 
@@ -93,10 +94,10 @@ const mayBeHandover = (
   const isAllocated =
     rangesOverlap(ip, space.range ?? '') &&
     !holders.some(({ container }) => container?.hasUnallocatedAddress);
-  const times = peers.flatMap(({ id, host }) =>
-    holders.some((one) => one.host === id) ? (host.reading?.at ?? 0) : [],
-  );
-  return isAllocated || Math.max(...times) - Math.min(...times) > SAME_ROUND;
+  const readingTimes = peers
+    .filter(({ id }) => holders.some((holder) => holder.host === id))
+    .map(({ host }) => host.reading?.at ?? 0);
+  return isAllocated || Math.max(...readingTimes) - Math.min(...readingTimes) > SAME_ROUND;
 };
 
 /** Returns the addresses that several containers or hosts have at the same time, each with its holders. */
@@ -106,7 +107,9 @@ export const duplicateAddresses = memoize(
     for (const [ip, all] of withSeveralHolders(addressHolders(view))) {
       const linked = all.filter(({ container }) => !container?.brokenLink);
       // A container in two nested subnets lists an address for each.
-      const holders = [...new Map(linked.map((one) => [one.container ?? one.host, one])).values()];
+      const holders = [
+        ...new Map(linked.map((holder) => [holder.container ?? holder.host, holder])).values(),
+      ];
       if (holders.length > 1 && !mayBeHandover(view, ip, holders)) duplicates.set(ip, holders);
     }
     return duplicates;

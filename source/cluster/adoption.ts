@@ -144,7 +144,7 @@ const launchEdits = (
   variable: string,
 ): readonly TextEdit[] => {
   const { directive, verb, words } = launch;
-  const { mode, options, variables, holders, directives } = startup;
+  const { mode, options, variables, holders: launchVariables, directives } = startup;
   const holdsOnlyPeers = (name: string): boolean => {
     const value = variables.get(name)?.value ?? '';
     return value !== '' && parseArguments(splitUnitWords(value)).every(({ option }) => option === null);
@@ -165,7 +165,7 @@ const launchEdits = (
   const edits = peerWords.map((word) => withoutWord(directive, word));
   if (isRestartedByDocker && (mode === 'attached' || attaches))
     edits.push(insertAfter(verb, ' --no-restart'));
-  if (!holders.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
+  if (!launchVariables.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
   if (attaches) edits.push(...attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker'));
   return edits;
 };
@@ -173,32 +173,36 @@ const launchEdits = (
 /** The edits that delete a variable from an `Environment=` line, so that only the environment file sets it. */
 const assignmentEdits = (directive: Directive, variable: string): readonly TextEdit[] => {
   const words = splitUnitWords(directive.value);
-  const own = words.filter(({ text }) => text.startsWith(`${variable}=`));
-  return own.length === words.length ? [removal(directive)] : own.map((word) => withoutWord(directive, word));
+  const assignments = words.filter(({ text }) => text.startsWith(`${variable}=`));
+  return assignments.length === words.length
+    ? [removal(directive)]
+    : assignments.map((word) => withoutWord(directive, word));
 };
 
 /**
  * Returns the files with which a host takes the peers in `list` from its environment file, or what the user must do by
- * hand. `usual` is the variable that has the list on the other hosts.
+ * hand. `usualVariable` is the variable that has the list on the other hosts.
  */
 export const planAdoption = (
   facts: HostFacts,
   list: readonly string[],
-  usual: string | null,
+  usualVariable: string | null,
 ): Adoption | ByHand => {
   const startup = analyzeStartup(facts);
-  const { list: source, launch, directives, files, variables, holders } = startup;
+  const { list: source, launch, directives, files, variables, holders: launchVariables } = startup;
   const { file, setup } = facts;
   if (source.kind === 'no-unit') return adoptFromContainer(facts, list);
   if (source.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
-  const variable = source.variable ?? (usual && holders.includes(usual) ? usual : DEFAULT_VARIABLE);
+  const fallbackVariable =
+    usualVariable && launchVariables.includes(usualVariable) ? usualVariable : DEFAULT_VARIABLE;
+  const variable = source.variable ?? fallbackVariable;
   const placeInUnit = variables.get(variable)?.place;
+  const isListSetInUnit = Boolean(placeInUnit && source.variable);
   const text = file.content?.reveal() ?? '';
-  const moved =
-    placeInUnit && source.variable
-      ? withVariable(text, variable, variables.get(variable)?.value ?? '')
-      : text;
-  const environment = withPeerList(moved, list, variable);
+  const textWithVariable = isListSetInUnit
+    ? withVariable(text, variable, variables.get(variable)?.value ?? '')
+    : text;
+  const environment = withPeerList(textWithVariable, list, variable);
   if (environment === null)
     return { byHand: `${variable} has special characters. Write the list into ${file.name} by hand` };
   const isFileLoaded = files.includes(file);
@@ -207,9 +211,10 @@ export const planAdoption = (
   const assignment = directives.find(
     ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
   );
+  // Only the file that has this directive is edited. A new `EnvironmentFile=` line goes in front of the directive.
   const anchor = source.variable === null ? launch.directive : (assignment ?? launch.directive);
   const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
-  if (unit === undefined || (placeInUnit && source.variable && !assignment))
+  if (unit === undefined || (isListSetInUnit && !assignment))
     return {
       byHand:
         `${formatLocation(launch.directive)} must pass $${variable} from an environment file to weave launch. ` +

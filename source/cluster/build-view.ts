@@ -92,12 +92,12 @@ function checkRules(
   const stable = members.filter(({ peer }) => !changing.includes(peer.address));
   const context = createRuleContext(stable, hostOf, changing);
   const newcomers = findNewcomers(reports);
-  const reusable =
+  const reusableView =
     previous?.change === change && haveSameAnswers(previous, members, outside) ? previous : undefined;
 
   const resultsOf = (rule: Rule) => {
     // Clocks drift even if nothing else changes.
-    const earlier = rule === clockRule ? undefined : reusable?.results.get(rule.id);
+    const earlier = rule === clockRule ? undefined : reusableView?.results.get(rule.id);
     if (earlier) return earlier;
     const results = rule.check(context, ids);
     return PER_HOST_RULES.includes(rule) ? results : overruleNewcomers(results, newcomers);
@@ -106,7 +106,7 @@ function checkRules(
   const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(ours));
   return {
     results: new Map(rules.map((rule) => [rule.id, resultsOf(rule)])),
-    missingInConfig: reusable?.missingInConfig ?? findUnconfiguredPeers(context, ids),
+    missingInConfig: reusableView?.missingInConfig ?? findUnconfiguredPeers(context, ids),
   };
 }
 
@@ -138,6 +138,7 @@ export function buildView(
     .filter((host) => stateWithoutReport(host) === 'stopped')
     .map(({ peer }) => peer.address);
   const groups = findConnectedGroups(directory.ids, reported, new Set(stopped));
+  // Failed links to hosts of another cluster are left out.
   const faults = [...reported.values()]
     .flatMap((links) => links.faults)
     .filter((fault) => fault.to !== null || !elsewhere.has(hostOf(fault.address) ?? ''));
@@ -153,7 +154,7 @@ export function buildView(
   const missingLinks = findMissingLinks(reports, reported, target, indirect);
   const peers = buildPeerViews(members, directory, reported, indirect, { results, clusters, missingLinks });
   // A change may start and stop its target, so only its report as a member tells that it is back.
-  const steady = ours.filter(
+  const steadyHosts = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
   );
   const settled = memory?.settled ?? previous;
@@ -180,7 +181,7 @@ export function buildView(
     duplicates,
     missingInConfig,
     removed,
-    returned: findReturnedPeers(removed, reports, steady),
+    returned: findReturnedPeers(removed, reports, steadyHosts),
     outside,
     elsewhere,
     change,
@@ -250,9 +251,9 @@ const linksByPeer = (
   before: ReadonlyMap<HostAddress, ReportedLinks> | undefined,
 ): ReadonlyMap<HostAddress, ReportedLinks> => {
   const links = reports.map(({ id, report }) => [id, reportedLinks(report, id, directory)] as const);
-  return before?.size === links.length && links.every(([id, own]) => before.get(id) === own)
-    ? before
-    : new Map(links);
+  const isUnchanged =
+    before?.size === links.length && links.every(([id, peerLinks]) => before.get(id) === peerLinks);
+  return isUnchanged ? before : new Map(links);
 };
 
 /** Returns, for each peer, the other peers that see it. */
@@ -289,17 +290,18 @@ function buildPeerViews(
       directory.ids.filter((other) => reported.get(other)?.states.get(id) === 'established');
     const expected = members.length - 1 - (indirect.get(id)?.size ?? 0);
     const ref = directory.refs.get(id);
-    const likely = directory.likely?.id === id ? directory.likely.ref : ref;
-    const ring = ringForPeer(id, likely?.name, clusters);
-    const share =
-      ring?.shares.find(({ name }) => name === likely?.name) ?? (ring && ref && { size: 0, share: 0 });
+    const refOrGuess = directory.likely?.id === id ? directory.likely.ref : ref;
+    const ring = ringForPeer(id, refOrGuess?.name, clusters);
+    const listedShare = ring?.shares.find(({ name }) => name === refOrGuess?.name);
+    // A peer that the ring doesn't list owns nothing. Without a ring or a certain peer name, its share is not known.
+    const share = listedShare ?? (ring && ref ? { size: 0, share: 0 } : undefined);
     return {
       id,
       host,
       state: report
         ? stateFromReport(report, !atFault.has(id), isWaitPassing(host))
         : (stateWithoutReport(host) ?? 'unseen'),
-      nickname: likely?.nickname || null,
+      nickname: refOrGuess?.nickname || null,
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,
       links: { established, expected },

@@ -155,7 +155,7 @@ export type ClusterView = {
   /** Groups of hosts in the config that lead to the same machine. */
   readonly duplicates: readonly (readonly HostAddress[])[];
   readonly missingInConfig: UnconfiguredPeers;
-  /** Hosts of the config that are no members. */
+  /** Hosts of the config that are not members. */
   readonly outside: readonly HostState[];
   /** The hosts of the config that belong to another cluster. */
   readonly elsewhere: ForeignHosts;
@@ -183,7 +183,10 @@ export const allHosts = memoize(
 export const lastKnownRange = ({ peers }: ClusterView): string | null =>
   peers.flatMap(({ host }) => host.lastReport?.report.ipam?.range || [])[0] ?? null;
 
-/** Returns the peer with the fewest links, because resetting it breaks the fewest. In a tie, returns the last one. */
+/**
+ * Returns the peer with the fewest links, because resetting it breaks the fewest.
+ * In a tie it returns the last one, and without any `ids` an empty string.
+ */
 export const leastLinkedPeer = ({ peers }: Pick<ClusterView, 'peers'>, ids: readonly HostAddress[]) => {
   const linksOf = (id: HostAddress) => peers.find((peer) => peer.id === id)?.links.established ?? 0;
   return ids.toReversed().sort((a, b) => linksOf(a) - linksOf(b))[0] ?? '';

@@ -48,9 +48,9 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
   const { attached, otherIds, unattached = [] } = listed.value;
   // Weave's plugin doesn't say for whom it asks. Docker keeps such a container in the state `created`.
   const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
-  const isOnlyCandidate = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
+  const isRequesterCertain = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
   return waits.flatMap(({ id, subnet }): Wait | [] => {
-    if (id === null) return { container: isOnlyCandidate ? created[0] : undefined, subnet };
+    if (id === null) return { container: isRequesterCertain ? created[0] : undefined, subnet };
     const container = unattached.find((one) => one.id === id);
     const linked = attached.find((one) => one.id === id);
     if (linked) return linked.isNew ? [] : { container: linked, subnet };
@@ -128,7 +128,7 @@ const normalizeQuery = (query: string): string => {
 const matchAmong = (containers: readonly ListedContainer[], word: string) => {
   const exact: ListedContainer[] = [];
   const partial: ListedContainer[] = [];
-  // 10.32.0.7 is no part of 10.32.0.70.
+  // A full address must match exactly, so that 10.32.0.7 does not find 10.32.0.70.
   const isAddress = isIpv4(word);
   const withMask = `${word}/`;
   const withDomain = `${word}.`;

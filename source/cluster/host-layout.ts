@@ -49,7 +49,9 @@ const detectLayout = memoize((facts: HostFacts): HostLayout => {
     hasUnit: facts.unit.known && facts.unit.value.load !== 'not-found',
     listIn: list.kind === 'unit' && list.place.path.endsWith('.conf') ? list.place.path : undefined,
     environmentFiles: safePaths(
-      files.flatMap(({ name, state }) => (name === facts.file.name || state === 'missing' ? [] : name)),
+      files
+        .filter(({ name, state }) => name !== facts.file.name && state !== 'missing')
+        .map(({ name }) => name),
     ),
     unitFiles: safePaths([
       ...(facts.setup?.dropIns ?? []),
@@ -89,8 +91,8 @@ export const withDetectedSetups = (
   const facts = new Map(allHosts(view).map(({ peer, lastReading }) => [peer.address, lastReading?.facts]));
   const unit = mostCommon(view.peers.map(({ id }) => facts.get(id)?.setup?.unit ?? null));
   return peers.map((peer) => {
-    const own = facts.get(peer.address);
-    return own ? withDetectedSetup(peer, own) : withDetected(peer, { unit });
+    const hostFacts = facts.get(peer.address);
+    return hostFacts ? withDetectedSetup(peer, hostFacts) : withDetected(peer, { unit });
   });
 };
 
@@ -120,25 +122,25 @@ export const correspondingPath = (path: string, from: HostConfig, to: HostConfig
 };
 
 /**
- * Returns the config of a host with the paths that it has once it starts weave as `template` does.
+ * Returns the config of a host with the paths that it has once it starts weave as the host `source` does.
  * If the host has a unit already, that unit keeps its name.
  */
-export const withLayoutOf = (peer: HostConfig, template: HostConfig | undefined): HostConfig => {
-  const own = peer.layout;
-  const theirs = template?.layout;
-  if (!template || !theirs || !own) return peer;
-  const named = withDetected(peer, { unit: own.hasUnit ? null : template.unit });
-  const moved = (path: string) => correspondingPath(path, template, named);
+export const withLayoutOf = (peer: HostConfig, source: HostConfig | undefined): HostConfig => {
+  const peerLayout = peer.layout;
+  const sourceLayout = source?.layout;
+  if (!source || !sourceLayout || !peerLayout) return peer;
+  const withUnit = withDetected(peer, { unit: peerLayout.hasUnit ? null : source.unit });
+  const moved = (path: string) => correspondingPath(path, source, withUnit);
   return {
-    ...withDetected(named, {
-      weave: own.root + pathOnHost(template.weave, theirs.root),
-      environmentFile: own.root + moved(template.environmentFile),
+    ...withDetected(withUnit, {
+      weave: peerLayout.root + pathOnHost(source.weave, sourceLayout.root),
+      environmentFile: peerLayout.root + moved(source.environmentFile),
     }),
     layout: {
-      ...own,
-      environmentFiles: theirs.environmentFiles.map(moved),
-      unitFiles: theirs.unitFiles.map(moved),
-      needs: theirs.needs,
+      ...peerLayout,
+      environmentFiles: sourceLayout.environmentFiles.map(moved),
+      unitFiles: sourceLayout.unitFiles.map(moved),
+      needs: sourceLayout.needs,
     },
   };
 };

@@ -86,11 +86,11 @@ function readLinks(
   };
   // After a broken link is back, its old failure stays listed for a while: the best state counts.
   const best = new Map<HostAddress, Connection>();
-  const elsewhere: Connection[] = [];
+  const toNonMembers: Connection[] = [];
   for (const row of connections) {
     if (row.fault === 'ourself') continue;
     const to = otherEnd(row, directory);
-    if (to === null) elsewhere.push(row);
+    if (to === null) toNonMembers.push(row);
     if (to === null || to === from) continue;
     const before = best.get(to);
     if (before === undefined || RANK[row.state] > RANK[before.state]) best.set(to, row);
@@ -102,7 +102,7 @@ function readLinks(
     states.set(to, row.state === 'waiting' ? 'unknown' : row.state);
     addFault(to, row);
   }
-  for (const row of elsewhere) addFault(null, row);
+  for (const row of toNonMembers) addFault(null, row);
   const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
   const sees = new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]);
   return { states, established, pending, faults, sees };
@@ -116,9 +116,11 @@ function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null
   const named = row.peer && directory.byRef(row.peer);
   const dialled = row.outbound ? directory.byEndpoint(row.address) : null;
   if (row.fault) return dialled ?? named;
-  if (named !== null || dialled === null || !row.peer) return named ?? dialled;
-  const name = directory.refs.get(dialled)?.name;
-  return name === undefined || directory.shared.has(name) ? dialled : null;
+  if (named !== null) return named;
+  if (dialled === null || !row.peer) return dialled;
+  // The name in the connection matches no member. The address decides, unless its member has another, unique name.
+  const memberName = directory.refs.get(dialled)?.name;
+  return memberName === undefined || directory.shared.has(memberName) ? dialled : null;
 }
 
 /** Whether two peers see each other. Both must say so. */
@@ -145,7 +147,8 @@ export function findConnectedGroups(
     if (reported.has(id) || stopped.has(id)) continue;
     const votes = reporting.map((group) => {
       const count = group.filter((other) => reported.get(other)?.sees.has(id)).length;
-      return count * 2 > group.length ? count : 0;
+      const isSeenByMajority = count * 2 > group.length;
+      return isSeenByMajority ? count : 0;
     });
     const most = Math.max(...votes);
     if (most > 0) groups[votes.indexOf(most)]?.add(id);
@@ -167,8 +170,8 @@ export const detectPartition = (reports: readonly HostReport[]) => {
     .sort(largestFirst);
   const [first = [], ...rest] = parts;
   if (rest.length === 0) return { state: 'whole', parts } as const;
-  const touch = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
-  return { state: touch ? 'settling' : 'split', parts } as const;
+  const allTouchLargest = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
+  return { state: allTouchLargest ? 'settling' : 'split', parts } as const;
 };
 
 /** Splits peers into groups in which all are linked to each other, largest first. */

@@ -38,17 +38,17 @@ export function findMissingLinks(
   const pairs = unlinkedPairs(reported).filter(([a, b]) => !indirect.get(a)?.has(b));
   if (pairs.length === 0) return [];
   const endsByPeer = Map.groupBy(pairs.flat(), (id) => id);
-  // Only one end reports a link to a peer without a report. Such a link still speaks for that end.
+  // A working link to a peer without a report suggests that this end is healthy, so it offsets a missing link.
   const linksToSilent = (id: HostAddress) =>
     reported.get(id)?.established.filter((to) => !reported.has(to)).length ?? 0;
-  const scores = new Map([...endsByPeer].map(([id, { length }]) => [id, length - linksToSilent(id)]));
+  const blame = new Map([...endsByPeer].map(([id, { length }]) => [id, length - linksToSilent(id)]));
   const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
   const findAtFault = (ends: PeerPair): readonly HostAddress[] => {
     const [a, b] = ends;
     if (a === target) return [a];
     if (b === target) return [b];
     if (unprimed.has(a) !== unprimed.has(b)) return unprimed.has(a) ? [a] : [b];
-    const difference = (scores.get(a) ?? 0) - (scores.get(b) ?? 0);
+    const difference = (blame.get(a) ?? 0) - (blame.get(b) ?? 0);
     if (difference === 0) return ends;
     return difference > 0 ? [a] : [b];
   };

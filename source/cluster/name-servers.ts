@@ -48,11 +48,12 @@ const missingOnHost = (view: ClusterView, { id, host }: PeerView): readonly Miss
   const causeOf = (server: string, containers: readonly Container[]): MissingNameServer['cause'] | null => {
     if (server.startsWith('127.')) return null;
     if (localAddresses.includes(server))
-      return listeners.some((one) => one === server || one === '0.0.0.0') ? null : 'closed';
-    if (containers.some(({ addresses }) => addresses.some((own) => rangesOverlap(own, server))))
+      return listeners.some((listener) => listener === server || listener === '0.0.0.0') ? null : 'closed';
+    if (containers.some(({ addresses }) => addresses.some((cidr) => rangesOverlap(cidr, server))))
       return holdersOf(view, server).length === 0 && areAllHoldersKnown(view) ? 'vacant' : null;
     const wasWeaveDns =
-      server === DEFAULT_BRIDGE || (isGivenByProxy && containers.some((one) => isFromProxy(server, one)));
+      server === DEFAULT_BRIDGE ||
+      (isGivenByProxy && containers.some((container) => isFromProxy(server, container)));
     return wasWeaveDns ? 'moved' : null;
   };
   return containersByServer(listed.value).flatMap(({ server, containers }) => {

@@ -26,7 +26,9 @@ export const findIndirectPeers = (
   type End = (typeof withoutDiscovery)[number];
   const isIndirect = (a: End, b: End): boolean => {
     if (a === b || a.links.states.has(b.id) || b.links.states.has(a.id)) return false;
-    return !reported.has(a.id) || !reported.has(b.id) || (a.links.sees.has(b.id) && b.links.sees.has(a.id));
+    const bothAnswer = reported.has(a.id) && reported.has(b.id);
+    if (!bothAnswer) return true;
+    return a.links.sees.has(b.id) && b.links.sees.has(a.id);
   };
   const indirect = new Map<HostAddress, ReadonlySet<HostAddress>>();
   for (const peer of withoutDiscovery) {

@@ -26,8 +26,9 @@ export const findRangeChange = (
   const next = nextRange(facts);
   const accepted = [clusterRange, report?.ipam?.range].flatMap((range) => range || []);
   const [inUse] = accepted;
-  // A peer may be meant to run without address allocation.
-  if (next === null || inUse === undefined || (next === '' && !report?.ipam)) return null;
+  if (next === null || inUse === undefined) return null;
+  const staysWithoutAllocation = next === '' && !report?.ipam;
+  if (staysWithoutAllocation) return null;
   return accepted.some((range) => isSameRange(range, next)) ? null : { inUse, next };
 };
 

@@ -43,23 +43,25 @@ export type Fallback = LinkEnd & { readonly isOneSided: boolean };
 
 /** Returns the ends of links that use sleeve, although both peers have fast datapath. */
 export const fallbacks = memoize((view: Peers): readonly Fallback[] => {
-  const fast = new Map(view.peers.filter(hasFastdp).map((peer) => [peer.id, peer]));
-  const suspects = [...fast.values()].filter(({ host }) => usesSleeveAnyway(currentReport(host)));
-  if (suspects.length === 0) return [];
+  const fastdpPeers = new Map(view.peers.filter(hasFastdp).map((peer) => [peer.id, peer]));
+  const sleeveUsers = [...fastdpPeers.values()].filter(({ host }) => usesSleeveAnyway(currentReport(host)));
+  if (sleeveUsers.length === 0) return [];
   const sendsFast = new Set(
     linkEnds(view).flatMap(({ from, to, transport }) => (transport.name === 'fastdp' ? `${from} ${to}` : [])),
   );
-  return suspects
+  return sleeveUsers
     .flatMap((peer) => endsOf(view, peer))
-    .filter(({ to, transport }) => transport.name === 'sleeve' && fast.has(to))
+    .filter(({ to, transport }) => transport.name === 'sleeve' && fastdpPeers.has(to))
     .map((end) => ({ ...end, isOneSided: sendsFast.has(`${end.to} ${end.from}`) }));
 });
 
 /** Returns what the log of an end's peer says about its change to sleeve; undefined if it was not read. */
 export const loggedFallback = ({ peers }: Peers, { from, to }: LinkEnd) => {
-  const own = peers.find(({ id }) => id === from);
-  const other = peers.find(({ id }) => id === to);
-  return own && currentHost(own.host).facts?.path?.sleeveSince?.find(({ peer }) => peer === other?.name);
+  const sender = peers.find(({ id }) => id === from);
+  const receiver = peers.find(({ id }) => id === to);
+  return (
+    sender && currentHost(sender.host).facts?.path?.sleeveSince?.find(({ peer }) => peer === receiver?.name)
+  );
 };
 
 /**

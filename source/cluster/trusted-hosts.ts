@@ -12,10 +12,10 @@ import type { PeerReport } from '../weave/peer-report.ts';
 export const dropUntrustedAnswers = (hosts: readonly HostState[]) => {
   const checked = hosts.map(withoutImpostor);
   const duplicates = findDuplicates(checked);
-  const wrong = new Set(duplicates.flat());
+  const duplicated = new Set(duplicates.flat());
   return {
     duplicates,
-    hosts: checked.map((host) => (wrong.has(host.peer.address) ? withoutAnswers(host) : host)),
+    hosts: checked.map((host) => (duplicated.has(host.peer.address) ? withoutAnswers(host) : host)),
   };
 };
 
@@ -32,7 +32,8 @@ function withoutImpostor(state: HostState): HostState {
   if (facts?.setup?.platform && facts.setup.platform !== 'no-systemd') return state;
   // Docker may run weave without an active unit.
   const needsUnit = facts !== null && unit?.load === 'loaded' && analyzeStartup(facts).mode !== 'ended';
-  const runs = container ? isRunning(host) : !needsUnit || !['inactive', 'failed'].includes(unit.active);
+  const isStoppedByUnit = needsUnit && ['inactive', 'failed'].includes(unit.active);
+  const runs = container ? isRunning(host) : !isStoppedByUnit;
   const isReadingOlder = reading.at < Math.min(since ?? poll.at, poll.at - poll.took);
   if (runs || isReadingOlder) return state;
   const why = 'weave is stopped there, something else answers on its port';
@@ -50,7 +51,7 @@ function withoutAnswers(state: HostState): HostState {
   return { ...state, poll, lastReport: null, reading: null, lastReading: null };
 }
 
-const ownEntry = memoize((report: PeerReport) =>
+const selfEntry = memoize((report: PeerReport) =>
   report.peers.find(({ name, nickname }) => name === report.name && nickname === report.nickname),
 );
 
@@ -60,7 +61,7 @@ const ownEntry = memoize((report: PeerReport) =>
  */
 function identitiesOf(state: HostState): readonly string[] {
   const { report, facts } = currentHost(state);
-  const itself = report && ownEntry(report);
+  const itself = report && selfEntry(report);
   const name = state.lastReport?.report.name ?? '';
   const identities: string[] = [];
   if (itself?.uid) identities.push(`weave ${itself.uid}`);
@@ -74,7 +75,8 @@ function findDuplicates(hosts: readonly HostState[]): readonly (readonly HostAdd
   const groups = new Map<string, HostAddress[]>();
   for (const host of hosts) {
     const identities = identitiesOf(host);
-    const group = identities.map((identity) => groups.get(identity)).find((known) => known) ?? [];
+    const group =
+      identities.map((identity) => groups.get(identity)).find((existing) => existing !== undefined) ?? [];
     group.push(host.peer.address);
     for (const identity of identities) groups.set(identity, group);
   }

@@ -76,7 +76,10 @@ export type RawFinding<Id extends string = string> = {
   readonly title: Message;
   /** What differs between the peers, such as `PEERS`, if the title says that something differs. */
   readonly setting?: string;
-  /** The words that tell it from other findings with its id, in any order; by default `peers`. Its age is kept by them. */
+  /**
+   * The words that distinguish it from other findings with its id, in any order; by default `peers`.
+   * They identify it from one view to the next.
+   */
   readonly subject?: readonly string[];
   /** What its title reports, if findings with other causes report the same. */
   readonly symptom?: 'down' | 'no-link' | 'cut-off' | 'no-dns';
@@ -100,7 +103,7 @@ export type RawFinding<Id extends string = string> = {
 export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
 /** Whether weave on this host made a cluster of its own: none of the owners in its ring is in a ring of the members. */
-const hasOwnRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
+const hasSeparateRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
   const entries = (poll?.kind === 'report' && poll.report.ipam?.entries) || [];
   const owners = new Set(rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
   return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
@@ -136,8 +139,8 @@ const isAtRest = ({ state, host }: PeerView): boolean =>
 export const createFindingContext = (view: ClusterView): FindingContext => {
   const { change, outside, elsewhere, space, faults } = view;
   const changing = changedHosts(change);
-  const isApart = (host: HostState) =>
-    addedHosts(change).includes(host.peer.address) && hasOwnRing(host, space.rings);
+  const hasFailedToJoin = (host: HostState) =>
+    addedHosts(change).includes(host.peer.address) && hasSeparateRing(host, space.rings);
   return {
     ...view,
     changing,
@@ -149,7 +152,7 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
     }),
     spares: outside
       .map((host) => ({ ...currentHost(host), host }))
-      .filter(({ id, host }) => !elsewhere.has(id) && (!changing.includes(id) || isApart(host))),
+      .filter(({ id, host }) => !elsewhere.has(id) && (!changing.includes(id) || hasFailedToJoin(host))),
     brokenLinks: faults.flatMap(({ to, ...fault }) =>
       to === null || changing.includes(to) || changing.includes(fault.from) ? [] : { to, ...fault },
     ),
@@ -207,6 +210,7 @@ export const linkErrorText = ({ from, to, info }: LinkFault): Message =>
 
 /** Returns the end of a broken link that is likely its cause: the one that is stopped, or that fewer peers see. */
 export const suspectEnd = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
+  // A higher rank is more suspect. The groups are sorted largest first, so a higher index means a smaller group.
   const rank = (id: HostAddress): number => {
     if (peers.find((peer) => peer.id === id)?.state === 'stopped') return Number.POSITIVE_INFINITY;
     const group = quorum.mesh.cliques.findIndex((ids) => ids.includes(id));
@@ -216,8 +220,8 @@ export const suspectEnd = ({ quorum, peers }: FindingContext, { from, to }: Brok
 };
 
 /**
- * Converts a link with an error to a `MissingLink`, which names the ends at fault. It takes the view's own entry if there
- * is one, so that findings agree with the table of peers. Otherwise `suspectEnd` picks the end.
+ * Converts a link with an error to a `MissingLink`, which names the ends at fault. It takes the view's own entry if
+ * there is one, so that findings agree with the table of peers. Otherwise `suspectEnd` picks the end.
  */
 export const toMissingLink = (context: FindingContext, link: BrokenLink): MissingLink =>
   findMissingLink(context.missingLinks, link.from, link.to) ?? {
@@ -231,7 +235,10 @@ export const peersAtFault = (context: FindingContext, links: readonly (BrokenLin
   return inConfigOrder(context, ends);
 };
 
-/** Returns a change to suggest for a finding. A null `target` means the whole cluster; an undefined one gives no suggestion. */
+/**
+ * Returns a change to suggest for a finding.
+ * A null `target` means the whole cluster; an undefined one gives no suggestion.
+ */
 export const suggestChange = (kind: Fix['kind'], target: HostAddress | null | undefined): Fix | undefined =>
   target === undefined ? undefined : { kind, target };
 

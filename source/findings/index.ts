@@ -59,8 +59,8 @@ export const isDanger = (finding: Finding): boolean =>
   finding.severity === 'critical' && traitsOf(finding).isDanger === true;
 
 /**
- * Returns the first critical finding that means that addresses may be used twice, and that the running change doesn't fix;
- * undefined if there is none. Such a finding is shown even during a change.
+ * Returns the first critical finding that means that addresses may be used twice, and that the running change doesn't
+ * fix; undefined if there is none. Such a finding is shown even during a change.
  */
 export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
   collectFindings(view).find((finding) => isDanger(finding) && !isBeingFixed(view, finding));
@@ -68,39 +68,48 @@ export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
 /** The sort order of severities, worst first. */
 export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
-/** Returns what these finders report, without what a running change causes, and without the effects of an earlier finding. */
-const runFinders = (context: FindingContext, some: readonly Finder[]): readonly RawFinding<FindingId>[] => {
-  const all = some.flatMap((find) => find(context));
+/**
+ * Returns what these finders report, without what a running change causes, and without the effects of an earlier
+ * finding.
+ */
+const runFinders = (
+  context: FindingContext,
+  selectedFinders: readonly Finder[],
+): readonly RawFinding<FindingId>[] => {
+  const all = selectedFinders.flatMap((find) => find(context));
   const explained = new Set<HostAddress>();
   const down = new Set(findMoves(context).map(({ host }) => host));
-  return all.filter(({ id, severity, peers, suggestedChange, culprits = peers }) => {
+  const kept: RawFinding<FindingId>[] = [];
+  for (const finding of all) {
+    const { id, severity, peers, suggestedChange, culprits = peers } = finding;
     const { suppressedBy, isUnreachable } = traitsOf({ id });
-    const isIn = (set: ReadonlySet<HostAddress>) =>
+    const areAllCulpritsIn = (set: ReadonlySet<HostAddress>) =>
       culprits.length > 0 && culprits.every((peer) => set.has(peer));
     const isAboutTarget = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
     const applies: Record<Suppressor, boolean> = {
-      critical: isIn(explained),
+      critical: areAllCulpritsIn(explained),
       // A move is the reason why its host seems down.
-      down: isIn(down) && suggestedChange?.kind !== movePeer.kind,
+      down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
       change: isAboutTarget,
       'member-change': isAboutTarget && changesMembers(context.change),
       'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
     };
-    if (suppressedBy?.some((reason) => applies[reason])) return false;
+    if (suppressedBy?.some((reason) => applies[reason])) continue;
     if (severity === 'critical') for (const peer of culprits) explained.add(peer);
     if (isUnreachable) for (const peer of culprits) down.add(peer);
-    return true;
-  });
+    kept.push(finding);
+  }
+  return kept;
 };
 
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
-  const ofRouters = withSymptoms(context, runFinders(context, finders));
-  // What a missing link does to containers is worth a finding only if that of the link seems less serious.
-  const isCritical = ofRouters.some(({ severity }) => severity === 'critical');
+  const routerFindings = withSymptoms(context, runFinders(context, finders));
+  // Traffic failures that only follow from a missing link are left out if a critical finding is there already.
+  const isCritical = routerFindings.some(({ severity }) => severity === 'critical');
   const findings = [
-    ...ofRouters,
+    ...routerFindings,
     ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
     ...runFinders(context, latentFinders),
   ];
@@ -111,19 +120,22 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   };
   return findings
     .sort((a, b) => SEVERITY_RANK[a.severity] - SEVERITY_RANK[b.severity])
-    .map(({ culprits: _, subject, ...one }) => ({
-      ...one,
-      key: [one.id, ...(subject ?? one.peers).toSorted()].join(' '),
-      title: renderForView(view, one.title),
+    .map(({ culprits: _, subject, ...finding }) => ({
+      ...finding,
+      key: [finding.id, ...(subject ?? finding.peers).toSorted()].join(' '),
+      title: renderForView(view, finding.title),
       namelessTitle: upperFirst(
-        render(one.title, { host: () => 'a peer', hosts: ({ length }) => `${length} peers` }),
+        render(finding.title, { host: () => 'a peer', hosts: ({ length }) => `${length} peers` }),
       ),
-      because: renderForView(view, one.because),
-      ...(one.suggestedChange && offer(one.suggestedChange)),
+      because: renderForView(view, finding.because),
+      ...(finding.suggestedChange && offer(finding.suggestedChange)),
     }));
 });
 
-/** Returns all findings in the order in which a person should work on them: worst first, but effects after all other problems. */
+/**
+ * Returns all findings in the order in which a person should work on them: worst first, but effects after all other
+ * problems.
+ */
 export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
   const rank = ({ severity, isEffect }: Finding) => {
     if (severity === 'info') return 2;
@@ -137,8 +149,8 @@ export const isSameProblem = (a: Finding, b: Finding): boolean =>
   a.key === b.key || (a.symptom !== undefined && a.symptom === b.symptom && `${a.peers}` === `${b.peers}`);
 
 /**
- * Returns when each current finding was first seen, by its key. `before` has the previous view and its result. A finding
- * that replaces another with the same symptom keeps its time: only the cause is known better.
+ * Returns when each current finding was first seen, by its key. `before` has the previous view and its result. A
+ * finding that replaces another with the same symptom keeps its time: only the cause is known better.
  */
 export const trackFindingTimes = (
   view: ClusterView,
@@ -148,9 +160,12 @@ export const trackFindingTimes = (
   const gone = before
     ? collectFindings(before.view).filter((old) => !findings.some(({ key }) => key === old.key))
     : [];
-  const firstSeen = (finding: Finding) =>
-    before?.found.get(finding.key) ??
-    before?.found.get(gone.find((old) => isSameProblem(old, finding))?.key ?? '');
+  const firstSeen = (finding: Finding) => {
+    const time = before?.found.get(finding.key);
+    if (time !== undefined) return time;
+    const replaced = gone.find((old) => isSameProblem(old, finding));
+    return replaced && before?.found.get(replaced.key);
+  };
   return new Map(findings.map((finding) => [finding.key, firstSeen(finding) ?? view.at]));
 };
 
@@ -191,7 +206,10 @@ const describeWithoutProblems = (view: ClusterView): StatusText => {
     : { tone: 'good', text: 'healthy' };
 };
 
-/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. `isCount`: it only counts the findings, or their hosts. */
+/**
+ * Returns the headline for the health of the cluster: its worst problem, or `healthy`.
+ * `isCount`: it only counts the findings, or their hosts.
+ */
 export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
   if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };

@@ -27,8 +27,12 @@ export type MeasuredCluster = {
 
 type Value = Sample['value'];
 
-/** A metric: its name after `weave_console_`, its help, and its samples for one cluster, without the label `cluster`. */
-type Metric = readonly [name: string, help: string, samples: (cluster: MeasuredCluster) => readonly Sample[]];
+type Sampler = (cluster: MeasuredCluster) => readonly Sample[];
+
+/**
+ * A metric: its name after `weave_console_`, its help, and its samples for one cluster, without the label `cluster`.
+ */
+type Metric = readonly [name: string, help: string, samples: Sampler];
 
 const sample = (value: Value, labels: Labels = {}): Sample => ({ labels, value });
 
@@ -37,14 +41,16 @@ const isAnswered = (reading: Reading | null): reading is Reading =>
 
 /** Returns no samples for a cluster of which no peer answered: nothing is known about it. */
 const ifAnswered =
-  (samples: (reading: Reading) => readonly Sample[]): Metric[2] =>
+  (samples: (reading: Reading) => readonly Sample[]): Sampler =>
   ({ reading }) =>
     isAnswered(reading) ? samples(reading) : [];
 
 const ofCluster = (value: (reading: Reading) => Value) => ifAnswered((reading) => [sample(value(reading))]);
 
-const ofPeers = (value: (peer: PeerView) => Value, more: (peer: PeerView) => Labels = () => ({})) =>
-  ifAnswered(({ view }) => view.peers.map((peer) => sample(value(peer), { peer: peer.id, ...more(peer) })));
+const ofPeers = (value: (peer: PeerView) => Value, extraLabels: (peer: PeerView) => Labels = () => ({})) =>
+  ifAnswered(({ view }) =>
+    view.peers.map((peer) => sample(value(peer), { peer: peer.id, ...extraLabels(peer) })),
+  );
 
 const hasReport = ({ host }: PeerView): boolean => host.poll?.kind === 'report';
 
@@ -57,7 +63,10 @@ const completeAddressUse = (view: ClusterView) => {
   return use?.isComplete ? use : null;
 };
 
-/** All metrics of `status --format prometheus`. Their names and labels never change. docs/monitoring.md lists them, too. */
+/**
+ * All metrics of `status --format prometheus`.
+ * Their names and labels never change. docs/monitoring.md lists them, too.
+ */
 export const metrics: readonly Metric[] = [
   [
     'check_timestamp_seconds',
@@ -86,7 +95,7 @@ export const metrics: readonly Metric[] = [
     'The number of findings of each severity.',
     ifAnswered(({ view }) =>
       ['critical', 'warning', 'info'].map((severity) =>
-        sample(collectFindings(view).filter((one) => one.severity === severity).length, { severity }),
+        sample(collectFindings(view).filter((finding) => finding.severity === severity).length, { severity }),
       ),
     ),
   ],
@@ -177,5 +186,8 @@ export const formatMetrics = (clusters: readonly MeasuredCluster[]): readonly st
     }),
   );
 
-/** Returns the label for a cluster. A valid name stays exactly as it is, so that two clusters never get the same label. */
+/**
+ * Returns the label for a cluster.
+ * A valid name stays exactly as it is, so that two clusters never get the same label.
+ */
 const labelFor = (name: string): string => (/\p{C}/u.test(name) ? clean(JSON.stringify(name), 255) : name);

@@ -51,8 +51,8 @@ const reportNotReady = (context: FindingContext): readonly Found[] => {
   const degraded = context.peers.filter(
     ({ id, state }) => state === 'degraded' && !context.changing.includes(id),
   );
-  const starting = degraded.flatMap(({ id, report }) => (report?.ready ? [] : id));
-  const bare = degraded.flatMap(({ id, report }) => (report?.ready && !report.ipam ? id : []));
+  const starting = degraded.filter(({ report }) => !report?.ready).map(({ id }) => id);
+  const withoutIpam = degraded.filter(({ report }) => report?.ready && !report.ipam).map(({ id }) => id);
   return [
     ...findingAbout(starting, {
       id: 'not-ready',
@@ -60,10 +60,10 @@ const reportNotReady = (context: FindingContext): readonly Found[] => {
       because: 'Its report says that it is not ready.',
       remedy: 'If this stays, read its log: docker logs weave.',
     }),
-    ...findingAbout(bare, {
+    ...findingAbout(withoutIpam, {
       id: 'not-ready',
-      subject: ['no-ipam', ...bare],
-      title: msg`${hostsWithVerb(bare, 'allocates', 'allocate')} no addresses`,
+      subject: ['no-ipam', ...withoutIpam],
+      title: msg`${hostsWithVerb(withoutIpam, 'allocates', 'allocate')} no addresses`,
       because: 'Weave runs there without IP address allocation.',
       remedy: 'Check --ipalloc-range in its launch options.',
     }),
@@ -98,20 +98,20 @@ const UNEXPLAINED = {
 } as const;
 
 /** How long the finding for a stopped weave waits for the first reading of its host, which tells the cause. */
-const readingWait: Millis = 1_500;
+const READING_WAIT: Millis = 1_500;
 
 /** Whether it is too early to report a peer. A host that hangs or has lost power is not read for a long time. */
 const isTooEarly = (peer: Member, now: Millis): boolean =>
-  isBeingChecked(peer) && now - (peer.host.since ?? now) < readingWait;
+  isBeingChecked(peer) && now - (peer.host.since ?? now) < READING_WAIT;
 
 const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id) && !context.changing.includes(id));
-  return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((same) =>
-    findingAbout(same, {
-      ...(BY_STATE[same[0].state] ?? UNEXPLAINED),
-      ...(peerStatus(same[0], context) === 'down'
-        ? { symptom: 'down', title: msg`${hostsWithVerb(same, 'is', 'are')} down` }
-        : { title: msg`${listHosts(same)}: ${describePeer(same[0], context).text}` }),
+  return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((group) =>
+    findingAbout(group, {
+      ...(BY_STATE[group[0].state] ?? UNEXPLAINED),
+      ...(peerStatus(group[0], context) === 'down'
+        ? { symptom: 'down', title: msg`${hostsWithVerb(group, 'is', 'are')} down` }
+        : { title: msg`${listHosts(group)}: ${describePeer(group[0], context).text}` }),
     }),
   );
 };
@@ -131,9 +131,9 @@ const groupLinksByCause = ({ changing, missingLinks }: FindingContext, causes: r
 };
 
 /**
- * Completes the findings, so that each peer that isn't ready is named by one. A peer is added to the finding that explains
- * its state. If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only
- * once.
+ * Completes the findings, so that each peer that isn't ready is named by one.
+ * A peer is added to the finding that explains its state.
+ * If there is none, its symptom is reported at once: most causes take time to prove, and `status` looks only once.
  */
 export const withSymptoms = (context: FindingContext, found: readonly Found[]): readonly Found[] => {
   const { changing } = context;
@@ -152,18 +152,23 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
 
   const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
   const unnamed = unready.filter((id) => !named.has(id));
-  const election = all.find((one) => traitsOf(one).isElection);
+  const election = all.find((finding) => traitsOf(finding).isElection);
   const explanationOf = (id: HostAddress): Found | undefined => {
     if (changing.includes(id)) return undefined;
     if (election && ['idle', 'waiting'].includes(findMember(context, id)?.state ?? '')) return election;
     return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
   };
-  const joining = Map.groupBy(unnamed, explanationOf);
-  const rest = joining.get(undefined) ?? [];
-  const beingChanged = rest.filter((id) => changing.includes(id));
+  const peersByExplanation = Map.groupBy(unnamed, explanationOf);
+  const unexplained = peersByExplanation.get(undefined) ?? [];
+  const beingChanged = unexplained.filter((id) => changing.includes(id));
   return [
-    ...all.map((one) => ({ subject: one.peers, ...one, peers: [...one.peers, ...(joining.get(one) ?? [])] })),
-    ...reportByState(context, rest),
+    // The subject defaults to the original peers, so that adding peers doesn't change the identity of a finding.
+    ...all.map((finding) => ({
+      subject: finding.peers,
+      ...finding,
+      peers: [...finding.peers, ...(peersByExplanation.get(finding) ?? [])],
+    })),
+    ...reportByState(context, unexplained),
     ...findingAbout(beingChanged, {
       id: 'being-changed',
       severity: 'info',

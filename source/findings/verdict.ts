@@ -3,8 +3,8 @@ import { collectFindings } from './index.ts';
 import type { StatusDocument } from './json/status-schema.ts';
 
 /**
- * The state of a cluster in one word, worst first. A fault that is proved ranks above the doubt that is like it, and a
- * login or an entry of the config that needs work hides no fault of another cluster.
+ * The state of a cluster in one word, worst first. A proven loss of quorum ranks above a cluster that doesn't answer.
+ * Login and config problems rank low, so that among several clusters they never hide a real fault.
  */
 export const verdicts = ['no-quorum', 'no-answer', 'degraded', 'no-login', 'bad-config', 'healthy'] as const;
 
@@ -21,10 +21,12 @@ export const isKnownVerdict = (verdict: Verdict): boolean =>
  */
 export const judgeCluster = (view: ClusterView, lock: StatusDocument['lock']['state']): Verdict => {
   const polls = view.peers.map(({ host }) => host.poll);
-  const isAnswered = view.peers.some(
-    ({ host: { poll, reading } }) =>
-      reading?.kind === 'facts' || (poll !== null && (poll.kind !== 'silent' || poll.why.layer === 'weave')),
-  );
+  const isAnswered = view.peers.some(({ host: { poll, reading } }) => {
+    if (reading?.kind === 'facts') return true;
+    if (poll === null) return false;
+    // If only weave is silent, the host has still answered over SSH.
+    return poll.kind !== 'silent' || poll.why.layer === 'weave';
+  });
   const isShutOut = polls.every(
     (poll) => poll?.kind === 'silent' && (poll.why.kind === 'auth' || poll.why.kind === 'host-key'),
   );

@@ -63,9 +63,9 @@ export const shortName = (name: string): string => (isIp(name) ? name : name.rep
 /** Returns an entry of PEERS without `:6783`. Any other port stays. */
 export const withoutDefaultPort = (entry: string): string => entry.replace(/:6783$/, '');
 
-/** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. `usual` is the port if the address has none. */
-export const parseHostPort = (address: string, usual = DEFAULT_PORT): HostPort => {
-  const [, host = address, port = usual] =
+/** Splits `h2:6790`, `h2`, `[fd00::1]` or `fd00::1` into host and port. */
+export const parseHostPort = (address: string, defaultPort = DEFAULT_PORT): HostPort => {
+  const [, host = address, port = defaultPort] =
     /^\[(.*)\](?::(\d+))?$/.exec(address) ?? /^([^:]+):(\d+)$/.exec(address) ?? [];
   return { host, port: Number(port) };
 };
@@ -95,11 +95,11 @@ export const formatIpv4 = (value: number): string =>
 
 /** Whether two IPv4 ranges, such as `10.32.0.0/12`, share an address; false if either can't be parsed. */
 export const rangesOverlap = (a: string, b: string): boolean => {
-  const one = ipv4Range(a);
-  const other = ipv4Range(b);
-  if (one === null || other === null) return false;
-  const [first, last] = one;
-  const [otherFirst, otherLast] = other;
+  const rangeA = ipv4Range(a);
+  const rangeB = ipv4Range(b);
+  if (rangeA === null || rangeB === null) return false;
+  const [first, last] = rangeA;
+  const [otherFirst, otherLast] = rangeB;
   return first <= otherLast && otherFirst <= last;
 };
 

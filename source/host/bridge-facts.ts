@@ -75,6 +75,10 @@ export type BridgeFacts = {
   readonly conntrack: { readonly count: number; readonly max: number } | null;
 };
 
+/** Whether the probe has printed a field, or a reason for not knowing it. */
+const wasProbed = (fields: ProbeFields, name: string): boolean =>
+  fields.first(name) !== undefined || fields.why(name) !== undefined;
+
 const readBridge = (fields: ProbeFields): Known<Bridge> => {
   const [state, mtuText] = splitFirstWord(fields.first('bridge') ?? '');
   const mtu = parseInteger(mtuText);
@@ -98,7 +102,7 @@ const parseBlocking = ([kind, chain, position, target]: readonly string[]): Bloc
 
 /** Parses what the firewall does with packets between containers; null if the probe has not looked. */
 const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
-  if ((fields.first('firewall') ?? fields.why('firewall')) === undefined) return null;
+  if (!wasProbed(fields, 'firewall')) return null;
   // Packets that stay in the datapath never meet the chain FORWARD.
   if (fields.first('bridge-kind') === 'fastdp' && fields.first('firewall'))
     return knownFact({ kind: 'accepts' });
@@ -137,7 +141,7 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
     .flatMap((line): UnjudgedFilter | [] => {
       const [word, table] = splitFirstWord(line);
       if (word === 'unread') return { kind: word, program: clean(table, 30) };
-      const kind = FILTER_KINDS.find((one) => one === word);
+      const kind = FILTER_KINDS.find((filterKind) => filterKind === word);
       if (kind === undefined) return [];
       return table ? { kind, table: clean(table, 60) } : { kind };
     });
@@ -179,7 +183,7 @@ const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing
  * Reads the facts about the path of traffic from the probe's output; undefined for an older snapshot, which has none.
  */
 export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined => {
-  if ((fields.first('bridge') ?? fields.why('bridge')) === undefined) return undefined;
+  if (!wasProbed(fields, 'bridge')) return undefined;
   const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
   const digest = fields.first('firewall-digest');
   return {

@@ -96,16 +96,26 @@ export type HostContainers = {
   readonly dockerFaults?: DockerFaults;
 };
 
+// In the probe's lines, `-` stands for an empty list, and `?` for a value that is not known.
+
 const splitList = (list: string): readonly string[] => (list === '-' ? [] : list.split(',', 50));
 const readAddresses = (list: string): readonly string[] =>
-  splitList(list).filter((one) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(one));
+  splitList(list).filter((cidr) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(cidr));
 const readNames = (list: string): readonly string[] => splitList(list).map((name) => clean(name, 253));
 
 /** Parses the line of one container. For a malformed line it returns an empty list, which `flatMap` drops. */
 const readContainer = (line: string): Container | readonly [] => {
-  const [id = '', name = '', way, link = '', policy = '', addresses = '-', names = '?', removed = '-'] =
-    line.split(' ');
-  const method = attachMethods.find((one) => one === way);
+  const [
+    id = '',
+    name = '',
+    methodWord,
+    link = '',
+    policy = '',
+    addresses = '-',
+    names = '?',
+    removed = '-',
+  ] = line.split(' ');
+  const method = attachMethods.find((candidate) => candidate === methodWord);
   if (!isContainerId(id) || method === undefined) return [];
   const [, linkState, linkName] = /^(down|off-bridge):(vethw\w{1,10})$/.exec(link) ?? [];
   const fault = linkState === 'down' ? 'down' : 'off-bridge';
@@ -140,12 +150,12 @@ const readAttached = (fields: ProbeFields): readonly Container[] => {
   return fields
     .all('attached-container')
     .flatMap(readContainer)
-    .map((one) => ({
-      ...one,
-      nameServers: serversById.get(one.id),
-      hostName: hostNames.get(one.id),
-      isNew: newIds.has(one.id) || undefined,
-      hasUnallocatedAddress: unallocatedIds.has(one.id) || undefined,
+    .map((container) => ({
+      ...container,
+      nameServers: serversById.get(container.id),
+      hostName: hostNames.get(container.id),
+      isNew: newIds.has(container.id) || undefined,
+      hasUnallocatedAddress: unallocatedIds.has(container.id) || undefined,
     }));
 };
 
@@ -207,7 +217,8 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
   if (fields.all('timed-out').includes('docker')) return fields.unknown('containers');
   if (fields.first('containers-known') !== 'yes')
     return fields.why('containers') === undefined ? undefined : fields.unknown('containers');
-  const isConfirmed = (id: string) => fields.all('unlinked-confirmed').some((whole) => whole.startsWith(id));
+  const isConfirmed = (id: string) =>
+    fields.all('unlinked-confirmed').some((fullId) => fullId.startsWith(id));
   const unlinked = readUnlinked(fields);
   const foreignNames = fields.all('foreign-name').toSorted().flatMap(parseForeignName);
   const exposed = fields.first('exposed');
@@ -217,7 +228,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
     attached: readAttached(fields),
     unlisted: parseInteger(fields.first('unlisted-containers')) ?? undefined,
     detached: unlinked.filter(({ id }) => isConfirmed(id)),
-    stoppingIds: unlinked.flatMap(({ id }) => (isConfirmed(id) ? [] : id)),
+    stoppingIds: unlinked.map(({ id }) => id).filter((id) => !isConfirmed(id)),
     otherIds: readIds(fields, 'other-containers'),
     stoppedIds: readIds(fields, 'stopped-containers'),
     ...(foreignNames.length > 0 && { foreignNames }),
@@ -244,7 +255,10 @@ export const relinkCommands = ({ name, method, brokenLink }: Container): readonl
     : [`ip link set ${brokenLink.name} master weave up`];
 };
 
-/** Parses `ID NAME METHOD ADDRESS,...`, as a change saves a container. A lock record is remote text, too. */
+/**
+ * Parses `ID NAME METHOD ADDRESS,...`, as a change saves a container in the lock record.
+ * That record comes from a host, so it is validated like the probe's output.
+ */
 export const parseSavedContainer = (line: string): Container | readonly [] => {
   const [id, name, method, addresses] = line.split(' ');
   return readContainer([id, name, method, '?', '?', addresses].join(' '));

@@ -52,7 +52,7 @@ export const runKey = ({ bootId, unit, container }: HostFacts): string =>
 /** The most lines of one field that are accepted. The script sends fewer. */
 const MAX_LINES = 400;
 
-/** Times before this come from a clock that was not set yet. Weave is younger. */
+/** Times before this come from a clock that was not set yet. Weave didn't exist then. */
 const EARLIEST = Date.UTC(2014, 0);
 
 /** A smaller difference between two clocks is only the delay of the network. */
@@ -66,7 +66,7 @@ export type HistoryMoment = {
 };
 
 /**
- * Converts a time by the host's clock to ours; null if it is none.
+ * Converts a time by the host's clock to ours; null if it is not a valid time.
  * A time in the future becomes now: the host's clock was set back since.
  */
 function toOurClock(iso: string | undefined, { wall, skew }: HistoryMoment): number | null {
@@ -117,8 +117,8 @@ function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment)
   if (!container.known || container.value.status !== 'running' || isStarting) return events;
   const wall = toOurClock(container.value.startedAt, moment);
   if (wall === null) return events;
-  const kept = events.filter((one) => one.kind !== 'stopped' || one.wall < wall);
-  const isLogged = kept.some((one) => one.kind === 'started' && Math.abs(one.wall - wall) < SAME_START);
+  const kept = events.filter((event) => event.kind !== 'stopped' || event.wall < wall);
+  const isLogged = kept.some((event) => event.kind === 'started' && Math.abs(event.wall - wall) < SAME_START);
   return isLogged ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
 }
 
@@ -129,7 +129,7 @@ function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit
   const kernelStart = hasUptime ? moment.wall - Math.round(Number(uptime) * 1000) : null;
   /** Systemd counts microseconds since the kernel started, so a wrong clock doesn't matter. */
   const timeOf = (name: string): number | null => {
-    const line = fields.all('systemd').find((one) => one.startsWith(`${name}TimestampMonotonic=`));
+    const line = fields.all('systemd').find((property) => property.startsWith(`${name}TimestampMonotonic=`));
     const micros = parseInteger(line?.split('=')[1]) ?? 0;
     if (kernelStart === null || micros <= 0) return null;
     return Math.min(moment.wall, kernelStart + Math.round(micros / 1000));

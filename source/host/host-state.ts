@@ -13,7 +13,7 @@ import type { Slowness } from './slowness.ts';
 export type ReportTransport = 'status-port' | 'curl' | 'weave-report';
 
 /**
- * The result of asking a peer for its report: a report, no answer (`silent`), or an answer that is no report
+ * The result of asking a peer for its report: a report, no answer (`silent`), or an answer that is not a report
  * (`garbled`).
  */
 export type PollResult = {
@@ -105,7 +105,7 @@ export const loginWaitsFor = (poll: PollResult | null): ConnectionProblem['waits
   poll?.kind === 'silent' ? poll.why.waitsFor : undefined;
 
 /** The tolerance for a poll and a reading that start together, since they end in any order. */
-const sameMoment: Millis = 1_000;
+const SAME_MOMENT: Millis = 1_000;
 
 /**
  * Returns the latest reading if it is still valid: null if it is from before weave stopped, started or fell silent, or
@@ -115,7 +115,7 @@ export const currentReading = ({ poll, reading, since }: HostState): HostReading
   if (loginWaitsFor(poll) !== undefined) return null;
   if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
     return { kind: 'none', at: poll.at, why: poll.why };
-  return reading !== null && reading.at >= (since ?? 0) - sameMoment ? reading : null;
+  return reading !== null && reading.at >= (since ?? 0) - SAME_MOMENT ? reading : null;
 };
 
 /** Returns the history of a host's unit, unless the host or its weave has started anew since it was read. */

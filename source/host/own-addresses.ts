@@ -31,6 +31,6 @@ export const readOwnAddresses = (fields: ProbeFields): readonly OwnAddress[] | u
   );
 
 /** Returns those of a host's addresses that are in a network, given in CIDR notation. */
-export const addressesWithin = (own: readonly OwnAddress[], network: string): readonly string[] => [
-  ...new Set(own.flatMap(({ ip }) => (rangesOverlap(ip, network) ? ip : []))),
+export const addressesWithin = (addresses: readonly OwnAddress[], network: string): readonly string[] => [
+  ...new Set(addresses.map(({ ip }) => ip).filter((ip) => rangesOverlap(ip, network))),
 ];

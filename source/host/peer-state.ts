@@ -86,9 +86,10 @@ function runsWithoutAnswering(state: HostState): boolean {
   const host = currentHost(state);
   const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
   const refusedSince = refused ? (since ?? 0) : 0;
-  const isOutdated = (reading?.at ?? 0) < Math.max(refusedSince, lastReport?.at ?? 0);
-  if (host.container && !(isOutdated && refused)) return isRunning(host);
-  if (host.unit?.load === 'loaded' && !isOutdated) return host.unit.active === 'active' && !refused;
+  const isReadingOutdated = (reading?.at ?? 0) < Math.max(refusedSince, lastReport?.at ?? 0);
+  const isContainerStateStale = isReadingOutdated && refused;
+  if (host.container && !isContainerStateStale) return isRunning(host);
+  if (host.unit?.load === 'loaded' && !isReadingOutdated) return host.unit.active === 'active' && !refused;
   return !refused;
 }
 

@@ -11,7 +11,7 @@ import { environmentFiles, launchVariable } from './startup/startup.ts';
 // The results have secrets in plain text, so only checks may read them.
 
 /** A placeholder for the digest of a predicted file, which is never written to. */
-const DIGEST = '0'.repeat(64);
+const PLACEHOLDER_DIGEST = '0'.repeat(64);
 
 const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
 
@@ -30,20 +30,20 @@ export const unitTexts = ({ unitFile, setup }: HostFacts) => {
 /** Parses the settings again from the contents of the files. The lines of a script stay as the host reported them. */
 const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
   const blank = { variable: '', peers: null, hidden: {}, passwordDigest: null };
-  const [file = facts.file, ...otherFiles] = files.map((one) =>
-    one.content
-      ? { ...one, ...blank, settings: parseVariables(one.content.reveal()) }
-      : mergeListIntoSettings(one),
+  const [file = facts.file, ...otherFiles] = files.map((fileState) =>
+    fileState.content
+      ? { ...fileState, ...blank, settings: parseVariables(fileState.content.reveal()) }
+      : mergeListIntoSettings(fileState),
   );
   const texts = unitTexts(facts);
   const { setup } = facts;
   if (!setup) return selectListFile({ ...facts, file });
   if (texts.length === 0) return selectListFile({ ...facts, file, setup: { ...setup, otherFiles } });
 
-  const own = texts.flatMap(({ name, text }) => parseDirectives(text, name));
+  const unitDirectives = texts.flatMap(({ name, text }) => parseDirectives(text, name));
   const scripts = setup.directives?.filter(({ key }) => key.startsWith('Script')) ?? [];
   const unit: Partial<Setup> = {
-    directives: [...own, ...scripts],
+    directives: [...unitDirectives, ...scripts],
     hidden: {},
     patterns: parseEnvironmentPaths(texts.map(({ text }) => text).join('\n'), setup.unit, facts.hostname),
   };
@@ -63,7 +63,7 @@ const withContent = (file: FileState, text: string | null): FileState => ({
   ...file,
   state: text === null ? 'missing' : 'there',
   content: text === null ? null : new Secret(text),
-  digest: text === null ? null : DIGEST,
+  digest: text === null ? null : PLACEHOLDER_DIGEST,
   flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark'),
   peers: null,
   settings: {},
@@ -104,7 +104,13 @@ const afterDaemonReload = (facts: HostFacts): HostFacts => {
 export const withUnitFile = (facts: HostFacts, path: string, text: string): HostFacts =>
   afterDaemonReload({
     ...facts,
-    unitFile: { ...facts.unitFile, path, content: new Secret(text), digest: DIGEST, unread: false },
+    unitFile: {
+      ...facts.unitFile,
+      path,
+      content: new Secret(text),
+      digest: PLACEHOLDER_DIGEST,
+      unread: false,
+    },
   });
 
 /**

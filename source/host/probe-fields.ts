@@ -113,7 +113,8 @@ export class ProbeFields {
   }
 
   /**
-   * Returns a file that the probe printed, with a dot behind its last byte. Null if it can't be written back exactly.
+   * Returns the content of a file; null if it can't be written back exactly.
+   * The probe prints it as text or in hex, with a dot after its last byte to show that nothing was cut off.
    */
   content(name: string): Secret | null {
     const hex = this.all(`${name}-hex`)

@@ -64,6 +64,7 @@ const readContainer = (fields: ProbeFields): Known<ContainerFacts> => {
     return fields.first('container-absent') === 'yes'
       ? knownFact({ status: 'absent', exitCode: null, restartPolicy: null })
       : fields.unknown('container');
+  // The line has two JSON values with a space between them. They are parsed as one array.
   const json = tryParseJson(`[${line.replace(/\} (\{|null)/, '},$1')}]`);
   if (!Array.isArray(json)) return unknownFact('docker inspect did not print JSON');
   const [state, policy] = json;
@@ -143,7 +144,8 @@ const routeDestinations = (
 ): readonly string[] =>
   fields.all('route').flatMap((line) => {
     const words = line.trim().split(/\s+/);
-    if ((words[words.indexOf('dev') + 1] === 'weave') !== isOverWeave) return [];
+    const usesWeaveBridge = words[words.indexOf('dev') + 1] === 'weave';
+    if (usesWeaveBridge !== isOverWeave) return [];
     // A type such as `blackhole` may stand in front.
     return words.slice(0, 2).find((word) => /^\d{1,3}(?:\.\d{1,3}){1,3}(?:\/\d{1,2})?$/.test(word)) ?? [];
   });
@@ -165,9 +167,9 @@ const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
   const lines = fields.all('reclaimed').filter((line) => line.trim() !== '');
   if (lines.length > MAX_TOMBSTONES)
     return unknownFact(`the file of reclaimed peers there has more than ${MAX_TOMBSTONES} lines`);
-  const marks = lines.flatMap((line) => readTombstone(line) ?? []);
-  return marks.length === lines.length
-    ? knownFact(marks)
+  const tombstones = lines.flatMap((line) => readTombstone(line) ?? []);
+  return tombstones.length === lines.length
+    ? knownFact(tombstones)
     : unknownFact('the file of reclaimed peers there has a line that can not be read');
 };
 
@@ -226,7 +228,10 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), parseYesNo),
     udpReaches: byAddress(fields.all('reaches-udp'), (value) => value === 'yes'),
-    reaches: byAddress(fields.all('reaches'), (value) => REACHES.find((one) => one === value) ?? 'unknown'),
+    reaches: byAddress(
+      fields.all('reaches'),
+      (value) => REACHES.find((reachability) => reachability === value) ?? 'unknown',
+    ),
     path: readBridgeFacts(fields),
     containers: readContainers(fields),
     ...readSshPath(fields),
@@ -289,18 +294,22 @@ const CONTAINER_LINES =
  * Their `clock` is that of the first such reading.
  */
 export const createFactsReader = (): typeof readHostFacts => {
-  let last: { readonly text: string; readonly rest: string; readonly read: ReadHostFacts } | null = null;
+  let last: {
+    readonly text: string;
+    readonly withoutContainers: string;
+    readonly read: ReadHostFacts;
+  } | null = null;
   return (stdout, environmentFile) => {
     const text = steadyPart(stdout);
     if (last?.text === text) return last.read;
-    const rest = text.replace(CONTAINER_LINES, '');
-    const earlier = last?.rest === rest ? last.read : null;
+    const withoutContainers = text.replace(CONTAINER_LINES, '');
+    const earlier = last?.withoutContainers === withoutContainers ? last.read : null;
     const containers = () => readContainers(new ProbeFields(probeLines(stdout)));
     const read =
       earlier?.kind === 'facts'
         ? { ...earlier, facts: { ...earlier.facts, containers: containers() } }
         : readHostFacts(stdout, environmentFile);
-    last = { text, rest, read };
+    last = { text, withoutContainers, read };
     return read;
   };
 };

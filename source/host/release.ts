@@ -84,6 +84,6 @@ export const upgradeProgress = (peers: readonly { readonly version: string | nul
 
 /** Returns the release whose digest occurs most often. */
 export const mostCommonRelease = (releases: readonly Release[]): Release | undefined => {
-  const digest = mostCommon(releases.map((one) => one.digest));
-  return releases.find((one) => one.digest === digest);
+  const digest = mostCommon(releases.map((release) => release.digest));
+  return releases.find((release) => release.digest === digest);
 };

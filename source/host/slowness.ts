@@ -17,6 +17,9 @@ export type Slowness = {
  */
 export const USUAL_TIMEOUT: Millis = 5_000;
 
+/** The factor from which a host counts as slow. */
+const MIN_SLOWNESS = 3;
+
 /** The most by which a host can raise its own time limits. `probe/common.sh` has the same number. */
 export const MAX_SLOWNESS = 10;
 
@@ -40,7 +43,7 @@ export const measureSlowness = (paceLine: RegExpExecArray, delay: Millis): Slown
   const programFactor = Number(hundredths);
   const commandFactor = Math.floor(delay / 2_000);
   const factor = Math.min(MAX_SLOWNESS, Math.max(programFactor, commandFactor));
-  if (factor < 3) return undefined;
+  if (factor < MIN_SLOWNESS) return undefined;
   const load = average ? { average: Number(average), processors: Number(processors) } : undefined;
   return { factor, startTime: Math.max(delay, Number(hundredths) * 10), load };
 };

@@ -50,7 +50,7 @@ export const readUnattached = (fields: ProbeFields): readonly UnattachedContaine
   const failures = readFailures(fields);
   return fields.all('unattached-container').flatMap((line) => {
     const [id = '', name = '', word] = line.split(' ');
-    const state = STATES.find((one) => one === word);
+    const state = STATES.find((candidate) => candidate === word);
     if (!isContainerId(id) || state === undefined) return [];
     return { id, name: safeContainerName(name, id), state, failure: failures.get(id) };
   });

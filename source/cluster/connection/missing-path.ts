@@ -43,16 +43,20 @@ export const whyNoPath = (
   }
 
   const { name, addresses } = from.container;
-  if (addresses.length > 0 && !addresses.some((own) => rangesOverlap(own, address)))
+  if (addresses.length > 0 && !addresses.some((cidr) => rangesOverlap(cidr, address)))
     return `${name} has ${addresses.join(' and ')}, and ${address} is in another subnet. Weave keeps subnets apart.`;
-  const broken = hostsWithFault(view, 'bridge').find(({ id }) => ends.some(({ host }) => host === id));
-  if (broken) return msg`The bridge "weave" on ${hostRef(broken.id)}, or its link to the router, is broken.`;
-  const stale = staleFlows(view).find(
+  const brokenHost = hostsWithFault(view, 'bridge').find(({ id }) => ends.some(({ host }) => host === id));
+  if (brokenHost)
+    return msg`The bridge "weave" on ${hostRef(brokenHost.id)}, or its link to the router, is broken.`;
+  // Looks for an old kernel flow from one end to the other. If its containers are not known, it may affect any.
+  const staleHost = staleFlows(view).find(
     ({ id, to: targets, containers }) =>
       ends.some(({ host }) => targets.includes(host)) &&
-      ends.some(({ host, container }) => host === id && containers?.includes(container.name) !== false),
+      ends.some(
+        ({ host, container }) => host === id && (containers === null || containers.includes(container.name)),
+      ),
   );
-  if (stale)
-    return msg`The link between the hosts has fallen back to sleeve, and an old flow on ${hostRef(stale.id)} still sends these packets through VXLAN.`;
+  if (staleHost)
+    return msg`The link between the hosts has fallen back to sleeve, and an old flow on ${hostRef(staleHost.id)} still sends these packets through VXLAN.`;
   return to ? whyHostsAreApart(view, from, to) : null;
 };

@@ -69,14 +69,14 @@ const exactMatches = ({ isExact, matches }: ContainerSearch): readonly Container
 };
 
 /**
- * Finds the one container that `word` names exactly, by preference on the host `near`.
+ * Finds the one container that `word` names exactly, by preference on `preferredHost`.
  * Throws UsageProblem if there is none, or several.
  */
-export const findSource = (view: ClusterView, word: string, near?: HostAddress): ContainerMatch => {
+export const findSource = (view: ClusterView, word: string, preferredHost?: HostAddress): ContainerMatch => {
   const search = findContainers(view, clean(word, 300));
   const exact = exactMatches(search);
-  const onNearHost = exact.filter(({ host }) => host === near);
-  const candidates = onNearHost.length > 0 ? onNearHost : exact;
+  const onPreferredHost = exact.filter(({ host }) => host === preferredHost);
+  const candidates = onPreferredHost.length > 0 ? onPreferredHost : exact;
   if (candidates.length > 1) throw ambiguousNameProblem(view, search.query, candidates);
   if (candidates[0] !== undefined) return candidates[0];
 
@@ -104,7 +104,7 @@ export const findRemovedNames = ({ peers }: ClusterView, name: string) =>
   });
 
 const sharesSubnet = ({ container }: ContainerMatch, address: string): boolean =>
-  container.addresses.some((own) => rangesOverlap(own, address));
+  container.addresses.some((cidr) => rangesOverlap(cidr, address));
 
 /**
  * Decides how to reach a target.
@@ -125,10 +125,12 @@ export const planConnection = (
   if (search.address !== null || isDnsName) return request;
   if (named.length > 1 && search.isExact) throw ambiguousNameProblem(view, name, named);
   const container = named[0]?.container;
-  const own = container?.addresses.find((one) => sharesSubnet(from, one)) ?? container?.addresses[0];
-  if (container === undefined || own === undefined) return request;
-  const address = withoutPrefix(own);
-  return name.startsWith(container.id) ? { ...request, address } : { ...request, fallbackAddress: address };
+  const cidr =
+    container?.addresses.find((candidate) => sharesSubnet(from, candidate)) ?? container?.addresses[0];
+  if (container === undefined || cidr === undefined) return request;
+  const address = withoutPrefix(cidr);
+  const isContainerId = name.startsWith(container.id);
+  return isContainerId ? { ...request, address } : { ...request, fallbackAddress: address };
 };
 
 /**

@@ -31,10 +31,11 @@ export const describeBrokenLinks = memoize((view: ClusterView): readonly string[
   const worstFirst = [...pairs].sort(([, a], [, b]) => b.size - a.size);
   return worstFirst.flatMap(([id, others]) => {
     if (others.size === 0) return [];
+    // This sentence covers these pairs, so they are removed from the peers that come later.
     for (const other of others) pairs.get(other)?.delete(id);
-    const lacking = view.peers.filter((peer) => others.has(peer.id));
-    const isAlone = lacking.length > 1 && lacking.length === view.peers.length - 1;
-    const partners = isAlone ? 'any peer' : renderForView(view, listHosts(lacking));
+    const unlinkedPeers = view.peers.filter((peer) => others.has(peer.id));
+    const isAlone = unlinkedPeers.length > 1 && unlinkedPeers.length === view.peers.length - 1;
+    const partners = isAlone ? 'any peer' : renderForView(view, listHosts(unlinkedPeers));
     return `${displayName(view, id)} has no link to ${partners}.`;
   });
 });

@@ -39,14 +39,14 @@ export type ConfigRow = {
 type ValueOf = (host: Host, view: ClusterView) => string | null | undefined;
 
 /**
- * A setting. Without a `rule`, its values are compared as they are.
- * A `value` that is a text says that the rule holds.
+ * The definition of a row. Without a `rule`, the values of the hosts are compared directly.
+ * `value` either reads the value of a host, or is a fixed text that is shown where the rule holds.
  */
 type Setting = {
   readonly label: string;
   readonly mayDiffer?: true;
   /** Whether a peer that differs is shown with its own value, in place of the rule's sentence. */
-  readonly showsOwn?: true;
+  readonly showsPeerValue?: true;
 } & (
   | { readonly rule: Rule; readonly value: ValueOf | string }
   | { readonly rule?: undefined; readonly value: ValueOf }
@@ -70,10 +70,13 @@ const peerList: ValueOf = ({ facts }, view) => {
 
 /** Lists the variables of the environment files and the launch options, without PEERS and the password. */
 const settingsOf = memoize((facts: HostFacts): string => {
-  const { variables, holders, options } = analyzeStartup(facts);
-  const assignments = [...variables].flatMap(([name, { value, file }]) =>
-    file && value !== '' && name !== 'WEAVE_PASSWORD' && !holders.includes(name) ? `${name}=${value}` : [],
-  );
+  const { variables, holders: launchVariables, options } = analyzeStartup(facts);
+  const assignments: string[] = [];
+  for (const [name, { value, file }] of variables) {
+    if (!file || value === '') continue;
+    if (name === 'WEAVE_PASSWORD' || launchVariables.includes(name)) continue;
+    assignments.push(`${name}=${value}`);
+  }
   const flags = options
     .filter(({ option }) => option !== null && option !== 'password')
     .map(({ option, value }) => (value === '' ? `--${option}` : `--${option}=${value}`));
@@ -114,14 +117,19 @@ const passwordOf: ValueOf = ({ facts }) =>
 
 /** The settings of the config screen, in its order. */
 const settings: readonly Setting[] = [
-  { label: 'Weave version', rule: rules.versionRule, value: ({ report }) => report?.version, showsOwn: true },
-  { label: 'IP range', rule: rules.rangeRule, value: rangeOf, showsOwn: true },
+  {
+    label: 'Weave version',
+    rule: rules.versionRule,
+    value: ({ report }) => report?.version,
+    showsPeerValue: true,
+  },
+  { label: 'IP range', rule: rules.rangeRule, value: rangeOf, showsPeerValue: true },
   { label: 'MTU', value: mtuOf },
   {
     label: 'Encryption',
     rule: encryptionRule,
     value: ({ report }) => (report?.encryption ? 'on' : 'off'),
-    showsOwn: true,
+    showsPeerValue: true,
   },
   { label: 'Password', rule: passwordRule, value: passwordOf },
   { label: 'Password in use', rule: passwordInUseRule, value: 'as in the file' },
@@ -138,9 +146,9 @@ const settings: readonly Setting[] = [
 function compareValues(hosts: readonly Host[], values: readonly (string | null)[]): readonly RuleResult[] {
   const usual = mostCommon(values);
   return hosts.map(({ id }, index) => {
-    const own = values[index] ?? null;
-    if (own === null) return unknownResult(id);
-    return own === usual ? okResult(id) : problemResult(id, own);
+    const hostValue = values[index] ?? null;
+    if (hostValue === null) return unknownResult(id);
+    return hostValue === usual ? okResult(id) : problemResult(id, hostValue);
   });
 }
 
@@ -149,11 +157,13 @@ export const configRows = memoize((view: ClusterView): readonly ConfigRow[] => {
   const cluster = createRuleContext(view.peers.map(({ host }) => host));
   const ids = view.peers.map(({ id }) => id);
   const hosts = selectHosts(cluster, ids);
-  return settings.map(({ label, rule, value, mayDiffer = false, showsOwn }) => {
+  return settings.map(({ label, rule, value, mayDiffer = false, showsPeerValue }) => {
     const values = hosts.map((host) => (typeof value === 'string' ? value : value(host, view)) || null);
     const results = rule?.check(cluster, ids) ?? compareValues(hosts, values);
-    const textOf = ({ host, reason }: RuleResult) =>
-      (showsOwn && values[ids.indexOf(host)]) || renderForView(view, reason);
+    const textOf = ({ host, reason }: RuleResult) => {
+      const peerValue = showsPeerValue ? values[ids.indexOf(host)] : null;
+      return peerValue ?? renderForView(view, reason);
+    };
     return {
       label,
       value: mostCommon(values.filter((_, index) => results[index]?.state === 'ok')),

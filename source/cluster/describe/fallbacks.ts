@@ -8,7 +8,7 @@ import { bridgeMtu, trafficPaths } from '../traffic/path-faults.ts';
 import { type Fallback, fallbacks, hasStaleFlows } from '../transport.ts';
 import { findWeavePort } from '../weave-port.ts';
 
-/** Fallbacks that have one host in common, and so probably one cause. */
+/** Links that fell back from fast datapath to sleeve, and that have one host in common, and so probably one cause. */
 type FallbackGroup = {
   readonly host: HostAddress;
   readonly partners: readonly HostAddress[];
@@ -76,6 +76,7 @@ export const diagnoseFallback = (
   const sleeveMtu = Math.min(...ends.flatMap(({ transport }) => transport.mtu ?? []));
   const possibleMtu = largestFastdpMtu(sleeveMtu, isEncrypted);
   const paths = trafficPaths(view).filter(({ id }) => hosts.includes(id));
+  // The largest MTU of these hosts' bridges; 0 if none is known.
   const mtu = Math.max(0, ...paths.map((path) => bridgeMtu(path) || 0));
   if (possibleMtu < mtu) {
     const lowerMtu = consoleCommand('set', `WEAVE_MTU=${possibleMtu - (possibleMtu % 4)}`);

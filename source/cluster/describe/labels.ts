@@ -11,7 +11,7 @@ export const MAX_UNFOLDED_NAME = 4;
 type Hosts = Pick<ClusterView, 'peers' | 'outside'>;
 
 /** Returns the name of each host, or else its address. A host outside the cluster can't have the name of a peer. */
-const ownNames = ({ peers, outside }: Hosts): ReadonlyMap<HostAddress, string> => {
+const fullNames = ({ peers, outside }: Hosts): ReadonlyMap<HostAddress, string> => {
   const names = new Map(
     peers.map(({ id, nickname, host }) => [id, nickname || host.lastReading?.facts.hostname || id]),
   );
@@ -23,10 +23,10 @@ const ownNames = ({ peers, outside }: Hosts): ReadonlyMap<HostAddress, string> =
   return names;
 };
 
-/** Returns a label for each host. One that has no name of its own goes by its address. */
+/** Returns a label for each host. A host without a unique name is labelled with its address. */
 const chooseLabels = (hosts: Hosts, names: ReadonlyMap<HostAddress, string>): HostLabels => {
-  const holders = Map.groupBy(names.values(), (name) => name);
-  const nameIfUnique = (id: HostAddress, name: string) => (holders.get(name)?.length === 1 ? name : id);
+  const occurrences = Map.groupBy(names.values(), (name) => name);
+  const nameIfUnique = (id: HostAddress, name: string) => (occurrences.get(name)?.length === 1 ? name : id);
   const short = shortNames(
     [...names].map(([id, name]) => nameIfUnique(id, name)).filter((name) => !isIp(name)),
   );
@@ -62,7 +62,7 @@ const keepEarlierLabels = (fresh: HostLabels, before: HostLabels): HostLabels =>
  * keeps its label from `before`, so that no question changes while a person reads it.
  */
 export const hostLabels = (hosts: Hosts, before?: HostLabels, isFrozen = false): HostLabels => {
-  const names = ownNames(hosts);
+  const names = fullNames(hosts);
   const isSame =
     before?.size === names.size && [...names].every(([id, name]) => before.get(id)?.name === name);
   if (isSame && isFrozen) return before;
@@ -90,10 +90,10 @@ export const withLabels = (view: ClusterView): ClusterView => {
 export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: string): string => {
   if (labels === undefined || isIp(name)) return name;
   const all = [...labels.values()];
-  const matches = all.filter((one) => one.name === name);
+  const matches = all.filter((entry) => entry.name === name);
   if (matches.length > 1) return name;
   if (matches[0]) return matches[0].label;
-  const short = shortNames([...all.map((one) => one.name), name]).get(name) ?? name;
+  const short = shortNames([...all.map((entry) => entry.name), name]).get(name) ?? name;
   return all.some(({ label }) => label === short) ? name : short;
 };
 

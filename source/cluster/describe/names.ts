@@ -43,7 +43,7 @@ export const hostsNamed = (
   return hosts.filter(({ address }) => address === labelled);
 };
 
-/** The longest list that names all peers instead of counting them. */
+/** The most characters that a list of all peers may have before `all N peers` replaces it. */
 const MAX_LIST_OF_ALL = 30;
 
 /** Lists hosts by their names. In a view with labels, long ones are folded: `worker-[01-04,06]`, or `all 5 peers`. */
@@ -94,8 +94,8 @@ export const formatHostRange = (view: ClusterView, ids: readonly HostAddress[]):
 };
 
 /**
- * Returns a typed word for a printed command.
- * A label gives way to the full name or the address, since a new host can change it.
+ * Returns how a printed command names the host that the user typed as `word`.
+ * A label is replaced by the full name or the address, since adding a host can change labels.
  */
 export const lastingName = (view: ClusterView, word: string): string => {
   const id = hostWithLabel(view, word);

@@ -26,16 +26,16 @@ export type StyledText = { readonly tone: Severity | 'good' | 'plain'; readonly 
 export type StatusText = StyledText & { readonly short?: string; readonly nameless?: string };
 
 /** Returns the nickname of a peer, or else its host name, which weave uses as the default nickname. */
-const ownName = ({ nickname, host }: PeerView): string | null =>
+const nicknameOrHostname = ({ nickname, host }: PeerView): string | null =>
   nickname || host.lastReading?.facts.hostname || null;
 
 const displayNames = memoize((peers: readonly PeerView[]) => {
-  const holders = Map.groupBy(peers, ownName);
+  const peersByName = Map.groupBy(peers, nicknameOrHostname);
   return new Map(
     peers.map((peer) => {
-      const name = ownName(peer) ?? peer.id;
-      const isClear = holders.get(name)?.length === 1 || name === peer.id;
-      return [peer.id, isClear ? name : `${name} (${peer.id})`] as const;
+      const name = nicknameOrHostname(peer) ?? peer.id;
+      const isUnambiguous = peersByName.get(name)?.length === 1 || name === peer.id;
+      return [peer.id, isUnambiguous ? name : `${name} (${peer.id})`] as const;
     }),
   );
 });
@@ -57,7 +57,9 @@ export const fullName = (
   id: HostAddress,
 ): string => {
   const spare = outside.find(({ peer }) => peer.address === id)?.lastReading?.facts.hostname;
-  return spare && !peers.some((peer) => ownName(peer) === spare) ? spare : displayName({ peers }, id);
+  return spare && !peers.some((peer) => nicknameOrHostname(peer) === spare)
+    ? spare
+    : displayName({ peers }, id);
 };
 
 /** Returns the name to show for any host: its label, or its full name in a view without labels. */
@@ -136,6 +138,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
     for (const { id, dns, faults } of view.traffic.hosts)
       if (isDnsFailure(dns) && faults.length === 0) setFromTest(id, 'no DNS');
     for (const { hosts, partners, failure } of groupFailures(view.traffic)) {
+      // Only a host that fails with all others gets a status.
       if (partners) continue;
       for (const id of hosts) setFromTest(id, failure === 'none' ? 'cut off' : 'traffic fails');
     }
@@ -213,7 +216,7 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
 const describeFiles = ({ drift, host }: PeerView): StyledText => {
   const { reading } = host;
-  const words = drift.map((kind) => driftRules.find((one) => one.kind === kind)?.word);
+  const words = drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
   if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
   if (timedOutReadings(host).some((what) => what === 'all' || what === 'systemctl'))
     return { tone: 'info', text: 'timed out' };
@@ -251,10 +254,11 @@ export type PeerRow = {
 export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
   const { id, ipam } = peer;
   const listed = hostPart(listEntryFor(view, id));
-  const name = view.labels?.get(id)?.label ?? ownName(peer) ?? id;
+  const name = view.labels?.get(id)?.label ?? nicknameOrHostname(peer) ?? id;
+  const hasOnlyAddress = isIp(id) && (nicknameOrHostname(peer) ?? id) === id;
   return {
     state: describePeer(peer, view),
-    name: isIp(id) && (ownName(peer) ?? id) === id ? '-' : name,
+    name: hasOnlyAddress ? '-' : name,
     address: isIp(listed) ? listed : id,
     links: describeLinks(peer),
     share: describeShare(ipam),

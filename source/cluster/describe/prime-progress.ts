@@ -18,14 +18,14 @@ const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, 
 export const describeElection = (view: ClusterView, election: Election): readonly StatusText[] => {
   const { peer, allocated, missing, pending, stopped, split } = election;
   if (split) return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
-  const udp = pending.map((id) =>
+  const udpWarnings = pending.map((id) =>
     styled(
       'warning',
       `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: ` +
         `prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
     ),
   );
-  if (allocated.agree.length > 0) return [describeAllocation(view, election), ...udp];
+  if (allocated.agree.length > 0) return [describeAllocation(view, election), ...udpWarnings];
   if (stopped) return [summary(view, election)];
   return [
     summary(view, election),
@@ -35,7 +35,7 @@ export const describeElection = (view: ClusterView, election: Election): readonl
       ...styled('warning', whyMissing(view, election, id, errorWithNextTry)),
       short: whyMissing(view, election, id, errorText),
     })),
-    ...udp,
+    ...udpWarnings,
   ];
 };
 
@@ -47,6 +47,7 @@ export const describePrimeStopped = (name: string): string =>
 const summary = (view: ClusterView, election: Election): StyledText => {
   const { peer, phase, answers, stopped } = election;
   const name = displayName(view, peer);
+  // `phase` is from the last report, so this asks whether prime was waiting before weave stopped.
   if (stopped && isPrimeWaiting({ phase, stopped: false }))
     return styled('critical', describePrimeStopped(name));
   if (stopped) return styled('critical', `Weave on ${name} is stopped. Start it, then prime.`);
@@ -79,12 +80,14 @@ const describeAllocation = (view: ClusterView, election: Election): StyledText =
     const text = [`Addresses are allocated on ${names(agree)}`, ...gaps].join(', ');
     return styled(gaps.length > 0 ? 'warning' : 'info', text);
   }
-  const later = view.peers.length - agree.length;
-  if (later === 0) return styled('good', `Addresses are allocated: all ${agree.length} peers agree`);
+  const absentCount = view.peers.length - agree.length;
+  if (absentCount === 0) return styled('good', `Addresses are allocated: all ${agree.length} peers agree`);
   const present =
     agree.length === 1 ? `only ${names(agree)} answers` : `all ${agree.length} reachable peers agree`;
   const absent =
-    later === 1 ? 'The other one joins when it is up.' : `The other ${later} join when they are up.`;
+    absentCount === 1
+      ? 'The other one joins when it is up.'
+      : `The other ${absentCount} join when they are up.`;
   return styled('good', `Addresses are allocated: ${present}. ${absent}`);
 };
 
@@ -149,7 +152,8 @@ const whyMissing = (
   const dials = (source: typeof poll, target: HostAddress) =>
     source?.kind === 'report' && source.report.targets.some((entry) => hostOf(entry) === target);
   const electorPoll = view.peers.find((one) => one.id === elector)?.host.poll;
-  return electorPoll?.kind !== 'report' || dials(electorPoll, id) || dials(poll, elector)
+  const mayStillConnect = electorPoll?.kind !== 'report' || dials(electorPoll, id) || dials(poll, elector);
+  return mayStillConnect
     ? `${name} runs, but is not connected to ${from} yet`
     : `${name} runs, but is not in PEERS of ${from}`;
 };

@@ -7,11 +7,16 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { nameWithAddress } from '../describe/peer-status.ts';
 import type { AddressSpace } from './ring.ts';
 
-/** Returns the entry of the ring whose range has this address, given as a number. The last range may wrap around. */
+/**
+ * Returns the entry whose range has this address, in the version of the ring that most peers hold.
+ * The last range may wrap around.
+ */
 const entryAt = ({ rings, rangeSize }: AddressSpace, address: number): RingEntry | undefined =>
   rings[0]?.entries.find(({ token, size }) => {
     const [first] = ipv4Range(token) ?? [];
-    return first !== undefined && rangeSize !== null && (address - first + rangeSize) % rangeSize < size;
+    if (first === undefined || rangeSize === null) return false;
+    const offsetInEntry = (address - first + rangeSize) % rangeSize;
+    return offsetInEntry < size;
   });
 
 /** The number of addresses that weave never hands out: the network address and the broadcast address. */
@@ -77,7 +82,7 @@ export const describeAddressUse = (view: ClusterView): readonly string[] => {
   ];
 };
 
-/** The peer that owns an address. `id` is null if it is none of the members. */
+/** The peer that owns an address. `id` is null if it is not a member. */
 export type AddressOwner = { readonly id: string | null; readonly name: string; readonly nickname: string };
 
 /** Returns the peer whose range has this address, by the ring that most peers hold; null if there is none. */

@@ -54,18 +54,18 @@ export const isPrimeWaiting = ({ phase, stopped }: Pick<Election, 'phase' | 'sto
  * Of several, it takes the one that lacks the fewest peers.
  */
 export const findPrimingPeer = ({ peers }: Pick<ClusterView, 'peers'>): HostAddress | null => {
-  const lacks = ({ ipam }: PeerView) => (ipam.quorum ?? 0) - (ipam.known ?? 0);
+  const peersLacking = ({ ipam }: PeerView) => (ipam.quorum ?? 0) - (ipam.known ?? 0);
   const [nearest] = peers
     .filter(({ ipam }) => ipam.phase === 'awaiting-consensus')
-    .toSorted((a, b) => lacks(a) - lacks(b));
+    .toSorted((a, b) => peersLacking(a) - peersLacking(b));
   return nearest?.id ?? peers.find(({ ipam }) => ipam.phase === 'priming')?.id ?? null;
 };
 
 /** Returns the state of prime on a peer; null for a host that is no peer. */
 export const readElection = (view: ClusterView, peer: HostAddress): Election | null => {
-  const own = view.peers.find(({ id }) => id === peer);
-  if (own === undefined) return null;
-  const { poll, lastReport } = own.host;
+  const peerView = view.peers.find(({ id }) => id === peer);
+  if (peerView === undefined) return null;
+  const { poll, lastReport } = peerView.host;
   const answers = poll?.kind === 'report';
   const report = answers ? poll.report : (lastReport?.report ?? null);
   const links = report && reportedLinks(report, peer, view.memory.directory);
@@ -78,7 +78,7 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
     peer,
     report,
     answers,
-    stopped: own.state === 'stopped',
+    stopped: peerView.state === 'stopped',
     up: Math.max(1, report?.peers.length ?? 1),
     missing: others.filter((id) => !links?.sees.has(id)),
     faults: links?.faults ?? [],
@@ -165,31 +165,33 @@ export type WrongQuorum = {
  */
 export const findWrongQuorum = (
   { ipam, targets, connections }: PeerReport,
-  own: HostAddress,
+  address: HostAddress,
   count: number,
   consensus: number | null,
 ): WrongQuorum | null => {
   const listsItself =
-    targets.map(weaveEndpoint).includes(weaveEndpoint(own)) ||
+    targets.map(weaveEndpoint).includes(weaveEndpoint(address)) ||
     connections.some(({ fault }) => fault === 'ourself');
   const listed = targets.length + (listsItself ? 0 : 1);
   const right = majorityOf(count);
   const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listed);
-  const isChosen = consensus !== null && quorum === majorityOf(consensus);
-  if (quorum === right || (isChosen && quorum <= count) || (ipam?.entries.length ?? 0) > 0) return null;
+  const isConfigured = consensus !== null && quorum === majorityOf(consensus);
+  const isDeliberateAndAttainable = isConfigured && quorum <= count;
+  const isAlreadyPrimed = (ipam?.entries.length ?? 0) > 0;
+  if (quorum === right || isDeliberateAndAttainable || isAlreadyPrimed) return null;
   const isSmall = quorum < right;
   const entries = `${isSmall ? 'only ' : ''}${targets.length} ${targets.length === 1 ? 'entry' : 'entries'}`;
   const findCause = (): string => {
-    if (isChosen) return `it has --ipalloc-init consensus=${consensus}`;
+    if (isConfigured) return `it has --ipalloc-init consensus=${consensus}`;
     if (listed !== count) return `its PEERS has ${entries}`;
     if (!isSmall && quorum === majorityOf(count + 1)) return 'it counted its own address as another peer';
     return 'its list of peers was another one when prime began';
   };
   const because = findCause();
   const remedy =
-    listed === count && !isChosen
+    listed === count && !isConfigured
       ? 'Restart weave there, prime again.'
       : 'Fix PEERS there, restart weave, prime again.';
-  const needs = msg`${hostRef(own)} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
+  const needs = msg`${hostRef(address)} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
   return { isSmall, quorum, because, remedy, text: msg`${needs}: ${because}. ${remedy}` };
 };

@@ -14,6 +14,9 @@ import {
   seesPeer,
 } from '../../weave/peer-report.ts';
 
+// Weave's ring divides the IP addresses into ranges. Each ring entry has the first address of a range (`token`), the
+// peer that owns it (`owner`), and whether the reporting peer can reach that owner (`known`).
+
 /** A report with the address of the host that gave it. */
 export type HostReport = { readonly id: HostAddress; readonly report: PeerReport };
 
@@ -49,12 +52,12 @@ const unreachableEntriesByOwner = memoize((report: PeerReport) =>
 
 /** Returns the owners of addresses that at least one of the reporting peers can't reach. */
 export const findUnreachableOwners = (reports: readonly HostReport[]): readonly UnreachableOwner[] => {
-  const lost = new Map<PeerName, UnreachableOwner>();
+  const unreachable = new Map<PeerName, UnreachableOwner>();
   for (const { id, report } of reports) {
     for (const [name, entries] of unreachableEntriesByOwner(report)) {
-      const { size = 0, by = [], nickname = '' } = lost.get(name) ?? {};
+      const { size = 0, by = [], nickname = '' } = unreachable.get(name) ?? {};
       const owned = entries.reduce((sum, entry) => sum + entry.size, 0);
-      lost.set(name, {
+      unreachable.set(name, {
         name,
         nickname: entries[0]?.nickname || nickname,
         size: Math.max(size, owned),
@@ -62,7 +65,7 @@ export const findUnreachableOwners = (reports: readonly HostReport[]): readonly 
       });
     }
   }
-  return [...lost.values()];
+  return [...unreachable.values()];
 };
 
 /** Returns the owner of each range as a text for comparison. Versions are left out: they change with each container. */
@@ -99,31 +102,48 @@ const connectedNames = memoize((connections: PeerReport['connections']): readonl
   connections.flatMap(({ peer }) => peer?.name ?? []),
 );
 
-/** Finds all peers with a connection or with addresses in these reports, except those with a known name. */
+/** Finds the peers outside `knownNames` that have a connection without a fault, or are reachable and own addresses. */
 export function findUnknownPeers(
   reports: readonly PeerReport[],
-  known: ReadonlySet<PeerName | null>,
+  knownNames: ReadonlySet<PeerName | null>,
 ): readonly UnknownPeer[] {
-  const namesOnlyKnown = (report: PeerReport): boolean =>
-    connectedNames(report.connections).every((name) => known.has(name)) &&
-    ringEntries(report).every(({ owner }) => known.has(owner));
-  if (reports.every(namesOnlyKnown)) return [];
+  const hasOnlyKnownNames = (report: PeerReport): boolean =>
+    connectedNames(report.connections).every((name) => knownNames.has(name)) &&
+    ringEntries(report).every(({ owner }) => knownNames.has(owner));
+  if (reports.every(hasOnlyKnownNames)) return [];
+
+  // Several reports may show the same peer. It keeps the first address, the largest share and the last nickname.
   const found = new Map<PeerName, UnknownPeer>();
-  const add = ({ name, nickname }: PeerRef, more: Partial<UnknownPeer>): void => {
+  const addOrUpdate = ({ name, nickname }: PeerRef, details: Partial<UnknownPeer>): void => {
     const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };
-    found.set(name, { ...before, nickname: nickname || before.nickname, ...more });
+    found.set(name, { ...before, nickname: nickname || before.nickname, ...details });
   };
   for (const report of reports) {
-    for (const { peer, fault, address } of report.connections)
-      if (peer && fault === null && !known.has(peer.name) && !found.get(peer.name)?.address)
-        add(peer, { address: hostPart(address) });
-    for (const { owner: name, nickname, known: isReached } of ringEntries(report)) {
-      const size = isReached && !known.has(name) ? countOwnedAddresses(report, name) : 0;
-      const share = size / (report.ipam?.rangeSize || size);
-      if (size > 0) add({ name, nickname }, { share: Math.max(share, found.get(name)?.share ?? 0) });
+    for (const { peer, fault, address } of report.connections) {
+      if (!peer || fault !== null) continue;
+      if (knownNames.has(peer.name)) continue;
+      const earlierAddress = found.get(peer.name)?.address;
+      if (!earlierAddress) addOrUpdate(peer, { address: hostPart(address) });
+    }
+    for (const { owner: name, nickname, known: isReachable } of ringEntries(report)) {
+      if (!isReachable || knownNames.has(name)) continue;
+      const share = ownedShare(report, name);
+      if (share === null) continue;
+      const earlierShare = found.get(name)?.share ?? 0;
+      addOrUpdate({ name, nickname }, { share: Math.max(share, earlierShare) });
     }
   }
   return [...found.values()];
+}
+
+/**
+ * Returns a peer's share of the address range; null if it owns no address.
+ * If the report lacks the size of the range, the peer counts as owning all of it.
+ */
+function ownedShare(report: PeerReport, name: PeerName): number | null {
+  const owned = countOwnedAddresses(report, name);
+  const total = report.ipam?.rangeSize || owned;
+  return owned > 0 ? owned / total : null;
 }
 
 /** Describes an unknown peer, as in `h8 (5a:ad:67:9d:75:62, 10.0.0.18, owns 50% of the addresses)`. */

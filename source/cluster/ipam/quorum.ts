@@ -63,7 +63,8 @@ export function shownMajority({ quorum: { mesh }, change, outside, peers }: Clus
   if (!staying.every(({ name }) => name !== null && links.has(name))) return mesh;
   const replaced = peers.find(({ id }) => id === change?.target);
   const connected = mesh.connected + 1;
-  const configured = mesh.configured + (replaced && !group.includes(replaced.id) ? 0 : 1);
+  const hasOldPeerLeft = replaced !== undefined && !group.includes(replaced.id);
+  const configured = hasOldPeerLeft ? mesh.configured : mesh.configured + 1;
   const majority = majorityOf(configured);
   const majorityState = connected >= majority ? 'held' : mesh.majorityState;
   return { ...mesh, connected, configured, majority, majorityState };
@@ -91,21 +92,21 @@ export function meshMajority(
   cliques: readonly (readonly string[])[],
   notInConfig: number,
 ): MeshMajority {
-  const nonMembers = cliques.map((group) =>
+  const nonMemberCounts = cliques.map((group) =>
     notInConfig === 0 ? 0 : Math.min(notInConfig, countLinkedNonMembers(group, peers)),
   );
-  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (nonMembers[at] ?? 0)));
+  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (nonMemberCounts[at] ?? 0)));
   const configured = peers.length + notInConfig;
   const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
-  const placed = new Set(cliques.flat());
-  const unplaced = peers.filter(
-    ({ id, reported, state }) => reported === null && state !== 'stopped' && !placed.has(id),
+  const grouped = new Set(cliques.flat());
+  const ungrouped = peers.filter(
+    ({ id, reported, state }) => reported === null && state !== 'stopped' && !grouped.has(id),
   );
-  // The unplaced peers may belong to the largest group, or form a group of their own.
+  // The ungrouped peers may belong to the largest group, or form a group of their own.
   const largestPossibleGroup = Math.max(
-    connected + unplaced.filter(({ seenBy }) => seenBy.length > 0).length,
-    unplaced.length + notInConfig - Math.max(0, ...nonMembers),
+    connected + ungrouped.filter(({ seenBy }) => seenBy.length > 0).length,
+    ungrouped.length + notInConfig - Math.max(0, ...nonMemberCounts),
   );
   let majorityState: MeshMajority['majorityState'] = 'unknown';
   if (connected >= majority) majorityState = 'held';

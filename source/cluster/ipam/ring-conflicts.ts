@@ -27,7 +27,7 @@ export type RingConflict = {
   readonly lasts: boolean;
   /** The owners, or the peers with old data. */
   readonly peers: readonly HostAddress[];
-  /** The two owners that the peers name for the range. */
+  /** The two owners that the peers name for the range. The first is empty if a `stuck` ring lacks the range. */
   readonly owners: readonly [PeerName, PeerName];
 };
 
@@ -45,8 +45,8 @@ type Comparison = {
   /** How long gossip may take. */
   readonly lag: Millis;
   readonly isFirstView: boolean;
-  /** When this difference was first seen. */
-  readonly since: (difference: string) => Millis;
+  /** Records that the difference with this key exists now, and returns when it was first seen. */
+  readonly trackFirstSeen: (difference: string) => Millis;
 };
 
 /**
@@ -55,19 +55,19 @@ type Comparison = {
  */
 export function findRingConflicts(
   clusters: readonly (readonly RingVersion[])[],
-  given: Omit<Comparison, 'since' | 'lag' | 'isFirstView'>,
+  given: Omit<Comparison, 'trackFirstSeen' | 'lag' | 'isFirstView'>,
   before: RingDifferenceTimes | undefined,
 ): { readonly conflicts: readonly RingConflict[]; readonly differences: RingDifferenceTimes } {
   const differences = new Map<string, Millis>();
-  const since = (difference: string): Millis => {
-    const start = before?.get(difference) ?? given.now;
-    differences.set(difference, start);
-    return start;
+  const trackFirstSeen = (difference: string): Millis => {
+    const firstSeen = before?.get(difference) ?? given.now;
+    differences.set(difference, firstSeen);
+    return firstSeen;
   };
   // Peers gossip whether the config here has them or not.
   const peerCounts = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
   const lag = maxGossipTime(Math.max(given.hosts.length, ...peerCounts));
-  const comparison = { ...given, lag, since, isFirstView: before === undefined };
+  const comparison = { ...given, lag, trackFirstSeen, isFirstView: before === undefined };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
@@ -100,8 +100,8 @@ function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparis
       if (other === undefined) first.set(key, { ring, owner });
       if (other === undefined || other.owner === owner || found.has(token)) continue;
       const owners = [other.owner, owner] as const;
-      const known = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
-      const peers = known.length > 0 ? known : [...other.ring.observers, ...ring.observers];
+      const ownerHosts = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
+      const peers = ownerHosts.length > 0 ? ownerHosts : [...other.ring.observers, ...ring.observers];
       found.set(token, { token, kind: 'two-owners', certain: true, lasts: true, peers, owners });
     }
   return [...found.values()];
@@ -113,7 +113,7 @@ function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparis
  */
 function findClaimedRanges(
   rings: readonly RingVersion[],
-  { hosts, directory, since, isFirstView, now, lag }: Comparison,
+  { hosts, directory, trackFirstSeen, isFirstView, now, lag }: Comparison,
 ): RingConflict[] {
   const claimOn = (
     { token, owner, version }: RingEntry,
@@ -121,27 +121,35 @@ function findClaimedRanges(
     pollStart: Millis,
   ): RingConflict[] => {
     for (const other of rings) {
-      const theirs = entriesByToken(other).get(token);
-      if (theirs === undefined || theirs.owner === owner || theirs.version <= version) continue;
-      const start = since(`claimed ${token} ${owner}`);
-      const certain = pollStart > start;
-      const newOwner = directory.byRef({ name: theirs.owner, nickname: '' });
+      const rivalEntry = entriesByToken(other).get(token);
+      if (rivalEntry === undefined || rivalEntry.owner === owner || rivalEntry.version <= version) continue;
+      const firstSeen = trackFirstSeen(`claimed ${token} ${owner}`);
+      // If the owner still claims the range in a poll begun after the conflict was seen, its report isn't just older.
+      const certain = pollStart > firstSeen;
+      const newOwner = directory.byRef({ name: rivalEntry.owner, nickname: '' });
       // While a range changes hands, both owners report it as theirs for a few ms only.
       const bothOwn = newOwner !== null && other.observers.includes(newOwner);
-      const isLikely = theirs.version - version >= TAKEOVER_VERSION_STEP - 1 || bothOwn;
+      const isLikely = rivalEntry.version - version >= TAKEOVER_VERSION_STEP - 1 || bothOwn;
       if (!certain && !(isFirstView && isLikely)) continue;
       const peers = newOwner === null ? [id] : [id, newOwner];
       return [
-        { token, kind: 'claimed', certain, lasts: now - start >= lag, peers, owners: [owner, theirs.owner] },
+        {
+          token,
+          kind: 'claimed',
+          certain,
+          lasts: now - firstSeen >= lag,
+          peers,
+          owners: [owner, rivalEntry.owner],
+        },
       ];
     }
     return [];
   };
   return hosts.flatMap(({ peer: { address: id }, poll }) => {
     const name = directory.refs.get(id)?.name;
-    const own = rings.find(({ observers }) => observers.includes(id));
-    if (own === undefined || poll?.kind !== 'report') return [];
-    return own.entries
+    const hostRing = rings.find(({ observers }) => observers.includes(id));
+    if (hostRing === undefined || poll?.kind !== 'report') return [];
+    return hostRing.entries
       .filter(({ owner }) => owner === name)
       .flatMap((entry) => claimOn(entry, id, poll.at - poll.took));
   });
@@ -154,7 +162,7 @@ const staleEntryKey = memoize(({ token, owner, version }: RingEntry) => `stuck $
  */
 function findStuckRanges(
   rings: readonly RingVersion[],
-  { groups, now, since, lag }: Comparison,
+  { groups, now, trackFirstSeen, lag }: Comparison,
 ): RingConflict[] {
   return groups.flatMap((group) => {
     const groupRings = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
@@ -171,7 +179,7 @@ function findStuckRanges(
         // Mostly all rings have the same ranges, and so need no index.
         const entry = ring.entries[at]?.token === token ? ring.entries[at] : entriesByToken(ring).get(token);
         if (entry?.owner === owner && entry.version === version) continue;
-        if (now - since(entry ? staleEntryKey(entry) : `missing ${token}`) < lag) continue;
+        if (now - trackFirstSeen(entry ? staleEntryKey(entry) : `missing ${token}`) < lag) continue;
         const peers = ring.observers.filter((id) => group.includes(id));
         const owners = [entry?.owner ?? '', owner] as const;
         stuck.push({ token, kind: 'stuck', certain: true, lasts: true, peers, owners });
@@ -182,21 +190,19 @@ function findStuckRanges(
 }
 
 /**
- * Whether the ring in `own` is out of date compared with `other`, and not just seconds behind: a range of that peer was
- * taken over, or the rings share no owner. It is also true if either report has no ring.
+ * Whether the ring in `report` is out of date compared with `other`, and not just seconds behind: a range of that peer
+ * was taken over, or the rings share no owner. It is also true if either report has no ring.
  */
-export const hasStaleRing = (own: PeerReport, other: PeerReport): boolean => {
-  const ours = own.ipam?.entries ?? [];
-  const theirs = other.ipam?.entries ?? [];
-  const owners = new Set(theirs.map(({ owner }) => owner));
-  const byToken = new Map(theirs.map((entry) => [entry.token, entry]));
-  const wasTaken = ours.some(({ token, owner, version }) => {
-    const entry = byToken.get(token);
-    return (
-      owner === own.name &&
-      entry?.owner !== owner &&
-      (entry?.version ?? 0) - version >= TAKEOVER_VERSION_STEP - 1
-    );
+export const hasStaleRing = (report: PeerReport, other: PeerReport): boolean => {
+  const entries = report.ipam?.entries ?? [];
+  const otherEntries = other.ipam?.entries ?? [];
+  const otherOwners = new Set(otherEntries.map(({ owner }) => owner));
+  const otherByToken = new Map(otherEntries.map((entry) => [entry.token, entry]));
+  const wasTakenOver = entries.some(({ token, owner, version }) => {
+    const otherEntry = otherByToken.get(token);
+    if (owner !== report.name || otherEntry?.owner === owner) return false;
+    const versionJump = (otherEntry?.version ?? 0) - version;
+    return versionJump >= TAKEOVER_VERSION_STEP - 1;
   });
-  return wasTaken || ours.every(({ owner }) => !owners.has(owner));
+  return wasTakenOver || entries.every(({ owner }) => !otherOwners.has(owner));
 };

@@ -49,21 +49,23 @@ export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
     report.ipam ? { id, ipam: report.ipam, text: ringText(report) } : [],
   );
   const range = mostCommon(reports.map(({ ipam }) => ipam.range || null));
-  const holders = groupsBy(reports, ({ text }) => text).filter(([{ text }]) => text !== '');
-  // While containers come and go, each peer has other versions. The shares are the same.
-  const usual = holders[0]?.[0].ipam.entries ?? [];
+  const reportsByVersion = groupsBy(reports, ({ text }) => text).filter(([{ text }]) => text !== '');
+  // While containers come and go, rings differ only in version numbers, so they can reuse the shares of one ring.
+  const referenceEntries = reportsByVersion[0]?.[0].ipam.entries ?? [];
   return {
     range,
     rangeSize: reports.find(({ ipam }) => ipam.range === range)?.ipam.rangeSize ?? null,
-    rings: holders
-      .map((held): RingVersion => {
-        const { entries } = held[0].ipam;
-        const observers = held.map(({ id }) => id);
-        if (differOnlyInVersions(entries, usual) && entries.every(({ known }) => known))
-          return { observers, entries, shares: sharesIfAllKnown(usual) };
+    rings: reportsByVersion
+      .map((agreeing): RingVersion => {
+        const { entries } = agreeing[0].ipam;
+        const observers = agreeing.map(({ id }) => id);
+        if (differOnlyInVersions(entries, referenceEntries) && entries.every(({ known }) => known))
+          return { observers, entries, shares: sharesIfAllReachable(referenceEntries) };
         // Peers with the same text have the same entries, in the same order.
-        const known = entries.filter((_, at) => held.some(({ ipam }) => ipam.entries[at]?.known));
-        return { observers, entries, shares: computeShares(entries, known) };
+        const reachableEntries = entries.filter((_, at) =>
+          agreeing.some(({ ipam }) => ipam.entries[at]?.known),
+        );
+        return { observers, entries, shares: computeShares(entries, reachableEntries) };
       })
       .sort(
         (a, b) => b.observers.length - a.observers.length || versionSum(b.entries) - versionSum(a.entries),
@@ -76,15 +78,18 @@ const versionSum = memoize((entries: readonly RingEntry[]): number =>
   entries.reduce((sum, { version }) => sum + version, 0),
 );
 
-const sharesIfAllKnown = memoize((entries: readonly RingEntry[]) => computeShares(entries, entries));
+const sharesIfAllReachable = memoize((entries: readonly RingEntry[]) => computeShares(entries, entries));
 
-/** Sums up a ring's entries by owner. `known` are the entries whose owners can be reached. */
-function computeShares(entries: readonly RingEntry[], known: readonly RingEntry[]): readonly OwnerShare[] {
-  const reachable = new Set(known.map(({ owner }) => owner));
+/** Sums up a ring's entries by owner. */
+function computeShares(
+  entries: readonly RingEntry[],
+  reachableEntries: readonly RingEntry[],
+): readonly OwnerShare[] {
+  const reachable = new Set(reachableEntries.map(({ owner }) => owner));
   const total = entries.reduce((sum, { size }) => sum + size, 0);
   const shares = new Map<PeerName, OwnerShare>();
-  for (const { owner: name, nickname, size: more } of entries) {
-    const size = (shares.get(name)?.size ?? 0) + more;
+  for (const { owner: name, nickname, size: entrySize } of entries) {
+    const size = (shares.get(name)?.size ?? 0) + entrySize;
     shares.set(name, { name, nickname, size, share: total && size / total, known: reachable.has(name) });
   }
   return [...shares.values()];
@@ -105,9 +110,9 @@ const indexByToken = memoize(
 );
 
 /**
- * Whether two rings come from different elections: they share no owner, and their peers don't see each other.
- * Both sides of a partition may have removed the other, so weave must say so, or they must differ in a range that
- * nobody took over.
+ * Whether two rings come from different elections. They must share no owner, and their peers must not see each other.
+ * A partition whose sides have removed each other looks the same, so more proof is needed: weave refuses a link between
+ * the sides as seeded apart, or the rings differ in a range that nobody took over.
  */
 const wereSeededApart = (
   a: RingVersion,
@@ -145,10 +150,10 @@ export function separateClusters(
 ): readonly RingVersion[][] {
   const clusters: RingVersion[][] = [];
   for (const ring of rings) {
-    const own = clusters.find(
+    const sameElection = clusters.find(
       (cluster) => !cluster.some((other) => wereSeededApart(ring, other, groups, faults)),
     );
-    if (own) own.push(ring);
+    if (sameElection) sameElection.push(ring);
     else clusters.push([ring]);
   }
   return clusters;

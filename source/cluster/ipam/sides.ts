@@ -16,8 +16,8 @@ const ownerNames = (reports: readonly HostReport[]): ReadonlySet<PeerName> =>
   new Set(reports.flatMap(({ report }) => ringEntries(report).map(({ owner }) => owner)));
 
 const shareAnOwner = (a: readonly HostReport[], b: readonly HostReport[]): boolean => {
-  const theirs = ownerNames(b);
-  return [...ownerNames(a)].some((name) => theirs.has(name));
+  const ownersInB = ownerNames(b);
+  return [...ownerNames(a)].some((name) => ownersInB.has(name));
 };
 
 /**
@@ -33,8 +33,8 @@ const groupByElection = ({ reports, faults }: SplitView): readonly (readonly Hos
     });
   const groups: HostReport[][] = [];
   for (const agreeing of groupByOwnership(reports).sides) {
-    const own = groups.find((group) => shareAnOwner(group, agreeing) && !isRefused(group, agreeing));
-    if (own) own.push(...agreeing);
+    const sameElection = groups.find((group) => shareAnOwner(group, agreeing) && !isRefused(group, agreeing));
+    if (sameElection) sameElection.push(...agreeing);
     else groups.push([...agreeing]);
   }
   return groups;

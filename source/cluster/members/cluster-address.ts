@@ -29,9 +29,9 @@ const onlyOneOf = (ips: readonly string[], networks: readonly string[]): Cluster
 
 /** Finds the address of a host in the network that a person has named. */
 export const findAddressIn = (network: string, view: ClusterView, id: HostAddress): ClusterAddress => {
-  const own = ownAddressesOf(view, id);
-  if (own === undefined) return { kind: 'unknown' };
-  const ips = addressesWithin(own, network);
+  const hostAddresses = ownAddressesOf(view, id);
+  if (hostAddresses === undefined) return { kind: 'unknown' };
+  const ips = addressesWithin(hostAddresses, network);
   return onlyOneOf(ips.includes(id) ? [id] : ips, [network]);
 };
 
@@ -47,7 +47,8 @@ const findAddressWithoutList = (view: ClusterView, id: HostAddress): ClusterAddr
 };
 
 /**
- * Finds the address of a new host on the peers' network. `members` may have resolved the name by which it was named.
+ * Finds the address of a new host on the peers' network.
+ * If the user gave a host name, the facts of `members` may have the IP address that it resolves to.
  */
 export const findClusterAddress = (
   view: ClusterView,
@@ -61,22 +62,24 @@ export const findClusterAddress = (
   if (network.listed.length === 0) return findAddressWithoutList(view, host.address);
   if (network.subnets.length === 0) return { kind: 'as-named' };
 
-  const logsInElsewhere = view.peers.some(({ host: { peer } }) =>
+  const usesSeparateSshNetwork = view.peers.some(({ host: { peer } }) =>
     isIpv4(peer.host) ? !network.listed.includes(peer.host) : network.otherSubnets.length > 0,
   );
-  const own = ownAddressesOf(view, host.address);
-  if (own === undefined) return { kind: logsInElsewhere ? 'unknown' : 'as-named' };
+  const hostAddresses = ownAddressesOf(view, host.address);
+  if (hostAddresses === undefined) return { kind: usesSeparateSshNetwork ? 'unknown' : 'as-named' };
 
-  const ips = addressesOnPeerNetwork(network, own);
-  const named = [host.address, host.host].flatMap((word) => [
+  const ips = addressesOnPeerNetwork(network, hostAddresses);
+  const givenAddresses = [host.address, host.host].flatMap((word) => [
     hostPart(word),
     ...members.map(({ file }) => file.resolved[word]),
   ]);
-  const isBesidePeers = (ip: string) => network.subnets.some((subnet) => rangesOverlap(subnet, ip));
-  const preferred = ips.find((ip) => named.includes(ip) && (isBesidePeers(ip) || !logsInElsewhere));
+  const isInPeerSubnet = (ip: string) => network.subnets.some((subnet) => rangesOverlap(subnet, ip));
+  const preferred = ips.find(
+    (ip) => givenAddresses.includes(ip) && (isInPeerSubnet(ip) || !usesSeparateSshNetwork),
+  );
   if (preferred !== undefined) return { kind: 'found', ip: preferred };
   // Peers with only one network reach a host behind a NAT where people reach it.
-  const hasOneNetwork = !logsInElsewhere && network.otherSubnets.length === 0;
+  const hasOneNetwork = !usesSeparateSshNetwork && network.otherSubnets.length === 0;
   if (ips.length === 0 && hasOneNetwork) return { kind: 'as-named' };
   return onlyOneOf(ips, network.subnets);
 };

@@ -8,7 +8,7 @@ import { launchOption, launchVariable } from '../../host/startup/startup.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
 import { inferFromNumbering } from './numbering.ts';
 
-/** A function that finds the host that an entry of PEERS means; null if it is none of ours, or could be several. */
+/** A function that finds the host that an entry of PEERS means; null if it matches no host, or several. */
 export type EntryResolver = (entry: string) => HostAddress | null;
 
 /** Hosts by a name or an address. The value is null where several hosts have the same one. */
@@ -30,13 +30,13 @@ const indexBy = (
   wordsOf: (host: HostState) => readonly (string | undefined)[],
 ) => buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
 
-const ownEndpoints = memoize((connections: PeerReport['connections']) =>
+const selfDialledEndpoints = memoize((connections: PeerReport['connections']) =>
   connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
 );
 
 /** Returns the addresses at which a peer connected to itself. These are its own addresses. */
 export const selfConnectionAddresses = ({ lastReport }: HostState): readonly string[] =>
-  lastReport ? ownEndpoints(lastReport.report.connections) : [];
+  lastReport ? selfDialledEndpoints(lastReport.report.connections) : [];
 
 const namesOf = ({ peer, poll, lastReport, lastReading }: HostState): readonly string[] => [
   peer.address,
@@ -54,34 +54,36 @@ const portsOf = (host: HostState): readonly string[] => {
   return ports;
 };
 
-/** Returns a test of whether a key has another value than last time. It spares work: most hosts report the same. */
+/**
+ * Returns a function that records the value of a key, and says whether it differs from the previous one.
+ * Most hosts report the same, so skipping repeats saves work.
+ */
 const createRepeatFilter = () => {
   const last = new Map<string, string>();
-  return (about: string, value: string): boolean => {
-    const isNew = last.get(about) !== value;
-    if (isNew) last.set(about, value);
-    return isNew;
+  return (key: string, value: string): boolean => {
+    const hasChanged = last.get(key) !== value;
+    if (hasChanged) last.set(key, value);
+    return hasChanged;
   };
 };
 
 /** Indexes the hosts by the addresses at which other peers reach them. */
 const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
   const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
-  const isNew = createRepeatFilter();
-  const dialled = hosts.flatMap(({ lastReport }) =>
-    (lastReport?.report.connections ?? []).filter(
-      ({ outbound, address, peer, fault }) => outbound && peer && !fault && isNew(address, peer.name),
-    ),
-  );
-  return buildIndex(
-    dialled.map(({ address, peer }) => [address, byPeerName.get(hostPart(peer?.name ?? ''))]),
-  );
+  const recordIfChanged = createRepeatFilter();
+  const dialled: [address: string, id?: HostAddress | null][] = [];
+  for (const { lastReport } of hosts)
+    for (const { outbound, address, peer, fault } of lastReport?.report.connections ?? []) {
+      if (!outbound || !peer || fault) continue;
+      if (recordIfChanged(address, peer.name)) dialled.push([address, byPeerName.get(hostPart(peer.name))]);
+    }
+  return buildIndex(dialled);
 });
 
 /** Indexes the hosts by every address and name that an entry of PEERS may use for them. */
 const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
-  const own = indexBy(hosts, (host) => [
+  const loginOrSelfDialled = indexBy(hosts, (host) => [
     host.peer.host,
     loginInUse(host).host,
     ...selfConnectionAddresses(host),
@@ -93,15 +95,16 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const inferred = buildIndex(inferFromNumbering(hosts));
   const byAddress = (word: string) =>
     configured.get(word) ??
-    own.get(word) ??
+    loginOrSelfDialled.get(word) ??
     indexByDialledAddress(hosts).get(word) ??
     assigned.get(word) ??
     inferred.get(word);
   const answers: { entry: string; ip: string; resolvedOn: HostAddress }[] = [];
-  const isNew = createRepeatFilter();
+  const recordIfChanged = createRepeatFilter();
   for (const { peer, lastReading } of hosts)
     for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {}))
-      if (isNew(entry, ip) || LOOPBACK.includes(ip)) answers.push({ entry, ip, resolvedOn: peer.address });
+      if (recordIfChanged(entry, ip) || LOOPBACK.includes(ip))
+        answers.push({ entry, ip, resolvedOn: peer.address });
   return {
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
@@ -117,7 +120,7 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
       answers.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
     // `db1.other.example` is not our db1 if it resolves to another address.
-    strangers: new Set(answers.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
+    foreignNames: new Set(answers.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
     names: indexBy(hosts, namesOf),
     shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
   };
@@ -130,7 +133,7 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
 export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver => {
   const found = new Map<string, HostAddress | null>(hosts.map(({ peer }) => [peer.address, peer.address]));
   const find: EntryResolver = (entry) => {
-    const { ports, byAddress, resolved, resolvedTo, strangers, names, shortNames } = buildIndexes(hosts);
+    const { ports, byAddress, resolved, resolvedTo, foreignNames, names, shortNames } = buildIndexes(hosts);
     if (!ports.has(portSuffix(entry))) return null;
     const word = hostPart(entry);
     return (
@@ -139,7 +142,7 @@ export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver 
       resolvedTo.get(word) ??
       names.get(word) ??
       shortNames.get(word) ??
-      (strangers.has(word) ? null : names.get(shortName(word))) ??
+      (foreignNames.has(word) ? null : names.get(shortName(word))) ??
       null
     );
   };
@@ -155,9 +158,9 @@ const listKey = memoize((list: readonly string[]): string => list.toSorted().joi
  * Caches a function of a list of peers, whatever their order. Most hosts have the same list, so it is read only once.
  */
 export const memoizeByList = <Result>(read: (list: readonly string[]) => Result): typeof read => {
-  const known = new Map<string, Result>();
+  const cache = new Map<string, Result>();
   return (list) => {
-    if (!known.has(listKey(list))) known.set(listKey(list), read(list));
-    return known.get(listKey(list)) as Result;
+    if (!cache.has(listKey(list))) cache.set(listKey(list), read(list));
+    return cache.get(listKey(list)) as Result;
   };
 };

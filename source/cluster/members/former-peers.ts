@@ -24,13 +24,13 @@ export const findFormerPeers = (
   hostOf: EntryResolver,
   lists: readonly (readonly string[])[],
 ): readonly HostAddress[] => {
-  const named = memoizeByList((list) => new Set(list.map((entry) => hostOf(entry))));
-  const namedByEach = lists.map((list) => named(list));
-  const areAllEqual = new Set(namedByEach).size <= 1;
+  const hostsInList = memoizeByList((list) => new Set(list.map((entry) => hostOf(entry))));
+  const hostsPerList = lists.map((list) => hostsInList(list));
+  const areAllEqual = new Set(hostsPerList).size <= 1;
   if (areAllEqual) return [];
   const rarelyListed = hosts.filter(({ peer }) => {
-    const lacking = namedByEach.filter((ids) => !ids.has(peer.address));
-    return lacking.length < lists.length && lacking.length >= majorityOf(lists.length);
+    const listsWithoutHost = hostsPerList.filter((ids) => !ids.has(peer.address));
+    return listsWithoutHost.length < lists.length && listsWithoutHost.length >= majorityOf(lists.length);
   });
   // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.
   if (rarelyListed.some(runsWeave)) return [];

@@ -13,8 +13,11 @@ export const describeJoining = (view: ClusterView): string | null => {
   const names = hosts.map(({ peer }) =>
     hosts.length === 1 ? nameWithAddress(view, peer.address) : hostDisplayName(view, peer.address),
   );
-  const links = hosts
+  const linkCounts = hosts
     .map(currentReport)
-    .map((own) => view.reports.filter(({ report }) => own && isLinked(report, own.name)).length);
-  return `joining: ${names.join(' ')}, linked with ${links.join(', ')} of ${view.peers.length} peers`;
+    .map(
+      (joinerReport) =>
+        view.reports.filter(({ report }) => joinerReport && isLinked(report, joinerReport.name)).length,
+    );
+  return `joining: ${names.join(' ')}, linked with ${linkCounts.join(', ')} of ${view.peers.length} peers`;
 };

@@ -21,18 +21,21 @@ import { findPeerNetwork } from './peer-network.ts';
 const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
   const hostOf = createEntryResolver([...peers.map(({ host }) => host), ...outside]);
   const entries = new Set(peers.flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? []));
+  // Reversed, so that the first entry for a host wins.
   return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
 });
 
-/** Returns the one address that a peer with several networks has in a subnet with these neighbours; otherwise undefined. */
-const addressBeside = (
+/** Returns the address of a multi-homed peer that shares a subnet with `neighbours`, if there is exactly one. */
+const addressInSubnetOf = (
   view: ClusterView,
   id: HostAddress,
   neighbours: readonly string[],
 ): string | undefined => {
-  const own = view.peers.find((peer) => peer.id === id)?.host.lastReading?.facts.addresses ?? [];
-  const adjacent = own.filter(({ subnet }) => neighbours.some((one) => rangesOverlap(subnet, one)));
-  return own.length > 1 && adjacent.length === 1 ? adjacent[0]?.ip : undefined;
+  const hostAddresses = view.peers.find((peer) => peer.id === id)?.host.lastReading?.facts.addresses ?? [];
+  const adjacent = hostAddresses.filter(({ subnet }) =>
+    neighbours.some((neighbour) => rangesOverlap(subnet, neighbour)),
+  );
+  return hostAddresses.length > 1 && adjacent.length === 1 ? adjacent[0]?.ip : undefined;
 };
 
 /**
@@ -46,7 +49,8 @@ export const listEntryFor = (
 ): string => {
   const listed = entriesByHost(view).get(id);
   if (listed !== undefined) return listed;
-  const ip = addressBeside(view, id, findPeerNetwork(view).listed) ?? addressBeside(view, id, newcomers);
+  const ip =
+    addressInSubnetOf(view, id, findPeerNetwork(view).listed) ?? addressInSubnetOf(view, id, newcomers);
   return ip === undefined ? id : ip + portSuffix(id);
 };
 
@@ -101,23 +105,25 @@ export const possibleEntries = (
 export const chooseNewEntry = (
   view: ClusterView,
   target: HostConfig,
-  own: HostFacts | null,
+  targetFacts: HostFacts | null,
   members: readonly HostFacts[],
   inCluster: ClusterAddress = { kind: 'as-named' },
 ): string => {
   const possible = possibleEntries(view, target, inCluster);
-  const given = inCluster.kind === 'found' ? [inCluster.ip] : [target.address, target.host].map(hostPart);
-  const isGiven = (entry: string): boolean => given.includes(hostPart(entry));
+  const targetAddresses =
+    inCluster.kind === 'found' ? [inCluster.ip] : [target.address, target.host].map(hostPart);
+  const isTargetAddress = (entry: string): boolean => targetAddresses.includes(hostPart(entry));
   const resolvesToTarget = (entry: string, { file: { resolved } }: HostFacts): boolean => {
     const ip = resolved[entry];
     return (
-      ip !== undefined && (isGiven(ip) || possible.some((other) => isGiven(other) && resolved[other] === ip))
+      ip !== undefined &&
+      (isTargetAddress(ip) || possible.some((other) => isTargetAddress(other) && resolved[other] === ip))
     );
   };
   const works = (entry: string): boolean => {
-    const failsToResolve = [own, ...members].some((facts) => facts?.resolves.get(entry) === false);
+    const failsToResolve = [targetFacts, ...members].some((facts) => facts?.resolves.get(entry) === false);
     if (failsToResolve) return false;
-    if (isGiven(entry)) return true;
+    if (isTargetAddress(entry)) return true;
     return members.length > 0 && members.every((facts) => resolvesToTarget(entry, facts));
   };
   const working = possible.find(works);

@@ -15,7 +15,7 @@ export type ListedPeer = ExpectedPeer & {
 const ipOf = (entry: string, { resolved }: ListedMembers): string | null => {
   const ip = isIp(entry)
     ? entry
-    : Object.entries(resolved).find(([one]) => hostPart(one) === hostPart(entry))?.[1];
+    : Object.entries(resolved).find(([hostName]) => hostPart(hostName) === hostPart(entry))?.[1];
   return ip === undefined || isLoopback(ip) ? null : ip;
 };
 
@@ -52,8 +52,8 @@ export const ownClusterAddresses = (host: HostState, listed: ListedMembers): rea
   const others = listed.members.flatMap((entry) =>
     entry === listed.itself ? [] : (ipOf(entry, listed) ?? []),
   );
-  const own = host.lastReading?.facts.addresses ?? [];
-  const adjacent = own.filter(({ subnet }) => others.some((ip) => rangesOverlap(subnet, ip)));
+  const hostAddresses = host.lastReading?.facts.addresses ?? [];
+  const adjacent = hostAddresses.filter(({ subnet }) => others.some((ip) => rangesOverlap(subnet, ip)));
   if (adjacent.length > 0) return adjacent.map(({ ip }) => ip);
   const ip = listed.itself === null ? null : ipOf(listed.itself, listed);
   return ip === null ? [] : [ip];

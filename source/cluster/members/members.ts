@@ -68,15 +68,15 @@ const unreadLinkedHosts = (
  * Whether most running hosts have the same list, with or without themselves.
  * If not, weave finds its peers by discovery.
  */
-const isUniform = (hosts: readonly HostState[], hostOf: EntryResolver): boolean => {
-  const named = memoizeByList(
+const haveUniformLists = (hosts: readonly HostState[], hostOf: EntryResolver): boolean => {
+  const hostsInList = memoizeByList(
     (list) => new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
   );
   const textOf = memoize((ids: ReadonlySet<string>) => [...ids].sort().join(' '));
   const lists = hosts.filter(runsWeave).flatMap((host) => {
     const list = peerListOf(host);
     if (list === null) return [];
-    const ids = named(list);
+    const ids = hostsInList(list);
     return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
   });
   const [commonest] = groupsBy(lists, (text) => text).sort(largestFirst);
@@ -103,8 +103,8 @@ const withMeshPeers = (
       return lastReading.facts.leftovers.volume === true && owners.has(lastReading.facts.hostname);
     return [...owners].some((nickname) => hostOf(nickname) === peer.address);
   };
-  const known = hosts.filter(isPeer).map(({ peer }) => peer.address);
-  return new Set([...members, ...known, ...unreadLinkedHosts(hosts, hostOf, members)]);
+  const reportedPeers = hosts.filter(isPeer).map(({ peer }) => peer.address);
+  return new Set([...members, ...reportedPeers, ...unreadLinkedHosts(hosts, hostOf, members)]);
 };
 
 /** Returns the hosts that these lists of peers name; null if an entry could mean any host. */
@@ -112,6 +112,7 @@ const resolveLists = (
   lists: readonly (readonly string[])[],
   hostOf: EntryResolver,
 ): Set<HostAddress> | null => {
+  // The cache returns the same array for equal lists, so the set drops the repeats.
   const distinctLists = new Set(lists.map(memoizeByList((list) => list)));
   const entries = [...new Set([...distinctLists].flat())];
   // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
@@ -132,11 +133,11 @@ const listedHosts = (
   removed: readonly RemovedPeer[],
 ): ReadonlySet<HostAddress> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
-  const inFiles = hosts.some(({ lastReading }) => launchPeers(lastReading?.facts)?.length);
+  const hasListInAnyFile = hosts.some(({ lastReading }) => launchPeers(lastReading?.facts)?.length);
   const lists = hosts.flatMap((host) => {
     const id = host.peer.address;
     if (removed.some(({ address }) => address === id)) return [];
-    const list = inFiles ? peerListOf(host) : targetsOf(host);
+    const list = hasListInAnyFile ? peerListOf(host) : targetsOf(host);
     return list?.length ? [{ id, list, runs: runsWeave(host) }] : [];
   });
   const running = lists.filter(({ runs }) => runs);
@@ -150,11 +151,11 @@ const listedHosts = (
   for (const id of findFormerPeers(hosts, hostOf, counted)) members.delete(id);
   if (members.size === 0) return null;
 
-  const present = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
+  const candidates = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
   // All listed hosts may be down. Then only the hosts that list them can tell who else is a peer.
   const witnesses = new Set([...members, ...running.map(({ id }) => id)]);
-  if (members.size < present.length && !isUniform(present, hostOf))
-    return withMeshPeers(present, hostOf, witnesses);
+  if (members.size < candidates.length && !haveUniformLists(candidates, hostOf))
+    return withMeshPeers(candidates, hostOf, witnesses);
   if (lists.length >= majorityOf(hosts.length)) return members;
   // Without the linked hosts, a short list on the only host that answers would make that host the majority.
   const all = new Set([...witnesses, ...unreadLinkedHosts(hosts, hostOf, witnesses)]);
@@ -178,16 +179,21 @@ export const findMembers = (
     const likely = hosts.filter((host) => peerListOf(host)?.length !== 0 || everRan(host));
     return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
   }
-  const known = new Set(listed);
-  // A change edits one file after the other, so its target stays what it was, and its new hosts stay outside.
+  const members = new Set(listed);
+  // A change edits one file after the other, so the lists don't decide about its hosts. Until it has verified its
+  // result (and set `isPeer`), its target stays what it was, and its new hosts stay outside.
   if (before !== null && change?.target) {
-    if (change.isPeer ?? before.has(change.target)) known.add(change.target);
-    else known.delete(change.target);
-    for (const id of change.newHosts?.filter((one) => one !== change.target) ?? [])
-      if (change.isPeer === undefined) known.delete(id);
-      else known.add(id);
+    const isVerified = change.isPeer !== undefined;
+    const isTargetMember = change.isPeer ?? before.has(change.target);
+    if (isTargetMember) members.add(change.target);
+    else members.delete(change.target);
+    for (const id of change.newHosts ?? []) {
+      if (id === change.target) continue;
+      if (isVerified) members.add(id);
+      else members.delete(id);
+    }
   }
-  return { members: known, known };
+  return { members, known: members };
 };
 
 /**
@@ -206,12 +212,14 @@ export const hostsForChange = (
   const members = new Set(view.peers.map(({ id }) => id));
   const mayBeLinked = (id: HostAddress) =>
     !view.elsewhere.has(id) && !view.removed.some(({ address }) => address === id);
-  const present = allHosts(view).filter(
+  const candidates = allHosts(view).filter(
     ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
   );
   const ids =
-    present.length > members.size ? withMeshPeers(present, createEntryResolver(present), members) : members;
-  return present.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
+    candidates.length > members.size
+      ? withMeshPeers(candidates, createEntryResolver(candidates), members)
+      : members;
+  return candidates.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
 };
 
 /**
@@ -255,8 +263,8 @@ const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly
 export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;
-  const own = launchPeers(lastReading?.facts);
-  const entries = own?.length ? own : (lastReport?.report.targets ?? []);
+  const configuredList = launchPeers(lastReading?.facts);
+  const entries = configuredList?.length ? configuredList : (lastReport?.report.targets ?? []);
   const list = entries.map((entry) => entry.replace(/:\d+$/, ''));
   const hostOf = createEntryResolver([host]);
   const itself = list.find((entry) => hostOf(entry) === id) ?? null;

@@ -86,16 +86,16 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   const { directory } = view.memory;
   const dead = change?.target ? [] : deadAddresses(reports).filter((address) => isListed(view, address));
   if (dead.length === 0) return [];
-  const linked = linkedPeers(view).filter(({ name }) => !removed.some((mark) => mark.name === name));
+  const linked = linkedPeers(view).filter(({ name }) => !removed.some((removal) => removal.name === name));
   const hostOf = createEntryResolver(allHosts(view));
-  const spareNamed = (name: PeerName) => outside.find((host) => currentReport(host)?.name === name);
+  const nonMemberNamed = (name: PeerName) => outside.find((host) => currentReport(host)?.name === name);
   // A peer from the time before its move owns addresses or has its old address in its own PEERS.
   // A newcomer mostly doesn't.
-  const wasPeerBefore = (name: PeerName, spare = spareNamed(name)): boolean =>
+  const wasPeerBefore = (name: PeerName, nonMember = nonMemberNamed(name)): boolean =>
     reports.some(({ report }) => ringEntries(report).some(({ owner }) => owner === name)) ||
-    (spare !== undefined && dead.some((address) => listedAddresses(spare).includes(address)));
+    (nonMember !== undefined && dead.some((address) => listedAddresses(nonMember).includes(address)));
   const unknownPeers = linked.filter((peer) => directory.byRef(peer) === null && wasPeerBefore(peer.name));
-  const hasLostOwner = view.space.rings.some(({ shares }) => shares.some(({ known }) => !known));
+  const hasUnreachableOwner = view.space.rings.some(({ shares }) => shares.some(({ known }) => !known));
   return dead.flatMap((from): Move[] => {
     const member = peers.find(({ id }) => id === hostOf(from));
     if (member?.name) {
@@ -106,14 +106,15 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
 
     // Without the member's peer name, a move is a guess: one address is dead, and one unknown peer is linked.
     const [moved, ...more] = unknownPeers;
-    if (moved === undefined || more.length > 0 || dead.length > 1 || hasLostOwner) return [];
-    // A host that refuses is still there, and a stranger that is listed beside it is just a peer that the config lacks.
+    if (moved === undefined || more.length > 0 || dead.length > 1 || hasUnreachableOwner) return [];
+    // It is not a move if the old address refuses connections, since a host is still there. Nor is it if PEERS has both
+    // addresses: the linked peer is then just missing in the config.
     const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
     if (refuses || isListed(view, from, moved.to)) return [];
     if (member) return member.state === 'silent' ? [{ ...moved, host: member.id, from, isSure: false }] : [];
-    const spare =
-      spareNamed(moved.name) ??
+    const nonMember =
+      nonMemberNamed(moved.name) ??
       outside.find((host) => host.peer.address === moved.to && !currentReport(host));
-    return spare ? [{ ...moved, host: spare.peer.address, from, isSure: false }] : [];
+    return nonMember ? [{ ...moved, host: nonMember.peer.address, from, isSure: false }] : [];
   });
 });

@@ -7,8 +7,8 @@ import { hostsInState, okResult, problemResult, type RuleResult } from '../rules
 
 /** Returns the peers that run without address data although others have it: they have not joined the cluster yet. */
 export const findNewcomers = (reports: readonly HostReport[]): readonly HostAddress[] => {
-  const without = reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id));
-  return without.length < reports.length ? without : [];
+  const withoutRing = reports.filter(({ report }) => !hasRing(report)).map(({ id }) => id);
+  return withoutRing.length < reports.length ? withoutRing : [];
 };
 
 /**
@@ -21,10 +21,11 @@ export const overruleNewcomers = (
 ): readonly RuleResult[] => {
   if (newcomers.length === 0) return results;
   const outvoted = hostsInState(results, 'problem');
-  const usual = hostsInState(results, 'ok');
+  const passing = hostsInState(results, 'ok');
   const isNew = (id: HostAddress) => newcomers.includes(id);
-  if (outvoted.length === 0 || usual.length === 0 || !usual.every(isNew) || outvoted.some(isNew))
-    return results;
+  if (outvoted.length === 0 || passing.length === 0) return results;
+  const isOutvotedByNewcomers = passing.every(isNew) && !outvoted.some(isNew);
+  if (!isOutvotedByNewcomers) return results;
   return results.map((result) => {
     const { host, state } = result;
     if (state === 'unknown') return result;

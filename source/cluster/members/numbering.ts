@@ -13,21 +13,23 @@ const toNumber = (ip: string): number => ipv4Range(ip)?.[0] ?? 0;
 export const inferFromNumbering = (
   hosts: readonly HostState[],
 ): readonly (readonly [ip: string, id: HostAddress])[] => {
-  const numbered = hosts.filter(({ peer }) => isIpv4(peer.host));
-  const unread = numbered.filter(
+  const withIpLogin = hosts.filter(({ peer }) => isIpv4(peer.host));
+  const unread = withIpLogin.filter(
     ({ lastReading, lastReport }) => lastReading === null && lastReport === null,
   );
   if (unread.length === 0) return [];
   const entries = new Set(hosts.flatMap(({ lastReading }) => launchPeers(lastReading?.facts) ?? []));
   const listed = new Set([...entries].map(hostPart));
-  const distances = numbered.flatMap(({ peer, lastReading }) => {
-    const own = lastReading?.facts.addresses?.find(({ ip }) => listed.has(ip));
-    return own ? toNumber(own.ip) - toNumber(peer.host) : [];
+  // For each host that was read: its address in PEERS minus its login address.
+  const offsets = withIpLogin.flatMap(({ peer, lastReading }) => {
+    const listedAddress = lastReading?.facts.addresses?.find(({ ip }) => listed.has(ip));
+    return listedAddress ? toNumber(listedAddress.ip) - toNumber(peer.host) : [];
   });
-  const [distance = 0] = distances;
-  if (distance === 0 || distances.length < 2 || distances.some((other) => other !== distance)) return [];
+  const [offset = 0] = offsets;
+  const isConsistent = offsets.length >= 2 && offsets.every((other) => other === offset);
+  if (offset === 0 || !isConsistent) return [];
   return unread.flatMap(({ peer }) => {
-    const ip = formatIpv4(toNumber(peer.host) + distance);
+    const ip = formatIpv4(toNumber(peer.host) + offset);
     return listed.has(ip) && !listed.has(peer.address) ? [[ip, peer.address] as const] : [];
   });
 };

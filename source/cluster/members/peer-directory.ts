@@ -42,9 +42,9 @@ export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerD
   const ids = hosts.map(({ peer }) => peer.address);
   const key = JSON.stringify([ids, [...refs], likely, [...endpoints]]);
   if (previous?.key === key) return previous;
-  const holders = Map.groupBy(refs.keys(), (id) => refs.get(id)?.name ?? '');
+  const membersByName = Map.groupBy(refs.keys(), (id) => refs.get(id)?.name ?? '');
   const byRef = ({ name, nickname }: PeerRef): HostAddress | null => {
-    const named = holders.get(name) ?? [];
+    const named = membersByName.get(name) ?? [];
     const found = named.length > 1 ? named.filter((id) => refs.get(id)?.nickname === nickname) : named;
     return found.length === 1 ? (found[0] ?? null) : null;
   };
@@ -52,7 +52,7 @@ export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerD
     ids,
     refs,
     likely,
-    shared: new Map([...holders].filter(([, peers]) => peers.length > 1)),
+    shared: new Map([...membersByName].filter(([, peers]) => peers.length > 1)),
     byRef,
     byOwner: (ref) => byRef(ref) ?? (likely?.ref.name === ref.name ? likely.id : null),
     byEndpoint: (endpoint) => endpoints.get(endpoint) ?? null,
@@ -60,7 +60,7 @@ export function buildPeerDirectory(hosts: readonly HostState[], previous?: PeerD
   };
 }
 
-const ownRef = (report: PeerReport | null | undefined): PeerRef | null =>
+const selfReportedRef = (report: PeerReport | null | undefined): PeerRef | null =>
   report?.name ? { name: report.name, nickname: report.nickname } : null;
 
 /**
@@ -70,18 +70,20 @@ function findPeerNames(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
 ): ReadonlyMap<HostAddress, PeerRef> {
-  const own = hosts.map((host) => ownRef(currentReport(host)));
-  const byOthers = own.includes(null) ? namesByPeers(hosts, endpoints) : null;
+  const selfReported = hosts.map((host) => selfReportedRef(currentReport(host)));
+  const byOthers = selfReported.includes(null) ? namesByPeers(hosts, endpoints) : null;
   const guesses = hosts.map((host, index) =>
-    own[index]
+    selfReported[index]
       ? null
-      : (byOthers?.(host.peer.address) ?? ownRef(host.lastReport?.report) ?? refByHostname(host, hosts)),
+      : (byOthers?.(host.peer.address) ??
+        selfReportedRef(host.lastReport?.report) ??
+        refByHostname(host, hosts)),
   );
-  const taken = [...own, ...guesses].flatMap((ref) => ref?.name ?? []);
+  const taken = [...selfReported, ...guesses].flatMap((ref) => ref?.name ?? []);
   const isUnique = (name: PeerName): boolean => taken.indexOf(name) === taken.lastIndexOf(name);
   const refs = new Map<HostAddress, PeerRef>();
   for (const [index, { peer }] of hosts.entries()) {
-    const reported = own[index];
+    const reported = selfReported[index];
     const guess = guesses[index];
     if (reported) refs.set(peer.address, reported);
     else if (guess && isUnique(guess.name)) refs.set(peer.address, guess);
@@ -95,7 +97,8 @@ function likelyOwner(
   refs: ReadonlyMap<HostAddress, PeerRef>,
 ): PeerDirectory['likely'] {
   const [nameless, ...others] = hosts.filter(({ peer }) => !refs.has(peer.address));
-  if (nameless === undefined || others.length > 0 || nameless.lastReading || nameless.lastReport) return null;
+  if (nameless === undefined || others.length > 0) return null;
+  if (nameless.lastReading || nameless.lastReport) return null;
   const names = new Set([...refs.values()].map(({ name }) => name));
   const [ref, ...more] = findUnreachableOwners(currentReports(hosts))
     .filter((owner) => !names.has(owner.name))
@@ -131,16 +134,16 @@ type NamedEndpoint = { readonly endpoint: string; readonly ref: PeerRef };
  */
 const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
   const listening: NamedEndpoint[] = [];
-  const connected: NamedEndpoint[] = [];
+  const inbound: NamedEndpoint[] = [];
   for (const { state, outbound, address, peer } of connections) {
     if (state !== 'established' || !peer) continue;
     if (outbound) listening.push({ endpoint: address, ref: peer });
-    else connected.push({ endpoint: address.replace(/:\d+$/, `:${DEFAULT_PORT}`), ref: peer });
+    else inbound.push({ endpoint: address.replace(/:\d+$/, `:${DEFAULT_PORT}`), ref: peer });
   }
   // The links of other peers, as gossip tells them.
   for (const link of peers.flatMap(({ links }) => links ?? []))
     if (link.outbound && link.established) listening.push({ endpoint: link.address, ref: link });
-  return { listening, connected };
+  return { listening, inbound };
 });
 
 /**
@@ -159,13 +162,14 @@ function namesByPeers(
       const id = endpoints.get(endpoint);
       if (!id) continue;
       const before = refs.get(id);
-      refs.set(id, before === undefined || before?.name === name ? { name, nickname } : null);
+      const allAgree = before === undefined || before?.name === name;
+      refs.set(id, allAgree ? { name, nickname } : null);
     }
     return refs;
   };
   const listening = collect(reports.flatMap((report) => report.listening));
-  const connected = collect(reports.flatMap((report) => report.connected));
-  return (id) => (listening.has(id) ? listening : connected).get(id) ?? null;
+  const inbound = collect(reports.flatMap((report) => report.inbound));
+  return (id) => (listening.has(id) ? listening : inbound).get(id) ?? null;
 }
 
 /**

@@ -17,13 +17,15 @@ export type PeerNetwork = {
 /** Finds the peers' network from PEERS and the addresses of their hosts. */
 export const findPeerNetwork = memoize(({ peers }: Pick<ClusterView, 'peers'>): PeerNetwork => {
   const facts = peers.flatMap(({ host }) => host.lastReading?.facts ?? []);
-  const words = facts.flatMap(
-    (one) => launchPeers(one)?.map((entry) => one.file.resolved[entry] ?? entry) ?? [],
+  const resolvedEntries = facts.flatMap(
+    (hostFacts) => launchPeers(hostFacts)?.map((entry) => hostFacts.file.resolved[entry] ?? entry) ?? [],
   );
-  const listed = [...new Set(words)].map(hostPart).filter((ip) => isIpv4(ip) && !isLoopback(ip));
-  const own = facts.flatMap(({ addresses = [] }) => addresses);
-  const subnets = new Set(own.flatMap(({ ip, subnet }) => (listed.includes(ip) ? subnet : [])));
-  const otherSubnets = new Set(own.flatMap(({ subnet }) => (subnets.has(subnet) ? [] : subnet)));
+  const listed = [...new Set(resolvedEntries)].map(hostPart).filter((ip) => isIpv4(ip) && !isLoopback(ip));
+  const hostAddresses = facts.flatMap(({ addresses = [] }) => addresses);
+  const subnets = new Set(hostAddresses.filter(({ ip }) => listed.includes(ip)).map(({ subnet }) => subnet));
+  const otherSubnets = new Set(
+    hostAddresses.map(({ subnet }) => subnet).filter((subnet) => !subnets.has(subnet)),
+  );
   return { listed, subnets: [...subnets], otherSubnets: [...otherSubnets] };
 });
 
@@ -46,9 +48,9 @@ const scopeOf = (ip: string): 'private' | 'shared' | 'public' => {
  */
 export const addressesOnPeerNetwork = (
   { listed, subnets, otherSubnets }: PeerNetwork,
-  own: readonly OwnAddress[],
+  hostAddresses: readonly OwnAddress[],
 ): readonly string[] => {
-  const ips = [...new Set(own.map(({ ip }) => ip))];
+  const ips = [...new Set(hostAddresses.map(({ ip }) => ip))];
   const adjacent = ips.filter((ip) => isWithin(subnets, ip));
   if (adjacent.length > 0) return adjacent;
   const scopes = new Set(listed.map(scopeOf));

@@ -28,15 +28,15 @@ export const hasRmpeerNeverStarted = (
   tombstonesByHost: ReadonlyMap<HostAddress, readonly Tombstone[]>,
   { name, run, executor }: Tombstone,
 ): boolean => {
-  const same = [...tombstonesByHost].flatMap(([on, tombstones]) =>
+  const copies = [...tombstonesByHost].flatMap(([on, tombstones]) =>
     tombstones
       .filter((tombstone) => tombstone.name === name && tombstone.run === run)
       .map((tombstone) => ({ on, ...tombstone })),
   );
   return (
     executor !== null &&
-    same.every((tombstone) => tombstone.executor === executor && !tombstone.begun) &&
-    same.some(({ on }) => on === executor)
+    copies.every((tombstone) => tombstone.executor === executor && !tombstone.begun) &&
+    copies.some(({ on }) => on === executor)
   );
 };
 
@@ -48,14 +48,15 @@ const tombstonesIn = (reading: HostState['reading']): readonly Tombstone[] | nul
  * That deletes its tombstones, except on hosts that were down then, so the files of most hosts decide.
  */
 const wasAddedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: EntryResolver): boolean => {
-  const listing = hosts.filter(({ lastReading }) => launchPeers(lastReading?.facts)?.length !== 0);
+  // A host whose list could not be read counts, too. Only one with an empty list does not.
+  const voters = hosts.filter(({ lastReading }) => launchPeers(lastReading?.facts)?.length !== 0);
   const accepting = hosts.filter(
     ({ peer, lastReading }) =>
       peer.address !== address &&
       tombstonesIn(lastReading)?.every((tombstone) => tombstone.address !== address) &&
       launchPeers(lastReading?.facts)?.some((entry) => hostOf(entry) === address),
   );
-  return accepting.length >= majorityOf(listing.length);
+  return accepting.length >= majorityOf(voters.length);
 };
 
 /** Returns the peers that were removed as dead and not added again, according to the tombstones on the hosts. */
@@ -104,7 +105,7 @@ export const findReturnedPeers = (
     const member = reports.find(isRemovedPeer);
     const address = (member ?? currentReports(hosts).find(isRemovedPeer))?.id ?? tombstone.address;
     const seenBy = reports
-      .filter((one) => one !== member && seesPeer(one.report, tombstone.name))
+      .filter((other) => other !== member && seesPeer(other.report, tombstone.name))
       .map(({ id }) => id);
     const runs = hosts.some((host) => host.peer.address === address && runsWeave(host));
     if (!runs && seenBy.length === 0) return [];

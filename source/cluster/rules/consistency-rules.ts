@@ -78,6 +78,7 @@ export const settingsRule: Rule = unlessFileMissing({
     const names = new Set(files.flatMap((file) => [...(file?.keys() ?? [])]));
     for (const name of names) {
       if (forDocker.includes(name) || files.some((file) => file?.get(name)?.mayDiffer)) continue;
+      // Null for a host whose files could not be read, and empty where the variable is not set.
       const values = files.map((file) => file && (file.get(name)?.compared ?? ''));
       const usual = mostCommon(values);
       const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
@@ -114,7 +115,7 @@ const unitReader = memoize((all: readonly Host[]) => {
         name,
         value: holders.includes(name) ? sharedOptions(value, isHostSpecific) : value,
       }))
-      .filter((one) => !isHostSpecific(one))
+      .filter((setting) => !isHostSpecific(setting))
       .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? ''} ${value}`);
     return [differsOnEveryHost ? '' : unit.digest, ...settings].join('\n');
   };
@@ -159,7 +160,7 @@ export const versionRule: Rule = majorityRule({
 });
 
 /** Whether each host gives its containers addresses from a subnet of its own. */
-const hasOwnSubnets = memoize((all: readonly Host[]): boolean => {
+const hasSubnetPerHost = memoize((all: readonly Host[]): boolean => {
   const reports = all.flatMap(({ report }) => report?.ipam ?? []);
   const subnets = reports.map(({ range, defaultSubnet }) => (defaultSubnet === range ? null : defaultSubnet));
   return areAllDistinct(subnets, 2);
@@ -174,7 +175,7 @@ export const rangeRule: Rule = majorityRule({
   action: 'Start every peer with the same --ipalloc-range and --ipalloc-default-subnet.',
   read: ({ report }, all) => {
     if (!report?.ipam?.range) return null;
-    return hasOwnSubnets(all)
+    return hasSubnetPerHost(all)
       ? report.ipam.range
       : `${report.ipam.range} (default subnet ${report.ipam.defaultSubnet})`;
   },
@@ -191,10 +192,10 @@ export const clockRule: Rule = {
   action: 'Fix time synchronization.',
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
-    const known = hosts.flatMap(({ skew }) => skew ?? []).sort((a, b) => a - b);
-    const median = known[Math.floor((known.length - 1) / 2)] ?? 0;
+    const sortedSkews = hosts.flatMap(({ skew }) => skew ?? []).sort((a, b) => a - b);
+    const median = sortedSkews[Math.floor((sortedSkews.length - 1) / 2)] ?? 0;
     return hosts.map(({ id, skew }) => {
-      if (skew === null || (known.length < 2 && ids.length > 1)) return unknownResult(id);
+      if (skew === null || (sortedSkews.length < 2 && ids.length > 1)) return unknownResult(id);
       if (Math.abs(skew - median) <= CLOCK_TOLERANCE) return okResult(id);
       const offsetSeconds = Math.round((skew - median) / 1000);
       const direction = offsetSeconds < 0 ? 'behind' : 'ahead';

@@ -16,7 +16,10 @@ import {
 /** The variable that holds weave's password. */
 export const PASSWORD = 'WEAVE_PASSWORD';
 
-/** Returns the password of a host; null if it is not known. */
+/** The value by which `passwordRule` compares a host without a password. */
+const NO_PASSWORD = '';
+
+/** Returns the password in a host's files; null if it is not known. Its `value` is empty if none is set. */
 const passwordOf = ({ facts }: Host) => facts && analyzeStartup(facts).password;
 
 /**
@@ -31,15 +34,15 @@ export const passwordRule: Rule = unlessFileMissing(
     from: 'host',
     action: msg`${changeRef('Sync the config')}.`,
     read: (host, all) => {
-      const own = passwordOf(host);
-      if (own === null) return null;
-      if (own.value === '') return '';
+      const password = passwordOf(host);
+      if (password === null) return null;
+      if (password.value === '') return NO_PASSWORD;
       const hasDigests = all.map(passwordOf).every((other) => !other?.value || other.digest);
-      return (hasDigests && own.digest) || 'set';
+      return hasDigests && password.digest ? password.digest : 'set';
     },
-    reason: (own, usual) => {
-      if (own === '') return 'not set';
-      return usual === '' ? 'set, the others have none' : 'another one than the others have';
+    reason: (password, usual) => {
+      if (password === NO_PASSWORD) return 'not set';
+      return usual === NO_PASSWORD ? 'set, the others have none' : 'another one than the others have';
     },
   }),
 );
@@ -57,15 +60,16 @@ export const passwordInUseRule: Rule = {
   action: msg`A peer that restarts alone is cut off. Restart all peers together: ${consoleCommand('restart', '--together')}.`,
   check: (cluster, ids) =>
     selectHosts(cluster, ids).map((host) => {
-      const own = passwordOf(host);
-      if (own === null || host.report === null) return unknownResult(host.id);
-      const running = host.facts?.file.runningPasswordDigest ?? null;
-      if (own.digest !== null && running !== null && own.digest !== running)
+      const password = passwordOf(host);
+      if (password === null || host.report === null) return unknownResult(host.id);
+      const runningDigest = host.facts?.file.runningPasswordDigest ?? null;
+      if (password.digest !== null && runningDigest !== null && password.digest !== runningDigest)
         return problemResult(host.id, 'changed in the file since weave started');
       const next = host.facts && nextLaunch(host.facts);
-      if (own.value === '' && host.report.encryption && next?.hasAllOptions && next.hasAllVariables)
+      const isNextLaunchFullyKnown = next?.hasAllOptions && next.hasAllVariables;
+      if (password.value === '' && host.report.encryption && isNextLaunchFullyKnown)
         return problemResult(host.id, 'removed from the file since weave started');
-      return own.value !== '' && host.report.encryption === false
+      return password.value !== '' && host.report.encryption === false
         ? problemResult(host.id, 'set in the file, but weave runs without it')
         : okResult(host.id);
     }),

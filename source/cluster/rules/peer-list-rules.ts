@@ -9,6 +9,7 @@ import { memoizeByList } from '../members/entry-resolver.ts';
 import { isPartialMesh } from '../partial-mesh.ts';
 import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unknownResult } from './rule.ts';
 
+/** A list of peers; null if it is not known. */
 type List = readonly string[] | null;
 
 /** The list that a host launches weave with. */
@@ -52,15 +53,15 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
   const keys = lists.map((list, index) => {
     if (list === null) return null;
     const { peers, isComparable, key } = read(list);
-    const own = ids[index] ?? '';
-    return isComparable && !peers.has(own) ? keyOf([...peers, own]) : key;
+    const hostId = ids[index] ?? '';
+    return isComparable && !peers.has(hostId) ? keyOf([...peers, hostId]) : key;
   });
-  const all = keyOf(ids);
-  const expectedKey = keys.includes(all) ? all : mostCommon(keys);
+  const completeKey = keyOf(ids);
+  const expectedKey = keys.includes(completeKey) ? completeKey : mostCommon(keys);
   const expected = expectedKey === null ? null : expectedKey.split(' ').filter((peer) => peer !== '');
   // Lists that are all equal pass even if they are incomplete, as when all hosts name only the first one.
   const areAlike =
-    expectedKey !== all && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
+    expectedKey !== completeKey && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
   const results = ids.map((id, index) => {
     const key = keys[index] ?? null;
     if (key === null || expected === null) return unknownResult(id);
@@ -75,17 +76,18 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
  * then finds the rest by discovery, and a sync has no list to copy.
  */
 export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[]): boolean => {
-  const named = memoizeByList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
-  const known = selectHosts(cluster, ids).filter((host) => fileList(host) !== null);
+  const hostsInList = memoizeByList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
+  const hostsWithList = selectHosts(cluster, ids).filter((host) => fileList(host) !== null);
   const running = selectHosts(cluster, ids).flatMap(({ id, report }) => (report ? id : []));
   // An entry that matches no host may be any of them.
   const isFull = (host: Host) => {
-    const own = named(fileList(host) ?? []);
+    const listedHosts = hostsInList(fileList(host) ?? []);
     return (
-      own.has(null) || running.every((id) => id === host.id || cluster.changing.includes(id) || own.has(id))
+      listedHosts.has(null) ||
+      running.every((id) => id === host.id || cluster.changing.includes(id) || listedHosts.has(id))
     );
   };
-  return known.length >= majorityOf(ids.length) && !known.some(isFull);
+  return hostsWithList.length >= majorityOf(ids.length) && !hostsWithList.some(isFull);
 };
 
 /** The rule that PEERS is the same on all hosts. Weave that starts with a wrong PEERS can create a second cluster. */

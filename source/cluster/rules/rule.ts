@@ -71,7 +71,7 @@ export const failedResults = (results: readonly RuleResult[]): readonly RuleResu
 
 /** Returns the hosts that have a result with this state. */
 export const hostsInState = (results: readonly RuleResult[] | undefined, state: RuleResult['state']) =>
-  (results ?? []).flatMap((one) => (one.state === state ? one.host : []));
+  (results ?? []).filter((result) => result.state === state).map(({ host }) => host);
 
 /**
  * Returns the hosts with these addresses, in order. An address that the context lacks gives a host without any data.
@@ -85,29 +85,29 @@ export const describeProblems = ({ subject }: Rule, results: readonly RuleResult
     (same) => msg`${subject} on ${listHosts(same.map(({ host }) => host))}: ${same[0].reason}.`,
   );
 
-type SameValue = Omit<Rule, 'check'> & {
+type MajorityRuleDefinition = Omit<Rule, 'check'> & {
   /** Returns the value of a host; null if it is not known. */
   readonly read: (host: Host, all: readonly Host[]) => string | null;
-  readonly reason: (own: string, usual: string) => string;
+  readonly reason: (hostValue: string, usual: string) => string;
 };
 
 /** Creates a rule that all hosts have the same value. The most common value counts as the right one. */
-export const majorityRule = ({ read, reason, ...given }: SameValue): Rule => ({
+export const majorityRule = ({ read, reason, ...given }: MajorityRuleDefinition): Rule => ({
   ...given,
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
     const values = hosts.map((host) => read(host, hosts));
     const usual = mostCommon(values);
     return ids.map((id, index) => {
-      const own = values[index] ?? null;
-      if (own === null || usual === null) return unknownResult(id);
-      return own === usual ? okResult(id) : problemResult(id, reason(own, usual));
+      const hostValue = values[index] ?? null;
+      if (hostValue === null || usual === null) return unknownResult(id);
+      return hostValue === usual ? okResult(id) : problemResult(id, reason(hostValue, usual));
     });
   },
 });
 
 /** Says which value a host has, and which the others have. */
-export const bothValues = (own: string, usual: string): string => `${own}, the others ${usual}`;
+export const bothValues = (hostValue: string, usual: string): string => `${hostValue}, the others ${usual}`;
 
 const lacksFile = (host: Host | undefined): boolean =>
   host?.facts?.file.state === 'missing' && !analyzeStartup(host.facts).password?.value;

@@ -12,34 +12,35 @@ export const MOST_TESTS = 8;
  * No router forwards link-local addresses, and this part of them is far from those that clouds use for metadata,
  * time and DNS: 169.254.169.x, 169.254.170.x, and 169.254.0.x to 169.254.20.x.
  */
-export const standInAddress = (test: number, index: number): string => {
+export const standInAddress = (testNumber: number, index: number): string => {
   const hostNumber = index + 1;
-  const thirdOctet = 64 + test * 4 + Math.floor(hostNumber / 256);
+  const thirdOctet = 64 + testNumber * 4 + Math.floor(hostNumber / 256);
   return `169.254.${thirdOctet}.${hostNumber % 256}/22`;
 };
 
 type Span = readonly [first: number, last: number];
 
 /**
- * Weave and Docker give out the lowest free address.
- * A test reserves none, so that it can leave none behind: it stays at least `MARGIN` free addresses ahead of the
- * containers. Within `REACH`, it is still where rules for their addresses apply.
+ * How many free addresses a test skips at least. It reserves no address, so that it can leave none behind. Weave and
+ * Docker give out the lowest free one, so the margin keeps the test clear of new containers.
  */
 const MARGIN = 16;
+/** After how many free addresses the search ends, so that firewall rules for the containers still apply to the test. */
 const REACH = 128;
 
 /**
  * Returns a free address of these ascending spans for the test with this number, and adds it to `used`; null if too
  * few are free.
  */
-const takeAddress = (spans: readonly Span[], used: Set<string>, test: number): string | null => {
-  let free = 0;
+const takeAddress = (spans: readonly Span[], used: Set<string>, testNumber: number): string | null => {
+  let freeCount = 0;
   let found = null as string | null;
   for (const [first, last] of spans)
-    for (let at = first; at <= last && (free < REACH || found === null); at += 1) {
+    for (let at = first; at <= last && (freeCount < REACH || found === null); at += 1) {
       if (used.has(formatIpv4(at))) continue;
-      free += 1;
-      if (free > MARGIN && at % MOST_TESTS === test) found = formatIpv4(at);
+      freeCount += 1;
+      // Each test number has its own residue, so concurrent tests never collide. The last match wins.
+      if (freeCount > MARGIN && at % MOST_TESTS === testNumber) found = formatIpv4(at);
     }
   if (found !== null) used.add(found);
   return found;
@@ -54,7 +55,7 @@ const hostSpan = (subnet: string): Span => {
 const withPrefix = (address: string | null, subnet: string) => address && subnet.replace(/^[^/]*/, address);
 
 /** Returns the part of the default subnet that a peer owns. Before prime, nobody owns or uses any of it. */
-const ownSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
+const ownedSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
   if (ipam === null) return [];
   const [from, to] = hostSpan(ipam.defaultSubnet);
   if (ipam.entries.length === 0) return [[from, to]];
@@ -75,15 +76,15 @@ const ownSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
 export const chooseWeaveAddresses = (
   reports: readonly PeerReport[],
   used: Iterable<string>,
-  test: number,
+  testNumber: number,
 ): readonly (string | null)[] => {
   const taken = new Set(used);
   const shares = reports.map((report) => ({
-    spans: ownSpans(report),
+    spans: ownedSpans(report),
     subnet: report.ipam?.defaultSubnet ?? '',
   }));
   const take = ({ spans, subnet }: (typeof shares)[number]) =>
-    withPrefix(takeAddress(spans, taken, test), subnet);
+    withPrefix(takeAddress(spans, taken, testNumber), subnet);
   const borrow = (): string | null => {
     for (const share of shares) {
       const address = take(share);
@@ -91,11 +92,15 @@ export const chooseWeaveAddresses = (
     }
     return null;
   };
-  return shares.map(take).map((own) => own ?? borrow());
+  return shares.map(take).map((address) => address ?? borrow());
 };
 
 /** Returns an address on Docker's bridge, whose own is `gateway`, such as `172.17.0.1/16`; null if none is left. */
-export const chooseDockerAddress = (gateway: string, used: Iterable<string>, test: number): string | null => {
+export const chooseDockerAddress = (
+  gateway: string,
+  used: Iterable<string>,
+  testNumber: number,
+): string | null => {
   const taken = new Set([...used, gateway.replace(/\/.*/, '')]);
-  return withPrefix(takeAddress([hostSpan(gateway)], taken, test), gateway);
+  return withPrefix(takeAddress([hostSpan(gateway)], taken, testNumber), gateway);
 };

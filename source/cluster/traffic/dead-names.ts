@@ -14,19 +14,21 @@ export type DeadName = ForeignName & { readonly host: HostAddress };
  * Names for other addresses are those of outside services.
  */
 export const deadNames = memoize(({ peers }: Pick<ClusterView, 'peers'>): readonly DeadName[] => {
-  const hosts = peers.flatMap(({ id, host }) => {
+  const fullyListedHosts = peers.flatMap(({ id, host }) => {
     const { facts, report } = currentHost(host);
     if (!report || !facts?.containers?.known || facts.containers.value.unlisted) return [];
     return { ...facts.containers.value, id, range: report.ipam?.range ?? '' };
   });
-  const suspects = hosts.flatMap(({ id, range, foreignNames = [] }) =>
-    foreignNames.flatMap((one) => (rangesOverlap(one.address, range) ? { ...one, host: id } : [])),
+  const suspects = fullyListedHosts.flatMap(({ id, range, foreignNames = [] }) =>
+    foreignNames
+      .filter(({ address }) => rangesOverlap(address, range))
+      .map((name) => ({ ...name, host: id })),
   );
-  if (suspects.length === 0 || hosts.length < peers.length) return [];
-  const held = hosts.flatMap(({ attached, detached, exposed = [] }) => [
+  if (suspects.length === 0 || fullyListedHosts.length < peers.length) return [];
+  const cidrsInUse = fullyListedHosts.flatMap(({ attached, detached, exposed = [] }) => [
     ...exposed,
     ...[...attached, ...detached].flatMap(({ addresses }) => addresses),
   ]);
-  const alive = new Set(held.map((address) => address.replace(/\/.*/, '')));
-  return suspects.filter(({ address }) => !alive.has(address));
+  const ipsInUse = new Set(cidrsInUse.map((address) => address.replace(/\/.*/, '')));
+  return suspects.filter(({ address }) => !ipsInUse.has(address));
 });

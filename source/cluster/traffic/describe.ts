@@ -111,7 +111,7 @@ export const describeUntested = ({ hosts }: TrafficTest): readonly Message[] => 
   return sentences;
 };
 
-/** Says where stand-ins have passed the test in place of ends with an address of weave's range. */
+/** Says which hosts were tested with a link-local address (a stand-in) instead of an address of weave's range. */
 export const describeStandIns = ({ hosts }: TrafficTest): readonly Message[] => {
   const standIns = hosts.filter(({ isStandIn, notTested }) => isStandIn && notTested === null);
   if (standIns.length === 0) return [];
@@ -168,8 +168,8 @@ export type TrafficTable = {
 };
 
 /**
- * Returns the lines in which these names stand upright, each in one column: as few of their characters as tell them
- * apart.
+ * Returns heading lines in which each name is written vertically, one character wide. Names are aligned at their ends,
+ * and only the last positions that are needed to tell them apart are kept.
  */
 const columnLabels = (names: readonly string[]): readonly string[] => {
   const letters = names.map((name) => [...name].map((letter) => (width(letter) === 1 ? letter : '?')));

@@ -14,53 +14,64 @@ import {
   type TrafficTest,
 } from './traffic-test.ts';
 
-/**
- * Failed pairs that probably have one cause: between `hosts` and `partners`, or all tested hosts if `partners` is null.
- */
+/** Failures of a traffic test that probably have one cause. */
 export type FailureGroup = {
   readonly failure: TrafficFailure;
   readonly hosts: readonly HostAddress[];
+  /** The hosts with which `hosts` fail; null if they fail with every host that they were tested against. */
   readonly partners: readonly HostAddress[] | null;
   /** The rules that drop these packets on each of `hosts`, if they were found. */
   readonly drops?: readonly Drop[];
 };
 
-/** Two hosts, and the worse result of the two directions between them. */
+/** An undirected edge in the graph of tested hosts: two hosts, and the worse result of their two directions. */
 type Edge = { readonly ends: readonly [HostAddress, HostAddress]; readonly result: TestedPair['result'] };
 
-const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] =>
-  groupsBy(
-    pairs.filter(({ result, isUnlinked }) => result !== 'unknown' && !isUnlinked),
-    ({ from, to }) => [from, to].sort().join(' '),
-  ).map((both) => ({
-    ends: [both[0].from, both[0].to],
-    result: pairResults.find((result) => both.some((one) => one.result === result)) ?? 'ok',
-  }));
+/** A host, and the edges that touch it. */
+type HostEdges = { readonly id: HostAddress; readonly edges: readonly Edge[] };
 
-/** Returns the edges of each host. */
-const edgesByHost = (edges: readonly Edge[]) => {
+/** Returns the worst result of these directions. It relies on `pairResults` being ordered worst first. */
+const worstResult = (directions: readonly TestedPair[]): Edge['result'] =>
+  pairResults.find((result) => directions.some((direction) => direction.result === result)) ?? 'ok';
+
+/** Merges the two directions between hosts into one edge. Directions without a result or a weave link are left out. */
+const toEdges = (pairs: readonly TestedPair[]): readonly Edge[] => {
+  const conclusive = pairs.filter(({ result, isUnlinked }) => result !== 'unknown' && !isUnlinked);
+  const byEnds = groupsBy(conclusive, ({ from, to }) => [from, to].sort().join(' '));
+  return byEnds.map((directions) => {
+    const { from, to } = directions[0];
+    return { ends: [from, to], result: worstResult(directions) };
+  });
+};
+
+/** Lists each edge under both of its hosts. */
+const edgesByHost = (edges: readonly Edge[]): HostEdges[] => {
   const rows = edges.flatMap((edge) => edge.ends.map((id) => ({ id, edge })));
-  return groupsBy(rows, ({ id }) => id).map((own) => ({ id: own[0].id, edges: own.map(({ edge }) => edge) }));
+  return groupsBy(rows, ({ id }) => id).map((hostRows) => ({
+    id: hostRows[0].id,
+    edges: hostRows.map(({ edge }) => edge),
+  }));
 };
 
 const otherEnd = ({ ends: [a, b] }: Edge, id: HostAddress): HostAddress => (a === id ? b : a);
 
 /**
- * Groups the pairs with this failure around the hosts that most of them involve.
- * Hosts that fail with the same partners form one group.
+ * Groups the edges with this failure greedily: the host with the most of them (a hub) takes all its edges, then the
+ * next one, until no edge is left. Hubs that fail with the same partners form one group.
  */
 const groupAroundHubs = (failure: TrafficFailure, edges: readonly Edge[]): readonly FailureGroup[] => {
   const hubs: { id: HostAddress; partners: readonly HostAddress[] }[] = [];
-  for (let remaining = edges.filter(({ result }) => result === failure); remaining.length > 0; ) {
+  let remaining = edges.filter(({ result }) => result === failure);
+  while (remaining.length > 0) {
     const [busiest] = edgesByHost(remaining).sort((a, b) => largestFirst(a.edges, b.edges));
     if (busiest === undefined) break;
     hubs.push({ id: busiest.id, partners: busiest.edges.map((edge) => otherEnd(edge, busiest.id)) });
     remaining = remaining.filter(({ ends }) => !ends.includes(busiest.id));
   }
-  return groupsBy(hubs, ({ partners }) => partners.toSorted().join(' ')).map((same) => ({
+  return groupsBy(hubs, ({ partners }) => partners.toSorted().join(' ')).map((alikeHubs) => ({
     failure,
-    hosts: same.map(({ id }) => id),
-    partners: same[0].partners,
+    hosts: alikeHubs.map(({ id }) => id),
+    partners: alikeHubs[0].partners,
   }));
 };
 
@@ -69,8 +80,8 @@ const explains = (fault: PathFault, failure: TrafficFailure): boolean =>
   fault === 'mtu' ? failure === 'no-large' : ['bridge', 'firewall', 'conntrack'].includes(fault);
 
 /**
- * Returns the rules on a host that keep its containers from others.
- * A rule that drops only pings while TCP works is none.
+ * Returns the firewall rules on a host that block traffic between containers. It leaves out rules against DNS lookups,
+ * and rules against pings where TCP works, since a site may block pings on purpose.
  */
 export const blockingDrops = ({ id, search }: TestedHost, { pairs }: TrafficTest): readonly Drop[] => {
   const drops = search?.drops.filter(({ packets }) => packets !== 'lookup') ?? [];
@@ -81,33 +92,34 @@ export const blockingDrops = ({ id, search }: TestedHost, { pairs }: TrafficTest
   return blocksPingsOnPurpose ? drops.filter(({ packets }) => packets !== 'ping') : drops;
 };
 
-/** Returns the most common failure among the edges of a host. */
-const failureOf = ({ edges }: { readonly edges: readonly Edge[] }) =>
+/** Returns the most common failure among these edges. At least one of them must have failed. */
+const commonestFailure = (edges: readonly Edge[]) =>
   mostCommon(edges.map(({ result }) => result).filter(isFailure)) as TrafficFailure;
-
-type HostEdges = { readonly id: HostAddress; readonly edges: readonly Edge[] };
 
 /** Groups the failing hosts on which rules were seen to drop packets, by these rules. */
 const groupByRules = (hosts: readonly HostEdges[], test: TrafficTest): readonly FailureGroup[] => {
   const dropsByHost = new Map(test.hosts.map((host) => [host.id, blockingDrops(host, test)]));
-  const causes = hosts.flatMap(({ id, edges }) => {
+  const causes: { id: HostAddress; cause: Omit<FailureGroup, 'hosts'> }[] = [];
+  for (const { id, edges } of hosts) {
     const drops = dropsByHost.get(id) ?? [];
     const failing = edges.filter(({ result }) => isFailure(result));
-    if (drops.length === 0 || failing.length === 0) return [];
-    const partners = failing.length < edges.length ? failing.map((edge) => otherEnd(edge, id)) : null;
-    return { id, cause: { drops, partners, failure: failureOf({ edges }) } };
-  });
+    if (drops.length === 0 || failing.length === 0) continue;
+    const failsWithAll = failing.length === edges.length;
+    const partners = failsWithAll ? null : failing.map((edge) => otherEnd(edge, id));
+    causes.push({ id, cause: { drops, partners, failure: commonestFailure(edges) } });
+  }
   const groups = groupsBy(causes, ({ cause }) => JSON.stringify(cause));
   return groups.map((group) => ({ ...group[0].cause, hosts: group.map(({ id }) => id) }));
 };
 
 /** Groups the hosts that fail with all of their partners, by the kind of failure. */
 const groupIsolated = (hosts: readonly HostEdges[]): readonly FailureGroup[] => {
+  // A single failed edge doesn't show which of its two hosts is at fault.
   const isolated = hosts.filter(
     ({ edges }) => edges.length > 1 && edges.every(({ result }) => isFailure(result)),
   );
-  return groupsBy(isolated, failureOf).map((group) => ({
-    failure: failureOf(group[0]),
+  return groupsBy(isolated, ({ edges }) => commonestFailure(edges)).map((group) => ({
+    failure: commonestFailure(group[0].edges),
     hosts: group.map(({ id }) => id),
     partners: null,
   }));
@@ -126,25 +138,32 @@ const edgesOutside = (groups: readonly FailureGroup[], edges: readonly Edge[]): 
  */
 export const groupFailures = memoize((test: TrafficTest): readonly FailureGroup[] => {
   const hosts = new Map(test.hosts.map((host) => [host.id, host]));
-  const isDueTo = (id: HostAddress, { result }: Edge) =>
+  const isExplainedByHost = (id: HostAddress, { result }: Edge) =>
     isFailure(result) && hosts.get(id)?.faults.some((fault) => explains(fault, result));
-  const all = toEdges(test.pairs);
-  const unexplained = all.filter((edge) => !edge.ends.some((id) => isDueTo(id, edge)));
-  // A rule that was seen to drop packets is named even if every other end has a fault of its own.
-  const withFaultyPartners = edgesByHost(all).filter(({ id, edges }) =>
-    edges.every((edge) => isDueTo(otherEnd(edge, id), edge) && !isDueTo(id, edge)),
-  );
+  const isExplained = (edge: Edge) => edge.ends.some((id) => isExplainedByHost(id, edge));
+  const isExplainedOnlyByPartners = ({ id, edges }: HostEdges) =>
+    edges.every((edge) => isExplainedByHost(otherEnd(edge, id), edge) && !isExplainedByHost(id, edge));
 
-  const byRules = groupByRules([...edgesByHost(unexplained), ...withFaultyPartners], test);
-  const withoutRules = edgesOutside(byRules, unexplained);
-  const isolated = groupIsolated(edgesByHost(withoutRules));
-  const rest = edgesOutside(isolated, withoutRules);
-  const singlePaths = pairResults.filter(isFailure).flatMap((failure) => groupAroundHubs(failure, rest));
-  return [...byRules, ...isolated, ...singlePaths];
+  const allEdges = toEdges(test.pairs);
+  // The working edges stay in: they show that a host doesn't fail with all of its partners.
+  const unexplained = allEdges.filter((edge) => !isExplained(edge));
+  // These hosts have no edge in `unexplained`, but a rule that was seen to drop packets there must still be reported.
+  const withFaultyPartners = edgesByHost(allEdges).filter(isExplainedOnlyByPartners);
+
+  const ruleGroups = groupByRules([...edgesByHost(unexplained), ...withFaultyPartners], test);
+  const edgesAfterRules = edgesOutside(ruleGroups, unexplained);
+  const isolated = groupIsolated(edgesByHost(edgesAfterRules));
+  const remainingEdges = edgesOutside(isolated, edgesAfterRules);
+  const singlePaths = pairResults
+    .filter(isFailure)
+    .flatMap((failure) => groupAroundHubs(failure, remainingEdges));
+  return [...ruleGroups, ...isolated, ...singlePaths];
 });
 
+type HostList = readonly (HostAddress | { readonly id: HostAddress })[];
+
 /** Returns the headline for containers that are cut off on these hosts. */
-export const cutOffTitle = (hosts: readonly (HostAddress | { readonly id: HostAddress })[]): Message =>
+export const cutOffTitle = (hosts: HostList): Message =>
   msg`Containers on ${listHosts(hosts)} can't reach other hosts`;
 
 /** Returns the headline of a group of failures, which names its hosts. */
@@ -164,7 +183,7 @@ export const failureTitle = ({ failure, hosts, partners }: FailureGroup): Messag
 };
 
 /** Returns the headline for hosts whose weaveDNS doesn't work. */
-export const dnsFailureTitle = (hosts: Parameters<typeof cutOffTitle>[0]): Message =>
+export const dnsFailureTitle = (hosts: HostList): Message =>
   msg`Containers on ${listHosts(hosts)} can't look up names`;
 
 /** Returns the headline for single containers of a host that are cut off. `names` is empty if they are not known. */

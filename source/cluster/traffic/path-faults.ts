@@ -94,6 +94,7 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
   flows: ({ id }, view) => staleFlows(view).some((host) => host.id === id),
   names: ({ id }, view) => deadNames(view).some(({ host }) => host === id),
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
+  // Every group but the first differs from the most common MTU.
   mtu: (path, view) =>
     groupByMtu(view)
       .slice(1)
@@ -143,7 +144,8 @@ export const uncheckedPeers = memoize(
 export const untestedFilters = memoize((view: Tested): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => {
     const tested = testOfRules(view, path);
-    return path.unjudgedFilters.length > 0 && (tested?.notTested !== null || tested.isStandIn === true);
+    const wasTestedWithWeaveAddress = tested?.notTested === null && !tested.isStandIn;
+    return path.unjudgedFilters.length > 0 && !wasTestedWithWeaveAddress;
   }),
 );
 

@@ -30,7 +30,7 @@ export const repairByDirectRules = (drop: Drop, exceptions: readonly Exception[]
   const builtInChain = drop.hook.toUpperCase();
   if (drop.table === 'filter' && isAfterDirectRules(drop)) {
     const rules = exceptions.map(
-      (one) => `--direct --add-rule ipv4 filter ${builtInChain} 0 ${iptablesRule(drop, one)}`,
+      (exception) => `--direct --add-rule ipv4 filter ${builtInChain} 0 ${iptablesRule(drop, exception)}`,
     );
     return { commands: rules.flatMap(nowAndPermanent), lasting: PERMANENCE_NOTE };
   }
@@ -62,7 +62,7 @@ const addRichRule = (command: string, exception: Exception): string =>
 
 /** Returns the repair that adds the exceptions to the zone which has dropped the packets. */
 const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonly Exception[]): Repair => {
-  const zone = zones.findLast((one) => `${chain}_`.startsWith(`filter_IN_${one}_`));
+  const zone = zones.findLast((name) => `${chain}_`.startsWith(`filter_IN_${name}_`));
   const commands = exceptions.flatMap((exception) => {
     // A rich rule can't name a link, so the lookups of containers are known by their subnet.
     const sources = exception.sources ?? [resolver?.network ?? '172.17.0.0/16'];
@@ -81,7 +81,7 @@ const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
       `${PERMANENT} --get-policies | grep -qw ${POLICY} || ${PERMANENT} --new-policy=${POLICY}`,
       `${inPolicy} --add-ingress-zone=ANY`,
       `${inPolicy} --add-egress-zone=ANY`,
-      ...exceptions.filter(({ isReply }) => !isReply).map((one) => addRichRule(inPolicy, one)),
+      ...exceptions.filter(({ isReply }) => !isReply).map((exception) => addRichRule(inPolicy, exception)),
       'firewall-cmd --reload',
     ],
     lasting:
@@ -100,7 +100,7 @@ export const repairFirewalld = (
   if (drop.hook === 'forward') {
     if (exceptions.some(({ sources }) => sources)) return repairByPolicy(exceptions);
     const isBetweenContainers = exceptions.every(({ protocol }) => !protocol);
-    const zone = CLOSED_ZONES.find((one) => !drop.zones?.includes(one));
+    const zone = CLOSED_ZONES.find((name) => !drop.zones?.includes(name));
     if (isBetweenContainers && zone)
       return {
         commands: [`--zone=${zone} --change-interface=weave`, `--zone=${zone} --add-forward`].flatMap(
@@ -111,7 +111,9 @@ export const repairFirewalld = (
           'If containers use services at an address of weave expose, add these to the zone first.',
       };
     if (isBetweenContainers && range)
-      return repairByPolicy(exceptions.map((one) => ({ ...one, sources: [range], targets: [range] })));
+      return repairByPolicy(
+        exceptions.map((exception) => ({ ...exception, sources: [range], targets: [range] })),
+      );
   }
   return {
     commands: [],

@@ -20,10 +20,10 @@ type Routers = { readonly peers: readonly string[]; readonly port: number };
 export const routersOf = (view: Pick<ClusterView, 'peers'>, id: HostAddress): Routers => {
   const host = view.peers.find((peer) => peer.id === id)?.host;
   const linked = (host && currentReport(host))?.connections.map(({ address }) => hostPart(address)) ?? [];
-  const own = [id, ...(host?.lastReading?.facts.addresses ?? []).map(({ ip }) => ip)];
+  const localAddresses = [id, ...(host?.lastReading?.facts.addresses ?? []).map(({ ip }) => ip)];
   const all = new Set([...linked, ...findPeerNetwork(view).listed]);
   return {
-    peers: [...all].filter((one) => isIpv4(one) && !own.includes(one)).sort(),
+    peers: [...all].filter((ip) => isIpv4(ip) && !localAddresses.includes(ip)).sort(),
     port: findWeavePort(view, id),
   };
 };
@@ -35,10 +35,10 @@ const describeNetwork = (
   routers: Routers,
 ): WeaveNetwork => {
   const host = view.peers.find((peer) => peer.id === id)?.host;
-  const own = host && currentReport(host);
-  const report = own ?? view.peers.map((peer) => currentReport(peer.host)).find(Boolean);
+  const hostReport = host && currentReport(host);
+  const report = hostReport ?? view.peers.map((peer) => currentReport(peer.host)).find(Boolean);
   // Links within --trusted-subnets are not encrypted, in spite of a password.
-  const trusted = (own?.connections ?? []).flatMap(({ transport, address }) =>
+  const trusted = (hostReport?.connections ?? []).flatMap(({ transport, address }) =>
     transport?.isEncrypted === false ? hostPart(address) : [],
   );
   const range = report?.ipam?.range ?? '';
@@ -77,12 +77,12 @@ const ufwCommand = ({ hook }: Drop, exception: Exception): string =>
 
 const repairUfw = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
   // ufw accepts the answers by itself.
-  commands: exceptions.filter(({ isReply }) => !isReply).map((one) => ufwCommand(drop, one)),
+  commands: exceptions.filter(({ isReply }) => !isReply).map((exception) => ufwCommand(drop, exception)),
   lasting: 'ufw keeps that over a reboot. Before ufw 0.36, write "insert 1" in place of "prepend".',
 });
 
 const repairNftables = (drop: Drop, exceptions: readonly Exception[]): Repair => ({
-  commands: exceptions.map((one) => nftCommand(drop, one)),
+  commands: exceptions.map((exception) => nftCommand(drop, exception)),
   lasting:
     'To keep that over a reboot, ' +
     `make it the first rule of chain ${drop.entry} in ${drop.file ?? 'the file that defines this table'}.`,

@@ -31,7 +31,7 @@ const chooseDistances = (count: number, allPairs: boolean, random: () => number)
 
 /**
  * Returns the pairs of hosts to test, as source and target. In a sample every host is the source of eight pairs and
- * the target of eight, so the work grows only with the number of hosts. Each sample is another one.
+ * the target of eight, so the work grows only with the number of hosts. Each sample is drawn anew.
  */
 export const choosePairs = <Host>(
   hosts: readonly Host[],
@@ -42,10 +42,12 @@ export const choosePairs = <Host>(
   const drawn = hosts.flatMap((from, index) =>
     distances.map((distance) => [from, hosts[(index + distance) % hosts.length] as Host] as const),
   );
-  const isMissing = ([from, to]: readonly [Host, Host]) =>
-    hosts.includes(from) &&
-    hosts.includes(to) &&
-    !distances.includes((hosts.indexOf(to) - hosts.indexOf(from) + hosts.length) % hosts.length);
+  const isMissing = ([from, to]: readonly [Host, Host]) => {
+    if (!hosts.includes(from) || !hosts.includes(to)) return false;
+    const distance = (hosts.indexOf(to) - hosts.indexOf(from) + hosts.length) % hosts.length;
+    return !distances.includes(distance);
+  };
+  // The pairs of `also` may at most double the work.
   const pairs = [...drawn, ...also.filter(isMissing).slice(0, drawn.length)];
   return only === undefined ? pairs : pairs.filter((pair) => pair.includes(only));
 };

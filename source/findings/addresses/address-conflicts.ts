@@ -16,19 +16,22 @@ import {
 
 /** Returns the peers that name another owner of a range than the majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
-  const [most = [], ...others] = groupByOwnership(context.reports, token).sides;
+  const [largestSide = [], ...others] = groupByOwnership(context.reports, token).sides;
   const minority = others.flat().map(({ id }) => id);
-  return most.length >= context.quorum.mesh.majority ? inConfigOrder(context, minority) : [];
+  return largestSide.length >= context.quorum.mesh.majority ? inConfigOrder(context, minority) : [];
 };
 
 /**
- * Whether the minority only has the new owner of a range sooner than the others: gossip takes its time. Then the old owner
- * will be the minority.
+ * Whether gossip may still be spreading the news of a range's new owner. The minority then just has it first, and must
+ * not be reset: soon the old owner will be the minority.
  */
-const isSpreading = (context: FindingContext, { lasts, token, peers: [old = ''] }: RingConflict): boolean => {
+const isSpreading = (
+  context: FindingContext,
+  { lasts, token, peers: [oldOwner = ''] }: RingConflict,
+): boolean => {
   const minority = minorityAbout(context, token);
-  const linked = context.quorum.mesh.cliques.find((group) => group.includes(old)) ?? [];
-  return !lasts && !minority.includes(old) && minority.some((id) => linked.includes(id));
+  const linked = context.quorum.mesh.cliques.find((group) => group.includes(oldOwner)) ?? [];
+  return !lasts && !minority.includes(oldOwner) && minority.some((id) => linked.includes(id));
 };
 
 /** Returns the peers whose data about a range is probably the wrong one. */
@@ -68,8 +71,8 @@ const adviseOnConflict = (
 };
 
 /**
- * Reports that the peers disagree on who owns addresses, so that two containers may get the same one. If gossip only fails
- * to update some peers, the finding is a warning about old address data.
+ * Reports that the peers disagree on who owns addresses, so that two containers may get the same one.
+ * If gossip only fails to update some peers, the finding is a warning about old address data.
  */
 export const reportAddressConflicts = (context: FindingContext): RawFinding<'ring-divergence'> | [] => {
   const { conflicts, faults } = context;
@@ -85,10 +88,11 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
     ...conflicts.flatMap((conflict) => conflict.peers),
     ...refusals.map(({ from }) => from),
   ]);
-  const isOnlyOld = refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck');
+  const isOnlyOutdated = refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck');
   // Gossip stops at a cut network before weave notices it. The missing links are the finding then.
-  if (isOnlyOld && context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id)))) return [];
-  if (isOnlyOld)
+  if (isOnlyOutdated && context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id))))
+    return [];
+  if (isOnlyOutdated)
     return {
       id: 'ring-divergence',
       severity: 'warning',
@@ -103,7 +107,7 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
     id: 'ring-divergence',
     severity: isCertain ? 'critical' : 'warning',
     peers,
-    culprits: conflicts.length === 0 ? peers : conflicts.flatMap((one) => suspectsOf(context, one)),
+    culprits: conflicts.length === 0 ? peers : conflicts.flatMap((conflict) => suspectsOf(context, conflict)),
     title: msg`${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${listHosts(peers)}`,
     because: msg`${because} Two containers can get the same address.`,
     ...adviseOnConflict(context, first, isCertain),
@@ -111,15 +115,15 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
 };
 
 const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): Message => {
-  const [ours, theirs] = owners.map((name) => {
+  const [firstOwner, secondOwner] = owners.map((name) => {
     const id = context.directory.byRef({ name, nickname: '' });
     return id === null ? name : hostRef(id);
   });
   switch (kind) {
     case 'two-owners':
-      return msg`${ours} and ${theirs} both own ${token}.`;
+      return msg`${firstOwner} and ${secondOwner} both own ${token}.`;
     case 'claimed':
-      return msg`${ours} says that it owns ${token}, others say that ${theirs} does.`;
+      return msg`${firstOwner} says that it owns ${token}, others say that ${secondOwner} does.`;
     case 'stuck':
       return msg`${listHosts(inConfigOrder(context, peers))} ${peers.length === 1 ? 'has' : 'have'} old data about the owner of ${token}.`;
   }

@@ -38,15 +38,17 @@ export const reportAddressShortage = (
     ({ ipam, host }) => ipam.phase === 'waiting-for-space' && !isWaitPassing(host),
   );
   const { used = 0, usable = 0 } = addressUse(context) ?? {};
-  const isFull = usable > 0 && used >= usable * NEARLY_FULL;
-  const count = `${used} of ${usable} addresses in ${space.range} are in use.`;
+  const isNearlyFull = usable > 0 && used >= usable * NEARLY_FULL;
+  const usageSentence = `${used} of ${usable} addresses in ${space.range} are in use.`;
   if (waiting.length > 0)
     return findingAbout(waiting, {
       id: 'address-wait',
       title: msg`Containers on ${listHosts(waiting)} wait for an address`,
-      ...explainWaits(context, waiting, isFull ? count : null),
+      ...explainWaits(context, waiting, isNearlyFull ? usageSentence : null),
     });
-  if (!isFull) return [];
+  if (!isNearlyFull) return [];
   const title = `The address range is ${used < usable ? 'nearly ' : ''}full`;
-  return [{ id: 'range-full', severity: 'warning', peers: [], title, because: count, remedy: FREE_SOME }];
+  return [
+    { id: 'range-full', severity: 'warning', peers: [], title, because: usageSentence, remedy: FREE_SOME },
+  ];
 };

@@ -20,11 +20,11 @@ import {
 
 /** Returns the advice for a peer with a wrong quorum. A restart helps only once its PEERS is right. */
 const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy }: WrongQuorum): Advice => {
-  const rightLists = ruleHosts(context, peerListRule, 'ok');
-  const [source] = rightLists;
+  const hostsWithRightList = ruleHosts(context, peerListRule, 'ok');
+  const [source] = hostsWithRightList;
   const then = 'Then restart weave there, and prime again.';
   if (source === undefined || !ruleFailsOn(context, peerListRule, [id])) {
-    const onlyNeedsRestart = rightLists.includes(id) && configuredConsensus(facts) === null;
+    const onlyNeedsRestart = hostsWithRightList.includes(id) && configuredConsensus(facts) === null;
     return {
       remedy: onlyNeedsRestart
         ? msg`PEERS on ${hostRef(id)} is right now. Restart weave there, and prime again.`

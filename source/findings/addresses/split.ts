@@ -37,9 +37,9 @@ const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
   const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
   const from = refusals[0]?.from;
   if (from === undefined) return [];
-  const own = refusals.filter((one) => one.from === from);
-  const seeds = own.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
-  const others = [...seeds.map(directory.byRef), ...own.map(({ to }) => to)];
+  const refusalsOfPeer = refusals.filter((refusal) => refusal.from === from);
+  const seeds = refusalsOfPeer.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
+  const others = [...seeds.map(directory.byRef), ...refusalsOfPeer.map(({ to }) => to)];
   const peers = inConfigOrder(context, others).filter((id) => id !== from);
   const linked = context.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
   const side = linked.filter((id) => !peers.includes(id));
@@ -70,8 +70,8 @@ const adviseOnSplit = (context: FindingContext, others: Message): Advice => {
 
 /** Reports that there are several clusters, because peers were started with a wrong PEERS and made one of their own. */
 export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-apart'> | [] => {
-  const known = findSides(context).map((peers) => ({ peers, text: listHosts(peers) }));
-  const sides = known.length > 0 ? known : sidesByRefusal(context);
+  const reportingSides = findSides(context).map((peers) => ({ peers, text: listHosts(peers) }));
+  const sides = reportingSides.length > 0 ? reportingSides : sidesByRefusal(context);
   const [largest, ...others] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
   if (largest === undefined || others.length === 0) return [];
   const culprits = others.flatMap(({ peers }) => peers);

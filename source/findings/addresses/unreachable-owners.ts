@@ -43,27 +43,30 @@ const isJoining = (
   part: readonly HostAddress[],
   main: readonly HostAddress[],
 ): boolean => {
-  const across = (from: readonly HostAddress[], to: readonly HostAddress[]) =>
+  const linksBetween = (from: readonly HostAddress[], to: readonly HostAddress[]) =>
     peers.flatMap(({ id, reported }) =>
       reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
     );
-  const out = across(part, main);
-  const back = across(main, part);
-  const isIn = (links: typeof out, states: readonly LinkState[]) =>
+  const outbound = linksBetween(part, main);
+  const inbound = linksBetween(main, part);
+  const hasLinkInState = (links: typeof outbound, states: readonly LinkState[]) =>
     links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
-  const sees = (links: typeof out) => links.some(({ reported, end }) => reported.sees.has(end));
-  if (sees(out)) return true;
+  const seesOtherEnd = (links: typeof outbound) => links.some(({ reported, end }) => reported.sees.has(end));
+  if (seesOtherEnd(outbound)) return true;
   // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
-  if (isIn(out, ['retrying'])) return false;
+  if (hasLinkInState(outbound, ['retrying'])) return false;
   // A dial is refused while the other weave has not started. If that sees this peer by now, the error is old.
-  if (isIn(out, ['failed']))
+  if (hasLinkInState(outbound, ['failed']))
     return (
-      sees(back) &&
-      out.every(({ reported, end }) =>
+      seesOtherEnd(inbound) &&
+      outbound.every(({ reported, end }) =>
         reported.faults.every(({ to, fault }) => to !== end || fault === 'refused'),
       )
     );
-  return sees(back) || (isIn(out, ['connecting']) && !isIn(back, ['connecting']));
+  return (
+    seesOtherEnd(inbound) ||
+    (hasLinkInState(outbound, ['connecting']) && !hasLinkInState(inbound, ['connecting']))
+  );
 };
 
 /** Reports that the network is cut between peers that run. */
@@ -90,29 +93,35 @@ const reportPartition = (context: FindingContext, cut: readonly UnreachableOwner
   });
 };
 
-/** Whether a finding reports a network partition. Only its severity tells it from the finding for a peer that is down. */
+/**
+ * Whether a finding reports a network partition.
+ * Only its severity tells it from the finding for a peer that is down.
+ */
 export const isPartition = ({ id, severity }: Pick<RawFinding, 'id' | 'severity'>): boolean =>
   id === 'owner-unreachable' && severity === 'critical';
 
 const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
   `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
 
-/** Returns what to do about owners that are down. The hosts in `known` are theirs, and those in `silent` may be. */
+/**
+ * Returns what to do about owners that are down. `ownerHosts` are the members that were identified as these owners.
+ * `silent` are members that never answered, and so may be the other owners.
+ */
 const adviseOnDownOwners = (
   { removed, peers, quorum }: FindingContext,
   owners: readonly UnreachableOwner[],
-  { known, silent }: Record<'known' | 'silent', readonly HostAddress[]>,
+  { ownerHosts, silent }: Record<'ownerHosts' | 'silent', readonly HostAddress[]>,
 ): Advice => {
   // rmpeer must not run twice for a name.
-  const marked = removed.find((one) => owners.some(({ name }) => name === one.name));
-  if (marked) return { remedy: alreadyRemovedAdvice(marked) };
+  const removal = removed.find((removedPeer) => owners.some(({ name }) => name === removedPeer.name));
+  if (removal) return { remedy: alreadyRemovedAdvice(removal) };
 
   // Several missing peers may be a partition, and so may one of two.
   const { majorityState, cliques } = quorum.mesh;
-  const isOnlyOne =
+  const isOnlyMissingPeer =
     owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
-  const suggestedChange = isOnlyOne ? suggestChange(removeDeadPeer.kind, known[0]) : undefined;
-  const other = known[0] ?? silent[0];
+  const suggestedChange = isOnlyMissingPeer ? suggestChange(removeDeadPeer.kind, ownerHosts[0]) : undefined;
+  const other = ownerHosts[0] ?? silent[0];
   const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
   if (isLastOfTwo)
     return {
@@ -128,37 +137,44 @@ const adviseOnDownOwners = (
 /** Reports owners of addresses that no peer can reach. */
 const reportDownOwners = (context: FindingContext, owners: readonly UnreachableOwner[]): Found | [] => {
   const { directory } = context;
-  const known = inConfigOrder(context, owners.map(directory.byOwner));
+  const ownerHosts = inConfigOrder(context, owners.map(directory.byOwner));
   // `reportStoppedPeers` covers this already.
-  if (known.length === owners.length && known.every((id) => findMember(context, id)?.state === 'stopped'))
+  if (
+    ownerHosts.length === owners.length &&
+    ownerHosts.every((id) => findMember(context, id)?.state === 'stopped')
+  )
     return [];
   // An unknown owner may be a member that never answered.
-  const unknown = owners.filter((owner) => directory.byOwner(owner) === null);
+  const ownersWithoutHost = owners.filter((owner) => directory.byOwner(owner) === null);
   const silent = membersWhere(
     context,
-    ({ nickname, host }) => unknown.length > 0 && nickname === null && host.lastReading === null,
+    ({ nickname, host }) => ownersWithoutHost.length > 0 && nickname === null && host.lastReading === null,
   );
-  const nicknames = unknown.map(({ name, nickname }) => nickname || name);
+  const nicknames = ownersWithoutHost.map(({ name, nickname }) => nickname || name);
   // With as many silent members as unknown owners, they are taken for the same hosts.
-  const isMatch = silent.length === unknown.length;
-  const who = listNames([...known.map(hostRef), ...(isMatch ? silent.map(hostRef) : nicknames)]);
+  const areSilentTheOwners = silent.length === ownersWithoutHost.length;
+  const who = listNames([
+    ...ownerHosts.map(hostRef),
+    ...(areSilentTheOwners ? silent.map(hostRef) : nicknames),
+  ]);
   const { it, is, owns } =
     owners.length === 1
       ? { it: 'it', is: 'is', owns: 'It owns' }
       : { it: 'them', is: 'are', owns: 'They own' };
-  const alias = isMatch && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
-  const poll = owners.length === 1 ? findMember(context, known[0])?.host.poll : null;
+  const alias =
+    areSilentTheOwners && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
+  const poll = owners.length === 1 ? findMember(context, ownerHosts[0])?.host.poll : null;
   const refuses = poll?.kind === 'silent' && poll.why.kind === 'refused';
   const mayBeOn = refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : '';
   return {
     id: 'owner-unreachable',
     severity: 'warning',
-    peers: [...known, ...silent],
-    subject: [...known, ...(isMatch ? silent : unknown.map(({ name }) => name))],
+    peers: [...ownerHosts, ...silent],
+    subject: [...ownerHosts, ...(areSilentTheOwners ? silent : ownersWithoutHost.map(({ name }) => name))],
     symptom: 'down',
     title: msg`${who} ${is} down`,
     because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${mayBeOn}`,
-    ...adviseOnDownOwners(context, owners, { known, silent }),
+    ...adviseOnDownOwners(context, owners, { ownerHosts, silent }),
   };
 };
 
@@ -166,7 +182,9 @@ const reportDownOwners = (context: FindingContext, owners: readonly UnreachableO
 const reportOldName = (context: FindingContext, old: OldName): Found => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
-  const marked = context.changing.includes(name) ? undefined : removed.find((one) => one.name === name);
+  const removal = context.changing.includes(name)
+    ? undefined
+    : removed.find((removedPeer) => removedPeer.name === name);
   const isWhole = quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
   const why =
     successor === null
@@ -182,12 +200,12 @@ const reportOldName = (context: FindingContext, old: OldName): Found => {
         ? `Former peer ${nickname || name} owns addresses`
         : msg`An old name of ${hostRef(successor)} owns addresses`,
     because: msg`${name} owns ${describeShare(context, [old])}. ${why}`,
-    remedy: marked
-      ? alreadyRemovedAdvice(marked)
+    remedy: removal
+      ? alreadyRemovedAdvice(removal)
       : msg`If no machine uses this name any more: ${consoleCommand('remove-dead', name)}.`,
     // Without a successor it may be a peer outside PEERS that is only cut off.
     suggestedChange:
-      successor !== null && isWhole && !marked ? suggestChange(removeDeadPeer.kind, name) : undefined,
+      successor !== null && isWhole && !removal ? suggestChange(removeDeadPeer.kind, name) : undefined,
   };
 };
 
@@ -219,7 +237,7 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   const { directory, reports } = context;
   const up = new Set(context.quorum.mesh.cliques.flat());
   const old = findOldNames(context).filter(({ isSure }) => isSure);
-  // An owner that is no member, and that some peers still see, is not down.
+  // An owner that is not a member, and that some peers still see, is not down.
   const lost = findUnreachableOwners(reports).filter(
     (owner) =>
       !old.some(({ name }) => name === owner.name) &&
@@ -231,7 +249,7 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   return [
     ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
     ...(dead.length > 0 ? [reportDownOwners(context, dead)].flat() : []),
-    ...old.map((one) => reportOldName(context, one)),
+    ...old.map((oldName) => reportOldName(context, oldName)),
     ...reportPeersWithoutAddresses(context, [...dead, ...old]),
   ];
 };

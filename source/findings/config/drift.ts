@@ -60,9 +60,10 @@ type Alarm = {
 /** Returns the severity of an old list in a running peer. It matters only if the next start doesn't fix it. */
 const targetSeverity = ({ results, quorum }: FindingContext): Severity => {
   const files = results.get(peerListRule.id) ?? [];
-  const isKnown = files.some(({ state }) => state !== 'unknown');
-  const isSame = isKnown && failedResults(files).length === 0;
-  return isSame || (!isKnown && quorum.ipam.phase === 'ready') ? 'info' : 'warning';
+  const isAnyFileKnown = files.some(({ state }) => state !== 'unknown');
+  const doFilesAgree = isAnyFileKnown && failedResults(files).length === 0;
+  if (doFilesAgree) return 'info';
+  return !isAnyFileKnown && quorum.ipam.phase === 'ready' ? 'info' : 'warning';
 };
 
 /**
@@ -106,14 +107,17 @@ const lockedOut = (context: FindingContext): readonly HostAddress[] => {
   return peersAtFault(context, links);
 };
 
-/** Whether all files have the same password, and several peers run with another. A restart of one would not help then. */
+/**
+ * Whether all files have the same password, and several peers run with another.
+ * A restart of one would not help then.
+ */
 const needsRestartTogether = (context: FindingContext): boolean =>
   ruleHosts(context, passwordRule, 'problem').length === 0 &&
   ruleHosts(context, passwordInUseRule, 'problem').length > 1;
 
 /**
- * Returns special advice for peers whose list of peers differs, or null if the rule's usual advice applies. A wrong PEERS in
- * the file must be corrected before a restart helps, and by hand if a sync could not get the lock.
+ * Returns special advice for peers whose list of peers differs, or null if the rule's usual advice applies.
+ * A wrong PEERS in the file must be corrected before a restart helps, and by hand if a sync could not get the lock.
  */
 const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAddress[]): Advice | null => {
   const wrongFiles = ids.filter((id) => ruleFailsOn(context, peerListRule, [id]));
@@ -139,7 +143,7 @@ type Difference = {
   readonly results: readonly RuleResult[];
   /** The hosts for which the rule fails, and those for which it holds. */
   readonly differing: readonly HostAddress[];
-  readonly usual: readonly HostAddress[];
+  readonly conforming: readonly HostAddress[];
   /** The peers to blame: those that differ, or else those whose links are refused. */
   readonly peers: readonly HostAddress[];
   /** A link that weave refuses because of it. */
@@ -161,26 +165,26 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
   const results = context.results.get(rule.id) ?? [];
   const differing = hostsInState(results, 'problem');
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
-  const shutOut = refused === 'password' ? lockedOut(context) : [];
-  const unlinked = shutOut.length > 0 ? shutOut : peersAtFault(context, refusals);
+  const lockedOutPeers = refused === 'password' ? lockedOut(context) : [];
+  const unlinked = lockedOutPeers.length > 0 ? lockedOutPeers : peersAtFault(context, refusals);
   const peers = differing.length > 0 ? differing : unlinked;
   if (peers.length === 0) return null;
 
-  const usual = hostsInState(results, 'ok');
+  const conforming = hostsInState(results, 'ok');
   const goesByMajority = rule !== startAtBootRule && rule !== passwordInUseRule;
   const newcomers = goesByMajority ? findNewcomers(context.reports) : [];
   const areAllNew = differing.every((id) => newcomers.includes(id));
-  const cutsLinks = refusals.length > 0 || shutOut.length > 0;
+  const cutsLinks = refusals.length > 0 || lockedOutPeers.length > 0;
   return {
     alarm,
     results,
     differing,
-    usual,
+    conforming,
     peers,
     refusal: refusals[0],
     severity: cutsLinks ? 'critical' : usualSeverity(context, alarm),
     isLockedOut: cutsLinks && refused === 'password',
-    isOutvoted: areAllNew && usual.length > 0 && differing.length > usual.length,
+    isOutvoted: areAllNew && conforming.length > 0 && differing.length > conforming.length,
     isAboutLists: rule === peerListRule || rule === activePeerListRule,
   };
 };
@@ -202,7 +206,7 @@ const titleOf = ({ alarm: { rule }, results, peers }: Difference): Message => {
   const title = msg`${headline} on ${listHosts(peers)}`;
   if (rule !== activePeerListRule) return title;
   // Events show only the title, so it has the reason if all peers have the same.
-  const [reason, other] = uniqueMessages(failedResults(results).map((one) => one.reason));
+  const [reason, other] = uniqueMessages(failedResults(results).map((result) => result.reason));
   return reason && !other ? msg`${title}: ${reason}` : title;
 };
 
@@ -223,12 +227,12 @@ const usualFix = ({ alarm: { rule, suggestedChange }, severity, differing }: Dif
 };
 
 const adviseOnDifference = (context: FindingContext, difference: Difference): Advice => {
-  const { alarm, peers, usual } = difference;
+  const { alarm, peers, conforming } = difference;
   const isTogether = alarm.id === 'password-mismatch' && needsRestartTogether(context);
   const restartTogether = isTogether ? suggestChange(restartAllTogether.kind, null) : undefined;
   if (difference.isOutvoted)
     return {
-      remedy: msg`Correct it on ${listHosts(peers)} to match ${listHosts(usual)}, then restart weave there.`,
+      remedy: msg`Correct it on ${listHosts(peers)} to match ${listHosts(conforming)}, then restart weave there.`,
       suggestedChange: restartTogether,
     };
   if (isTogether) return { remedy: passwordInUseRule.action, suggestedChange: restartTogether };
@@ -276,5 +280,5 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
 export const reportDrift = memoize((context: FindingContext) => {
   const found = alarms.flatMap((alarm) => reportFailedRule(context, alarm));
   const [first] = found.filter(({ id }) => id === 'password-mismatch');
-  return found.filter((one) => one.id !== 'password-mismatch' || one === first);
+  return found.filter((finding) => finding.id !== 'password-mismatch' || finding === first);
 });

@@ -34,21 +34,21 @@ import {
 
 /** Reports peers that this program can only watch, such as those where Kubernetes runs weave. */
 export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
-  [...Map.groupBy(peers, ({ facts }) => facts?.setup?.platform)].flatMap(([platform, same]) =>
+  [...Map.groupBy(peers, ({ facts }) => facts?.setup?.platform)].flatMap(([platform, group]) =>
     platform
-      ? findingAbout(same, {
+      ? findingAbout(group, {
           id: 'unsupported-setup',
           severity: 'info',
-          title: msg`Changes are not supported on ${listHosts(same)}`,
-          because: describeUnsupportedPlatform(platform, listHosts(same)),
+          title: msg`Changes are not supported on ${listHosts(group)}`,
+          because: describeUnsupportedPlatform(platform, listHosts(group)),
           remedy: 'Change it with the tool that runs weave there.',
         })
       : [],
   );
 
 /**
- * Whether an existing cluster has no host whose PEERS names all running peers. Weave then finds the rest by discovery, so
- * differences between the lists are no fault. It is false unless PEERS is known on most members.
+ * Whether an existing cluster has no host whose PEERS names all running peers. Weave then finds the rest by discovery,
+ * so differences between the lists are no fault. It is false unless PEERS is known on most members.
  */
 export const lacksFullList = memoize((context: FindingContext): boolean => {
   const { peers, directory, changing, isFresh } = context;
@@ -62,12 +62,12 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
 export const reportUneditableLists = (context: FindingContext) => {
   const { peers } = context;
   const unclear = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
-  const movable = groupObstacles(peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]));
+  const adoptable = groupObstacles(peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]));
   const onlyLacksFullList =
-    movable.length + unclear.length === 0 &&
+    adoptable.length + unclear.length === 0 &&
     peers.every(({ facts }) => !facts?.setup?.platform) &&
     lacksFullList(context);
-  const reasons = onlyLacksFullList ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : movable;
+  const reasons = onlyLacksFullList ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : adoptable;
   const toAdopt = reasons.flatMap(({ hosts }) => hosts);
   return [
     ...unclear.flatMap(({ hosts, because, remedy }) =>
@@ -109,13 +109,13 @@ const wasLaunchedByHand = (peer: Member): boolean => {
 
 const reportLaunchByHand = (context: FindingContext) => {
   const byHand = membersWhere(context, wasLaunchedByHand);
-  const isOff = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
+  const isDisabled = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
   return findingAbout(byHand, {
     id: 'launched-by-hand',
     // If no host has the unit, this is on purpose.
     severity: context.peers.some(hasUnit) ? 'warning' : 'info',
     title: msg`Weave was started by hand on ${listHosts(byHand)}`,
-    because: `Its unit is not active, so ${isOff ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
+    because: `Its unit is not active, so ${isDisabled ? 'a reboot would not bring weave back' : 'the next start may use other settings'}.`,
     remedy: adviceWithCommands('At a good moment, stop it and start it by its unit, on one host at a time:', [
       'weave stop',
       `systemctl start ${unitOn(context, byHand[0])}`,
@@ -140,36 +140,40 @@ const reportRestartsByUnit = (context: FindingContext) => {
 };
 
 const reportRestartsByDocker = (context: FindingContext) => {
-  const docker = context.peers.filter((peer) => hasUnit(peer) && restartsByDocker(peer));
-  // `adopt` adds the option where it edits the unit.
-  const byUnit = docker.filter(
+  const restartedByDocker = context.peers.filter((peer) => hasUnit(peer) && restartsByDocker(peer));
+  // `adopt` adds --no-restart where it edits the unit.
+  const unitLacksOption = restartedByDocker.filter(
     (peer) => allowsRestarts(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
   );
-  const byLaunch = docker.filter((peer) => !allowsRestarts(peer) && !wasLaunchedByHand(peer));
-  const facts = byUnit[0]?.facts;
+  const onlyContainerLacksOption = restartedByDocker.filter(
+    (peer) => !allowsRestarts(peer) && !wasLaunchedByHand(peer),
+  );
+  const facts = unitLacksOption[0]?.facts;
   const launch = facts && analyzeStartup(facts).launch?.directive;
   const restarts = { id: 'restart-policy', severity: 'info' } as const;
   return [
-    ...findingAbout(byUnit, {
+    ...findingAbout(unitLacksOption, {
       ...restarts,
-      title: msg`Docker restarts weave on ${listHosts(byUnit)}`,
+      title: msg`Docker restarts weave on ${listHosts(unitLacksOption)}`,
       because: `${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.`,
       remedy: adviceWithCommands(
         'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
         ['systemctl daemon-reload'],
       ),
     }),
-    ...findingAbout(byLaunch, {
+    ...findingAbout(onlyContainerLacksOption, {
       ...restarts,
-      title: msg`Docker restarts weave on ${listHosts(byLaunch)}`,
+      title: msg`Docker restarts weave on ${listHosts(onlyContainerLacksOption)}`,
       because: 'Its container was launched without --no-restart.',
       remedy: 'At a good moment restart weave by its unit.',
-      suggestedChange: suggestRestart(byLaunch[0]?.id),
+      suggestedChange: suggestRestart(onlyContainerLacksOption[0]?.id),
     }),
   ];
 };
 
-/** Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others. */
+/**
+ * Reports peers where weave was started by hand, where Docker restarts it, or whose unit has `Restart=` unlike others.
+ */
 export const reportLaunchOutsideUnit = (context: FindingContext) => [
   ...reportLaunchByHand(context),
   ...reportRestartsByUnit(context),

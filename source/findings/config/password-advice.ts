@@ -8,23 +8,23 @@ import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
 import { type Advice, adviceWithCommands, type FindingContext, SUGGEST_SYNC, unitOn } from '../finding.ts';
 
 /**
- * Returns what to do about peers that another password has cut off: sync their files if these differ, or else restart them.
- * If the units have the list of peers, it takes a hand: a sync asks for `adopt` first, and that needs all links.
- * Returns null if it isn't certain that these peers are the ones that are wrong.
+ * Returns what to do about peers that another password has cut off: sync their files if these differ, or else restart
+ * them. If the units have the list of peers, the user must edit them: a sync needs `adopt` first, which needs all
+ * links. Returns null if it isn't certain that these peers are the ones that are wrong.
  */
 export const adviseOnLockedOutPeers = (
   context: FindingContext,
   peers: readonly HostAddress[],
 ): Advice | null => {
-  const files = context.results.get(passwordRule.id) ?? [];
-  const isKnown = files.length > 0 && files.every(({ state }) => state !== 'unknown');
+  const fileResults = context.results.get(passwordRule.id) ?? [];
+  const areAllFilesKnown = fileResults.length > 0 && fileResults.every(({ state }) => state !== 'unknown');
   const isMinority = peers.length * 2 < context.peers.length;
   // A sync goes by the majority, which may be hosts that have not joined yet.
   const hasNewcomers = findNewcomers(context.reports).some((id) => !peers.includes(id));
-  if (!isKnown || !isMinority || hasNewcomers) return null;
-  const differing = hostsInState(files, 'problem');
+  if (!areAllFilesKnown || !isMinority || hasNewcomers) return null;
+  const differing = hostsInState(fileResults, 'problem');
   const unit = unitOn(context, peers[0]);
-  // A restart is refused while the cluster is partitioned, and a stopped peer is no partition.
+  // The console refuses a restart during a partition. Once these peers are stopped, they no longer count as one.
   if (differing.length === 0)
     return {
       remedy: adviceWithCommands(

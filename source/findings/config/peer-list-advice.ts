@@ -10,22 +10,23 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { FindingContext } from '../finding.ts';
 
 /**
- * Returns the advice to correct PEERS on these hosts by hand, or null if a sync can do it. The lock needs a majority of all
- * entries in PEERS, so that no change gets it if half of them are no real hosts.
+ * Returns the advice to correct PEERS on these hosts by hand, or null if a sync can do it.
+ * The lock needs a majority of all entries in PEERS, so that no change gets it if half of them are not real hosts.
  */
 export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddress[]): Message | null => {
   const voters = lockMembers(context);
-  const known = new Set(allHosts(context).map(({ peer }) => peer.address));
-  const unknown = voters.filter((id) => !known.has(id));
-  const hasWrongEntries = unknown.some((id) => !context.missingInConfig.hosts.includes(id));
-  return hasWrongEntries && voters.length - unknown.length < majorityOf(voters.length)
+  const configured = new Set(allHosts(context).map(({ peer }) => peer.address));
+  const unconfigured = voters.filter((id) => !configured.has(id));
+  const hasWrongEntries = unconfigured.some((id) => !context.missingInConfig.hosts.includes(id));
+  const canGetLock = voters.length - unconfigured.length >= majorityOf(voters.length);
+  return hasWrongEntries && !canGetLock
     ? msg`Correct PEERS on ${listHosts(ids)} by hand: with so many wrong entries, no change gets the lock.`
     : null;
 };
 
 /**
- * Whether every running list that differs does so just as PEERS on its host, as after the return of a peer that has missed a
- * change. That is one problem, and a sync corrects both.
+ * Whether each wrong list in a running weave has the same mistake as the PEERS file on its host, as when a peer has
+ * missed a change. That is one problem, and a sync corrects both.
  */
 export const onlyFollowsFiles = ({ results, quorum }: FindingContext): boolean => {
   const inFiles = failedResults(results.get(peerListRule.id) ?? []);

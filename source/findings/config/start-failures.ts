@@ -52,7 +52,7 @@ const reportObstacles = (
   [peers, spares].flatMap((hosts) => {
     const all = groupObstacles(hosts.map((host) => [host.id, obstacleOn(host)]));
     const explained = all.slice(0, MAX_EXPLAINED);
-    const found = hosts.filter((host) => all.some((one) => one.hosts.includes(host.id)));
+    const found = hosts.filter((host) => all.some((obstacle) => obstacle.hosts.includes(host.id)));
     return findingAbout(found, {
       id,
       severity: hosts === peers ? 'warning' : 'info',
@@ -65,7 +65,7 @@ const reportObstacles = (
 const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | null => {
   const obstacle = host.facts && routeObstacle(host.facts, range);
   if (!isOff(host)) return ifFatal(obstacle);
-  const error = host.facts?.fatalLogLines.find((words) => /overlaps with existing route/.test(words));
+  const error = host.facts?.fatalLogLines.find((line) => /overlaps with existing route/.test(line));
   // The log also has failures that are long fixed.
   if (error === undefined || host.facts?.routes.known) return obstacle;
   return fatalObstacle(() => `Last line of its log: ${excerpt(error)}.`, 'Delete the route.');
@@ -74,7 +74,8 @@ const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | n
 /** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */
 const leftoverObstacle = (host: AnyHost): Obstacle | null => {
   const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
-  const isMemberWithUnit = 'state' in host && host.unit?.load !== 'not-found';
+  const isMember = 'state' in host;
+  const isMemberWithUnit = isMember && host.unit?.load !== 'not-found';
   if (parts.length === 0 || !isOff(host) || isMemberWithUnit) return null;
   return possibleObstacle(
     () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
@@ -91,7 +92,7 @@ const reportUnresolvableNames = (context: FindingContext) => {
     if (refusals.some(({ from }) => from === id)) return true;
     if (facts === null) return false;
     const diedOfLookup =
-      container?.status !== 'running' && facts.fatalLogLines.some((words) => / lookup /.test(words));
+      container?.status !== 'running' && facts.fatalLogLines.some((line) => / lookup /.test(line));
     return diedOfLookup || facts.file.unresolved.length > 0;
   });
   const weaveSays = refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : '';
@@ -107,11 +108,14 @@ const reportUnresolvableNames = (context: FindingContext) => {
 /** Reports what would stop weave from starting on a host, or make it start wrongly. */
 export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
-  const marked = membersWhere(context, ({ facts }) => facts !== null && hasByteOrderMark(facts.file));
+  const withByteOrderMark = membersWhere(
+    context,
+    ({ facts }) => facts !== null && hasByteOrderMark(facts.file),
+  );
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
     ...reportObstacles(context, 'file-misread', ({ facts }) => facts && fileObstacle(facts)).map((found) =>
-      marked.includes(found.peers[0] ?? '') ? { ...found, suggestedChange: SUGGEST_SYNC } : found,
+      withByteOrderMark.includes(found.peers[0] ?? '') ? { ...found, suggestedChange: SUGGEST_SYNC } : found,
     ),
     ...reportUnresolvableNames(context),
     ...reportObstacles(context, 'range-overlap', (host) => routeOverlapObstacle(host, range)),

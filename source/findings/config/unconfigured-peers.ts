@@ -4,11 +4,14 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { FindingContext, RawFinding } from '../finding.ts';
 
-/** Returns a hint for a config that a colleague's move has left behind: it has one lost host, and lacks one peer. */
+/**
+ * Suggests `move` if the config has exactly one non-member that can't be read, and lacks exactly one peer.
+ * Somebody else has then probably changed that host's address. Otherwise the hint is empty.
+ */
 const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Message => {
-  const lost = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind !== 'facts');
-  if (lost.length !== 1 || lacking.length !== 1) return '';
-  const [from] = lost;
+  const unreadSpares = spares.filter(({ id, host }) => isIpv4(id) && host.reading?.kind !== 'facts');
+  if (unreadSpares.length !== 1 || lacking.length !== 1) return '';
+  const [from] = unreadSpares;
   const [to = ''] = lacking;
   if (!from || !isIpv4(to)) return '';
   return msg` If it is the new address of ${hostRef(from.id)}: ${consoleCommand('move', hostRef(from.id), to)}.`;
@@ -22,14 +25,16 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
   );
   if (hosts.length === 0) return [];
   const { majorityState, connected, configured, majority } = quorum.mesh;
-  const isShort = majorityState !== 'held' && missingInConfig.count > 0;
+  const lacksMajority = majorityState !== 'held' && missingInConfig.count > 0;
   const it = hosts.length === 1 ? 'it' : 'them';
   const is = hosts.length === 1 ? 'is' : 'are';
-  const shortage = isShort ? ` ${connected} of ${configured} peers are linked, ${majority} needed.` : '';
+  const shortage = lacksMajority
+    ? ` ${connected} of ${configured} peers are linked, ${majority} needed.`
+    : '';
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';
   return {
     id: 'list-drift',
-    severity: isShort ? 'warning' : 'info',
+    severity: lacksMajority ? 'warning' : 'info',
     peers: [],
     subject: ['not-in-config', ...hosts],
     title: msg`${listHosts(hosts)} ${is} not in the config here`,

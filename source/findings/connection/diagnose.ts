@@ -18,7 +18,7 @@ import { diagnoseLookup } from './lookup.ts';
 import { blameRule, describeSearches, sawAllRules } from './rule.ts';
 
 /** Diagnoses an address of weave's range that no known container has, and for which nothing answers. */
-const diagnoseVacancy = (view: ClusterView, test: ConnectionTest, address: string): Diagnosis => {
+const diagnoseUnusedAddress = (view: ClusterView, test: ConnectionTest, address: string): Diagnosis => {
   const search = findContainers(view, address);
   const { request, lookup } = test;
   if (search.unknown.length > 0 || lookup === undefined)
@@ -30,7 +30,7 @@ const diagnoseVacancy = (view: ClusterView, test: ConnectionTest, address: strin
       ]),
     );
   const dead = deadNames(view).find(
-    (one) => one.address === address && findDnsName([one.name], request.name),
+    (entry) => entry.address === address && findDnsName([entry.name], request.name),
   );
   const source = lookup.server === null ? "The container's /etc/hosts" : `The name server ${lookup.server}`;
   const advice = dead
@@ -53,12 +53,12 @@ const diagnoseListeners = (
   { owner, listeners, address }: Suspect,
 ): Diagnosis | null => {
   if (!owner || listeners === null) return null;
-  const bound = listeners.flatMap((one) => (one.port === port ? one.address : []));
-  if (bound.some((one) => ['0.0.0.0', '::', address].includes(one))) return null;
+  const bound = listeners.filter((listener) => listener.port === port).map((listener) => listener.address);
+  if (bound.some((ip) => ['0.0.0.0', '::', address].includes(ip))) return null;
   const { name } = owner.container;
   const title = msg`Nothing listens on ${address}:${port} in ${name} on ${hostRef(owner.host)}`;
   if (bound.length > 0) {
-    const isLoopback = bound.every((one) => one === '::1' || one.startsWith('127.'));
+    const isLoopback = bound.every((ip) => ip === '::1' || ip.startsWith('127.'));
     return {
       cause: 'not-listening',
       title,
@@ -66,7 +66,7 @@ const diagnoseListeners = (
       remedy: `Make the service listen on 0.0.0.0, or on ${address}.`,
     };
   }
-  const ports = [...new Set(listeners.map((one) => one.port))].sort((a, b) => a - b).map(String);
+  const ports = [...new Set(listeners.map((listener) => listener.port))].sort((a, b) => a - b).map(String);
   return {
     cause: 'not-listening',
     title,
@@ -90,7 +90,7 @@ const diagnoseAbsence = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   if (!isOnWeave) return null;
   const obstacle = result === 'open' ? null : whyNoPath(view, test.request.from, address, owner);
   if (obstacle) return noPath(test, obstacle);
-  if (!owner && !exposedBy && answersArp === false) return diagnoseVacancy(view, test, address);
+  if (!owner && !exposedBy && answersArp === false) return diagnoseUnusedAddress(view, test, address);
   return null;
 };
 
@@ -144,9 +144,9 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   const tcpRule = result === 'open' ? null : blameRule(view, test, 'tcp');
   const pingRule = port === null ? blameRule(view, test, 'ping') : null;
   const isAnswered = result === 'open' || (result === 'refused' && tcpRule === null);
-  const isOwnAnswer = result === 'open' || sawAllRules(view, test);
+  const isAnswerFromTarget = result === 'open' || sawAllRules(view, test);
   if (port === null && isAnswered)
-    return isOwnAnswer ? onlyPingsFail(test, suspect, pingRule) : refusedBySomebody(test, suspect);
+    return isAnswerFromTarget ? onlyPingsFail(test, suspect, pingRule) : refusedBySomebody(test, suspect);
   // Without ARP nothing passes. The trace counts it among the pings.
   const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
@@ -157,9 +157,9 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
       test,
       msg`${address} doesn't even answer ARP. The network between the hosts may lose weave's UDP, which weave notices only after a minute. ${describeSearches(test)}`,
     );
-  const deaf = result === 'refused' ? diagnoseListeners(test, suspect) : null;
-  if (deaf) return deaf;
-  if (isAnswered && isOwnAnswer && !owner)
+  const notListening = result === 'refused' ? diagnoseListeners(test, suspect) : null;
+  if (notListening) return notListening;
+  if (isAnswered && isAnswerFromTarget && !owner)
     return {
       cause: 'not-listening',
       title: `${address} refuses connections to port ${port}`,
@@ -169,7 +169,10 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   return unexplained(test, suspect);
 };
 
-/** Corrects the diagnosis that there is no path, if another address of the name answers. Some clients get through then. */
+/**
+ * Corrects the diagnosis that there is no path, if another address of the name answers.
+ * Some clients get through then.
+ */
 const givenOtherAddresses = (
   { request, attempts = [] }: ConnectionTest,
   { address }: Suspect,
@@ -201,21 +204,23 @@ const diagnoseStoppedSource = (view: ClusterView, test: ConnectionTest): Diagnos
 /** Returns why a connection fails; null if it works, or if nothing is known. */
 export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Diagnosis | null => {
   const { request, lookup, suspect } = test;
-  const ofEnds = diagnoseUnstarted(view, test) ?? diagnoseDuplicate(view, test);
-  if (ofEnds) return ofEnds;
+  const endpointFault = diagnoseUnstarted(view, test) ?? diagnoseDuplicate(view, test);
+  if (endpointFault) return endpointFault;
   if (suspect) {
     const diagnosis = givenOtherAddresses(test, suspect, diagnoseSuspect(view, test, suspect));
-    // That only pings fail doesn't help a client that can't look the name up.
-    if (diagnosis.answer === undefined || lookup === undefined || lookup.result === 'found') return diagnosis;
+    const onlyPingsAreAffected = diagnosis.answer !== undefined;
+    const hasLookupFailed = lookup !== undefined && lookup.result !== 'found';
+    // A failed lookup matters more than lost pings.
+    if (!onlyPingsAreAffected || !hasLookupFailed) return diagnosis;
   }
   if (lookup && lookup.result !== 'found') return diagnoseLookup(view, test, lookup);
   const loss = diagnoseLoss(test);
   if (loss) return loss;
-  const narrow = test.attempts?.find(({ result }) => result === 'no-large');
-  if (narrow)
+  const withoutLargePackets = test.attempts?.find(({ result }) => result === 'no-large');
+  if (withoutLargePackets)
     return {
       cause: 'no-large',
-      title: `Large packets are lost between ${request.from.container.name} and ${narrow.address}`,
+      title: `Large packets are lost between ${request.from.container.name} and ${withoutLargePackets.address}`,
       because: 'Connections open and then hang, unless a firewall drops only large pings.',
       remedy: msg`To test with TCP, and find the cause: ${consoleCommand('traffic')}`,
     };

@@ -36,9 +36,14 @@ export const diagnoseUnstarted = (
   };
 };
 
-/** Diagnoses an address at either end that several have. An answer then proves nothing, since the wrong one may have given it. */
+/**
+ * Diagnoses a source or target address that is in use more than once.
+ * An answer then proves nothing, since the wrong container may have given it.
+ */
 export const diagnoseDuplicate = (view: ClusterView, { attempts = [] }: ConnectionTest): Diagnosis | null => {
-  for (const ip of attempts.flatMap(({ address, source }) => [address, source ?? []].flat())) {
+  for (const ip of attempts.flatMap(({ address, source }) =>
+    source === null ? [address] : [address, source],
+  )) {
     const holders = duplicateAddresses(view).get(ip);
     if (holders) return { cause: 'unreliable', ...describeDuplicate(ip, holders) };
   }

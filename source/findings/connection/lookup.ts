@@ -47,7 +47,7 @@ const findEntry = ({ peers }: ClusterView, name: string) =>
     const { attached, foreignNames = [], exposedNames = [] } = listed.value;
     const names = [
       ...attached.flatMap(({ dnsNames }) => dnsNames ?? []),
-      ...foreignNames.map((one) => one.name),
+      ...foreignNames.map((foreign) => foreign.name),
       ...exposedNames,
     ];
     const dnsName = findDnsName(names, name);
@@ -60,10 +60,10 @@ const explainUnregistered = (
   { host, container }: ContainerMatch,
   name: string,
 ): Explanation => {
-  const own = container.dnsNames?.length
+  const aboutItsNames = container.dnsNames?.length
     ? `has it as ${listNames(container.dnsNames)}`
     : 'has no name for it';
-  const because = msg`${container.name} runs on ${hostRef(host)}, but weaveDNS ${container.dnsNames ? own : 'did not list its names'}.`;
+  const because = msg`${container.name} runs on ${hostRef(host)}, but weaveDNS ${container.dnsNames ? aboutItsNames : 'did not list its names'}.`;
   const state = view.peers.find(({ id }) => id === host)?.host;
   const listed = state && currentContainers(state);
   const { dockerFaults, dns } = listed?.known ? listed.value : {};
@@ -73,7 +73,10 @@ const explainUnregistered = (
       remedy: msg`Restart weave there: ${consoleCommand('restart', hostRef(host))}`,
     };
   if (dns?.listenAddress === null)
-    return { because: msg`${because} It is turned off there.`, remedy: "Use the container's address." };
+    return {
+      because: msg`${because} It is turned off there.`,
+      remedy: "Use the container's address.",
+    };
   const domain = dns?.domain ?? 'weave.local';
   const fullName = `${shortName(name)}.${domain}`;
   const advice = container.dnsNames?.length ? 'Use that name. Or, to add this one' : 'To add the name';
@@ -125,19 +128,19 @@ const explainMissingName = (
       }),
     };
   if (named[0]) return explainUnregistered(view, named[0], name);
-  const [off] = findOffNetwork(view, name);
-  if (off?.isRunning)
+  const [offNetwork] = findOffNetwork(view, name);
+  if (offNetwork?.isRunning)
     return {
-      because: msg`${off.name} runs on ${hostRef(off.host)}, but is not on the weave network.`,
-      ...repairOn([off.host], {
+      because: msg`${offNetwork.name} runs on ${hostRef(offNetwork.host)}, but is not on the weave network.`,
+      ...repairOn([offNetwork.host], {
         advice: 'If it belongs there, run on that host:',
-        commands: [`weave attach ${off.name}`],
+        commands: [`weave attach ${offNetwork.name}`],
       }),
     };
-  if (off)
+  if (offNetwork)
     return {
-      because: msg`${off.name} on ${hostRef(off.host)} is stopped.`,
-      remedy: `Start it in the way that it was started before. To see why it has stopped, run there: docker logs --tail 20 ${off.name}`,
+      because: msg`${offNetwork.name} on ${hostRef(offNetwork.host)} is stopped.`,
+      remedy: `Start it in the way that it was started before. To see why it has stopped, run there: docker logs --tail 20 ${offNetwork.name}`,
     };
   return explainUnknownName(view, name, server);
 };
@@ -146,8 +149,8 @@ const explainMissingName = (
 export const diagnoseLookup = (view: ClusterView, test: ConnectionTest, lookup: Lookup): Diagnosis => {
   if (lookup.result !== 'missing') return diagnoseServer(view, test, lookup);
   const { from, name, named } = test.request;
-  const apart = named[0] && whyHostsAreApart(view, from, named[0]);
-  if (apart) return noPath(test, apart);
+  const whyApart = named[0] && whyHostsAreApart(view, from, named[0]);
+  if (whyApart) return noPath(test, whyApart);
   return {
     cause: 'wrong-name',
     title: `${from.container.name} finds no address for ${name}`,

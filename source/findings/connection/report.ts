@@ -101,12 +101,12 @@ const OF_SINGLE_CONTAINERS: readonly Finding['id'][] = ['container-address-dupli
 
 const toFinding = (
   view: ClusterView,
-  { cause, answer: lesser, title, because, ...advice }: Diagnosis,
+  { cause, answer: pingOnlyAnswer, title, because, ...advice }: Diagnosis,
   peers: Finding['peers'],
 ): Finding => ({
   id: `connection-${cause}`,
   key: `connection-${cause}`,
-  severity: lesser ? 'info' : 'critical',
+  severity: pingOnlyAnswer ? 'info' : 'critical',
   peers,
   title: renderForView(view, title),
   because: renderForView(view, because),
@@ -130,14 +130,17 @@ const verdictOf = (answer: ConnectionReport['answer']): ConnectionReport['verdic
   return answer === 'unknown' ? 'unknown' : 'failed';
 };
 
-/** Draws the conclusion from a test. A fault of the path comes with the findings about its hosts, which have the repair. */
+/**
+ * Draws the conclusion from a test.
+ * A fault of the path comes with the findings about its hosts, which have the repair.
+ */
 export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
   const { from, named } = test.request;
   const diagnosis = diagnoseConnection(view, test);
   const answer = diagnosis?.answer ?? diagnosis?.cause ?? (test.notTested ? 'unknown' : 'works');
   const targets = test.suspect ? [test.suspect.owner ?? from] : named;
   const peers = [...new Set([from, ...targets].map(({ host }) => host))];
-  const own = diagnosis ? [toFinding(view, diagnosis, peers)] : [];
+  const diagnosed = diagnosis ? [toFinding(view, diagnosis, peers)] : [];
   const isPathFault = answer === 'no-path' || answer === 'no-large' || answer === 'unreliable';
   const related = isPathFault ? findingsAboutPath(view, peers) : [];
   return {
@@ -148,6 +151,6 @@ export const reportConnection = (view: ClusterView, test: ConnectionTest): Conne
       msg`${from.container.name} on ${hostRef(from.host)} to ${formatTarget(test.request)}: ${HEADLINES[answer]}`,
     ),
     steps: describeSteps(view, test).map((step) => renderForView(view, step)),
-    findings: [...own, ...related],
+    findings: [...diagnosed, ...related],
   };
 };

@@ -13,7 +13,10 @@ import { repairOn } from '../finding.ts';
 export const describeSearches = ({ searches }: ConnectionTest): Message =>
   searches ? describeSearch([...searches].map(([id, search]) => ({ id, ...search }))) : '';
 
-/** Whether no rule on the hosts can have escaped the search. Only then is a refusal the target's own. Counters miss nftables. */
+/**
+ * Whether the search would have seen any firewall rule on the hosts. Only then does a refusal surely come from the
+ * target. A trace sees all rules; counters see only those of iptables.
+ */
 export const sawAllRules = (view: ClusterView, { searches = new Map() }: ConnectionTest): boolean =>
   [...searches].every(([id, { method }]) => {
     const filters = trafficPaths(view).find((path) => path.id === id)?.unjudgedFilters;
@@ -23,7 +26,9 @@ export const sawAllRules = (view: ClusterView, { searches = new Map() }: Connect
     );
   });
 
-/** Returns the packets that a test has asked about; undefined if the container did not tell from which address it sends. */
+/**
+ * Returns the packets that a test has asked about; undefined if the container did not tell from which address it sends.
+ */
 const testedFlow = (
   { space }: ClusterView,
   { request, lookup, suspect }: ConnectionTest,

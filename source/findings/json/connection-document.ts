@@ -9,7 +9,10 @@ import { type ConnectionReport, connectionAnswers } from '../connection/report.t
 import { findingDocument } from './status-document.ts';
 import { findingSchema } from './status-schema.ts';
 
-/** The schema of `traffic FROM TO --json`, and the source of schema/connection.schema.json. Fields may be added, but never removed. */
+/**
+ * The schema of `traffic FROM TO --json`, and the source of schema/connection.schema.json.
+ * Fields may be added, but never removed.
+ */
 export const connectionSchema = z
   .object({
     schema: z.literal(1),
@@ -62,5 +65,5 @@ export const connectionDocument = (
   attempts: attempts.map(({ address, result }) => ({ address, result })),
   pings: losses.map(({ address, pings }) => ({ address, ...pings })),
   steps: [...steps],
-  findings: findings.map((one) => findingDocument(view, one)),
+  findings: findings.map((finding) => findingDocument(view, finding)),
 });

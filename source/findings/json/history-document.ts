@@ -25,7 +25,10 @@ const change = z.object({
   plan: z.string().nullable().describe('The checksum of the plan file that `apply` ran'),
 });
 
-/** The schema of `history --json`, and the source of schema/history.schema.json. Fields may be added, but never removed. */
+/**
+ * The schema of `history --json`, and the source of schema/history.schema.json.
+ * Fields may be added, but never removed.
+ */
 export const historySchema = z
   .object({
     schema: z.literal(1),

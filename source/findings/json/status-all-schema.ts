@@ -13,7 +13,10 @@ const cluster = z.object({
   status: statusSchema.nullable().describe('What status --json prints for it; null with bad-config'),
 });
 
-/** The schema of `status --all --json`, and the source of schema/status-all.schema.json. Fields may be added, but never removed. */
+/**
+ * The schema of `status --all --json`, and the source of schema/status-all.schema.json.
+ * Fields may be added, but never removed.
+ */
 export const statusAllSchema = z
   .object({
     schema: z.literal(1),

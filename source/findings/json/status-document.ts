@@ -47,7 +47,7 @@ export function statusDocument(view: ClusterView, { at, now, lock, advise }: Sta
         because: `it ${describeFilters(path, 1)}`,
       })),
     ],
-    findings: collectFindings(view).map((one) => findingDocument(view, advise?.(one) ?? one)),
+    findings: collectFindings(view).map((finding) => findingDocument(view, advise?.(finding) ?? finding)),
     ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
     ...(traffic && {
       traffic: {

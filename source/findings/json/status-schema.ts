@@ -113,7 +113,10 @@ const lock = z
   })
   .describe('The maintenance lock');
 
-/** The schema of `status --json`, and the source of schema/status.schema.json. Fields may be added, but never removed. */
+/**
+ * The schema of `status --json`, and the source of schema/status.schema.json.
+ * Fields may be added, but never removed.
+ */
 export const statusSchema = z
   .object({
     schema: z.literal(1),

@@ -12,18 +12,23 @@ import { traitsOf } from '../table.ts';
 import { type Advise, findingDocument } from './status-document.ts';
 import { findingSchema } from './status-schema.ts';
 
-/** Returns the findings that bear on the traffic of containers, given this test. Missing links do if packets were lost there. */
+/**
+ * Returns the findings that bear on the traffic of containers, given this test.
+ * Missing links do if packets were lost there.
+ */
 export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
   collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter((finding) => {
-    const {
-      isAboutTraffic,
-      isLinkFault,
-      explainsLinks = finding.severity === 'critical',
-    } = traitsOf(finding);
-    return isAboutTraffic || ((isLinkFault || explainsLinks) && lacksLink(view, traffic));
+    const traits = traitsOf(finding);
+    if (traits.isAboutTraffic) return true;
+    const explainsLinks = traits.explainsLinks ?? finding.severity === 'critical';
+    const isAboutLinks = traits.isLinkFault || explainsLinks;
+    return isAboutLinks && lacksLink(view, traffic);
   });
 
-/** The schema of `traffic --json`, and the source of schema/traffic.schema.json. Fields may be added, but never removed. */
+/**
+ * The schema of `traffic --json`, and the source of schema/traffic.schema.json.
+ * Fields may be added, but never removed.
+ */
 export const trafficSchema = z
   .object({
     schema: z.literal(1),
@@ -85,5 +90,5 @@ export const trafficDocument = (
     rttMs,
     pingBlocked: isPingBlocked,
   })),
-  findings: trafficFindings(view, test).map((one) => findingDocument(view, advise?.(one) ?? one)),
+  findings: trafficFindings(view, test).map((finding) => findingDocument(view, advise?.(finding) ?? finding)),
 });

@@ -3,13 +3,13 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import type { FindingContext } from '../finding.ts';
 
 /**
- * Reports hosts that have a new IP address. Such a host stays linked as long as it dials the others, but they can't dial
- * it.
+ * Reports hosts that have a new IP address.
+ * Such a host stays linked as long as it dials the others, but they can't dial it.
  */
 export const reportMovedPeers = (context: FindingContext) =>
   findMoves(context).map(({ host, nickname, name, from, to, isSure }) => {
     const who = nickname || name;
-    const isInConfig = context.peers.some(({ id, report }) => id === host && report !== null);
+    const isAnsweringMember = context.peers.some(({ id, report }) => id === host && report !== null);
     const isSpare = context.spares.some(({ id }) => id === host);
     const move = isSure ? 'Move' : `If ${who} was at the old address, move`;
     const andConfig = host === from ? ', and the config here' : '';
@@ -21,7 +21,7 @@ export const reportMovedPeers = (context: FindingContext) =>
       remedy: `${move} ${who} to ${to}. That corrects PEERS on all hosts${andConfig}.`,
       suggestedChange: { kind: movePeer.kind, target: null, args: [from, to] },
     } as const;
-    if (isInConfig || isSpare)
+    if (isAnsweringMember || isSpare)
       return {
         ...common,
         id: isSpare ? 'not-in-peers' : 'list-drift',

@@ -49,13 +49,18 @@ export const peersWithSharedName = (context: FindingContext): ReadonlySet<HostAd
 /** Reports each peer name that several hosts have, as happens when a machine is cloned. */
 export const reportNameCollisions = (context: FindingContext): readonly RawFinding<'name-collision'>[] =>
   [...findCollisions(context)].map(([name, peers]) => {
-    const machines = peers.map((id) => findMember(context, id)?.facts?.machineId);
-    const [first] = machines;
+    const machineIds = peers.map((id) => findMember(context, id)?.facts?.machineId);
+    const [first] = machineIds;
     const isClone =
-      peers.length > 1 && first?.known && machines.every((one) => one?.known && one.value === first.value);
-    const copy = leastLinkedPeer(context, peers);
-    const { facts } = findMember(context, copy) ?? {};
-    const { advice, commands } = cloneAdvice(facts, peers.length > 1 ? hostRef(copy) : 'the newer host');
+      peers.length > 1 &&
+      first?.known &&
+      machineIds.every((machineId) => machineId?.known && machineId.value === first.value);
+    const peerToReset = leastLinkedPeer(context, peers);
+    const { facts } = findMember(context, peerToReset) ?? {};
+    const { advice, commands } = cloneAdvice(
+      facts,
+      peers.length > 1 ? hostRef(peerToReset) : 'the newer host',
+    );
     const who = peers.length > 1 ? listHosts(peers) : msg`${listHosts(peers)} and another host`;
     return {
       id: 'name-collision',

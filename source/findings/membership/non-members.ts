@@ -143,7 +143,7 @@ export const reportUnlistedHosts = (context: FindingContext) => {
 const hasNamelessMember = ({ peers }: FindingContext): boolean => peers.some(({ name }) => name === null);
 
 /** Returns the peers in the mesh that are no host of the config, and that no other finding covers. */
-const findStrangers = (context: FindingContext) => {
+const findUnexplainedPeers = (context: FindingContext) => {
   const { directory, removed, outside, peers, missingInConfig, change } = context;
   const listed = missingInConfig.hosts;
   const unreadSpareOf = createEntryResolver(outside.filter(({ lastReading }) => lastReading === null));
@@ -166,9 +166,8 @@ const findStrangers = (context: FindingContext) => {
     );
     const isUnreadSpare = (unreadSpareOf(address ?? '') ?? unreadSpareOf(nickname)) !== null;
     // `reportUnconfiguredPeers` covers those that are in PEERS.
-    return (
-      !isMember && !isSpare && !isUnreadSpare && !listed.includes(address ?? '') && !listed.includes(nickname)
-    );
+    const isInPeers = listed.includes(address ?? '') || listed.includes(nickname);
+    return !isMember && !isSpare && !isUnreadSpare && !isInPeers;
   });
 };
 
@@ -176,14 +175,20 @@ const findStrangers = (context: FindingContext) => {
 export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
   const { peers } = context;
   const { hosts: listed, by } = context.missingInConfig;
-  const found = findStrangers(context);
+  const found = findUnexplainedPeers(context);
   if (found.length === 0) return [];
   // Hosts that have not joined may outvote the PEERS of the only real peer in the config.
-  const named = new Set(
-    peers.flatMap(({ facts, report }) => (report && hasRing(report) && launchPeers(facts)) || []),
+  const listedByPrimedPeers = new Set(
+    peers.flatMap(({ facts, report }) => {
+      if (!report || !hasRing(report)) return [];
+      return launchPeers(facts) ?? [];
+    }),
   );
-  const isNamed = found.every(({ address, nickname }) => named.has(address ?? '') || named.has(nickname));
-  const isSurelyUnlisted = by === 'files' && listed.length === 0 && !hasNamelessMember(context) && !isNamed;
+  const areAllListed = found.every(
+    ({ address, nickname }) => listedByPrimedPeers.has(address ?? '') || listedByPrimedPeers.has(nickname),
+  );
+  const isSurelyUnlisted =
+    by === 'files' && listed.length === 0 && !hasNamelessMember(context) && !areAllListed;
   return {
     id: 'not-in-config',
     severity: isSurelyUnlisted ? 'critical' : 'warning',
@@ -192,7 +197,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
     aliases: found.flatMap(({ name, nickname, address }) => [name, nickname, address ?? []].flat()),
     title: `Unknown peer: ${found.map(({ name, nickname }) => nickname || name).join(' ')}`,
     because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
-    remedy: isNamed
+    remedy: areAllListed
       ? 'Add it to the config before any change: a running peer lists it in PEERS.'
       : 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
   };
@@ -206,14 +211,16 @@ export const reportOtherClusters = (context: FindingContext) => {
   const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
   return clusters.flatMap((hosts) => {
     const ids = hosts.map(([id]) => id);
+    const [firstHost, itsPartners] = hosts[0];
     const hostOf = createEntryResolver(allHosts(context));
-    const listing = membersWhere(context, ({ facts }) =>
+    const membersListingThem = membersWhere(context, ({ facts }) =>
       (launchPeers(facts) ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
     );
-    const andPeers = listing.length === 0 ? '' : msg`, and out of PEERS on ${listHosts(listing)}`;
+    const andPeers =
+      membersListingThem.length === 0 ? '' : msg`, and out of PEERS on ${listHosts(membersListingThem)}`;
     return findingAbout(ids, {
       id: 'other-cluster',
-      title: msg`${hostRef(ids[0])} is in another cluster, with ${listHosts(hosts[0][1])}`,
+      title: msg`${hostRef(firstHost)} is in another cluster, with ${listHosts(itsPartners)}`,
       because: 'Its PEERS names no peer of this cluster. This console changes nothing there.',
       remedy: msg`Take ${ids.length === 1 ? 'it' : listHosts(ids)} out of this config${andPeers}.`,
     });

@@ -6,15 +6,15 @@ import { isOnlySlow, timedOutReadings } from '../../cluster/slow-hosts.ts';
 import { slownessOf } from '../../host/host-state.ts';
 import { type FindingContext, findingAbout, type Member } from '../finding.ts';
 
-/** The time to start a command from which a host gets a note. Time limits grow sooner, as in any short burst of load. */
+/** A host that takes this long to start a command gets a note. Shorter delays only raise the time limits. */
 const NOTICEABLE: Millis = 3_000;
 
 const WAIT_LONGER = 'To wait longer, raise --timeout (default 5).';
 
 const describeSlowness = ({ id, host }: Member) => {
   const { startTime = 0, load } = slownessOf(host) ?? {};
-  const under = load ? `, at a load of ${load.average} on ${plural(load.processors, 'processor')}` : '';
-  return msg`${hostRef(id)} took ${(startTime / 1000).toFixed(1)} s to start a command${under}.`;
+  const loadClause = load ? `, at a load of ${load.average} on ${plural(load.processors, 'processor')}` : '';
+  return msg`${hostRef(id)} took ${(startTime / 1000).toFixed(1)} s to start a command${loadClause}.`;
 };
 
 /** Reports slow hosts: as a note, or as a warning if weave's report did not come in time. */
@@ -45,16 +45,16 @@ export const reportTimedOutReadings = ({ peers }: FindingContext) =>
   groupsBy(
     peers.filter(({ host }) => timedOutReadings(host).length > 0),
     ({ host }) => timedOutReadings(host).join(),
-  ).flatMap((same) => {
-    const { reading } = same[0].host;
-    return findingAbout(same, {
+  ).flatMap((group) => {
+    const { reading } = group[0].host;
+    return findingAbout(group, {
       id: 'reading-timed-out',
       severity: 'info',
-      title: msg`Reading ${listHosts(same)} ran out of time`,
+      title: msg`Reading ${listHosts(group)} ran out of time`,
       because:
         reading?.kind === 'none'
           ? `Config, containers, firewall and lock are not known there: ${reading.why.text}`
-          : `No answer came in time from ${timedOutReadings(same[0].host).join(', ')}, so some facts are not known.`,
+          : `No answer came in time from ${timedOutReadings(group[0].host).join(', ')}, so some facts are not known.`,
       remedy: WAIT_LONGER,
     });
   });

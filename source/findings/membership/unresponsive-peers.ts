@@ -45,7 +45,8 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
     if (poll?.kind === 'silent') return poll.why.help ?? HELP[poll.why.kind];
     return poll?.kind === 'garbled' ? HELP.garbled : [];
   });
-  return [...new Set(groupsBy(helps, String).sort(largestFirst).flat())].join(' ');
+  const byFrequency = groupsBy(helps, String).sort(largestFirst);
+  return byFrequency.map(([help]) => help).join(' ');
 }
 
 const pollErrorText = (context: FindingContext, id: HostAddress | undefined): Message => {
@@ -78,7 +79,10 @@ export const reportHungPeers = (context: FindingContext) => {
   });
 };
 
-/** Whether weave's unit has failed and weave is still down. A report that is newer than the reading shows that it is back. */
+/**
+ * Whether weave's unit has failed and weave is still down.
+ * A report that is newer than the reading shows that it is back.
+ */
 const hasUnitFailed = (peer: Member): boolean => {
   const { poll, reading } = peer.host;
   const isBack = poll?.kind === 'report' && poll.at > (reading?.at ?? 0);
@@ -86,8 +90,8 @@ const hasUnitFailed = (peer: Member): boolean => {
 };
 
 /**
- * Whether Docker is stopped on a peer, and weave with it. The console can't restart weave there, because it must first ask
- * Docker whether weave's data volume still exists.
+ * Whether Docker is stopped on a peer, and weave with it.
+ * The console can't restart weave there, because it must first ask Docker whether weave's data volume still exists.
  */
 const lacksDocker = ({ state, facts }: Member): boolean =>
   state === 'stopped' && facts !== null && isDockerDown(facts);
@@ -191,8 +195,8 @@ export const reportSilentPeers = (context: FindingContext) => {
 };
 
 /**
- * Reports spares that SSH doesn't reach, but that a peer is linked with. Weave runs there, and whether it should can't be
- * told without the host's own PEERS. Any other spare may be switched off.
+ * Reports spares that SSH doesn't reach, but that a peer is linked with. Weave runs there, and whether it should can't
+ * be told without the host's own PEERS. Any other spare may be switched off.
  */
 export const reportSilentLinkedSpares = (context: FindingContext) => {
   const hosts = [...context.peers, ...context.spares].map(({ host }) => host);

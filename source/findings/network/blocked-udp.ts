@@ -9,7 +9,10 @@ import { listLinks } from './broken-links.ts';
 
 /** How long a link must be pending before UDP counts as blocked. A healthy link is pending for a second or two. */
 const PENDING: Millis = 20_000;
-/** How long a link may be pending without a firewall: after a restart one can be stuck until weave replaces it, after 60 s. */
+/**
+ * How long a link may be pending without a firewall: after a restart one can be stuck until weave replaces it, after 60
+ * s.
+ */
 const STUCK: Millis = 75_000;
 /** Reports that were read so close together show the same moment. */
 const SAME_MOMENT: Millis = 1_000;
@@ -22,14 +25,14 @@ const blockedPairs = (context: FindingContext): readonly PeerPair[] => {
   const isOneWay = (from: HostAddress, to: HostAddress, at: Millis) =>
     stateOf(to, from) === 'established' &&
     Math.abs((members.get(to)?.host.poll?.at ?? 0) - at) <= SAME_MOMENT;
-  const pending = [...context.memory.pending].flatMap(([from, links]) =>
-    [...links].flatMap(([to, { since, last }]): PeerPair[] =>
-      stateOf(from, to) === 'pending' && (last - since >= PENDING || isOneWay(from, to, last))
-        ? [[from, to]]
-        : [],
-    ),
-  );
-  // After a cut network weave says the same, but then the peers don't see each other.
+  const pending: PeerPair[] = [];
+  for (const [from, links] of context.memory.pending)
+    for (const [to, { since, last }] of links) {
+      if (stateOf(from, to) !== 'pending') continue;
+      const isOverdue = last - since >= PENDING;
+      if (isOverdue || isOneWay(from, to, last)) pending.push([from, to]);
+    }
+  // After a cut network weave also reports `no-forwarders`, but then the peers don't see each other.
   const withoutForwarders = context.brokenLinks.flatMap(({ fault, from, to }): PeerPair[] =>
     fault === 'no-forwarders' && members.get(from)?.reported?.sees.has(to) ? [[from, to]] : [],
   );
@@ -64,15 +67,20 @@ export const describeDetour = (context: FindingContext, links: readonly MissingL
 export const describeUdpPorts = (context: FindingContext, peers: readonly HostAddress[]): string =>
   `${udpPorts(findWeavePort(context, ...peers))} between these hosts (and ESP if encrypted)`;
 
-const titleOf = (context: FindingContext, links: readonly MissingLink[], causes: readonly HostAddress[]) => {
+const titleOf = (
+  context: FindingContext,
+  links: readonly MissingLink[],
+  culprits: readonly HostAddress[],
+) => {
   const ends = links.flatMap((link) => link.ends);
   const peers = inConfigOrder(context, ends);
   if (links.length === 1) return msg`UDP between ${allHostRefs(peers, ' and ')} is blocked`;
   const linksOf = Map.groupBy(ends, (id) => id);
   const hasLostAllLinks = (id: HostAddress) => (linksOf.get(id)?.length ?? 0) >= context.reports.length - 1;
-  if (causes.every(hasLostAllLinks)) return msg`UDP is blocked on ${listHosts(causes)}`;
-  const others = peers.filter((id) => !causes.includes(id));
-  if (causes.length === 1) return msg`UDP between ${listHosts(causes)} and ${listHosts(others)} is blocked`;
+  if (culprits.every(hasLostAllLinks)) return msg`UDP is blocked on ${listHosts(culprits)}`;
+  const others = peers.filter((id) => !culprits.includes(id));
+  if (culprits.length === 1)
+    return msg`UDP between ${listHosts(culprits)} and ${listHosts(others)} is blocked`;
   return msg`UDP is blocked: ${listLinks(context, links)}`;
 };
 
@@ -80,23 +88,23 @@ const titleOf = (context: FindingContext, links: readonly MissingLink[], causes:
 export const reportBlockedUdp = (context: FindingContext) => {
   const { missingLinks } = context;
   const pairs = blockedPairs(context);
-  const known = pairs.map(
+  const provenLinks = pairs.map(
     ([from, to]): MissingLink =>
       findMissingLink(missingLinks, from, to) ?? { ends: [from, to], atFault: [to] },
   );
-  if (known.length === 0) return [];
-  const causes = peersAtFault(context, known);
+  if (provenLinks.length === 0) return [];
+  const culprits = peersAtFault(context, provenLinks);
   // Weave replaces a blocked link every 60 s, so some links of the same host are in another state.
-  const alike = missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
-  const links = [...new Set([...alike, ...known])];
+  const linksOfSameHosts = missingLinks.filter(({ atFault }) => atFault.every((id) => culprits.includes(id)));
+  const links = [...new Set([...linksOfSameHosts, ...provenLinks])];
 
   const patience = mayBeStuck(context, pairs)
     ? ' If weave has just restarted, wait a minute first: the link may only be stuck.'
     : '';
-  return findingAbout(causes, {
+  return findingAbout(culprits, {
     id: 'udp-blocked',
-    title: titleOf(context, links, causes),
+    title: titleOf(context, links, culprits),
     because: `TCP connects, but UDP heartbeats are lost.${describeDetour(context, links) || " Containers there can't reach the others."}`,
-    remedy: `Open ${describeUdpPorts(context, causes)}.${patience}`,
+    remedy: `Open ${describeUdpPorts(context, culprits)}.${patience}`,
   });
 };

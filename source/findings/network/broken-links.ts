@@ -33,7 +33,10 @@ const FINDING_BY_FAULT = {
   'no-route': 'tcp-no-route',
 } as const;
 
-/** The errors with which weave itself refuses a link. After one of them it also reports that the connection was reset. */
+/**
+ * The errors with which weave itself refuses a link.
+ * After one of them it also reports that the connection was reset.
+ */
 const REFUSALS: readonly ConnectionFault[] = [
   'seeded-apart',
   'range-mismatch',
@@ -80,51 +83,64 @@ export const listLinks = (context: FindingContext, links: readonly MissingLink[]
 };
 
 /**
- * Returns a title for missing links: `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing: h1 to
- * h3, h2 to h4`.
+ * Returns a title for missing links: `No link between h1 and h3`, `h5 has no link to h1 h2`, or `2 links are missing:
+ * h1 to h3, h2 to h4`.
  */
 export const describeMissingLinks = (context: FindingContext, links: readonly MissingLink[]): Message => {
-  const causes = peersAtFault(context, links);
+  const culprits = peersAtFault(context, links);
   const ends = links.flatMap((link) => link.ends);
-  const others = inConfigOrder(context, ends).filter((id) => !causes.includes(id));
+  const others = inConfigOrder(context, ends).filter((id) => !culprits.includes(id));
   const { length: count } = formatPairs(context, links);
-  if (count === 1 && others.length === 0) return msg`No link between ${allHostRefs(causes, ' and ')}`;
-  if (causes.length === 1 || count === causes.length * others.length)
-    return msg`${hostsWithVerb(causes, 'has', 'have')} no link to ${listHosts(others)}`;
+  if (count === 1 && others.length === 0) return msg`No link between ${allHostRefs(culprits, ' and ')}`;
+  const isEveryCombination = count === culprits.length * others.length;
+  if (culprits.length === 1 || isEveryCombination)
+    return msg`${hostsWithVerb(culprits, 'has', 'have')} no link to ${listHosts(others)}`;
   return msg`${plural(count, 'link is', 'links are')} missing: ${listLinks(context, links)}`;
 };
 
-/** Returns a title that names all missing links of the peers at fault: weave has an error for only some of them at a time. */
+/**
+ * Returns a title that names all missing links of the peers at fault: weave has an error for only some of them at a
+ * time.
+ */
 const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink[]): Message => {
-  const causes = peersAtFault(context, links);
-  const alike = context.missingLinks.filter(({ atFault }) => atFault.every((id) => causes.includes(id)));
-  return describeMissingLinks(context, [...alike, ...links.map((link) => toMissingLink(context, link))]);
+  const culprits = peersAtFault(context, links);
+  const linksOfSameHosts = context.missingLinks.filter(({ atFault }) =>
+    atFault.every((id) => culprits.includes(id)),
+  );
+  return describeMissingLinks(context, [
+    ...linksOfSameHosts,
+    ...links.map((link) => toMissingLink(context, link)),
+  ]);
 };
 
 /** Whether both peers are known to run with different passwords. Weave may report only a reset connection then. */
 export const differInPassword = (context: FindingContext, a: HostAddress, b: HostAddress): boolean => {
-  const one = findMember(context, a);
-  const other = findMember(context, b);
+  const memberA = findMember(context, a);
+  const memberB = findMember(context, b);
   const differ = <T>(ours: T | null | undefined, theirs: T | null | undefined) =>
     ours != null && theirs != null && ours !== theirs;
   return (
-    differ(one?.report?.encryption, other?.report?.encryption) ||
-    differ(one?.facts?.file.runningPasswordDigest, other?.facts?.file.runningPasswordDigest)
+    differ(memberA?.report?.encryption, memberB?.report?.encryption) ||
+    differ(memberA?.facts?.file.runningPasswordDigest, memberB?.facts?.file.runningPasswordDigest)
   );
 };
 
 /** Returns the peers that lack a link and take no more, by weave's error or by the count of their links. */
-const fullPeers = memoize(({ peers, brokenLinks, missingLinks }: FindingContext): readonly HostAddress[] => {
-  const saying = new Set(brokenLinks.flatMap(({ fault, from }) => (fault === 'limit' ? from : [])));
-  const lacking = new Set(missingLinks.flatMap(({ ends }) => ends));
-  const isFull = (peer: Member) => {
-    // A link that waits for UDP is missing, although the peer has taken it.
-    const lacksConnection =
-      peer.links.established + (peer.reported?.pending.length ?? 0) < peer.links.expected;
-    return saying.has(peer.id) || (lacking.has(peer.id) && lacksConnection && isAtConnectionLimit(peer));
-  };
-  return peers.filter(isFull).map(({ id }) => id);
-});
+const peersAtLimit = memoize(
+  ({ peers, brokenLinks, missingLinks }: FindingContext): readonly HostAddress[] => {
+    const reportingLimit = new Set(brokenLinks.flatMap(({ fault, from }) => (fault === 'limit' ? from : [])));
+    const lacking = new Set(missingLinks.flatMap(({ ends }) => ends));
+    const isFull = (peer: Member) => {
+      // A link that waits for UDP is missing, although the peer has taken it.
+      const lacksConnection =
+        peer.links.established + (peer.reported?.pending.length ?? 0) < peer.links.expected;
+      return (
+        reportingLimit.has(peer.id) || (lacking.has(peer.id) && lacksConnection && isAtConnectionLimit(peer))
+      );
+    };
+    return peers.filter(isFull).map(({ id }) => id);
+  },
+);
 
 /** Returns `critical` if both ends of one of these links run, and don't even reach each other through other peers. */
 const severityOf = (context: FindingContext, links: readonly MissingLink[]) => {
@@ -135,19 +151,19 @@ const severityOf = (context: FindingContext, links: readonly MissingLink[]) => {
 
 /** Reports the links that are missing because of weave's connection limit. */
 const reportConnectionLimit = (context: FindingContext) => {
-  const full = fullPeers(context);
+  const full = peersAtLimit(context);
   const refusals = context.brokenLinks.filter(({ fault }) => fault === 'limit');
   const links = [
     ...context.missingLinks.filter(({ ends }) => ends.some((id) => full.includes(id))),
     ...refusals.map((link) => toMissingLink(context, link)),
   ];
   if (links.length === 0) return [];
-  const causes = peersAtFault(context, links);
+  const culprits = peersAtFault(context, links);
   const evidence = refusals[0] ? msg` ${linkErrorText(refusals[0])}.` : '';
-  return findingAbout(causes, {
+  return findingAbout(culprits, {
     id: 'link-refused',
     severity: severityOf(context, links),
-    subject: ['limit', ...causes],
+    subject: ['limit', ...culprits],
     symptom: 'no-link',
     title: describeMissingLinks(context, links),
     because: msg`${hostsWithVerb(full, 'is', 'are')} at weave's connection limit.${evidence}`,
@@ -156,8 +172,8 @@ const reportConnectionLimit = (context: FindingContext) => {
 };
 
 /**
- * Whether weave itself refuses at least one link between two groups of peers, as for a different password or version. The
- * network is not the cause then.
+ * Whether weave itself refuses at least one link between two groups of peers, as for a different password or version.
+ * The network is not the cause then.
  */
 export const isRefused = (
   context: FindingContext,
@@ -170,7 +186,7 @@ export const isRefused = (
       [...REFUSALS, ...OWN_FAULTS].includes(fault) && (crosses(from, to) || crosses(to, from)),
   );
   const isFull = (side: readonly HostAddress[]) =>
-    side.length > 0 && side.every((id) => fullPeers(context).includes(id));
+    side.length > 0 && side.every((id) => peersAtLimit(context).includes(id));
   if (hasRefusal || isFull(ours) || isFull(theirs)) return true;
   return ours.some((a) => theirs.some((b) => differInPassword(context, a, b)));
 };
@@ -192,12 +208,12 @@ export const reportRefusedLinks = (context: FindingContext) => {
     );
     const [example] = links;
     if (example === undefined) return [];
-    const causes = peersAtFault(context, links);
+    const culprits = peersAtFault(context, links);
     const missing = links.map((link) => toMissingLink(context, link));
-    return findingAbout(causes, {
+    return findingAbout(culprits, {
       id: 'link-refused',
       severity: fault === 'other' ? 'warning' : severityOf(context, missing),
-      subject: [fault, ...causes],
+      subject: [fault, ...culprits],
       symptom: 'no-link',
       title: describeBrokenLinks(context, links),
       because: msg`${linkErrorText(example)}.`,
@@ -213,7 +229,7 @@ export const reportTcpFailures = (context: FindingContext) => {
   const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
   const isNoise = (link: BrokenLink): boolean =>
     link.fault === 'reset' &&
-    (isExplained(link) || [link.from, link.to].some((id) => fullPeers(context).includes(id)));
+    (isExplained(link) || [link.from, link.to].some((id) => peersAtLimit(context).includes(id)));
   const isStopped = (id: HostAddress): boolean => findMember(context, id)?.state === 'stopped';
   const reported = new Set<HostAddress>();
   const idByFault = new Map(Object.entries(FINDING_BY_FAULT));
@@ -223,17 +239,17 @@ export const reportTcpFailures = (context: FindingContext) => {
     );
     const [example] = links;
     if (example === undefined) return [];
-    const causes = peersAtFault(context, links);
+    const culprits = peersAtFault(context, links);
     // If weave answers us, the fault is between the hosts.
-    const isUp = peers.every((peer) => peer.report !== null || !causes.includes(peer.id));
-    // Each peer may say it in other words: one finding is enough.
-    if (causes.every((peer) => reported.has(peer))) return [];
-    for (const peer of causes) reported.add(peer);
+    const isUp = peers.every((peer) => peer.report !== null || !culprits.includes(peer.id));
+    // Peers may report different errors about the same host: one finding is enough.
+    if (culprits.every((peer) => reported.has(peer))) return [];
+    for (const peer of culprits) reported.add(peer);
     const port = findWeavePort(context, example.from, example.to);
-    return findingAbout(causes, {
+    return findingAbout(culprits, {
       id,
       symptom: isUp ? 'no-link' : 'down',
-      title: isUp ? describeBrokenLinks(context, links) : msg`${hostsWithVerb(causes, 'is', 'are')} down`,
+      title: isUp ? describeBrokenLinks(context, links) : msg`${hostsWithVerb(culprits, 'is', 'are')} down`,
       because: msg`${linkErrorText(example)}.`,
       remedy: isUp
         ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`

@@ -16,7 +16,7 @@ const MAX_DUPLICATES = 10;
 
 const formatTimes = (count: number): string => (count === 2 ? 'twice' : `${count} times`);
 
-/** Says that several have one address, and what to do. Only a person knows which of them should keep it. */
+/** Says that an address is in use more than once, and what to do. Only a person knows who should keep it. */
 export const describeDuplicate = (ip: string, holders: readonly AddressHolder[]) => ({
   title: `${ip} is in use ${formatTimes(holders.length)}`,
   because: msg`It is the address of ${describeHolders(holders)}. One of them gets the requests for all.`,

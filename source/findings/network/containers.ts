@@ -46,7 +46,10 @@ const reportDetached = ({ id }: Host, { detached }: HostContainers) => {
   });
 };
 
-/** Notes containers whose last name was removed. That may be meant, as when one is taken out of a load-balanced name. */
+/**
+ * Notes containers whose last name was removed.
+ * That may be meant, as when one is taken out of a load-balanced name.
+ */
 const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
   const nameless = attached.filter(
     ({ dnsNames, removedDnsNames }) => dnsNames?.length === 0 && removedDnsNames.length > 0,
@@ -67,7 +70,10 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
   });
 };
 
-/** Returns the findings about the containers of one host. There may be hundreds, so they are looked at once for each reading. */
+/**
+ * Returns the findings about the containers of one host.
+ * There may be hundreds, so they are looked at once for each reading.
+ */
 const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress) => {
   if (!path || !containers?.known) return [];
   const host = { ...path, id };
@@ -79,7 +85,10 @@ const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress)
 export const reportContainerFaults = (context: FindingContext) =>
   trafficPaths(context).flatMap(({ facts, id }) => reportForHost(facts, id));
 
-/** Returns the command that removes a name. `weave dns-remove` knows only those of outside services and of containers that exist. */
+/**
+ * Returns the command that removes a name.
+ * `weave dns-remove` knows only those of outside services and of containers that exist.
+ */
 export const removeNameCommand = ({ owner, address, name }: DeadName): string => {
   if (owner === 'weave:extern') return `weave dns-remove ${address} -h ${quote(name)}`;
   const url = `http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`;

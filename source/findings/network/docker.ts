@@ -29,7 +29,10 @@ const reportLostSocket = ({ id, containers }: Host) => {
   });
 };
 
-/** Reports a host without Docker's network `weave`. That is only a note where no container of the cluster uses the plugin. */
+/**
+ * Reports a host without Docker's network `weave`.
+ * That is only a note where no container of the cluster uses the plugin.
+ */
 const reportLostNetwork = (context: FindingContext, { id, containers }: Host, all: readonly Host[]) => {
   const subnet = findMember(context, id)?.report?.ipam?.defaultSubnet ?? '';
   if (!containers.dockerFaults?.isNetworkMissing || !isIpv4Range(subnet)) return [];
@@ -49,7 +52,10 @@ const reportLostNetwork = (context: FindingContext, { id, containers }: Host, al
   });
 };
 
-/** The template that makes `docker inspect` print the arguments for a container with the data volume of the running weave. */
+/**
+ * The template that makes `docker inspect` print the arguments for a container with the data volume of the running
+ * weave.
+ */
 const DATA_VOLUME =
   '{{range .Mounts}}{{if eq .Destination "/weavedb"}}-v {{.Name}}:/weavedb{{end}}{{end}} {{.Config.Image}}';
 
@@ -71,7 +77,7 @@ const reportLostData = ({ id, containers }: Host) => {
   });
 };
 
-/** Reports containers that Docker should keep running, and could not connect to the network. Nobody may miss any other. */
+/** Reports containers that Docker could not connect to the network, but only those that it should keep running. */
 const reportFailedStarts = ({ id, containers: { unattached = [] } }: Host) => {
   const failed = unattached.filter(({ failure }) => failure?.shouldRun && failure.error !== null);
   if (failed.length === 0) return [];

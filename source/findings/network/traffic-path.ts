@@ -63,14 +63,14 @@ const reportDifferentMtus = (context: FindingContext) => {
   const groups = groupByMtu(context);
   const paths = groups.flat();
   const wanted = new Set(paths.map(wantedMtu));
-  const [asked = null] = wanted.size === 1 ? wanted : [];
+  const agreedMtu = wanted.size === 1 ? [...wanted][0] : null;
   const smallest = Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []));
   const mtus = groups.map((same) => msg`${bridgeMtu(same[0])} on ${listHosts(same)}`);
   return findingAbout(differing, {
     id: 'mtu-differs',
     title: msg`The bridge on ${listHosts(differing)} has another MTU`,
     because: msg`The MTU is ${joinMessages(mtus, ', and ')}. Large packets between these hosts can get lost.`,
-    remedy: msg`Give all hosts the same MTU: ${setMtuCommand(asked ?? smallest)}.`,
+    remedy: msg`Give all hosts the same MTU: ${setMtuCommand(agreedMtu ?? smallest)}.`,
   });
 };
 

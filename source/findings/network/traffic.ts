@@ -49,7 +49,10 @@ export const lacksLink = (
 ): boolean =>
   test.pairs.some(({ from, to, result }) => result === 'none' && findMissingLink(missingLinks, from, to));
 
-/** Groups the failures of a test. Those where weave has no link now are effects, even if it found the link dead only after the test. */
+/**
+ * Groups the failures of a test. A failure between hosts that have no weave link now is marked as an effect of that,
+ * even if weave noticed the dead link only after the test.
+ */
 const groupsGivenLinks = (
   context: FindingContext,
   test: TrafficTest,
@@ -58,6 +61,7 @@ const groupsGivenLinks = (
   const isEffect = ({ from, to, result }: TestedPair) =>
     result === 'none' && findMissingLink(context.missingLinks, from, to) !== undefined;
   const others = test.pairs.filter((pair) => !isEffect(pair));
+  // `groupFailures` skips pairs with `isUnlinked`, and needs the working pairs to tell whether a host fails with all.
   const effects = test.pairs
     .filter((pair) => isEffect(pair) || pair.result === 'ok')
     .map(({ isUnlinked: _, ...pair }) => pair);
@@ -78,10 +82,13 @@ const withSameRules = (context: FindingContext, ids: readonly HostAddress[]): re
 
 /** Returns the cause and the repair for the same rules on these hosts. */
 const adviseOnDrops = (context: FindingContext, hosts: readonly HostAddress[], drops: readonly Drop[]) =>
-  groupsBy(hosts, (id) => JSON.stringify(diagnoseDrops(context, id, drops))).map((same) => {
-    const diagnosis = diagnoseDrops(context, same[0], drops);
+  groupsBy(hosts, (id) => JSON.stringify(diagnoseDrops(context, id, drops))).map((hostGroup) => {
+    const diagnosis = diagnoseDrops(context, hostGroup[0], drops);
     const afterwards = msg`${diagnosis.afterwards} ${TEST_AGAIN}`;
-    return { same, advice: { because: diagnosis.because, ...repairOn(same, { ...diagnosis, afterwards }) } };
+    return {
+      hostGroup,
+      advice: { because: diagnosis.because, ...repairOn(hostGroup, { ...diagnosis, afterwards }) },
+    };
   });
 
 const describeSearchOn = ({ hosts }: TrafficTest, ids: readonly HostAddress[]): Message => {
@@ -135,11 +142,12 @@ const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
       });
     };
     if (drops)
-      return adviseOnDrops(context, withSameRules(context, found.hosts), drops).flatMap(({ same, advice }) =>
-        report(same, {
-          ...advice,
-          because: partners ? msg`On ${listHosts(same)}: ${advice.because}` : advice.because,
-        }),
+      return adviseOnDrops(context, withSameRules(context, found.hosts), drops).flatMap(
+        ({ hostGroup, advice }) =>
+          report(hostGroup, {
+            ...advice,
+            because: partners ? msg`On ${listHosts(hostGroup)}: ${advice.because}` : advice.because,
+          }),
       );
     if (found.isEffect)
       return report(inConfigOrder(context, found.hosts), {
@@ -157,7 +165,10 @@ const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
 const dropsOf = ({ search }: TestedHost, kind: Drop['packets']) =>
   search?.drops.filter(({ packets }) => packets === kind) ?? [];
 
-/** Reports hosts where lookups fail. A full conntrack table, and rules whose reading shows the drop, have their own findings. */
+/**
+ * Reports hosts where lookups fail.
+ * A full conntrack table, and rules whose reading shows the drop, have their own findings.
+ */
 const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
   groupsBy(
     test.hosts.filter(
@@ -179,8 +190,8 @@ const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
         ...advice,
       });
     if (drops.length > 0)
-      return adviseOnDrops(context, withSameRules(context, ids), drops).flatMap(({ same, advice }) =>
-        report(same, advice),
+      return adviseOnDrops(context, withSameRules(context, ids), drops).flatMap(({ hostGroup, advice }) =>
+        report(hostGroup, advice),
       );
     return report(inConfigOrder(context, ids), {
       because:

@@ -19,16 +19,22 @@ const reportDownVxlan = (context: FindingContext) =>
   groupsBy(
     trafficPaths(context).filter(({ downVxlan }) => downVxlan !== undefined),
     ({ downVxlan }) => downVxlan,
-  ).flatMap((same) =>
-    findingAbout(same, {
+  ).flatMap((group) =>
+    findingAbout(group, {
       id: 'vxlan-down',
-      title: msg`The link ${same[0].downVxlan} on ${listHosts(same)} is down`,
+      title: msg`The link ${group[0].downVxlan} on ${listHosts(group)} is down`,
       because: `Fast datapath needs it, so weave's links there fall back to sleeve after a minute. ${COST}`,
-      ...repairOn(same, { advice: 'Bring it up there:', commands: [`ip link set ${same[0].downVxlan} up`] }),
+      ...repairOn(group, {
+        advice: 'Bring it up there:',
+        commands: [`ip link set ${group[0].downVxlan} up`],
+      }),
     }),
   );
 
-/** Reports links that use sleeve although both peers have fast datapath. A VXLAN link that is down has its own finding. */
+/**
+ * Reports links that use sleeve although both peers have fast datapath.
+ * A VXLAN link that is down has its own finding.
+ */
 const reportFallbacks = (context: FindingContext) => {
   const explained = [
     ...context.changing,
@@ -57,18 +63,21 @@ const reportFallbacks = (context: FindingContext) => {
   });
 };
 
-/** Deletes all flows of a host: weave does that when its datapath gets a new port. They come back with the next packets. */
+/**
+ * Deletes all flows of a host: weave does that when its datapath gets a new port.
+ * They come back with the next packets.
+ */
 const clearFlows = (datapath: string): string =>
   `docker exec weave sh -c 'ip link add vethwcflows type veth && weaveutil add-datapath-interface ${datapath} vethwcflows; ip link del vethwcflows'`;
 
 const reportStaleFlows = (context: FindingContext) => {
   const stale = staleFlows(context);
   const isBridgeless = trafficPaths(context).some(({ id, kind }) => kind === 'fastdp' && id === stale[0]?.id);
-  const hit = stale.flatMap(({ id, containers }) =>
+  const affected = stale.flatMap(({ id, containers }) =>
     containers ? msg`${listNames(containers)} on ${hostRef(id)}` : [],
   );
   const unread = stale.filter(({ containers }) => containers === null);
-  if (unread.length > 0) hit.push(msg`containers on ${listHosts(unread)}`);
+  if (unread.length > 0) affected.push(msg`containers on ${listHosts(unread)}`);
   const [first, ...more] = groupStaleLinks(context);
   const between =
     first && more.length === 0
@@ -79,7 +88,7 @@ const reportStaleFlows = (context: FindingContext) => {
     severity: 'critical',
     subject: [],
     title: msg`Running containers are cut off ${between}`,
-    because: msg`These links fell back to sleeve. New containers work, but running ones keep flows that send through VXLAN: ${joinMessages(hit.slice(0, 6), '; ')}${hit.length > 6 ? ', and more' : ''}.`,
+    because: msg`These links fell back to sleeve. New containers work, but running ones keep flows that send through VXLAN: ${joinMessages(affected.slice(0, 6), '; ')}${affected.length > 6 ? ', and more' : ''}.`,
     ...repairOn(stale, {
       advice: msg`Until fast datapath works again, clear the flows on ${listHosts(stale)}, which interrupts nothing:`,
       commands: [clearFlows(isBridgeless ? 'weave' : 'datapath')],
@@ -91,10 +100,12 @@ const reportStaleFlows = (context: FindingContext) => {
 /** Reports peers without fast datapath whose settings don't turn it off. It is only a note if no peer has it. */
 const reportMissingFastdp = (context: FindingContext) => {
   const lacking = context.peers.filter(({ report, facts }) => {
-    const running = report?.hasFastdp === false && facts?.setup?.containerArguments;
+    const runningArguments = report?.hasFastdp === false && facts?.setup?.containerArguments;
     return (
-      running &&
-      parseLaunchArguments(running).every(({ option }) => option !== 'no-fastdp' && option !== 'awsvpc')
+      runningArguments &&
+      parseLaunchArguments(runningArguments).every(
+        ({ option }) => option !== 'no-fastdp' && option !== 'awsvpc',
+      )
     );
   });
   return findingAbout(lacking, {

@@ -14,7 +14,7 @@ import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseLockNote } from '../../
 import { formatStepPosition, stepPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
 
-/** All that tells of changes. The audit logs of the peers are in the view. */
+/** The sources of information about changes. The audit logs of the peers are in the view. */
 export type ChangeSources = {
   readonly view: ClusterView;
   /** The changes that the logs on this machine know. */
@@ -55,7 +55,7 @@ function localNotes(record: ChangeRecord): readonly LockNote[] {
   return [taken, { ...about, did: 'released', epoch, who: last, at: endedAt, outcome }];
 }
 
-/** Returns how far the clock is off by which the lock is dated: that of the first peer, or else the usual one. */
+/** Returns the skew of the clock that dates the lock: that of the first peer, or else the most common skew. */
 function lockClockSkew({ peers }: ClusterView): number {
   const sorted = peers.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const seconds = sorted.map(
@@ -80,9 +80,16 @@ type Outcome = Pick<Entry, 'severity' | 'text'> & { readonly isFinished?: true }
 /** The outcomes that leave nothing for a person to look at. */
 const HARMLESS: readonly string[] = ['untouched', 'resting', 'unwatched'];
 
-/** Says how a change ended or where it stands, by the notes of its last holder. Nothing is called done without proof. */
-function outcomeOf(turn: readonly LockNote[], last: LockNote, { lock, runningHere }: ChangeSources): Outcome {
-  const releases = turn.filter(({ did }) => did === 'released');
+/**
+ * Says how a change ended or where it stands, by the notes of whoever held the lock last.
+ * Nothing is called done without proof.
+ */
+function outcomeOf(
+  lastEpochNotes: readonly LockNote[],
+  last: LockNote,
+  { lock, runningHere }: ChangeSources,
+): Outcome {
+  const releases = lastEpochNotes.filter(({ did }) => did === 'released');
   if (last.procedure === FORCE_UNLOCK && releases.length > 0)
     return { severity: 'warning', text: 'force-unlocked' };
   const outcome = releases.find((note) => note.outcome)?.outcome ?? '';
@@ -114,21 +121,26 @@ function outcomeWithPeople(
   return [text, `resumed by ${last.who}`, ...starter];
 }
 
-/** Returns the entry of one change, dated by the last thing that is known of it. `notes` are in the order of their epochs. */
+/**
+ * Returns the entry of one change, dated by the last thing that is known of it.
+ * `notes` are in the order of their epochs.
+ */
 function changeEntry(sources: ChangeSources, notes: Group<LockNote>, skew: number): Entry | [] {
   const first = notes[0];
   const last = notes.at(-1) ?? notes[0];
-  const turn = notes.filter(({ epoch }) => epoch === last.epoch);
-  const exact = turn.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at)));
-  const wall = exact.length > 0 ? Math.max(...exact) : Date.parse(last.startedAt) - skew;
-  if (!(wall > 0)) return [];
-  const outcome = outcomeOf(turn, last, sources);
+  const lastEpochNotes = notes.filter(({ epoch }) => epoch === last.epoch);
+  const recordedTimes = lastEpochNotes.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at)));
+  const wall = recordedTimes.length > 0 ? Math.max(...recordedTimes) : Date.parse(last.startedAt) - skew;
+  if (Number.isNaN(wall) || wall <= 0) return [];
+  const outcome = outcomeOf(lastEpochNotes, last, sources);
   const ticket = notes.find(({ procedure, reason }) => procedure !== FORCE_UNLOCK && reason)?.reason;
   const details = [...outcomeWithPeople(outcome, first, last), ticket].filter(Boolean).join(', ');
   return { wall, severity: outcome.severity, text: `${titleOf(sources.view, notes)}: ${details}` };
 }
 
-/** Returns one entry for each change that the audit logs of the peers, the logs on this machine, or the lock know of. */
+/**
+ * Returns one entry for each change that the audit logs of the peers, the logs on this machine, or the lock know of.
+ */
 export function changeEntries(sources: ChangeSources): readonly Entry[] {
   const { view, records, lock } = sources;
   const current = lock?.record ? [noteOfRecord('taken', lock.record)] : [];
@@ -136,5 +148,7 @@ export function changeEntries(sources: ChangeSources): readonly Entry[] {
     (a, b) => a.epoch - b.epoch,
   );
   const skew = lockClockSkew(view);
-  return groupsBy(notes, ({ id }) => id).flatMap((own) => changeEntry(sources, own, skew));
+  return groupsBy(notes, ({ id }) => id).flatMap((notesOfChange) =>
+    changeEntry(sources, notesOfChange, skew),
+  );
 }

@@ -40,7 +40,7 @@ const identifyPeers = ({
 const lostPeriods = (contacts: readonly { readonly wall: number; readonly isLost: boolean }[]) =>
   splitIntoRuns(contacts, (_, previous) => previous.isLost).flatMap((run) => {
     const { wall: from, isLost } = run[0];
-    const to = run.find((one) => !one.isLost)?.wall ?? null;
+    const to = run.find((contact) => !contact.isLost)?.wall ?? null;
     const isRestart = to !== null && to - from < MIN_LOSS;
     return isLost && !isRestart ? [{ from, to }] : [];
   });
@@ -51,14 +51,15 @@ export const findLosses = memoize((view: ClusterView): readonly Loss[] => {
   const losses: Loss[] = [];
   for (const { id: witness, host } of view.peers) {
     const { contacts = [], readAt = 0 } = host.history?.past ?? {};
-    for (const [peer, own] of Map.groupBy(contacts, (contact) => byName.get(contact.peer))) {
+    for (const [peer, peerContacts] of Map.groupBy(contacts, (contact) => byName.get(contact.peer))) {
       if (peer === undefined || peer === witness) continue;
-      for (const { from, to } of lostPeriods(own)) losses.push({ witness, peer, from, to, readAt });
+      for (const { from, to } of lostPeriods(peerContacts)) losses.push({ witness, peer, from, to, readAt });
     }
   }
   return losses;
 });
 
+/** The wall-clock time at which a witness lost a peer, or found it again. */
 type Moment = Pick<Loss, 'witness' | 'peer'> & { readonly wall: number };
 const setKey = (ids: readonly string[]): string => [...new Set(ids)].sort().join(' ');
 
@@ -66,16 +67,16 @@ const setKey = (ids: readonly string[]): string => [...new Set(ids)].sort().join
 const groupBySides = (moments: readonly Moment[]) =>
   splitIntoRuns(
     moments.toSorted((a, b) => a.wall - b.wall),
-    (one, _, [first]) => one.wall - (first?.wall ?? 0) <= NOTICE_TIME,
+    (moment, _, [first]) => moment.wall - (first?.wall ?? 0) <= NOTICE_TIME,
   ).flatMap((run) => {
     const byPeer = groupsBy(run, ({ peer }) => peer);
-    const witnessesOf = (some: readonly Moment[]) => some.map(({ witness }) => witness);
-    const groups = groupsBy(byPeer, (some) => setKey(witnessesOf(some)))
+    const witnessesOf = (peerMoments: readonly Moment[]) => peerMoments.map(({ witness }) => witness);
+    const groups = groupsBy(byPeer, (peerMoments) => setKey(witnessesOf(peerMoments)))
       .sort((a, b) => a.length - b.length)
-      .map((same) => ({
-        wall: same[0][0].wall,
-        witnesses: witnessesOf(same[0]),
-        peers: same.map(([{ peer }]) => peer),
+      .map((withSameWitnesses) => ({
+        wall: withSameWitnesses[0][0].wall,
+        witnesses: witnessesOf(withSameWitnesses[0]),
+        peers: withSameWitnesses.map(([{ peer }]) => peer),
       }));
     // Of two groups that have lost each other, only the first is kept.
     const keys = groups.map(({ peers, witnesses }) => `${setKey(peers)}|${setKey(witnesses)}`);

@@ -9,11 +9,11 @@ import type { FindingId } from '../table.ts';
 type Loss = { readonly name: string; readonly lost: readonly string[] };
 
 /** Says what containers have lost: `db lost its address 10.32.0.7/12`, or `db web lost their addresses`. */
-const describeLosses = (losses: readonly Loss[], one: string, many: string): readonly string[] => {
+const describeLosses = (losses: readonly Loss[], singular: string, plural: string): readonly string[] => {
   const [first] = losses;
   if (first === undefined) return [];
-  if (losses.length > 1) return [`${listNames(losses.map(({ name }) => name))} lost their ${many}`];
-  const noun = first.lost.length === 1 ? one : many;
+  if (losses.length > 1) return [`${listNames(losses.map(({ name }) => name))} lost their ${plural}`];
+  const noun = first.lost.length === 1 ? singular : plural;
   return [`${first.name} lost its ${noun} ${listNames(first.lost)}`];
 };
 
@@ -23,14 +23,16 @@ const compareContainers = (
   now: HostContainers,
   isNewFinding: (id: FindingId) => boolean,
 ): readonly string[] => {
-  const attached = new Map(now.attached.map((one) => [one.id, one]));
+  const attached = new Map(now.attached.map((container) => [container.id, container]));
   const lostAddresses = ({ id, addresses }: Container): readonly string[] => {
-    const left = attached.get(id)?.addresses;
-    // One that has another address was started again in between.
-    if (left?.some((one) => !addresses.includes(one))) return [];
-    if (left !== undefined) return addresses.filter((one) => !left.includes(one));
-    if (now.detached.some((one) => one.id === id)) return isNewFinding('container-detached') ? [] : addresses;
-    return now.otherIds.includes(id) && !now.stoppingIds?.includes(id) ? addresses : [];
+    const remaining = attached.get(id)?.addresses;
+    // A container that has another address was started again in between.
+    if (remaining?.some((address) => !addresses.includes(address))) return [];
+    if (remaining !== undefined) return addresses.filter((address) => !remaining.includes(address));
+    if (now.detached.some((container) => container.id === id))
+      return isNewFinding('container-detached') ? [] : addresses;
+    const isStillRunning = now.otherIds.includes(id) && !now.stoppingIds?.includes(id);
+    return isStillRunning ? addresses : [];
   };
   const lostNames = ({ id, dnsNames }: Container): readonly string[] => {
     const container = attached.get(id);

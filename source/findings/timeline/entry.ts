@@ -16,8 +16,9 @@ const MAX_NAMES = 30;
 /** Names peers in the order of the cluster, in few words even if they are many: `h1-h5`, or `h1 h3 and 9 more`. */
 export function namePeers(view: ClusterView, ids: readonly HostAddress[]): string {
   const wanted = new Set(ids);
-  const known = view.peers.flatMap(({ id }) => (wanted.delete(id) ? id : []));
-  const ordered = [...known, ...wanted];
+  const members = view.peers.map(({ id }) => id).filter((id) => wanted.has(id));
+  // Hosts that are not members come last.
+  const ordered = [...new Set([...members, ...wanted])];
   const names = ordered.map((id) => displayName(view, id));
   const folded = formatHostRange(view, ordered);
   if (folded.length <= MAX_NAMES) return folded;
@@ -38,10 +39,15 @@ export function splitIntoRuns<T>(
   return runs;
 }
 
-/** The longest time between two events that share a line. Peers are restarted in turn, often with a question for each. */
+/**
+ * The longest time between two events that share a line.
+ * Peers are restarted in turn, often with a question for each.
+ */
 const maxGap = ({ isRestart }: Entry): Millis => (isRestart ? 300_000 : 60_000);
 
-/** Sorts entries newest first, and puts the same event of several peers into one line if nothing happened in between. */
+/**
+ * Sorts entries newest first, and puts the same event of several peers into one line if nothing happened in between.
+ */
 export const toLines = (view: ClusterView, entries: readonly Entry[]): readonly EventLine[] =>
   splitIntoRuns(
     entries.toReversed().sort((a, b) => b.wall - a.wall),

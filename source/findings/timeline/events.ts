@@ -48,6 +48,7 @@ export function viewChanges(previous: ClusterView, next: ClusterView): readonly 
   const events = [
     ...memberChanges(previous, next),
     ...stateChanges(previous, next),
+    // `settled` is set while reports disagree. Events then wait, and later compare with the view from before that.
     ...(next.memory.settled ? [] : problemChanges(previous.memory.settled ?? previous, next)),
   ];
   const change = next.change ?? previous.change;
@@ -67,19 +68,19 @@ const knownMajority = ({ mesh: { majorityState, connected } }: ClusterView['quor
 function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
   const now = next.quorum;
   const isNewPhase = before.ipam.phase !== now.ipam.phase;
-  const isKnown = before.ipam.phase !== 'unknown' && now.ipam.phase !== 'unknown';
+  const areBothPhasesKnown = before.ipam.phase !== 'unknown' && now.ipam.phase !== 'unknown';
   if (isNewPhase && now.ipam.phase === 'split') return [describeHealth(next)];
-  if (isNewPhase && isKnown && now.ipam.phase === 'ready') {
+  if (isNewPhase && areBothPhasesKnown && now.ipam.phase === 'ready') {
     const text =
       before.ipam.phase === 'split'
         ? 'the running peers agree on the addresses again'
         : 'weave prime is done: addresses are allocated';
     return [{ tone: 'good', text }];
   }
-  const isProgress = isNewPhase ? isKnown : before.ipam.known !== now.ipam.known;
-  const had = knownMajority(before);
-  const has = knownMajority(now);
-  const hasMajorityChanged = had !== null && has !== null && had !== has;
+  const isProgress = isNewPhase ? areBothPhasesKnown : before.ipam.known !== now.ipam.known;
+  const oldMajority = knownMajority(before);
+  const newMajority = knownMajority(now);
+  const hasMajorityChanged = oldMajority !== null && newMajority !== null && oldMajority !== newMajority;
   return isProgress || hasMajorityChanged ? [describeQuorum(next)] : [];
 }
 
@@ -133,10 +134,10 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
   const old = previous.peers.find((peer) => peer.id === id);
   if (old === undefined) return [];
   const events: ViewChange[] = [];
-  const was = stateIgnoringLinks(old, previous);
-  const is = stateIgnoringLinks(now, next);
-  if (was !== is && was !== 'unseen' && is !== 'unseen') {
-    const kind = ABSENCE_BY_STATE[is];
+  const oldState = stateIgnoringLinks(old, previous);
+  const newState = stateIgnoringLinks(now, next);
+  if (oldState !== newState && oldState !== 'unseen' && newState !== 'unseen') {
+    const kind = ABSENCE_BY_STATE[newState];
     events.push({
       ...peerEvent(next, id, describeNewState(next, old, now)),
       ...(kind && { absence: { kind, groups: [[id]] } }),
@@ -149,7 +150,10 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
   return events;
 }
 
-/** Whether either end reports the link. Null unless both answer: a peer that is down makes one event, not one for each link. */
+/**
+ * Whether either end reports the link.
+ * Null unless both answer: a peer that is down makes one event, not one for each link.
+ */
 function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
   if (!a?.reported || !b?.reported) return null;
   // The last report of a dead peer still has all its links.

@@ -18,10 +18,10 @@ import { stateIgnoringLinks, toViewChange, type ViewChange } from './view-change
 /** Returns the kind of a finding: its family if it has one, otherwise its id. */
 const kindOf = (finding: Finding): string => traitsOf(finding).family ?? finding.id;
 
-/** Returns what events tell of a finding. If only its wording changes, that makes no event. */
+/** Returns the key by which findings are compared, so that a change of wording alone makes no event. */
 const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
 
-const isWithin = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
+const isNonEmptySubset = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
   peers.length > 0 && peers.every((id) => all.includes(id));
 
 /** Returns the findings that make events. Peers and links have events of their own, so a mere symptom makes none. */
@@ -39,10 +39,11 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   // What the first reading of a host shows is not new.
   const isFirst = isFirstReading(previous, next);
   const news = added.filter(({ severity }) => !isFirst || severity === 'critical');
-  const over = isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
+  const solved =
+    isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
   return [
     ...news.flatMap((finding) => newFinding(finding, collectFindings(previous), ended, next)),
-    ...over.map((finding) => findingChange(finding, 'good', `Solved: ${finding.title}`)),
+    ...solved.map((finding) => findingChange(finding, 'good', `Solved: ${finding.title}`)),
   ];
 }
 
@@ -73,24 +74,27 @@ function newFinding(
   const { title, severity, peers, setting, key } = finding;
   const { noEventWhile, hasOneEventPerPeer } = traitsOf(finding);
   const kind = kindOf(finding);
-  const isSame = (other: Finding) =>
+  const isSameKindAndAsSevere = (other: Finding) =>
     kindOf(other) === kind && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[severity];
   if (previous.some((other) => isSameProblem(other, finding) && other.severity === severity)) return [];
   const reported = next.peers
     .filter((peer) => noEventWhile?.includes(stateIgnoringLinks(peer, next)))
     .map(({ id }) => id);
-  if (isWithin(peers, reported)) return [];
-  const affected = previous.filter(isSame).flatMap((other) => other.peers);
-  if (hasOneEventPerPeer && isWithin(peers, affected)) return [];
+  if (isNonEmptySubset(peers, reported)) return [];
+  const affected = previous.filter(isSameKindAndAsSevere).flatMap((other) => other.peers);
+  if (hasOneEventPerPeer && isNonEmptySubset(peers, affected)) return [];
   const wider = ended.find(
-    (other) => isSame(other) && other.peers.length > peers.length && isWithin(peers, other.peers),
+    (other) =>
+      isSameKindAndAsSevere(other) &&
+      other.peers.length > peers.length &&
+      isNonEmptySubset(peers, other.peers),
   );
   if (wider === undefined) return [{ ...findingChange(finding, severity, title), findingKey: key }];
-  const freed = wider.peers.filter((id) => !peers.includes(id));
-  if (!isSolved({ ...wider, peers: freed }, next)) return [];
-  const who = listNames(freed.map((id) => hostDisplayName(next, id)));
+  const recovered = wider.peers.filter((id) => !peers.includes(id));
+  if (!isSolved({ ...wider, peers: recovered }, next)) return [];
+  const who = listNames(recovered.map((id) => hostDisplayName(next, id)));
   const text = setting ? `${setting} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
-  return [findingChange({ ...finding, peers: freed }, setting ? 'good' : 'info', text)];
+  return [findingChange({ ...finding, peers: recovered }, setting ? 'good' : 'info', text)];
 }
 
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
@@ -101,12 +105,12 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   if (finding.peers.some((id) => id === change?.target)) return false;
   // Once the config has a moved host's new address, another finding reports the same move and suggests the same command.
   const { suggestedChange: fix } = finding;
-  const commandKey = (one?: Fix) => one && messageKey(fixCommand(one));
+  const commandKey = (suggested?: Fix) => suggested && messageKey(fixCommand(suggested));
   if (fix?.args && findings.some((other) => commandKey(other.suggestedChange) === commandKey(fix)))
     return false;
   const kind = kindOf(finding);
-  const same = findings.filter((other) => kindOf(other) === kind);
-  if (finding.peers.length === 0) return same.length === 0;
+  const ofSameKind = findings.filter((other) => kindOf(other) === kind);
+  if (finding.peers.length === 0) return ofSameKind.length === 0;
   const sharesPeer = (other: Finding) => other.peers.some((id) => finding.peers.includes(id));
   // Whatever else is wrong there now, it is not solved.
   const isReplaced = findings
@@ -118,7 +122,7 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   const isHidden = peers.some(
     ({ id, state }) => state === traitsOf(finding).maskedWhile && finding.peers.includes(id),
   );
-  return !isReplaced && !isHidden && !same.some(sharesPeer);
+  return !isReplaced && !isHidden && !ofSameKind.some(sharesPeer);
 }
 
 /** Whether a peer or host gives less information than before. A finding that vanishes then may not be solved. */

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentReading, type HostState } from '../../host/host-state.ts';
 import { namePeers } from './entry.ts';
 
-/** A clock that is off by more than this is worth a word. */
+/** A clock that is off by more than this is mentioned. */
 const WRONG_CLOCK = 60_000;
 
 /** A sentence about some hosts, given their names. */
@@ -42,11 +42,12 @@ const auditGaps = ({ history: { changes } = {} }: HostState): readonly Gap[] =>
 /** Returns sentences that say what the timeline lacks, and why. Hosts with the same gap share a sentence. */
 export function timelineGaps(view: ClusterView): readonly string[] {
   const { peers } = view;
-  // No change is missing while a majority can be read: each change holds one.
+  // No change is missing while a majority can be read: each change takes the lock on a majority.
   const hasAllChanges = peers.filter(({ host }) => host.history?.changes?.known).length > peers.length / 2;
   const gaps = (hasAllChanges ? [hostGaps] : [hostGaps, auditGaps]).flatMap((gapsOf) =>
     peers.flatMap(({ id, host }) => gapsOf(host).map((gap) => ({ id, gap }))),
   );
+  // The sentence without any names serves as the key.
   return groupsBy(gaps, ({ gap }) => gap('')).map((same) => {
     const ids = same.map(({ id }) => id);
     return same[0].gap(namePeers(view, ids));

@@ -9,8 +9,9 @@ import { isTouchedBy } from './view-change.ts';
 
 /** A stop and a start within this time are one restart. */
 const RESTART_TIME: Millis = 60_000;
-/** Failures that follow each other within this time are one loop, from the third on. */
+/** Failures that follow each other within this time are one crash loop, if there are enough of them. */
 const LOOP_TIME: Millis = 300_000;
+const MIN_LOOP_FAILURES = 3;
 
 type HostEvent = UnitEvent | { readonly wall: number; readonly kind: 'booted' };
 type Failure = Extract<UnitEvent, { cause: string }>;
@@ -40,20 +41,21 @@ export function findOutages(history: HostHistory | undefined): readonly Outage[]
 function withoutLoops(events: readonly HostEvent[]): readonly HostEvent[] {
   const loops = splitIntoRuns(
     events.filter(isFailure),
-    (one, previous) => one.wall - previous.wall < LOOP_TIME,
+    (failure, previous) => failure.wall - previous.wall < LOOP_TIME,
   );
-  return loops
-    .filter((loop) => loop.length > 2)
-    .reduce((rest, loop) => {
-      const first = loop[0];
-      const last = loop.at(-1) as Failure;
-      const count = `${loop.length} failures in ${formatDuration(last.wall - first.wall)}`;
-      const from = rest.indexOf(first);
-      const to = rest.indexOf(last);
-      const boots = rest.slice(from, to).filter(({ kind }) => kind === 'booted');
-      const cause = [last.cause, count].filter(Boolean).join('; ');
-      return rest.toSpliced(from, to - from + 1, ...boots, { ...last, cause });
-    }, events);
+  let collapsed = events;
+  for (const loop of loops) {
+    if (loop.length < MIN_LOOP_FAILURES) continue;
+    const first = loop[0];
+    const last = loop.at(-1) as Failure;
+    const count = `${loop.length} failures in ${formatDuration(last.wall - first.wall)}`;
+    const from = collapsed.indexOf(first);
+    const to = collapsed.indexOf(last);
+    const boots = collapsed.slice(from, to).filter(({ kind }) => kind === 'booted');
+    const cause = [last.cause, count].filter(Boolean).join('; ');
+    collapsed = collapsed.toSpliced(from, to - from + 1, ...boots, { ...last, cause });
+  }
+  return collapsed;
 }
 
 const isRestart = (stop: HostEvent | undefined, start: HostEvent | undefined): boolean =>

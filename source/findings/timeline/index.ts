@@ -21,8 +21,11 @@ const MAX_LINES = 500;
 /** How much earlier or later than its host the console may date the same event. */
 const SLACK: Millis = 15_000;
 
-/** Whether the stop of a peer's weave explains what was noticed at `wall`. It doesn't if the host went down much later. */
-function isPartOf({ from, to }: Outage, kind: Absence['kind'], wall: number): boolean {
+/**
+ * Whether the stop of a peer's weave explains what was noticed at `wall`.
+ * It doesn't if the host went down much later.
+ */
+function outageExplains({ from, to }: Outage, kind: Absence['kind'], wall: number): boolean {
   if (wall < from - SLACK) return false;
   if (to !== null) return wall <= to + (kind === 'back' || kind === 'link' ? NOTICE_TIME : SLACK);
   return kind === 'stopped' || kind === 'link';
@@ -47,7 +50,9 @@ function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
   return nextState?.absence?.kind === 'down' && nextState.wall - wall <= NOTICE_TIME;
 }
 
-/** Returns the current findings that nothing else tells of: they were there before the console, and no host dates them. */
+/**
+ * Returns the current findings that nothing else tells of: they were there before the console, and no host dates them.
+ */
 const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly Entry[] =>
   collectFindings(view.memory.beforeChange ?? view).flatMap((finding): Entry | [] => {
     const { key, title, severity, peers } = finding;
@@ -69,20 +74,21 @@ export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
   const { view, wall: now, seen } = sources;
   const outages = new Map(view.peers.map(({ id, host }) => [id, findOutages(host.history)]));
   const losses = findLosses(view).filter(
-    ({ peer, from }) => !outages.get(peer)?.some((outage) => isPartOf(outage, 'stopped', from)),
+    ({ peer, from }) => !outages.get(peer)?.some((outage) => outageExplains(outage, 'stopped', from)),
   );
   const lossesOf = Map.groupBy(losses, ({ peer }) => peer);
   const isLoggedByHosts = ({ kind, groups }: Absence, wall: number): boolean =>
     groups.every((group) =>
       group.some(
         (id) =>
-          outages.get(id)?.some((outage) => isPartOf(outage, kind, wall)) ||
+          outages.get(id)?.some((outage) => outageExplains(outage, kind, wall)) ||
           lossesOf.get(id)?.some((loss) => isNoticeOf(loss, kind, wall)),
       ),
     );
-  const unlogged = seen.filter(
-    (event) => !event.absence || !(isLoggedByHosts(event.absence, event.wall) || leadsToDown(event, seen)),
-  );
+  const unlogged = seen.filter((event) => {
+    if (!event.absence) return true;
+    return !isLoggedByHosts(event.absence, event.wall) && !leadsToDown(event, seen);
+  });
   const entries = [
     ...view.peers.flatMap((peer) => hostEntries(view, peer)),
     ...contactEntries(view, losses),

@@ -19,22 +19,22 @@ function stoppedSince(host: HostState | undefined): number | null {
 
 /**
  * Returns since when a finding has been true for all its peers, if the hosts prove that; otherwise null. They can for a
- * weave that doesn't run, and for peers that were lost before the console connected. `seenSince` is when the console first
- * saw the finding. Both are wall-clock times.
+ * weave that doesn't run, and for peers that were lost before the console connected. `seenSince` is when the console
+ * first saw the finding. Both are wall-clock times.
  */
 export function provenOnset(view: ClusterView, finding: Finding, seenSince: number): number | null {
   const { peers } = finding;
   const { isUnreachable, isStop } = traitsOf(finding);
   const losses = isUnreachable ? findLosses(view) : [];
   const lostSince = (lost: HostAddress): number | null => {
-    const open = losses.filter(
+    const ongoing = losses.filter(
       ({ peer, witness, to, readAt }) =>
         peer === lost && !peers.includes(witness) && to === null && seenSince <= readAt + SAME_MOMENT,
     );
-    return open.length === 0 ? null : Math.max(...open.map(({ from }) => from));
+    return ongoing.length === 0 ? null : Math.max(...ongoing.map(({ from }) => from));
   };
   const times = peers.map((peer) =>
-    isStop ? stoppedSince(view.peers.find((one) => one.id === peer)?.host) : lostSince(peer),
+    isStop ? stoppedSince(view.peers.find((member) => member.id === peer)?.host) : lostSince(peer),
   );
   return times.length > 0 && times.every((time) => time !== null) ? Math.max(...times) : null;
 }

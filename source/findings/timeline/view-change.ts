@@ -57,7 +57,9 @@ export const toViewChange = (peer: HostAddress | null, { tone, text }: StyledTex
   text,
 });
 
-/** Returns the state of a peer regardless of its links: one peer that dies degrades all others, until each was polled. */
+/**
+ * Returns the state of a peer regardless of its links: one peer that dies degrades all others, until each was polled.
+ */
 export function stateIgnoringLinks(peer: PeerView, view: ClusterView): PeerState | 'down' {
   const report = currentReport(peer.host);
   if (report !== null) return stateFromReport(report, true);

@@ -30,9 +30,9 @@ export const applyListChange = (
 
 /** Whether two lists have the same peers. Order and repetitions don't matter to weave. */
 export const isSameList = (a: readonly string[], b: readonly string[]): boolean => {
-  const ours = new Set(a);
-  const theirs = new Set(b);
-  return ours.size === theirs.size && [...ours].every((one) => theirs.has(one));
+  const setA = new Set(a);
+  const setB = new Set(b);
+  return setA.size === setB.size && [...setA].every((peer) => setB.has(peer));
 };
 
 const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry, written: entry });
@@ -60,9 +60,9 @@ export const withVariable = (text: string, variable: string, value: string): str
 /** Returns the text of an environment file without any assignment of a variable. All other lines stay. */
 export const withoutVariable = (text: string, variable: string): string => {
   const { lines, entries } = parseEnvironmentFile(text);
-  const own = entries.filter(({ name }) => name === variable);
+  const assignments = entries.filter(({ name }) => name === variable);
   return lines
-    .filter((_, at) => !own.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine))
+    .filter((_, at) => !assignments.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine))
     .join('');
 };
 
@@ -78,11 +78,12 @@ export const withLaunchOption = (
   value: string | null,
 ): string | null => {
   const all = parseLaunchArguments(listValue(text, variable));
-  const own = all.filter((one) => one.option === option);
-  if (own.length === (value === null ? 0 : 1) && own.every((one) => one.value === value)) return text;
+  const existing = all.filter((argument) => argument.option === option);
+  if (value === null && existing.length === 0) return text;
+  if (existing.length === 1 && existing[0]?.value === value) return text;
   const added = value === null ? [] : parseLaunchArguments(`--${option} ${value}`);
   // Weaver reads options only before the first peer.
-  return withArguments(text, [...added, ...all.filter((one) => !own.includes(one))], variable);
+  return withArguments(text, [...added, ...all.filter((argument) => !existing.includes(argument))], variable);
 };
 
 /** Returns the file with these arguments in the variable; null if they can't be written safely. */
@@ -142,30 +143,37 @@ const usualRules: CopyRules = { holders: ['PEERS'], isOwn: isHostSpecific };
 
 const findHostSpecificLines = (text: string, { holders, isOwn }: CopyRules) => {
   const { lines, entries } = parseEnvironmentFile(text);
-  const own = entries.filter((entry) => !holders.includes(entry.name) && isOwn(entry));
-  const isOwnLine = (_: string, at: number) =>
-    own.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine);
-  return { lines, own, isOwnLine };
+  const settings = entries.filter((entry) => !holders.includes(entry.name) && isOwn(entry));
+  const isHostSpecificLine = (_: string, at: number) =>
+    settings.some(({ firstLine, lastLine }) => firstLine <= at && at <= lastLine);
+  return { lines, settings, isHostSpecificLine };
 };
 
 /** Returns values for the host-specific settings that only the source has, where the rules can derive them. */
 const deriveMissingSettings = (
-  theirs: readonly Setting[],
-  ours: readonly Setting[],
+  sourceSettings: readonly Setting[],
+  targetSettings: readonly Setting[],
   { derive }: CopyRules,
 ): readonly Setting[] =>
-  theirs.flatMap(({ name, value: own }) => {
-    const value = ours.some((one) => one.name === name) ? null : derive?.({ name, value: own });
+  sourceSettings.flatMap(({ name, value: sourceValue }) => {
+    if (targetSettings.some((setting) => setting.name === name)) return [];
+    const value = derive?.({ name, value: sourceValue });
     return value && PLAIN_WORD.test(value) ? { name, value } : [];
   });
 
-/** Replaces the host-specific launch options in the variable `holder` of `text` by those of the file `own`. */
-const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRules): string | null => {
-  const isOwn = (one: LaunchArgument) => one.option !== null && rules.isOwn(asSetting(one));
-  const all = parseLaunchArguments(listValue(text, holder));
-  const targetOptions = parseLaunchOptions(listValue(own, holder)).filter(isOwn);
+/** Replaces the host-specific launch options in the `variable` of `text` by those of the file `target`. */
+const withTargetOptions = (
+  text: string,
+  target: string,
+  variable: string,
+  rules: CopyRules,
+): string | null => {
+  const isHostOption = (argument: LaunchArgument) =>
+    argument.option !== null && rules.isOwn(asSetting(argument));
+  const all = parseLaunchArguments(listValue(text, variable));
+  const targetOptions = parseLaunchOptions(listValue(target, variable)).filter(isHostOption);
   const derived = deriveMissingSettings(
-    all.filter(isOwn).map(asSetting),
+    all.filter(isHostOption).map(asSetting),
     targetOptions.map(asSetting),
     rules,
   );
@@ -173,30 +181,32 @@ const withOwnOptions = (text: string, own: string, holder: string, rules: CopyRu
     ...targetOptions,
     ...derived.flatMap(({ name, value }) => parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`)),
   ];
-  if (joinArguments(all.filter(isOwn)) === joinArguments(kept)) return text;
+  if (joinArguments(all.filter(isHostOption)) === joinArguments(kept)) return text;
   // Weaver reads options only before the first peer.
   return hasSpecialCharacters(joinArguments(kept))
     ? null
-    : withArguments(text, replaceMatching(all, isOwn, kept, 0), holder);
+    : withArguments(text, replaceMatching(all, isHostOption, kept, 0), variable);
 };
 
 /**
- * Returns the text of the environment file `source`, adapted for the host whose current file is `own`: that host
+ * Returns the text of the environment file `source`, adapted for the host whose current file is `target`: that host
  * keeps its host-specific settings. Returns null if the result can't be written safely.
  */
-export const copyEnvironmentFile = (source: string, own: string, rules = usualRules): string | null => {
-  const theirs = findHostSpecificLines(source, rules);
-  const ours = findHostSpecificLines(own, rules);
+export const copyEnvironmentFile = (source: string, target: string, rules = usualRules): string | null => {
+  const inSource = findHostSpecificLines(source, rules);
+  const inTarget = findHostSpecificLines(target, rules);
   const kept = [
-    ...ours.lines.filter(ours.isOwnLine),
-    ...deriveMissingSettings(theirs.own, ours.own, rules).map(({ name, value }) => `${name}=${value}\n`),
+    ...inTarget.lines.filter(inTarget.isHostSpecificLine),
+    ...deriveMissingSettings(inSource.settings, inTarget.settings, rules).map(
+      ({ name, value }) => `${name}=${value}\n`,
+    ),
   ];
-  const lines = replaceMatching(theirs.lines, theirs.isOwnLine, kept, theirs.lines.length);
+  const lines = replaceMatching(inSource.lines, inSource.isHostSpecificLine, kept, inSource.lines.length);
   const terminated = lines.map((line, at) =>
     line.endsWith('\n') || at === lines.length - 1 ? line : `${line}\n`,
   );
   let text: string | null = terminated.join('');
-  for (const holder of rules.holders) if (text) text = withOwnOptions(text, own, holder, rules);
+  for (const variable of rules.holders) if (text) text = withTargetOptions(text, target, variable, rules);
   return text;
 };
 

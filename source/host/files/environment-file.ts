@@ -88,7 +88,7 @@ export const whyListNotEditable = (text: string, variable = 'PEERS'): string | n
   const lists = parseEnvironmentFile(text).entries.filter(({ name }) => name === variable);
   if (/\r(?!\n)/.test(text)) return 'has carriage returns inside its lines';
   if (lists.length > 1) return `sets ${variable} more than once`;
-  // After an open quote, a new line would be part of the value.
+  // A test assignment is appended. If it is not parsed as one, an open quote or a backslash has swallowed it.
   const last = parseEnvironmentFile(`${text.replace(/\n$/, '')}\nLAST=1\n`).entries.at(-1);
   if (lists.length === 0 && last?.name !== 'LAST') return 'ends inside a quotation or after a \\';
   if (lists[0]?.value.includes('#')) return `has a comment in the value of ${variable}`;

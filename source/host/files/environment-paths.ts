@@ -33,7 +33,7 @@ type ReadFile = { readonly path: string; readonly optional: boolean };
  */
 export const parseEnvironmentPaths = (text: string, unit: string, hostname: string): readonly ReadFile[] => {
   const meaning = specifiers(unit, hostname);
-  let files: readonly ReadFile[] = [];
+  let files: ReadFile[] = [];
   let section = '';
   for (const part of redactUnit(text)) {
     section = /^\s*\[(.*)\]\s*$/.exec(part.text)?.[1] ?? section;
@@ -45,7 +45,8 @@ export const parseEnvironmentPaths = (text: string, unit: string, hostname: stri
     const path = value
       .replace(/^-/, '')
       .replace(/%(.)/g, (specifier, letter: string) => meaning[letter] ?? specifier);
-    files = value === '' ? [] : [...files, { path, optional: value.startsWith('-') }];
+    if (value === '') files = [];
+    else files.push({ path, optional: value.startsWith('-') });
   }
   return files.filter(({ path }) => path.startsWith('/'));
 };

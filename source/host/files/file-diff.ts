@@ -58,9 +58,9 @@ export type FileDiff = {
 export type WrittenFile = { readonly text: Secret; readonly diff: FileDiff };
 
 /** Longer lines are cut, and count as hidden. */
-const maxLine = 2_000;
+const MAX_LINE_LENGTH = 2_000;
 
-const visible = (text: string): string => clean(text.replaceAll('\t', ' '), maxLine);
+const visible = (text: string): string => clean(text.replaceAll('\t', ' '), MAX_LINE_LENGTH);
 
 const isShownInFull = ({ text, shown, isProse = false }: FilePart): boolean =>
   (isProse || text === shown) &&
@@ -93,7 +93,7 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
   const added = changes.flatMap(({ sign, part }) => (sign === '+ ' && part?.sets != null ? [part] : []));
   const hidden = added.filter((part) => !isShownInFull(part));
   const runs = added.filter(runsOtherProgram);
-  const names = (some: readonly FilePart[]) => [...new Set(some.map(({ sets }) => clean(sets ?? '', 80)))];
+  const names = (parts: readonly FilePart[]) => [...new Set(parts.map(({ sets }) => clean(sets ?? '', 80)))];
   const linesOfChanges = changes.map(({ sign, part }) => {
     if (sign === '  ') return [];
     const shown = part?.shown ?? '';
@@ -109,9 +109,10 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
     file.findLast(({ sets }) => sets === part.sets) === part;
   const peerLists = changes.flatMap(({ sign, part }, at) => {
     const next = changes[at + 1];
+    // An edited assignment shows as a removed part that is directly followed by an added one.
     if (sign !== '- ' || next?.sign !== '+ ' || !part || !next.part) return [];
-    const change =
-      takesEffect(part, before) && takesEffect(next.part, after) && peerListChange(part, next.part);
+    if (!takesEffect(part, before) || !takesEffect(next.part, after)) return [];
+    const change = peerListChange(part, next.part);
     return change ? { ...change, first: countLines(0, at), count: countLines(at, at + 2) } : [];
   });
   return {

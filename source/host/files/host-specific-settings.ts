@@ -37,9 +37,9 @@ export const isHostSpecific = (setting: Setting): boolean =>
 export const asSetting = ({ option, value }: LaunchArgument): Setting => ({ name: `--${option}`, value });
 
 /** Returns the launch options in the value of a variable such as PEERS as written, without the host-specific ones. */
-export const sharedOptions = (list: string, isOwn: HostSpecificTest = isHostSpecific): string => {
+export const sharedOptions = (list: string, isSpecificToHost: HostSpecificTest = isHostSpecific): string => {
   // Most lists have only peers, and may have hundreds. They need no parsing.
   const hasOptions = /(?:^|[\s"'])-/.test(list);
   if (!hasOptions) return '';
-  return joinArguments(parseLaunchOptions(list).filter((option) => !isOwn(asSetting(option))));
+  return joinArguments(parseLaunchOptions(list).filter((option) => !isSpecificToHost(asSetting(option))));
 };

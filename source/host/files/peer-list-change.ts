@@ -17,13 +17,13 @@ export type PeerListChange = {
 export const peerListChange = (before: FilePart, after: FilePart): PeerListChange | null => {
   const { launchArguments: oldList, sets: variable } = before;
   const { launchArguments: newList } = after;
-  if (oldList === undefined || newList === undefined || variable === null || variable !== after.sets)
-    return null;
+  if (oldList === undefined || newList === undefined) return null;
+  if (variable === null || variable !== after.sets) return null;
   const optionsOf = (list: string) => joinArguments(parseLaunchOptions(list));
   if (optionsOf(oldList) !== optionsOf(newList) || hasUnknownOption(oldList)) return null;
   const oldPeers = new Set(parsePeers(oldList));
   const newPeers = new Set(parsePeers(newList));
-  // A word that is no peer may be a secret, and so may all after it.
+  // A word that is not a peer may be a secret, and so may all after it.
   if (![...oldPeers, ...newPeers].every(isPeer)) return null;
   const removed = [...oldPeers].filter((peer) => !newPeers.has(peer));
   const added = [...newPeers].filter((peer) => !oldPeers.has(peer));

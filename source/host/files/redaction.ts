@@ -107,7 +107,7 @@ export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file =
   if (/^--/.test(name))
     return isShownOption(name) || isCommonName(name) ? name : 'an option with a hidden name';
   if (PART_OF_UNIT.test(name) || isHarmlessName(name.replace(/^\$|^options in /, ''), passed)) return name;
-  const entry = parseEnvironmentFile(file).entries.findLast((one) => one.name === name);
+  const entry = parseEnvironmentFile(file).entries.findLast((assignment) => assignment.name === name);
   return entry ? variableInLine(entry.firstLine) : UNNAMED;
 };
 
@@ -136,9 +136,10 @@ export const keepWhileHarmless = (
 /** Redacts the arguments of `weave launch`. A password is exactly one word, so the words after it are still shown. */
 export const redactArguments = (all: readonly Word[]): ShownWords => {
   const words: string[] = [];
+  // The loop shares this iterator with `rest.next()`, which consumes the value of an option.
   const rest = all.values();
   for (const { text, written } of rest) {
-    const [, option, attached] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+    const [, option, inlineValue] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
     if (option === undefined) {
       if (!isPeer(text)) return cutAfter(words);
       words.push(written);
@@ -146,8 +147,8 @@ export const redactArguments = (all: readonly Word[]): ShownWords => {
     }
     const takesValue = OPTIONS_WITH_VALUE.has(option.replace(/^--?/, ''));
     if (!takesValue && !isShownOption(option)) return cutAfter(words);
-    const next = takesValue && attached === undefined ? rest.next().value : undefined;
-    const value = attached ?? next?.text ?? '';
+    const next = takesValue && inlineValue === undefined ? rest.next().value : undefined;
+    const value = inlineValue ?? next?.text ?? '';
     const isHarmless = isShownOption(option)
       ? hasExpectedFormat(option, value) && !/^-./.test(value)
       : value === '' || referencedVariable(value) !== undefined;

@@ -4,6 +4,10 @@ export type FileLocation = { readonly path: string; readonly line: number };
 
 /** `KEY=VALUE` of a unit, a drop-in, or a script that the unit runs. */
 export type Directive = FileLocation & {
+  /**
+   * A key of systemd, or one that the probe makes up for a script that the unit runs: `Script` for a command in it, and
+   * `ScriptSets` for a line that may set the arguments of `weave launch`.
+   */
   readonly key: string;
   readonly value: string;
   /**
@@ -57,10 +61,11 @@ export const parseDirectives = (text: string, path: string): readonly Directive[
  * Returns the directives that take effect. As in systemd, an empty value resets the earlier directives with its key.
  */
 export const effectiveDirectives = (all: readonly Directive[]): readonly Directive[] =>
-  all.filter(
-    ({ key }, at) =>
-      key === 'ScriptSets' || !all.slice(at).some((one) => one.key === key && one.value === ''),
-  );
+  all.filter(({ key }, at) => {
+    if (key === 'ScriptSets') return true;
+    const isReset = all.slice(at).some((later) => later.key === key && later.value === '');
+    return !isReset;
+  });
 
 const QUOTED = String.raw`"(?:\\.|[^"\\])*"|'[^']*'`;
 const UNIT_WORD = new RegExp(String.raw`(?:${QUOTED}|\\.|\S)+`, 'g');

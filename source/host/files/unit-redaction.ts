@@ -184,14 +184,16 @@ const findPassedVariables = (text: string): PassedVariables => {
   // The word after an unknown option may be its value.
   const isSwitchUnknown = (at: number) =>
     Boolean(all[at]?.option) && all[at]?.value === '' && !isShownOption(`--${all[at]?.option}`);
-  const used = (isWanted: (option: string | null) => boolean) =>
+  const variablesUsedAs = (isWanted: (option: string | null) => boolean) =>
     all.flatMap(({ option, value }, at) => {
       const name = referencedVariable(value);
-      return name && !namesSecret(name) && !isSwitchUnknown(at - 1) && isWanted(option) ? name : [];
+      if (!name || namesSecret(name)) return [];
+      if (isSwitchUnknown(at - 1)) return [];
+      return isWanted(option) ? name : [];
     });
   return {
-    holders: [...USUAL_VARIABLES.holders, ...used((option) => option === null)],
-    values: used((option) => isShownOption(`--${option}`)),
+    holders: [...USUAL_VARIABLES.holders, ...variablesUsedAs((option) => option === null)],
+    values: variablesUsedAs((option) => isShownOption(`--${option}`)),
     names: referencedVariables(directives),
   };
 };
@@ -205,6 +207,7 @@ export const redactUnit = (text: string): readonly FilePart[] => {
   const lines = text === '' ? [] : text.replace(/(?:\r\n|\n\r|[\r\n])$/, '').split(/\r\n|\n\r|[\r\n]/);
   for (const line of lines) {
     pendingLines.push(line);
+    // An odd number of backslashes at its end continues a line. A comment within a continued line doesn't end it.
     const isContinued = isComment(line) ? pendingLines.length > 1 : /(?<!\\)(?:\\\\)*\\$/.test(line);
     if (isContinued) continue;
     parts.push(unitPart(pendingLines, passed));

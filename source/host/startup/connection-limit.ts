@@ -10,7 +10,7 @@ const defaultLimit = (version: string | null): number => {
   return 200;
 };
 
-/** Returns how many links a weave of this version takes, given the value of its `--conn-limit`. 0 means no limit. */
+/** Returns how many links weave accepts, given the value of `--conn-limit`; infinity for `--conn-limit 0`. */
 export const connectionLimit = (option: string | null, version: string | null): number => {
   if (option !== null) return Number(option) || Number.POSITIVE_INFINITY;
   return defaultLimit(version);

@@ -60,9 +60,10 @@ export const reconstructLaunch = (
     if (option === null) continue;
     // The host prints `-` for an empty argument.
     const value = written === '-' ? '' : written;
-    const usual = option === 'nickname' ? hostname : BY_SCRIPT[option];
+    const scriptDefault = option === 'nickname' ? hostname : BY_SCRIPT[option];
     const isFromScript = at <= lastOfScript;
-    if (usual === value || (isFromScript && usual === null)) continue;
+    const isChosenByScript = isFromScript && scriptDefault === null;
+    if (scriptDefault === value || isChosenByScript) continue;
     const name = isFromScript ? FROM_VARIABLE[option] : undefined;
     if (name === undefined) options.push({ option, value });
     else variables[name] = value || '1';

@@ -13,7 +13,8 @@ export type NamedHost = { readonly facts: HostFacts; readonly names: readonly st
 /** Replaces each name or address of `from` in a text by the corresponding one of `to`. */
 const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string =>
   text.replace(/\d+(?:\.\d+){3}|[A-Za-z0-9][A-Za-z0-9-]*/g, (word) => {
-    const at = word === 'weave' ? -1 : from.names.indexOf(word);
+    if (word === 'weave') return word;
+    const at = from.names.indexOf(word);
     return to.names[at] || word;
   });
 
@@ -25,16 +26,16 @@ export const copyRules = (
   from: NamedHost,
   to: NamedHost,
   others: readonly NamedHost[],
-  isOwn: HostSpecificTest,
+  isHostSpecific: HostSpecificTest,
 ): CopyRules => ({
   holders: [...new Set([...analyzeStartup(from.facts).holders, from.facts.file.variable])],
-  isOwn,
+  isOwn: isHostSpecific,
   derive: ({ name, value }) => {
     const isPattern = others.every(
-      (one) => settingsOfHost(one.facts).get(name) === replaceHostNames(value, from, one),
+      (other) => settingsOfHost(other.facts).get(name) === replaceHostNames(value, from, other),
     );
-    const own = replaceHostNames(value, from, to);
-    return isPattern && own !== value ? own : null;
+    const derived = replaceHostNames(value, from, to);
+    return isPattern && derived !== value ? derived : null;
   },
 });
 
@@ -83,7 +84,9 @@ export const copyUnitText = (
   const all = settingsInUnit(from).filter(({ directive }) => directive.path === path);
   const targetValues = new Map(settingsInUnit(to).map(({ name, value }) => [name, value]));
   const values = new Map(
-    all.filter(rules.isOwn).map((one) => [one, targetValues.get(one.name) ?? rules.derive?.(one) ?? null]),
+    all
+      .filter(rules.isOwn)
+      .map((setting) => [setting, targetValues.get(setting.name) ?? rules.derive?.(setting) ?? null]),
   );
   const byDirective = Map.groupBy(all, ({ directive }) => directive);
   const edits = [...byDirective].flatMap(([directive, settings]) =>
@@ -92,8 +95,12 @@ export const copyUnitText = (
   return applyEdits(text, edits);
 };
 
-const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean =>
-  (span !== null && !name.endsWith(' launch')) || key === 'EnvironmentFile';
+/** Whether a setting reaches weave: an environment file, a variable, or an argument of `weave launch`. */
+const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean => {
+  if (key === 'EnvironmentFile') return true;
+  const isWholeDirective = span === null;
+  return !isWholeDirective && !name.endsWith(' launch');
+};
 
 /**
  * Whether two hosts have the same unit and drop-ins, apart from the peers and host-specific settings; false if
@@ -102,12 +109,12 @@ const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean
 export const haveSameUnit = (
   a: HostFacts,
   b: HostFacts,
-  isOwn: HostSpecificTest,
+  isHostSpecific: HostSpecificTest,
   part: 'all' | 'launch',
 ): boolean => {
   const textOf = (facts: HostFacts) =>
     settingsInUnit(facts)
-      .filter((one) => !isOwn(one) && (part === 'all' || isAboutLaunch(one)))
+      .filter((setting) => !isHostSpecific(setting) && (part === 'all' || isAboutLaunch(setting)))
       .map(({ name, value }: Setting) => `${name} ${value}`)
       .join('\n');
   return a.unitFile.content !== null && b.unitFile.content !== null && textOf(a) === textOf(b);

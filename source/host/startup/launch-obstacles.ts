@@ -36,7 +36,7 @@ export const runningOptions = memoize((facts: HostFacts): OptionLookup => {
   const all = parseLaunchOptions(facts.setup?.containerArguments ?? '');
   return all.length === 0
     ? nextOptions(facts)
-    : (option) => all.findLast((one) => one.option === option)?.value ?? null;
+    : (option) => all.findLast((given) => given.option === option)?.value ?? null;
 });
 
 /** A port that the router opens, such as `6783/tcp`, and what for. An empty `host` stands for all addresses. */
@@ -76,11 +76,11 @@ export const listeners = (option: OptionLookup): readonly Listener[] => {
 
 /** Returns the reason if two of weave's own listeners need the same port. */
 const whyPortsCollide = (all: readonly Listener[]): string | undefined => {
-  for (const [index, one] of all.entries()) {
+  for (const [index, listener] of all.entries()) {
     const collides = ({ port, host }: Listener) =>
-      port === one.port && (host === one.host || !host || !one.host);
+      port === listener.port && (host === listener.host || !host || !listener.host);
     const other = all.slice(index + 1).find(collides);
-    if (other) return `it would need port ${one.port} both for ${one.use} and for ${other.use}`;
+    if (other) return `it would need port ${listener.port} both for ${listener.use} and for ${other.use}`;
   }
   return undefined;
 };
@@ -140,9 +140,12 @@ const whyLaunchFails = memoize((given: HostFacts): string | undefined => {
   // Other releases, and a site's own script, may take other options.
   const isKnownRelease =
     isVersion(version) && !isOlderVersion(version, '2.8') && !isOlderVersion(NEWEST_VERSION, version);
-  const dockerArgs = launchVariable(facts, 'WEAVE_DOCKER_ARGS') ?? REDACTED;
-  const whyArgs = isKnownRelease && next && dockerArgs !== REDACTED && whyContainerArgsFail(dockerArgs);
-  if (whyArgs) return `WEAVE_DOCKER_ARGS ${whyArgs}`;
+  const dockerArgs = launchVariable(facts, 'WEAVE_DOCKER_ARGS');
+  const hasReadableDockerArgs = dockerArgs !== null && dockerArgs !== REDACTED;
+  if (isKnownRelease && next && hasReadableDockerArgs) {
+    const whyArgs = whyContainerArgsFail(dockerArgs);
+    if (whyArgs) return `WEAVE_DOCKER_ARGS ${whyArgs}`;
+  }
   const options = isKnownRelease && next?.hasAllOptions ? next.options : [];
   return (
     options.map(({ option, value }) => whyOptionInvalid(option, value)).find(Boolean) ??

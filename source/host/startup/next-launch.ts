@@ -56,8 +56,8 @@ const optionsWithUnsetVariables = (launch: WeaveCall, variables: Startup['variab
 /** Works out what weave gets at its next start on a host; null if its unit is missing, unreadable or not understood. */
 export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
   const { launch, list, files, variables, holders, options, peers, directives } = analyzeStartup(facts);
-  if (!facts.setup?.directives || launch === null || list.kind === 'unclear' || list.kind === 'no-unit')
-    return null;
+  if (!facts.setup?.directives || launch === null) return null;
+  if (list.kind === 'unclear' || list.kind === 'no-unit') return null;
   if (files.some(({ state }) => state === 'unreadable')) return null;
   // A script without a version may be the site's own wrapper.
   const isOriginalScript = facts.scriptVersion.known;
@@ -81,8 +81,8 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
   });
   const words = [...(peers ?? []), ...fromLine.map(({ option }) => option)];
   const hasComputedWord = words.some((word) => /[$`(]/.test(word));
-  const areHoldersKnown = getsUnitVariables || holders.every((name) => variables.has(name));
-  const hasAllOptions = isOriginalScript && areHoldersKnown && !hasComputedWord;
+  const areArgumentVariablesKnown = getsUnitVariables || holders.every((name) => variables.has(name));
+  const hasAllOptions = isOriginalScript && areArgumentVariablesKnown && !hasComputedWord;
   return {
     options: [...fromVariables, ...fromLine],
     hasAllOptions,

@@ -35,7 +35,7 @@ const PROXY_DEFAULTS = [BY_SCRIPT.H, 'tcp://0.0.0.0:12375'];
  * Returns the value of an option that counts: undefined if it is not given or switched off, null if it is not known.
  */
 const effectiveValue = (all: readonly GivenOption[], option: string): string | null | undefined => {
-  const values = all.filter((one) => one.option === option).map(({ value }) => value);
+  const values = all.filter((given) => given.option === option).map(({ value }) => value);
   if (option === 'H' && values.length > 0) return values.includes(null) ? null : values.toSorted().join(' ');
   const value = values.at(-1);
   if (typeof value !== 'string' || OPTIONS_WITH_VALUE.has(option)) return value;
@@ -116,8 +116,9 @@ const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetti
   const key = 'WEAVE_DEBUG';
   const isOn = facts.setup?.isDebugging === true;
   const willBeOn = launchVariable(facts, key) !== null;
-  if (isOn === willBeOn || !next.hasAllVariables || (isOn && launchVariable(facts, 'WEAVE_DOCKER_ARGS')))
-    return [];
+  if (isOn === willBeOn || !next.hasAllVariables) return [];
+  const mayComeFromDockerArgs = isOn && launchVariable(facts, 'WEAVE_DOCKER_ARGS') !== null;
+  if (mayComeFromDockerArgs) return [];
   return [{ key, name: key, running: isOn ? SET : UNSET, next: willBeOn ? SET : UNSET }];
 };
 

@@ -65,7 +65,9 @@ const readFile = (fields: ProbeFields, name: string, kind = 'environment'): File
   const whole = digest === null ? null : fields.content('file-content');
   const content =
     whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
-  const lines = resolvedPath === undefined || content !== null ? fields.all('environment') : [];
+  // For a change, a file whose exact bytes are not known counts as unreadable.
+  const lacksExactContent = resolvedPath !== undefined && content === null;
+  const lines = lacksExactContent ? [] : fields.all('environment');
   const isThere = kind === 'unit' ? content !== null : lines.length > 0;
   const stateIfNotThere = fields.why('environment') === 'missing' ? 'missing' : 'unreadable';
   const hidden = parseDigests(fields.all('environment-secret'));
@@ -96,8 +98,8 @@ const readFile = (fields: ProbeFields, name: string, kind = 'environment'): File
 /** Parses the unit's directives from the probe's output, each with its file and line number. */
 const readDirectives = (lines: readonly string[]): readonly Directive[] =>
   sections(lines, 'unit-source')
-    .flatMap(({ heading, lines: own }) =>
-      new ProbeFields(own).all('unit-line').flatMap((text) => {
+    .flatMap(({ heading, lines: sectionLines }) =>
+      new ProbeFields(sectionLines).all('unit-line').flatMap((text) => {
         const [, line, key, value = ''] = /^(\d{1,6}) (\w{1,40})=(.*)$/s.exec(text) ?? [];
         return key
           ? { path: clean(heading, 300), line: Number(line), key, value: clean(value, MOST_CHARACTERS) }
@@ -117,9 +119,9 @@ export const readSetup = (
   fields: ProbeFields,
   expected: string,
 ): Pick<HostFacts, 'file' | 'setup'> => {
-  const all = sections(lines, 'file').map(({ heading, lines: own }) => {
+  const all = sections(lines, 'file').map(({ heading, lines: sectionLines }) => {
     const [kind, name] = splitFirstWord(heading);
-    return { kind, file: readFile(new ProbeFields(own), name, kind) };
+    return { kind, file: readFile(new ProbeFields(sectionLines), name, kind) };
   });
   if (all.length === 0) return { file: readFile(fields, expected) };
   const filesOfKind = (wanted: string) => all.flatMap(({ kind, file }) => (kind === wanted ? file : []));
@@ -132,7 +134,7 @@ export const readSetup = (
   const file =
     files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new ProbeFields([]), expected);
   const setup: Setup = {
-    platform: PLATFORMS.find((one) => fields.all('platform').includes(one)) ?? null,
+    platform: PLATFORMS.find((platform) => fields.all('platform').includes(platform)) ?? null,
     root,
     unit: text('unit-name'),
     script: text('script-path'),
@@ -146,7 +148,7 @@ export const readSetup = (
       .all('unit')
       .flatMap((line) => /^DropInPaths=(.+)/.exec(clean(line, 4_000))?.[1]?.split(' ') ?? []),
     isFileConfigured: configured !== '',
-    otherFiles: files.filter((one) => one !== file),
+    otherFiles: files.filter((other) => other !== file),
     runningArguments: clean(fields.first('running-arguments') ?? '', MOST_CHARACTERS) || null,
     containerArguments: clean(fields.first('container-arguments') ?? '', MOST_CHARACTERS) || undefined,
     isDebugging: parseYesNo(fields.first('container-debug')) ?? undefined,
@@ -201,6 +203,6 @@ export const selectListFile = (facts: HostFacts): HostFacts => {
     obstacle: chosen.content && whyListNotEditable(chosen.content.reveal(), variable),
   };
   if (!setup) return { ...facts, file };
-  const otherFiles = environmentFiles(facts).filter((one) => one !== chosen);
+  const otherFiles = environmentFiles(facts).filter((other) => other !== chosen);
   return { ...facts, file, setup: { ...setup, otherFiles } };
 };

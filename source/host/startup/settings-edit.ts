@@ -17,13 +17,16 @@ export type SettingsEdit = (facts: HostFacts, file: FileState) => string | null;
 export type Assignments = ReadonlyMap<string, string | null>;
 
 const assignmentsOf = (text: string, name: string) =>
-  parseEnvironmentFile(text).entries.filter((one) => one.name === name);
+  parseEnvironmentFile(text).entries.filter((entry) => entry.name === name);
 
-/** Returns the text of a file with one variable set or removed. One that no file sets is added to the main file only. */
+/**
+ * Returns the text of a file with one variable set or removed.
+ * One that no file sets is added to the main file only.
+ */
 const assign = (facts: HostFacts, file: FileState, text: string, name: string, value: string | null) => {
   if (value === null) return withoutVariable(text, name);
-  const own = assignmentsOf(text, name).at(-1);
-  if (own) return own.value === value ? text : withVariable(text, name, value);
+  const existing = assignmentsOf(text, name).at(-1);
+  if (existing) return existing.value === value ? text : withVariable(text, name, value);
   const isElsewhere = analyzeStartup(facts).files.some(
     ({ content }) => assignmentsOf(content?.reveal() ?? '', name).length > 0,
   );
@@ -57,8 +60,8 @@ export const assignPassword =
     const variable = passwordOptionVariable(facts) ?? 'WEAVE_PASSWORD';
     const setVariable = assignVariables(new Map([[variable, password?.reveal() ?? null]]));
     let text = setVariable(facts, file);
-    for (const holder of analyzeStartup(facts).holders)
-      if (text) text = withLaunchOption(text, holder, 'password', null);
+    for (const launchVariable of analyzeStartup(facts).holders)
+      if (text) text = withLaunchOption(text, launchVariable, 'password', null);
     return text;
   };
 

@@ -78,7 +78,7 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
   const apiSetting = analyzeStartup(facts).variables.get(API);
   const path = (apiSetting?.file ?? apiSetting?.place ?? facts.file).path;
   const place = source ? `${path} on ${source.hostname}, which is copied` : path;
-  if (source && dockers.some((one) => isTooNew(api, one)))
+  if (source && dockers.some((candidate) => isTooNew(api, candidate)))
     return (
       `The files are copied from ${source.hostname}, and no API version suits both Dockers. ` +
       'Update the older Docker first.'
@@ -115,10 +115,9 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
   // The oldest releases of weave speak API 1.18.
   if (accepts('1.18')) return null;
   const weave = nextVersion(facts);
-  if (
-    !isVersion(weave) ||
-    (facts.file.state === 'unreadable' && !isOlderVersion(weave, NEWER_API_SINCE) && !accepts(DEFAULT_API))
-  )
+  const dependsOnUnreadableFile = (release: string) =>
+    facts.file.state === 'unreadable' && !isOlderVersion(release, NEWER_API_SINCE) && !accepts(DEFAULT_API);
+  if (!isVersion(weave) || dependsOnUnreadableFile(weave))
     return possibleObstacle(
       (on) => msg`Whether weave starts with Docker ${version} on ${on} is not known.`,
       `It must speak API ${oldestApi}.`,
@@ -143,13 +142,13 @@ const apiSettingOf = (facts: HostFacts): string => `${launchVariable(facts, API)
 /**
  * Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none.
  */
-export const copiedApiObstacle = (own: HostFacts, source: HostFacts): Obstacle | null => {
-  if (apiSettingOf(own) === apiSettingOf(source)) return null;
-  const obstacle = dockerObstacle(withCopiedFiles(own, source), source);
-  const isOld =
+export const copiedApiObstacle = (target: HostFacts, source: HostFacts): Obstacle | null => {
+  if (apiSettingOf(target) === apiSettingOf(source)) return null;
+  const obstacle = dockerObstacle(withCopiedFiles(target, source), source);
+  const existsAlready =
     obstacle?.weight === 'fatal' &&
-    messageKey(obstacle.because('')) === messageKey(dockerObstacle(own)?.because(''));
-  return isOld ? null : obstacle;
+    messageKey(obstacle.because('')) === messageKey(dockerObstacle(target)?.because(''));
+  return existsAlready ? null : obstacle;
 };
 
 /**
@@ -224,10 +223,10 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
  * update packages. Returns null if none of `versions` is a release number.
  */
 export const dockerUpgradeWarning = (versions: readonly string[]): string | null => {
-  const known = versions.filter(isVersion);
-  const old = known.find((version) => isOlderVersion(version, NEWER_API_SINCE));
+  const releases = versions.filter(isVersion);
+  const old = releases.find((version) => isOlderVersion(version, NEWER_API_SINCE));
   if (old !== undefined) return `Careful with updates: weave ${old} won't start on Docker 25 or later.`;
-  return known.length === 0
+  return releases.length === 0
     ? null
     : 'Careful with updates: on Docker 29 or later weave may need DOCKER_API_VERSION.';
 };
@@ -290,18 +289,18 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], { readonly what: string; readonly
  * Flaws that would isolate the peer come first.
  */
 export const fileObstacle = (facts: HostFacts): Obstacle | null => {
-  const list = facts.file.variable;
+  const listVariable = facts.file.variable;
   const flaws = [...new Set([facts.file, ...analyzeStartup(facts).files])].flatMap((file) =>
     file.flaws
       .filter(({ kind }) => kind !== 'continued-comment' || (facts.start.systemd ?? 0) < COMMENTS_END_SINCE)
       .map((flaw) => ({
         ...flaw,
         path: file.path,
-        lost: describeHiddenNames(flaw.variable) || (file === facts.file ? list : 'its settings'),
+        lost: describeHiddenNames(flaw.variable) || (file === facts.file ? listVariable : 'its settings'),
       })),
   );
   const isolatesPeer = ({ lost }: { readonly lost: string }) =>
-    [list, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lost);
+    [listVariable, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lost);
   const flaw = flaws.find(isolatesPeer) ?? flaws[0];
   if (flaw === undefined) return null;
   const { what, remedy } = FLAWS[flaw.kind];
@@ -311,10 +310,10 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
     return {
       because: (on) => msg`${describe(on)} of ${flaw.lost}.`,
       remedy: isPassword ? msg`${remedy} That changes the password, so do it on all hosts.` : remedy,
-      weight: flaw.lost === list ? 'fatal' : 'doubt',
+      weight: flaw.lost === listVariable ? 'fatal' : 'doubt',
     };
   }
-  const result = flaw.lost === list ? ', as a cluster of its own' : '';
+  const result = flaw.lost === listVariable ? ', as a cluster of its own' : '';
   return {
     because: (on) => msg`${describe(on)}. Weave would start without ${flaw.lost}${result}.`,
     remedy,
@@ -326,12 +325,15 @@ export const fileObstacle = (facts: HostFacts): Obstacle | null => {
  * Returns the facts of a host as they will be with a copy of another host's unit and files.
  * A copy has no byte order mark.
  */
-export const withCopiedFiles = (own: HostFacts, { file, start, setup, unitFile }: HostFacts): HostFacts => ({
-  ...own,
+export const withCopiedFiles = (
+  target: HostFacts,
+  { file, start, setup, unitFile }: HostFacts,
+): HostFacts => ({
+  ...target,
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
   setup,
   unitFile,
-  start: { ...own.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
+  start: { ...target.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
 });
 
 /** Returns an obstacle if the weave script is missing on the host. */

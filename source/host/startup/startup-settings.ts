@@ -157,27 +157,30 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
     if (namesItsHost) return areAllDistinct(values, 1);
     return areAllDistinct(values, name === SUBNET ? 2 : 3);
   };
-  const isOwn: HostSpecificTest = ({ name, value }) => {
-    if (ALWAYS_SHARED.test(name) || (name.startsWith('--') && /[$%]/.test(value))) return false;
+  const isSpecificToHost: HostSpecificTest = ({ name, value }) => {
+    if (ALWAYS_SHARED.test(name)) return false;
+    const isOptionWithPlaceholder = name.startsWith('--') && /[$%]/.test(value);
+    if (isOptionWithPlaceholder) return false;
     if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
     if (isListenAddressSetting(name)) return false;
     const usedBy = hosts[0] && findVariableUse(hosts[0], name);
-    if (usedBy !== undefined && (usedBy !== EXPOSE || !value.startsWith('net:')))
-      return isOwn({ name: usedBy, value });
+    const exposesSubnet = usedBy === EXPOSE && value.startsWith('net:');
+    // A variable is judged like the option or command that uses it.
+    if (usedBy !== undefined && !exposesSubnet) return isSpecificToHost({ name: usedBy, value });
     if (!verdicts.has(name)) verdicts.set(name, differsOnEveryHost(name));
     return verdicts.get(name) === true;
   };
-  return isOwn;
+  return isSpecificToHost;
 };
 
 /** Returns the host-specific settings of a host: those whose values no other host may have. */
 export const hostSpecificSettings = (
   facts: HostFacts,
-  isOwn: HostSpecificTest = isHostSpecific,
+  isSpecificToHost: HostSpecificTest = isHostSpecific,
 ): readonly Setting[] =>
   [...settingsOfHost(facts)]
     .map(([name, value]) => ({ name, value }))
-    .filter((one) => one.value !== '' && isOwn(one));
+    .filter((setting) => setting.value !== '' && isSpecificToHost(setting));
 
 type Facts = HostFacts | null | undefined;
 

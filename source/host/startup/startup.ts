@@ -194,16 +194,16 @@ const whyUnclear = (
 ): Extract<ListSource, { kind: 'unclear' }> | null => {
   const unclear = (place: FileLocation, why: string) => ({ kind: 'unclear', place, why }) as const;
   const [launch, second] = findWeaveCalls(directives, 'launch');
-  const sets = directives.find(({ key }) => key === 'ScriptSets');
+  const scriptAssignment = directives.find(({ key }) => key === 'ScriptSets');
   const main = directives.find(({ key }) => key === 'ExecStart') ?? { path, line: 1 };
   if (!launch) return unclear(main, "doesn't run weave launch");
   if (second) return unclear(second.directive, 'runs weave launch a second time');
-  if (sets) return unclear(sets, 'may set the arguments of weave launch in a script');
-  const hasOwnList =
-    launch.directive.key === 'Script' && all.some((one) => one.option === null && !one.holder);
+  if (scriptAssignment) return unclear(scriptAssignment, 'may set the arguments of weave launch in a script');
+  const hasListInScript =
+    launch.directive.key === 'Script' && all.some((argument) => argument.option === null && !argument.holder);
   const computed = all.filter(isComputed).some(({ holder }) => holder !== DEFAULT_VARIABLE);
   if (computed) return unclear(launch.directive, 'computes the arguments of weave launch');
-  return hasOwnList ? unclear(launch.directive, 'has the list of peers in a script') : null;
+  return hasListInScript ? unclear(launch.directive, 'has the list of peers in a script') : null;
 };
 
 /** Returns the one variable that holds all peers, or would hold them; undefined if there is none. */
@@ -255,9 +255,9 @@ const detectUnitMode = (directives: readonly Directive[], launch: WeaveCall | nu
   const waits = main.some((words) =>
     words.some(({ text }) => /^(?:attach|logs|wait)$|(?:sleep|tail)$/.test(text)),
   );
-  const isMain =
+  const isLaunchMainProcess =
     launch?.directive.key === 'Script' ? !last('ExecStartPre') : launch?.directive.key === 'ExecStart';
-  return isMain && !waits ? 'ended' : 'attached';
+  return isLaunchMainProcess && !waits ? 'ended' : 'attached';
 };
 
 const stopsWeave = (directives: readonly Directive[]): boolean =>
@@ -271,7 +271,7 @@ const findPassword = (
   { options, variables }: Pick<Startup, 'options' | 'variables'>,
   hidden: Readonly<Record<string, string>>,
 ): NonNullable<Startup['password']> => {
-  const option = options.findLast((one) => one.option === 'password');
+  const option = options.findLast((argument) => argument.option === 'password');
   const name = option ? option.valueFrom : 'WEAVE_PASSWORD';
   if (name !== undefined)
     return { value: variables.get(name)?.value ?? '', digest: variables.get(name)?.digest ?? null };
@@ -293,9 +293,9 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   const launch = findWeaveCalls(directives, 'launch')[0] ?? null;
   const variables = collectVariables({ directives, files, launch }, hidden);
   const { holders, all } = launch ? expandArguments(launch, variables) : { holders: [], all: [] };
-  const options = all.filter((one) => one.option !== null);
-  const peerArguments = all.filter((one) => one.option === null);
-  const known = {
+  const options = all.filter((argument) => argument.option !== null);
+  const peerArguments = all.filter((argument) => argument.option === null);
+  const common = {
     directives,
     files,
     launch,
@@ -312,14 +312,14 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   const opaqueSource =
     setup && hasNoUnit ? ({ kind: 'no-unit' } as const) : whyUnclear(directives, all, facts.unitFile.path);
   if (opaqueSource === null && launch !== null) {
-    const list = findListSource(facts, known, peerArguments, launch.directive);
+    const list = findListSource(facts, common, peerArguments, launch.directive);
     const isRead = files.every(({ state }) => state !== 'unreadable');
     const peersInUnit = isRead ? peerArguments.map(({ value }) => value) : null;
     return {
-      ...known,
+      ...common,
       list,
       peers: list.kind === 'file' ? peersInFile(list) : peersInUnit,
-      password: isRead ? findPassword(known, hidden) : null,
+      password: isRead ? findPassword(common, hidden) : null,
     };
   }
   // Only the container tells what weave gets.
@@ -328,7 +328,7 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
     : null;
   const digest = file.runningPasswordDigest;
   return {
-    ...known,
+    ...common,
     options: running?.options ?? options,
     list: opaqueSource ?? { kind: 'no-unit' },
     peers: running?.peers ?? file.peers,
