@@ -24,8 +24,8 @@ import { probeOptionsFor } from './steps/reads.ts';
 import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
 
 /**
- * Returns the pre-check that also tries the later steps, and tells of their warnings and of files that
- * another tool writes.
+ * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
+ * files that a configuration tool manages.
  */
 const withLookAhead = (first: Step, stepsOf: Checklist['steps']): Step => {
   const planned = createStepPlanner(first, stepsOf);
@@ -111,12 +111,17 @@ export const buildProcedure = (
   const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
   const initialState = spec.params ? stored.saved : {};
   const named = { target: checklist.target ?? null, newHosts: newIds };
-  const whole = trafficScope(spec, hostAddresses(members), named);
-  const scope = { ...whole, before: whole.before.filter((host) => !checklist.resetHosts?.includes(host)) };
+  const fullScope = trafficScope(spec, hostAddresses(members), named);
+  const scope = {
+    ...fullScope,
+    before: fullScope.before.filter((host) => !checklist.resetHosts?.includes(host)),
+  };
   const stepsWithTests: Checklist['steps'] = (saved) => {
     const { rollback } = checklist;
-    const own = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
-    return spec.testsNoTraffic ? own : withTrafficTests(withRestoreSteps(own, saved, hosts), saved, scope);
+    const baseSteps = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
+    return spec.testsNoTraffic
+      ? baseSteps
+      : withTrafficTests(withRestoreSteps(baseSteps, saved, hosts), saved, scope);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   const steps = memoize((saved: SavedState): readonly Step[] => {
@@ -124,7 +129,7 @@ export const buildProcedure = (
     if (!first) return [];
     // The saved state and the later steps rely on a reading of every host.
     const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
-    const writesFiles = rest.some((one) => commandOf(one)?.file?.diff);
+    const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
     return [writesFiles ? withLookAhead(preCheck, stepsWithTests) : preCheck, ...rest];
   });
   const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>

@@ -43,7 +43,7 @@ const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView)
 const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): Message | null => {
   if (!inventory.hosts.some(({ address }) => address === id))
     return msg`${hostRef(id)} is not in the config here.`;
-  const partners = view.elsewhere.get(id)?.map((one) => hostDisplayName(view, one));
+  const partners = view.elsewhere.get(id)?.map((partner) => hostDisplayName(view, partner));
   if (!partners) return null;
   return `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
 };
@@ -52,8 +52,8 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
  * Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null
  * if they can.
  */
-const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): Message | null => {
-  const { inventory, view } = known;
+const newHostsReason = (ids: readonly HostAddress[], clusterState: KnownCluster): Message | null => {
+  const { inventory, view } = clusterState;
   const isPeer = (id: HostAddress) => view.peers.some((peer) => peer.id === id);
   for (const [index, id] of ids.entries()) {
     if (ids.indexOf(id) < index) return `${nameWithAddress(view, id)} is named twice.`;
@@ -62,7 +62,7 @@ const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): Messa
       const note = isPeer(twin) ? ', which is a peer already' : '';
       return msg`${hostRef(id)} and ${hostRef(twin)} are the same machine${note}.`;
     }
-    const foreign = foreignHostReason(id, known);
+    const foreign = foreignHostReason(id, clusterState);
     if (foreign !== null) return foreign;
     if (isPeer(id)) return `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.`;
   }
@@ -70,15 +70,19 @@ const newHostsReason = (ids: readonly HostAddress[], known: KnownCluster): Messa
 };
 
 /** Returns why the peer `old` can't be replaced by the host `next`, or null if it can. */
-const replacementReason = (old: HostAddress, next: HostAddress, known: KnownCluster): Message | null => {
-  const { inventory, view } = known;
+const replacementReason = (
+  old: HostAddress,
+  next: HostAddress,
+  clusterState: KnownCluster,
+): Message | null => {
+  const { inventory, view } = clusterState;
   const peer = view.peers.find(({ id }) => id === old);
   const name = nameWithAddress(view, old);
   if (peer === undefined) {
     const advice = msg`To add a host: ${consoleCommand('add', hostRef(next))}`;
     return msg`${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. ${advice}`;
   }
-  if (next !== old) return newHostsReason([next], known);
+  if (next !== old) return newHostsReason([next], clusterState);
   if (!runsWeave(peer.host)) return null;
   return `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`;
 };
@@ -87,19 +91,19 @@ const replacementReason = (old: HostAddress, next: HostAddress, known: KnownClus
 const findImpossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
-  known: KnownCluster,
+  clusterState: KnownCluster,
   newHosts: readonly HostAddress[] = [],
 ): Message | null => {
-  const { view } = known;
-  const { cluster } = known.inventory;
+  const { view } = clusterState;
+  const { cluster } = clusterState.inventory;
   const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
-  const foreign = view.peers.flatMap(({ id, host }) => {
+  const unsupported = view.peers.flatMap(({ id, host }) => {
     const platform = host.lastReading?.facts.setup?.platform;
     return platform ? { id: hostDisplayName(view, id), platform } : [];
   });
   // One odd host may still be removed, and a prime needs no unit.
-  if (foreign[0] && foreign.length >= majorityOf(view.peers.length) && !worksOnAnyPlatform)
-    return describeUnsupportedPlatform(foreign[0].platform, listHosts(foreign));
+  if (unsupported[0] && unsupported.length >= majorityOf(view.peers.length) && !worksOnAnyPlatform)
+    return describeUnsupportedPlatform(unsupported[0].platform, listHosts(unsupported));
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
@@ -110,10 +114,10 @@ const findImpossibleReason = (
   if (!takesNewHosts(procedures[kind], newHosts.length))
     return `${command}: ${newHosts.length === 0 ? 'which new host?' : 'too many hosts.'}`;
 
-  if (scope === 'spare') return newHostsReason([target, ...newHosts], known);
-  const foreignHost = foreignHostReason(target, known);
+  if (scope === 'spare') return newHostsReason([target, ...newHosts], clusterState);
+  const foreignHost = foreignHostReason(target, clusterState);
   if (foreignHost !== null) return foreignHost;
-  if (newHosts[0] !== undefined) return replacementReason(target, newHosts[0], known);
+  if (newHosts[0] !== undefined) return replacementReason(target, newHosts[0], clusterState);
 
   const isMember = view.peers.some(({ id }) => id === target);
   const name = nameWithAddress(view, target);
@@ -135,11 +139,11 @@ const findImpossibleReason = (
 export const impossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
-  known: KnownCluster,
+  clusterState: KnownCluster,
   newHosts: readonly HostAddress[] = [],
 ): string | null => {
-  const why = findImpossibleReason(kind, target, known, newHosts);
-  return why && render(why, { clusterOptions: known.view.naming });
+  const why = findImpossibleReason(kind, target, clusterState, newHosts);
+  return why && render(why, { clusterOptions: clusterState.view.naming });
 };
 
 /**
@@ -152,12 +156,12 @@ export const buildProcedureForCluster = (
   id: string,
   members: readonly HostConfig[],
 ): Procedure => {
-  const known = withDetectedSetups(view, inventory.hosts);
-  const host = known.find(({ address }) => address === target) ?? target;
+  const hosts = withDetectedSetups(view, inventory.hosts);
+  const host = hosts.find(({ address }) => address === target) ?? target;
   return buildProcedure(procedures[kind], withDetectedSetups(view, members), host, id, {
     params,
-    knownHosts: known,
-    newHosts: newHosts.map((address) => requireHost(known, address)),
+    knownHosts: hosts,
+    newHosts: newHosts.map((address) => requireHost(hosts, address)),
   });
 };
 
@@ -197,7 +201,8 @@ export const preCheckBlockReason = (
 ): Message | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
   const spec = procedures[kind];
-  const id = target ?? (spec.scope === 'cluster' ? null : spec.defaultTarget?.(view)) ?? null;
+  let id = target;
+  if (id === null && spec.scope !== 'cluster') id = spec.defaultTarget?.(view) ?? null;
   let params: StoredParams | undefined;
   try {
     params = spec.params?.resolveFromView?.(assignWords(spec.params.args, words).args, view);

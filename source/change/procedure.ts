@@ -32,7 +32,7 @@ export type TargetedInput<Params = unknown> = ProcedureInput<Params> & {
 /** The title and steps of one change, as a procedure builds them. */
 export type Checklist = {
   readonly title: Message;
-  /** The title in its place if `step` has nothing to do, such as `Start h2` for a restart of a stopped peer. */
+  /** Another title, used if `step` has nothing to do: `Start h2` for a restart of a stopped peer. */
   readonly titleWithout?: { readonly step: string; readonly title: Message };
   /** The steps may depend on the saved state, but their ids, number and order must not. The first is a `preCheck`. */
   readonly steps: (saved: SavedState) => readonly Step[];
@@ -50,8 +50,8 @@ export type Checklist = {
     /** Whether the state before the change is one to go back to. */
     readonly isPossible: (saved: SavedState) => boolean;
     /**
-     * Whether a failed start of weave on these hosts speaks against the change itself, so that the rollback
-     * is asked at once.
+     * Whether the change itself may be why weave failed to start on these hosts. The rollback is then offered at
+     * once.
      */
     readonly isCalledFor: (context: CheckContext, started: readonly HostAddress[]) => boolean;
   };

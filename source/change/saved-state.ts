@@ -79,15 +79,17 @@ export const changeState = defineState({
   confirmWord: textField('word'),
   /** The checksum of the plan file that the change was started from. */
   reviewedPlan: textField('plan'),
-  /** The steps that were skipped, and those that had nothing to do. */
+  /** The steps that were skipped. */
   skippedSteps: listField('skipped'),
+  /** The steps that had nothing to do. */
   unchangedSteps: listField('unchanged'),
   /** The last of the steps whose commands were sent at once, ahead of their turn. */
   lastStepOfBatch: textField('batch'),
   /** The weave versions that the restarted peers will start with. */
   nextVersions: listField('versions'),
-  /** Set once a person has chosen the procedure's rollback, with the peers whose weave the change had stopped or started by then. */
+  /** Set once a person has chosen the procedure's rollback. */
   rollingBack: flagField('rolling-back'),
+  /** The peers whose weave the change had stopped or started when the rollback was chosen. */
   restartedPeers: listField('restarted'),
 });
 

@@ -7,10 +7,13 @@ import { isContainerId } from '../../host/unattached-containers.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 
-/** The owner of a name of `weave expose -h`, and the holder of an exposed address. */
+/** Stands in for a container's id where a DNS name or an address comes from `weave expose`. */
 const EXPOSE = 'weave:expose';
 
-/** A name in weaveDNS that weave doesn't register again by itself. */
+/**
+ * A name in weaveDNS that weave doesn't register again by itself. Its `owner` is what the name is registered for,
+ * which need not be the container that has the address.
+ */
 export type AddedName = DnsEntry & {
   /** Who had its address: a container's id or `EXPOSE`. Null for an address outside the weave network. */
   readonly holder: string | null;
@@ -37,14 +40,16 @@ export const containersOn = (context: CheckContext, id: HostAddress): HostContai
  */
 const holdersByAddress = memoize(({ view, readings }: CheckContext) => {
   const holders = view.peers.flatMap(({ id, host: { lastReading: polled } }) => {
-    const own = readings.get(id);
-    const latest = own?.kind === 'facts' && own.at >= (polled?.at ?? 0) ? own : polled;
+    const readForChange = readings.get(id);
+    const latest =
+      readForChange?.kind === 'facts' && readForChange.at >= (polled?.at ?? 0) ? readForChange : polled;
     if (!latest?.facts.containers?.known) return [];
     return holdersOnHost(latest.facts.containers.value, id);
   });
   return Map.groupBy(holders, ({ ip }) => ip);
 });
 
+/** Returns who has this address now: each host, with a container's id or `EXPOSE` as the `holder`. */
 const holdersOf = (context: CheckContext, address: string) =>
   (holdersByAddress(context).get(withoutPrefix(address)) ?? []).map(({ host, container }) => ({
     host,
@@ -64,14 +69,18 @@ export const findAdditions = (context: CheckContext, id: HostAddress): Additions
     otherIds = [],
     bridgeAddresses = [],
   } = containersOn(context, id) ?? {};
-  const names = dnsEntries.flatMap((entry) => {
+  const names: AddedName[] = [];
+  for (const entry of dnsEntries) {
     const owner = attached.find((container) => container.id === entry.owner);
-    if (owner && hasAddress(owner, entry.address))
-      return isSameName(entry.name, owner.hostName) ? [] : { ...entry, holder: owner.id };
-    const isOrphan = isContainerId(entry.owner) && !owner && !otherIds.includes(entry.owner);
-    if (isOrphan) return [];
-    return { ...entry, holder: holdersOf(context, entry.address)[0]?.holder ?? null };
-  });
+    if (owner && hasAddress(owner, entry.address)) {
+      const isRegisteredByWeave = isSameName(entry.name, owner.hostName);
+      if (!isRegisteredByWeave) names.push({ ...entry, holder: owner.id });
+      continue;
+    }
+    const isContainerGone = isContainerId(entry.owner) && !owner && !otherIds.includes(entry.owner);
+    if (isContainerGone) continue;
+    names.push({ ...entry, holder: holdersOf(context, entry.address)[0]?.holder ?? null });
+  }
   return { names, exposed: bridgeAddresses };
 };
 
@@ -96,7 +105,7 @@ const followContainer = (name: AddedName, { attached }: HostContainers): AddedNa
   return next ? { ...name, address: withoutPrefix(next) } : name;
 };
 
-/** Compares the additions from `before` with what a host has now. Returns null if it doesn't tell. */
+/** Compares the additions from `before` with what a host has now. Returns null if that could not be read. */
 export const findMissingAdditions = (
   context: CheckContext,
   id: HostAddress,
@@ -114,20 +123,21 @@ export const findMissingAdditions = (
   const takenAddresses = lostAddresses.filter(isTaken);
 
   const running = new Set([...now.attached.map((container) => container.id), ...now.otherIds]);
-  const judge = ({ owner, address, holder }: AddedName): keyof MissingAdditions => {
+  const classify = ({ owner, address, holder }: AddedName): keyof MissingAdditions => {
     const holders = holdersOf(context, address);
-    if (holders.some((one) => one.holder !== holder)) return 'taken';
+    if (holders.some((current) => current.holder !== holder)) return 'taken';
     if (takenAddresses.map(withoutPrefix).includes(address)) return 'taken';
     if (isContainerId(owner) && !running.has(owner)) return 'waiting';
     const isHeld = holders.length > 0 || toExpose.map(withoutPrefix).includes(address);
-    return holder === null || isHeld ? 'restorable' : 'waiting';
+    const isOutsideWeave = holder === null;
+    return isOutsideWeave || isHeld ? 'restorable' : 'waiting';
   };
   const keyOf = ({ name, address }: DnsEntry) => `${name.toLowerCase()} ${address}`;
   const present = new Set(entries.map(keyOf));
   const lostNames = before.names
     .map((entry) => followContainer(entry, now))
-    .filter((one) => !present.has(keyOf(one)));
-  const { restorable = [], waiting = [], taken = [] } = Object.groupBy(lostNames, judge);
+    .filter((entry) => !present.has(keyOf(entry)));
+  const { restorable = [], waiting = [], taken = [] } = Object.groupBy(lostNames, classify);
   return {
     restorable: { names: restorable, exposed: toExpose },
     waiting,

@@ -21,7 +21,7 @@ const listSome = (items: readonly string[], most: number, separator = ' '): stri
   return [...all.slice(0, most), ...rest].join(separator);
 };
 
-/** Lists names and exposed addresses in a sentence. */
+/** Lists additions (names of `weave dns-add`, addresses of `weave expose`) for use in a sentence. */
 export const listAdditions = ({ names, exposed }: Additions): string =>
   listSome([...exposed, ...names.map(({ name }) => name)], 12);
 
@@ -35,20 +35,21 @@ const commandsFor = (
   const target = ({ owner, holder, address }: AddedName): string => {
     if (!isContainerId(owner)) return address;
     const container = attached.find((container) => container.id === owner)?.name ?? owner;
-    return holder === owner ? container : `${address} ${container}`;
+    const isAddressOfContainer = holder === owner;
+    return isAddressOfContainer ? container : `${address} ${container}`;
   };
   const forNames = names.map((entry) => `weave dns-add ${target(entry)} -h ${quote(entry.name)}`);
   return [...exposed.map((cidr) => `weave expose ${cidr}`), ...new Set(forNames)];
 };
 
-/** Returns the first few of these commands as one line. */
+/** Returns the first few commands of `commandsFor` as one line. */
 export const summarizeCommands = (...given: Parameters<typeof commandsFor>): string =>
   listSome(commandsFor(...given), 4, '; ');
 
 /** Returns the lines of a plan that list what won't come back by itself. */
 export const describeAtRisk = (byHost: ReadonlyMap<HostAddress, Additions>): readonly Message[] => {
   const line = (what: string, part: (all: Additions) => readonly string[]): readonly Message[] => {
-    const hosts = [...byHost].flatMap(([id, all]) => (part(all).length > 0 ? id : []));
+    const hosts = [...byHost].filter(([, additions]) => part(additions).length > 0).map(([id]) => id);
     if (hosts.length === 0) return [];
     const items = listSome([...byHost.values()].flatMap(part), 12);
     return [

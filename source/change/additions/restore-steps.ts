@@ -37,17 +37,30 @@ import { describeAtRisk, listAdditions, summarizeCommands } from './describe.ts'
 import {
   additionsState,
   crowdsLockRecord,
+  NOT_CAPTURED_YET,
   restoresAdditions,
   saveAdditions,
   savedAdditions,
 } from './saved-additions.ts';
 
-const stopsWeave = (step: Step): boolean => ['stops', 'restarts'].includes(commandOf(step)?.weave ?? '');
-const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(commandOf(step)?.weave ?? '');
+// "Additions" are the DNS names of `weave dns-add` and the addresses of `weave expose`. A restart of weave loses
+// the names, and a reboot or reset the addresses, too. `withRestoreSteps` makes a change save and restore them.
 
+function stopsWeave(step: Step): boolean {
+  const effect = commandOf(step)?.weave;
+  return effect === 'stops' || effect === 'restarts';
+}
+
+function startsWeave(step: Step): boolean {
+  const effect = commandOf(step)?.weave;
+  return effect === 'starts' || effect === 'restarts';
+}
+
+/** Merges the state that `save` returns for each host. */
 const saveEach = (ids: readonly HostAddress[], save: (id: HostAddress) => SavedState): SavedState =>
   Object.assign({}, ...ids.map(save));
 
+/** Returns the step with the DNS names of these hosts added to what is read for it. */
 const withNameReads = (step: Step, ids: readonly HostAddress[]): Step => ({
   ...step,
   reads: [...(step.reads ?? []), ...readsOn(ids, 'names')],
@@ -59,7 +72,7 @@ const restartedHosts = (steps: readonly Step[]): readonly HostAddress[] => {
   return [...new Set(steps.filter(stopsWeave).flatMap(stepHosts))].filter((id) => started.has(id));
 };
 
-/** Whether the bridge may go, with its addresses: by a reset, or by manual work while weave is stopped. */
+/** Whether these steps may delete weave's bridge: by a reset, or by manual work (a reboot) after a stop. */
 const mayLoseBridge = (steps: readonly Step[]): boolean =>
   steps.some((step, index) => {
     const followsStop = commandOf(steps[index - 1])?.weave === 'stops';
@@ -101,15 +114,15 @@ export const describeRestores = (steps: readonly Step[], context: CheckContext):
 };
 
 /**
- * Returns a host's additions as saved state. Those that an earlier attempt has saved stay, since it may have
- * lost them.
+ * Returns a host's additions as saved state, merged with those saved before: an earlier attempt to stop weave may
+ * have lost some already.
  */
 const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
   const before = savedAdditions(context.saved, id);
   const now = findAdditions(context, id);
   if (countAdditions(now) === 0 || before.dropped > 0) return {};
   const names = new Map(
-    [...before.names, ...now.names].map((one) => [`${one.owner} ${one.address} ${one.name}`, one]),
+    [...before.names, ...now.names].map((entry) => [`${entry.owner} ${entry.address} ${entry.name}`, entry]),
   );
   return saveAdditions(
     { names: [...names.values()], exposed: [...new Set([...before.exposed, ...now.exposed])] },
@@ -120,9 +133,11 @@ const captureAdditions = (context: CheckContext, id: HostAddress): SavedState =>
 /** Checks that the names of these hosts can be saved. A weave that doesn't answer has none to save. */
 const namesAreKnown = (ids: readonly HostAddress[]): Check =>
   check('names-known', 'The names to restore are known', (context) => {
-    const open = ids.filter((id) => lookUpHost(context, id).report && !containersOn(context, id)?.dnsEntries);
-    if (open.length === 0) return null;
-    return inconclusive(msg`The names on ${listHosts(open)} can't be read now, and would be lost.`);
+    const unreadable = ids.filter(
+      (id) => lookUpHost(context, id).report && !containersOn(context, id)?.dnsEntries,
+    );
+    if (unreadable.length === 0) return null;
+    return inconclusive(msg`The names on ${listHosts(unreadable)} can't be read now, and would be lost.`);
   });
 
 /** Makes a step save the additions of these hosts before it stops weave, so that the lock record has them by then. */
@@ -133,11 +148,12 @@ const withCapture = (stop: Step, ids: readonly HostAddress[], saved: SavedState)
     ...action.saveBefore?.(context),
     ...saveEach(ids, (id) => captureAdditions(context, id)),
   });
-  const unsaved = ids.filter((id) => additionsState.read(saved, id).count === 0);
+  const unsaved = ids.filter((id) => additionsState.read(saved, id).count === NOT_CAPTURED_YET);
   const preconditions = [...stop.preconditions, ...(unsaved.length > 0 ? [namesAreKnown(unsaved)] : [])];
   return { ...withNameReads(stop, ids), preconditions, action: { ...action, saveBefore } };
 };
 
+/** Returns the saved additions that a host lacks now, or null if that could not be read. */
 const missingOn = (context: CheckContext, id: HostAddress) =>
   findMissingAdditions(context, id, savedAdditions(context.saved, id));
 
@@ -159,18 +175,27 @@ const additionsAreBack = (ids: readonly HostAddress[]): Check =>
       ),
   );
 
-/** Returns what a host keeps in the saved state after its step. If room is short, that is only what it still lacks. */
+/**
+ * Returns what to save after a host's restore step: whether names still wait for their containers. In a crowded
+ * lock record, the host's additions also shrink to those that it still lacks.
+ */
 const stateAfterRestore = (context: CheckContext, id: HostAddress): SavedState => {
   const missing = missingOn(context, id);
   if (missing === null) return {};
   const { restorable, waiting, taken } = missing;
-  const flag = additionsState.write({ isWaiting: waiting.length > 0 || undefined }, id);
-  if (!crowdsLockRecord(context.saved) || savedAdditions(context.saved, id).dropped > 0) return flag;
+  const waitingFlag = waiting.length > 0 ? additionsState.write({ isWaiting: true }, id) : {};
+  if (!crowdsLockRecord(context.saved)) return waitingFlag;
+  // Saving again would forget how many additions the lock record had no room for.
+  if (savedAdditions(context.saved, id).dropped > 0) return waitingFlag;
   const names = [...restorable.names, ...waiting, ...taken.names];
-  return { ...flag, ...saveAdditions({ names, exposed: [...restorable.exposed, ...taken.exposed] }, id) };
+  return {
+    ...waitingFlag,
+    ...saveAdditions({ names, exposed: [...restorable.exposed, ...taken.exposed] }, id),
+  };
 };
 
-const ANY_COMMAND = 'weave dns-add, weave expose';
+/** What a restore step shows in place of its commands if it has several hosts, or nothing to list. */
+const GENERIC_SUMMARY = 'weave dns-add, weave expose';
 
 /** Returns the step that restores the additions of `hosts`, all at once. `peers` may have taken their addresses. */
 const restoreStep = (
@@ -180,14 +205,16 @@ const restoreStep = (
   saved: SavedState,
 ): Step => {
   const ids = hostAddresses(hosts);
-  const only = hosts.length === 1 ? hosts[0] : undefined;
+  const singleHost = hosts.length === 1 ? hosts[0] : undefined;
   const command = (host: HostConfig, context: CheckContext) => {
-    const due = missingOn(context, host.address)?.restorable ?? NO_ADDITIONS;
+    const toRestore = missingOn(context, host.address)?.restorable ?? NO_ADDITIONS;
     // Before the stop nothing is missing yet, so the question shows what will be.
-    const shown = countAdditions(due) > 0 ? due : findAdditions(context, host.address);
-    const says = (only && summarizeCommands(context, host.address, shown)) || ANY_COMMAND;
-    return restoreAdditions(host, due.exposed, due.names, says);
+    const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);
+    const summary = singleHost ? summarizeCommands(context, host.address, shown) : null;
+    return restoreAdditions(host, toRestore.exposed, toRestore.names, summary || GENERIC_SUMMARY);
   };
+  // A name for its container's address follows that container. Any other address is fixed, so the peers must be
+  // read to see whether it is still free.
   const hasFixedAddresses = ids.some((host) => {
     const { names, exposed } = savedAdditions(saved, host);
     return exposed.length > 0 || names.some(({ owner, holder }) => owner !== holder);
@@ -197,24 +224,27 @@ const restoreStep = (
     title: msg`Restore names and addresses on ${listHosts(ids)}`,
     label: 'restore names',
     why: 'Weave has forgotten them. No name goes to an address that another container has by now.',
-    on: only?.address ?? null,
+    on: singleHost?.address ?? null,
     isRestore: true,
     optional: 'the end of the change lists what is missing',
     reads: hasFixedAddresses ? readsOn(peers) : [],
     preconditions: [lockHeldOnAll(ids)],
-    action: only ? commandAction((context) => command(only, context)) : parallelAction(hosts, command),
+    action: singleHost
+      ? commandAction((context) => command(singleHost, context))
+      : parallelAction(hosts, command),
     postconditions: [additionsAreBack(ids)],
     undo: nothingToUndo('they were there before'),
   });
 };
 
 /**
- * Returns the step that starts weave, and `restore` after it. They are one question, unless a reboot may do
- * the start.
+ * Returns the step that starts weave, and `restore` after it. They are confirmed together, as a group, unless
+ * `start` is a plain start outside any group, which a reboot may make unnecessary.
  */
 const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
-  const own = { id: start.id, title: () => start.title, label: () => start.label ?? start.title };
-  const group = start.group ?? (commandOf(start)?.weave === 'restarts' ? own : undefined);
+  let group = start.group;
+  if (!group && commandOf(start)?.weave === 'restarts')
+    group = { id: start.id, title: () => start.title, label: () => start.label ?? start.title };
   const undo = group ? start.undo : restore.undo;
   const saveState = (context: CheckContext) =>
     saveEach(stepHosts(restore), (id) => stateAfterRestore(context, id));
@@ -225,9 +255,9 @@ const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
 };
 
 /**
- * Adds to the steps of a change what keeps the names of `weave dns-add` and the addresses of `weave expose`.
- * They are saved before weave stops, and restored after its start. Names whose containers a person had to
- * bring back follow before the final check.
+ * Returns the steps of a change, extended to keep the additions. The pre-check notes which hosts need a restore,
+ * each stop saves their additions, and a step after each start restores them. Names whose containers were not back
+ * by then get another step before the final check.
  */
 export const withRestoreSteps = (
   steps: readonly Step[],
@@ -245,26 +275,44 @@ export const withRestoreSteps = (
     const unplanned = [...findAtRisk(steps, context).keys()].filter(
       (id) => !restoresAdditions(context.saved, id),
     );
-    return saveEach(unplanned, (id) => additionsState.write({ count: 0 }, id));
+    return saveEach(unplanned, (id) => additionsState.write({ count: NOT_CAPTURED_YET }, id));
   };
   const lateSteps = restoring
     .filter(({ address }) => additionsState.read(saved, address).isWaiting)
     .map((host) => restoreStep(`names-late:${host.address}`, [host], peers, saved));
-  const notStoppedYet = new Set(restarted);
-  // A second stop must not put a step behind the first, which is done by then.
-  const mayCapture = (id: HostAddress) => {
-    const isFirstStop = notStoppedYet.delete(id);
-    return isFirstStop || restoresAdditions(saved, id);
-  };
-  return steps.flatMap((given, index) => {
-    if (index === 0) return alsoSaving(given, planRestores);
-    if (given.id === FINAL_CHECK_ID) return [...lateSteps, withNameReads(given, hostAddresses(restoring))];
-    const current = stopsWeave(given)
-      ? withCapture(given, stepHosts(given).filter(mayCapture), saved)
-      : given;
-    if (!startsWeave(current)) return current;
-    const started = restoring.filter(({ address }) => stepHosts(current).includes(address));
-    if (started.length === 0) return current;
-    return followedByRestore(current, restoreStep(`names-after-${current.id}`, started, peers, saved));
-  });
+
+  const stoppedBefore = new Set<HostAddress>();
+  const result: Step[] = [];
+  for (const [index, original] of steps.entries()) {
+    const isPreCheck = index === 0;
+    if (isPreCheck) {
+      result.push(alsoSaving(original, planRestores));
+      continue;
+    }
+    if (original.id === FINAL_CHECK_ID) {
+      result.push(...lateSteps, withNameReads(original, hostAddresses(restoring)));
+      continue;
+    }
+
+    let current = original;
+    if (stopsWeave(original)) {
+      // Saved additions give a host restore steps. If it got them only at its second stop, one would appear among
+      // the steps that are done already.
+      const toCapture = stepHosts(original).filter(
+        (id) => !stoppedBefore.has(id) || restoresAdditions(saved, id),
+      );
+      current = withCapture(original, toCapture, saved);
+      for (const id of stepHosts(original)) stoppedBefore.add(id);
+    }
+
+    const started = startsWeave(current) ? stepHosts(current) : [];
+    const toRestore = restoring.filter(({ address }) => started.includes(address));
+    if (toRestore.length === 0) {
+      result.push(current);
+      continue;
+    }
+    const restore = restoreStep(`names-after-${current.id}`, toRestore, peers, saved);
+    result.push(...followedByRestore(current, restore));
+  }
+  return result;
 };

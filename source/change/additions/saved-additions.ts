@@ -8,8 +8,8 @@ import { type AddedName, type Additions, countAdditions } from './additions.ts';
 /** What a change saves about each host's additions: its names of `weave dns-add` and addresses of `weave expose`. */
 export const additionsState = defineState({
   /**
-   * How many there were at the stop. It is 0 before that, and missing for a host that needs no step to
-   * restore them.
+   * How many additions the host had when weave stopped. It is `NOT_CAPTURED_YET` before the stop, and missing for
+   * a host that needs no restore step.
    */
   count: numberField('added'),
   /** Lines of `HOLDER OWNER ADDRESS NAME...`. */
@@ -19,8 +19,12 @@ export const additionsState = defineState({
   isWaiting: flagField('added-waiting'),
 });
 
+/** The `count` of a host that has a restore step, but whose additions are not saved yet. */
+export const NOT_CAPTURED_YET = 0;
+
 /** The longest value that a lock record keeps whole. */
 const MAX_LINE = 255;
+/** The stored form of a `holder` that is null. */
 const NOBODY = '-';
 
 /** Puts the names of one address on as few lines as possible, because a lock record has little room. */
@@ -29,13 +33,13 @@ const formatNames = (names: readonly AddedName[]): readonly string[] => {
     names,
     ({ holder, owner, address }) => `${holder ?? NOBODY} ${owner} ${address}`,
   );
-  return [...groups].flatMap(([head, same]) => {
+  return [...groups].flatMap(([prefix, group]) => {
     const lines: string[] = [];
-    for (const { name } of same) {
+    for (const { name } of group) {
       const last = lines.at(-1);
       if (last !== undefined && last.length + name.length < MAX_LINE)
         lines[lines.length - 1] = `${last} ${name}`;
-      else lines.push(`${head} ${name}`);
+      else lines.push(`${prefix} ${name}`);
     }
     return lines;
   });

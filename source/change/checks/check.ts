@@ -26,7 +26,7 @@ export type CheckContext = {
   readonly traffic?: { readonly step: string; readonly at: Millis; readonly test: TrafficTest };
   /** What earlier steps of the change have saved. */
   readonly saved: SavedState;
-  /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */
+  /** The hosts where our lock is not held now, and why. See `isOnlyPlanned` for when it is missing. */
   readonly unlocked?: ReadonlyMap<HostAddress, string>;
   /**
    * When a person confirmed each manual step in this session, by step id. It is missing while a change is
@@ -34,6 +34,9 @@ export type CheckContext = {
    */
   readonly doneByHand?: ReadonlyMap<string, Millis>;
 };
+
+/** Whether the change is still a plan, which has not taken the lock. */
+export const isOnlyPlanned = (context: CheckContext): boolean => context.unlocked === undefined;
 
 /**
  * The outcome of a check. A person must accept a `warn`. `unknown` means that it could not be checked, and
@@ -49,7 +52,7 @@ type CheckResult = {
   readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
-  /** What a warning is about, if its text may change while that stays true. It then stays accepted. */
+  /** A fixed key for a warning whose text may change. The warning stays accepted while the key is the same. */
   readonly fact?: string;
   /**
    * Set for a warning that a reviewed plan can't foresee, such as which containers run. It is no difference
@@ -241,19 +244,22 @@ const LEVELS_BY_SEVERITY: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
  * all pass.
  */
 export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null => {
-  const results = issues.flatMap((issue) => (issue === null ? [] : asResult(issue)));
+  const results = issues.filter((issue) => issue !== null).map(asResult);
   const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((result) => result.level === level));
-  const [first] = failures;
-  if (!first) return null;
+  const [worst] = failures;
+  if (!worst) return null;
   const sentences = uniqueMessages(failures.map(({ because }) => because));
   const shown =
     sentences.length > MAX_SENTENCES + 1
       ? [...sentences.slice(0, MAX_SENTENCES), `${sentences.length - MAX_SENTENCES} more like this.`]
       : sentences;
-  const details = uniqueMessages(failures.flatMap((one) => one.details ?? [])).slice(0, MAX_SENTENCES);
+  const details = uniqueMessages(failures.flatMap((failure) => failure.details ?? [])).slice(
+    0,
+    MAX_SENTENCES,
+  );
 
-  const merged = failures.flatMap((one) => one.merged ?? one.because);
-  return { ...first, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };
+  const merged = failures.flatMap((failure) => failure.merged ?? failure.because);
+  return { ...worst, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };
 };
 
 /**
@@ -274,11 +280,11 @@ export const combineChecks = (
 
 /** Runs the checks and returns a record of each result. */
 export const runChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
-  checks.map((one) => ({
-    check: one.id,
-    title: one.title,
-    mandatory: one.mandatory === true,
-    ...one.run(context),
+  checks.map((definition) => ({
+    check: definition.id,
+    title: definition.title,
+    mandatory: definition.mandatory === true,
+    ...definition.run(context),
   }));
 
 /** Returns the id of a result's check without the host that it may end in. */

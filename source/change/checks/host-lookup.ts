@@ -22,6 +22,9 @@ import {
   unreadResult,
 } from './check.ts';
 
+/** Stands for a host that is not chosen or not known. `lookUpHost` finds neither a report nor facts for it. */
+export const UNKNOWN_HOST: HostAddress = '';
+
 /** The age beyond which checks ignore a report. */
 const maxReportAge: Millis = 15_000;
 
@@ -64,6 +67,7 @@ function describeSilence(poll: HostState['poll']): string | null {
   return kind === 'refused' && layer === 'ssh' ? `SSH ${silenceTexts[kind]}` : silenceTexts[kind];
 }
 
+/** Combines a host's polled `state`, its reading for this change, and the names that other peers report for it. */
 const checkedHost = (
   context: CheckContext,
   id: HostAddress,
@@ -113,7 +117,10 @@ export const toRuleContext = (context: CheckContext, changing: HostAddress | nul
 export const resolvePeerList = (context: CheckContext, list: readonly string[]): readonly string[] =>
   list.map((entry) => indexHosts(context).hostOf(entry) ?? withoutDefaultPort(entry));
 
-/** Whether the address of a connection, with whatever port, is one of this host's. The config may know it by another. */
+/**
+ * Whether the address of a connection, with whatever port, is one of this host's. The config may know it by
+ * another.
+ */
 export const isAddressOfHost = (context: CheckContext, address: string, id: HostAddress): boolean =>
   resolvePeerList(context, [hostPart(address)]).includes(id);
 
@@ -184,12 +191,12 @@ export const addressAndHostname = (context: CheckContext, id: HostAddress): read
 };
 
 /**
- * Returns the name that a person types to confirm an action on a host: the label for `own` or its host name.
+ * Returns the name that a person types to confirm an action on a host: the label for `givenName` or its host name.
  * If that name is shared with another peer or has unusual characters, returns the address.
  */
-export const confirmationName = (context: CheckContext, id: HostAddress, own?: string): string => {
+export const confirmationName = (context: CheckContext, id: HostAddress, givenName?: string): string => {
   const host = lookUpHost(context, id);
-  const name = own ?? (host.nickname || (host.lastFacts?.hostname ?? ''));
+  const name = givenName ?? (host.nickname || (host.lastFacts?.hostname ?? ''));
   const hasName = (peer: PeerView) =>
     peer.host.lastReport?.report.nickname === name ||
     lookUpHost(context, peer.id).lastFacts?.hostname === name;

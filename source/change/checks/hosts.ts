@@ -16,7 +16,14 @@ import {
   warn,
   warnOfAbsence,
 } from './check.ts';
-import { checkHostFacts, lookUpHost, readableHosts, unreadableHostIssue, whyNotRead } from './host-lookup.ts';
+import {
+  checkHostFacts,
+  lookUpHost,
+  readableHosts,
+  UNKNOWN_HOST,
+  unreadableHostIssue,
+  whyNotRead,
+} from './host-lookup.ts';
 import { checkRule } from './reports.ts';
 import { checkUnitFacts } from './service/service.ts';
 
@@ -36,7 +43,7 @@ export const checkEachHost = (
 ): Check =>
   checkOn(hosts, id, title, (context) => {
     const asked = hosts.length === 1 ? hosts : readableHosts(context, hosts);
-    if (asked.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
+    if (asked.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? UNKNOWN_HOST));
     return mergeIssues(asked.map((host) => run(context, host)));
   });
 
@@ -99,11 +106,11 @@ export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
 export const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): CheckIssue =>
   checkHostFacts(context, id, ({ leftovers: parts, container }) => {
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
-    const there = leftoverNames(left, true);
-    if (there.length > 0) return msg`${hostRef(id)} still has ${there.join(', ')}.${advice}`;
-    const open = leftoverNames(left, null);
-    if (open.length === 0) return null;
-    return inconclusive(msg`Whether ${hostRef(id)} still has ${open.join(', ')} is not known.`);
+    const present = leftoverNames(left, true);
+    if (present.length > 0) return msg`${hostRef(id)} still has ${present.join(', ')}.${advice}`;
+    const unknown = leftoverNames(left, null);
+    if (unknown.length === 0) return null;
+    return inconclusive(msg`Whether ${hostRef(id)} still has ${unknown.join(', ')} is not known.`);
   });
 
 /** Checks that a reset has left nothing of weave on the host, and that its unit is not active. */

@@ -93,14 +93,16 @@ export const checkRule = (
 ): Check =>
   checkOn(rule.from === 'host' ? ids : [], `same-${rule.id}`, rule.title, (context) => {
     const answering = answeringPeerReports(context, ids).map(({ id }) => id);
-    const could = rule.from === 'weave' ? answering : [...readableHosts(context, ids), ...answering];
-    const asked = ids.filter((id) => could.includes(id));
+    const available = rule.from === 'weave' ? answering : [...readableHosts(context, ids), ...answering];
+    const asked = ids.filter((id) => available.includes(id));
     if (asked.length === 0)
       return inconclusive(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
     const results = rule.check(toRuleContext(context), asked);
     if (failedResults(results).length > 0)
       return level(msg`${joinMessages(describeProblems(rule, results))} ${rule.action}`);
-    const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-    if (open.length === 0 || (rule.from === 'weave' && open.length < results.length)) return null;
-    return doubt(msg`${rule.subject} on ${listHosts(open)} is not known.`);
+    const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+    if (unknown.length === 0) return null;
+    const isKnownSomewhere = unknown.length < results.length;
+    if (rule.from === 'weave' && isKnownSomewhere) return null;
+    return doubt(msg`${rule.subject} on ${listHosts(unknown)} is not known.`);
   });

@@ -23,7 +23,7 @@ type Section<Line = DraftLine> = { readonly title: string; readonly lines: reado
 
 /** Splits a script into panel lines that are never wrapped. */
 const scriptLines = (text: string): readonly PanelLine[] =>
-  text.split('\n').map((one) => verbatimLine(clean(one)));
+  text.split('\n').map((scriptLine) => verbatimLine(clean(scriptLine)));
 
 /**
  * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. The name
@@ -51,7 +51,7 @@ const describeInvocation = (run: Run, step: Step) =>
   (run.context ? stepCommands(step, run.context) : []).flatMap(({ on, command }) => {
     const host = run.procedure.hosts.find(({ address }) => address === on);
     if (host === undefined) return [];
-    // The claim goes by standard input, so it is no part of the line.
+    // The lock's token and prefix are sent on standard input, so empty ones give the same command line.
     const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
     const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: sudoModeFor(host) });
     return [{ on, command, sent, lockCheck: fenced.script }];

@@ -16,5 +16,6 @@ export const diffLines = ({ lines, peerLists }: FileDiff): readonly PanelLine[] 
       ...added.map((peer) => `+ ${variable}: add ${peer}`),
     ];
     const columns = Math.max(...lines.slice(first, first + count).map(({ length }) => length));
+    // On a narrow screen, the summary replaces the list's first line, and its other lines are dropped.
     return { ...diffLine(text), narrow: { columns, lines: index === first ? summary.map(diffLine) : [] } };
   });

@@ -25,16 +25,20 @@ export const formatStepHosts = (run: Run, steps: readonly Pick<Step, 'on'>[]): s
   renderForRun(run, allHostRefs(new Set(steps.flatMap(stepHosts))));
 
 /** Returns the diff of the file that a step writes; empty if there is none, or it isn't known yet. */
-const stepDiffLines = (run: Run, step: Step): readonly string[] =>
-  (run.context && stepDiff(step, run.context)?.lines) ?? [];
+const stepDiffLines = (run: Run, step: Step): readonly string[] => {
+  if (run.context === null) return [];
+  return stepDiff(step, run.context)?.lines ?? [];
+};
 
 /** Whether a step writes a long, new, well-known file. Only its line count is shown; the command page has its lines. */
 const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
   wellKnownFileName(run, step) !== null && diff.length > 8 && diff.every((text) => text.startsWith('+'));
 
 /** Returns what the well-known file that a step writes is called, or null if it writes none. */
-const wellKnownFileName = ({ context }: Run, step: Step): string | null =>
-  (context && commandOf(step)?.file?.knownAs?.(context)) ?? null;
+const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
+  if (context === null) return null;
+  return commandOf(step)?.file?.knownAs?.(context) ?? null;
+};
 
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
 const stepEffectLines = (run: Run, step: Step): readonly DraftLine[] => {
@@ -44,10 +48,10 @@ const stepEffectLines = (run: Run, step: Step): readonly DraftLine[] => {
     return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.lines.length} lines`)];
   if (diff && diff.lines.length > 0) return diffLines(diff);
   const commands = run.context === null ? [] : stepCommands(step, run.context);
-  const alike = groupsBy(commands, ({ command }) => command.says);
-  return alike.flatMap((same) => {
-    const { says } = same[0].command;
-    const where = alike.length > 1 ? `   # ${formatStepHosts(run, same)}` : '';
+  const groups = groupsBy(commands, ({ command }) => command.says);
+  return groups.flatMap((group) => {
+    const { says } = group[0].command;
+    const where = groups.length > 1 ? `   # ${formatStepHosts(run, group)}` : '';
     return says === undefined ? [] : verbatimLine(`$ ${says}${where}`);
   });
 };
@@ -62,7 +66,7 @@ const groupByEffect = (run: Run, steps: readonly Step[]): readonly Group<Step>[]
 /** Returns what `effectLines` shows for `steps`, in the form that the log stores with a confirmation. */
 export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['shown'] =>
   groupByEffect(run, steps).map(([step, ...same]) => ({
-    hosts: [step, ...same].flatMap((one) => receivingHosts(one, run.context)),
+    hosts: [step, ...same].flatMap((member) => receivingHosts(member, run.context)),
     ...(commandOf(step)?.file && { file: shownPath(run, step) }),
     lines: renderPanelLines(run, stepEffectLines(run, step)).map(({ text }) => text),
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),

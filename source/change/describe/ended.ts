@@ -56,11 +56,9 @@ const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly Lab
   const leftOut = steps
     .filter(({ wasSkipped }) => wasSkipped)
     .map(({ title, wasDone }) => (wasDone ? `${title} (in part)` : title));
+  const ifUnchanged = doneElsewhere.length > 0 ? 'nothing more' : 'nothing';
   return [
-    [
-      'Changed',
-      changed.map(({ title }) => title).join(', ') || (doneElsewhere.length > 0 ? 'nothing more' : 'nothing'),
-    ],
+    ['Changed', changed.map(({ title }) => title).join(', ') || ifUnchanged],
     ['Skipped', leftOut.join(', ') || 'none'],
   ];
 };
@@ -70,9 +68,9 @@ const factLine = ([name, value]: LabeledValue): DraftLine =>
 
 /** Returns the row that says how to undo a change, with each command on a line of its own. */
 const undoLines = ({ undo }: ChangeRecord): readonly DraftLine[] =>
-  undo.map((one, index) => {
-    if (one.isCommand) return verbatimLine(formatLine(one));
-    return index === 0 ? factLine(['Undo', one.text]) : line(one.text, { indent: 16 });
+  undo.map((undoLine, index) => {
+    if (undoLine.isCommand) return verbatimLine(formatLine(undoLine));
+    return index === 0 ? factLine(['Undo', undoLine.text]) : line(undoLine.text, { indent: 16 });
   });
 
 /** Returns the headline of an ended change, and the problems that it left. */

@@ -53,9 +53,9 @@ export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): 
 
 /** Renders panel lines with the names of the change's hosts. A command in one gets a line of its own. */
 export const renderPanelLines = (run: Run, lines: readonly DraftLine[]): readonly PanelLine[] =>
-  lines.flatMap((one) =>
-    renderLines(one.text, runNames(run)).map((part) =>
-      part.isCommand ? verbatimLine(formatLine(part)) : { ...one, text: part.text },
+  lines.flatMap((draft) =>
+    renderLines(draft.text, runNames(run)).map((part) =>
+      part.isCommand ? verbatimLine(formatLine(part)) : { ...draft, text: part.text },
     ),
   );
 
@@ -117,7 +117,7 @@ export const panel = (
   kind,
   title: typeof title === 'string' ? title : title.join(': '),
   shortTitle: typeof title === 'string' ? title : title[0],
-  lines: lines.map((one) => (typeof one === 'string' || 'parts' in one ? line(one) : one)),
+  lines: lines.map((item) => (typeof item === 'string' || 'parts' in item ? line(item) : item)),
   actions,
   below,
 });

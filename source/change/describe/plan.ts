@@ -39,8 +39,8 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
 };
 
 /**
- * Returns the rows of a plan, one per stage. The turns at the end of a rolling change share a row, so that it
- * fits 24 lines.
+ * Returns the rows of a plan, one per stage. A rolling change ends with one stage ("turn") for each peer. These
+ * share a row, so that the plan fits 24 lines.
  */
 const planRows = (run: Run, stages: readonly Stage[]) => {
   const firstTurn = stages.findLastIndex(({ steps }) => !steps[0]?.group?.isTurn) + 1;
@@ -152,17 +152,17 @@ const checkSummaryLines = (
   run: Run,
   checks: readonly CheckRecord[],
   likelyCause: LikelyCause,
-  say: Printer,
+  toLines: Printer,
 ): readonly string[] => {
   const failed = checks.filter(isBlocking);
   const shown = distinctReasons(failed, run.context);
-  const below = (texts: readonly Message[] = []) => texts.flatMap((text) => say(text, '  '));
+  const below = (texts: readonly Message[] = []) => texts.flatMap((text) => toLines(text, '  '));
   const resultLines = (sign: string, { because, details }: CheckRecord) => [
-    ...say(msg`${sign} ${because}`),
+    ...toLines(msg`${sign} ${because}`),
     ...below(details),
   ];
   const sentences = (level: CheckRecord['level'], sign: string): readonly string[] =>
-    shown.filter((one) => one.level === level).flatMap((one) => resultLines(sign, one));
+    shown.filter((result) => result.level === level).flatMap((result) => resultLines(sign, result));
 
   const lines = [...sentences('block', '✖ blocked:'), ...sentences('unknown', '? not known:')];
   if (failed.length > 0 && !hasOwnAdvice(shown)) lines.push(...below(likelyCause(shown)));
@@ -196,17 +196,17 @@ const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
 };
 
 /** Returns what `plan` prints of one stage: its title, its diffs and commands, and its risks. */
-function stageLines(run: Run, stages: readonly Stage[], stage: Stage, say: Printer): readonly string[] {
+function stageLines(run: Run, stages: readonly Stage[], stage: Stage, toLines: Printer): readonly string[] {
   const number = stageNumber(stages, stage) ?? ' ';
   const note = stage.note === '' ? '' : ` (${stage.note})`;
-  const lines = [...say(msg`${number}  ${stage.title}${note}`)];
+  const lines = [...toLines(msg`${number}  ${stage.title}${note}`)];
   const knownSteps = stage.steps.filter((step) => hasKnownEffect(run, step));
   for (const { text, keep } of effectLines(run, knownSteps)) {
     if (text === '') continue;
     if (keep) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
-    else lines.push(...say(text, '     '));
+    else lines.push(...toLines(text, '     '));
   }
-  for (const text of riskLines(run, stage)) lines.push(...say(text, '     '));
+  for (const text of riskLines(run, stage)) lines.push(...toLines(text, '     '));
   return lines;
 }
 
@@ -221,7 +221,7 @@ export const planPage = (
   columns?: number,
 ): readonly string[] => {
   const run = plannedRun(procedure, context);
-  const say: Printer = (text, indent) => wrapMessage(text, runNames(run), columns, indent);
+  const toLines: Printer = (text, indent) => wrapMessage(text, runNames(run), columns, indent);
   const steps = procedure.steps(run.saved);
   const stages = buildStages(run);
   const shown = stages.flatMap((stage) => stage.steps);
@@ -232,13 +232,13 @@ export const planPage = (
     (step) => step.on !== null && !shown.includes(step) && !leftOut.includes(step),
   ).length;
   return [
-    ...say(`${fullTitle(run)}?`),
-    ...aboutLines(run).flatMap((text) => say(text, '  ')),
+    ...toLines(`${fullTitle(run)}?`),
+    ...aboutLines(run).flatMap((text) => toLines(text, '  ')),
     '',
-    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause, say),
+    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause, toLines),
     '',
-    ...stages.flatMap((stage) => stageLines(run, stages, stage, say)),
-    ...remaining.flatMap((text) => ['', ...say(msg`Left out: ${text}`)]),
+    ...stages.flatMap((stage) => stageLines(run, stages, stage, toLines)),
+    ...remaining.flatMap((text) => ['', ...toLines(msg`Left out: ${text}`)]),
     ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
   ];
 };

@@ -28,12 +28,12 @@ import { hostName } from './titles.ts';
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
-/** Returns one line per distinct check. `open`: the symbol in front of a check that doesn't pass yet. */
-const checkStatusLines = (checks: readonly CheckRecord[], open: string): readonly DraftLine[] => {
+/** Returns one line per distinct check. Those that don't pass yet begin with `pendingSymbol`. */
+const checkStatusLines = (checks: readonly CheckRecord[], pendingSymbol: string): readonly DraftLine[] => {
   const textOf = ({ level, title, because }: CheckRecord) => (level === 'pass' ? title : because);
   return distinctResults(checks, textOf).map(({ level, title, because }) => {
     if (level === 'pass') return indentedLine(title, 'good', '✔ ');
-    return indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${open} `);
+    return indentedLine(because, level === 'unknown' ? 'info' : 'plain', `${pendingSymbol} `);
   });
 };
 
@@ -82,7 +82,8 @@ export const runningPanel = (
   const done = group.filter(({ mark }) => mark === '✔').length;
   const title = group.length > 0 ? msg`${stage?.title}: ${done} of ${group.length} done` : step.title;
   const isInBatch = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
-  const after = group.length > 0 && !isInBatch && step.on !== null ? hostName(run, step.on) : 'this step';
+  const pausePoint =
+    group.length > 0 && !isInBatch && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',
@@ -92,9 +93,9 @@ export const runningPanel = (
       '',
       ...(hosts.length > 0 ? [indentedLine(hosts.join('   ')), ''] : []),
       ...progressLines(run.phases[run.at]),
-      run.pausing ? `Pauses after ${after}.` : 'No action needed.',
+      run.pausing ? `Pauses after ${pausePoint}.` : 'No action needed.',
     ],
-    run.pausing ? [] : [panelAction('pause', `pause after ${after}`)],
+    run.pausing ? [] : [panelAction('pause', `pause after ${pausePoint}`)],
   );
 };
 
@@ -106,18 +107,19 @@ const waitingAdvice = (
   step: Step,
   { outcome, heldSince, since }: PhaseOf<'verifying'>,
   now: Millis,
-  factor: number,
+  slowness: number,
 ): string => {
-  const most = step.wait.timeout * factor + step.wait.stableFor;
-  const then = most === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(most)}`;
-  if (step.action.kind === 'human') return `When that is done, it continues by itself${then}.`;
+  const longestWait = step.wait.timeout * slowness + step.wait.stableFor;
+  const timeoutClause =
+    longestWait === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(longestWait)}`;
+  if (step.action.kind === 'human') return `When that is done, it continues by itself${timeoutClause}.`;
   const hasFailed = outcome !== null && !succeeded(outcome);
   if (heldSince !== null || (!hasFailed && now - since < usualWait))
-    return `No action needed. It continues by itself${then}.`;
+    return `No action needed. It continues by itself${timeoutClause}.`;
   const problem = hasFailed
     ? 'The command failed: x shows its output.'
     : 'This takes long: check what is missing above.';
-  return `${problem} It continues if the result comes${then}.`;
+  return `${problem} It continues if the result comes${timeoutClause}.`;
 };
 
 /** Returns the action that ends the watching, and starts the stopped peer that the result waits for. */
@@ -133,33 +135,33 @@ export const verifyingPanel = (
 ): DraftPanel => {
   const isManual = step.action.kind === 'human';
   const progress = run.context && step.wait.progress?.(run.context);
-  const says = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
-  const held = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
-  const stable =
-    held && `true for ${held}, must stay true for ${formatTimeout(stableTime(step, run.context))}`;
+  const commandText = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
+  const heldFor = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
+  const stabilityNote =
+    heldFor && `true for ${heldFor}, must stay true for ${formatTimeout(stableTime(step, run.context))}`;
   const facts = [...checkStatusLines(phase.checks, '◐')];
-  if (stable) facts.push(indentedLine(stable, 'info', '◐ '));
+  if (stabilityNote) facts.push(indentedLine(stabilityNote, 'info', '◐ '));
   for (const text of progress?.waitsFor ?? []) facts.push(indentedLine(text));
   if (facts.length > 0) facts.push(line(''));
 
   const help = progress?.help ?? null;
-  const start = isOnlyWatching(run) ? help?.start : undefined;
+  const peerToStart = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
-  const head = says
-    ? `${says} ended${onHost(run, step)}. ${doing}.`
+  const head = commandText
+    ? `${commandText} ended${onHost(run, step)}. ${doing}.`
     : msg`${doing}: ${lowerFirst(step.title)}.`;
-  let how = '';
-  if (help?.start) how = start ? ' (R)' : ' by hand, with systemctl';
+  let howToStart = '';
+  if (help?.start) howToStart = peerToStart ? ' (R)' : ' by hand, with systemctl';
   const factor = run.context ? waitFactor(run.context.view) : 1;
   const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now, factor);
   const advice =
-    help === null ? next : line(msg`${help.text}${how}. Until then it waits.`, { tone: 'warning' });
+    help === null ? next : line(msg`${help.text}${howToStart}. Until then it waits.`, { tone: 'warning' });
 
   const actions: PanelAction[] = [];
   // Nothing was sent for a manual step, so it can still be skipped.
   if (isManual) actions.push(...skipAction(run, step));
   if (commandOf(step)?.weave && canRestore(run)) actions.push(...rollbackAction(run, step));
-  if (start !== undefined) actions.push(startAction(start));
+  if (peerToStart !== undefined) actions.push(startAction(peerToStart));
   // While no action is needed, the way out is only on the key bar.
   actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
 

@@ -52,7 +52,7 @@ export const buildConfirmation = (
   const run = withFullNames(given);
   const asked = askedSteps(run, phase);
   const confirmed = covered ? allSteps(run).filter(({ id }) => covered.has(id)) : [step];
-  const later = confirmed.filter((one) => !asked.includes(one));
+  const later = confirmed.filter((confirmedStep) => !asked.includes(confirmedStep));
   const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
   return {
     question: renderForRun(run, msg`${questionTitle(run, step, asked)}${rest}?`),
@@ -132,6 +132,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
   const title = questionTitle(run, step, group);
   const outage = describeOutage(run, group);
   const cause = run.sent.has(step.id) ? undefined : run.rollbackCause;
+  const groupReason = hasGroupTitle(run, group) ? step.group?.why : undefined;
   const isHighRisk = isTyped || isIrreversible(run, group);
   const caution = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
@@ -143,7 +144,7 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
       '',
       ...failureLines(run, group),
       ...effectLines(run, group),
-      indentedLine((hasGroupTitle(run, group) && step.group?.why) || step.why),
+      indentedLine(groupReason || step.why),
       ...(outage ? [indentedLine(outage, 'warning', '▲ ')] : []),
     ],
     answerActions(run, step, phase, outage),

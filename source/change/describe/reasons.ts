@@ -2,7 +2,7 @@ import { hostsIn, type Message, messageKey } from '../../base/text/message.ts';
 import { type CheckContext, type CheckRecord, checkName, mergeIssues } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 
-/** Returns what a sentence stands for. All that are only about hosts which can't be reached stand for that one fact. */
+/** Returns a key that is equal for duplicate reasons. Sentences about the same unreachable hosts count as one. */
 const reasonKey = (sentence: Message, context: CheckContext | null): string => {
   const hosts = [...new Set(hostsIn(sentence))].sort();
   const areAway = hosts.length > 0 && hosts.every((id) => context && lookUpHost(context, id).problem);
@@ -18,7 +18,7 @@ const EFFECTS: Readonly<Record<string, readonly string[]>> = {
   'no-partition': ['full-mesh'],
 };
 
-/** Returns the results that are causes. What is unknown about a host mostly follows from what has failed there. */
+/** Returns only the root causes. Once a check blocks, unknown results are dropped: most follow from that failure. */
 const withoutEffects = (results: readonly CheckRecord[]): readonly CheckRecord[] => {
   const wrongChange = results.filter(({ isWrongChange }) => isWrongChange);
   if (wrongChange.length > 0) return wrongChange;
@@ -27,7 +27,7 @@ const withoutEffects = (results: readonly CheckRecord[]): readonly CheckRecord[]
   const followsFrom = (effect: CheckRecord, cause: CheckRecord) =>
     EFFECTS[checkName(cause)]?.includes(checkName(effect)) &&
     hostsIn(cause.because).some((id) => hostsIn(effect.because).includes(id));
-  return failed.filter((one) => !failed.some((cause) => followsFrom(one, cause)));
+  return failed.filter((result) => !failed.some((cause) => followsFrom(result, cause)));
 };
 
 /** Returns the failed and unknown results that are worth showing, so that each reason is given once. */
@@ -35,18 +35,22 @@ export const distinctReasons = (
   results: readonly CheckRecord[],
   context: CheckContext | null,
 ): readonly CheckRecord[] => {
-  const given = new Set<string>();
-  const isNew = (sentence: Message): boolean => {
-    const key = reasonKey(sentence, context);
-    if (given.has(key)) return false;
-    given.add(key);
-    return true;
-  };
-  return withoutEffects(results).flatMap((result) => {
+  const seenKeys = new Set<string>();
+  const reasons: CheckRecord[] = [];
+  for (const result of withoutEffects(results)) {
     const sentences = result.merged ?? [result.because];
-    const fresh = sentences.filter(isNew);
-    if (fresh.length === sentences.length) return result;
-    const rest = mergeIssues(fresh);
-    return rest === null ? [] : { ...result, because: rest.because };
-  });
+    const unseen: Message[] = [];
+    for (const sentence of sentences) {
+      const key = reasonKey(sentence, context);
+      if (!seenKeys.has(key)) unseen.push(sentence);
+      seenKeys.add(key);
+    }
+    if (unseen.length === sentences.length) {
+      reasons.push(result);
+      continue;
+    }
+    const shortened = mergeIssues(unseen);
+    if (shortened !== null) reasons.push({ ...result, because: shortened.because });
+  }
+  return reasons;
 };

@@ -68,8 +68,11 @@ const heading = ({ title, result, opened }: ChangeRecord): string =>
   `${title} in ${opened.cluster}: ${result}`;
 
 /** Returns the steps of a change, with its pauses and resumes, in order of time. */
-const timeline = ({ steps, turns, opened }: ChangeRecord) =>
-  [...steps, ...turns.slice(opened.how === 'new' ? 1 : 0)].sort((a, b) => a.at.localeCompare(b.at));
+const timeline = ({ steps, turns, opened }: ChangeRecord) => {
+  // The first entry of a new change is its start, which the summary rows have already.
+  const pausesAndResumes = opened.how === 'new' ? turns.slice(1) : turns;
+  return [...steps, ...pausesAndResumes].sort((a, b) => a.at.localeCompare(b.at));
+};
 
 type Confirmed = RecordedStep['confirmed'][number];
 
@@ -181,6 +184,7 @@ const markdownLink = (url: string): string =>
 const markdownText = (text: string): string =>
   clean(text)
     .split(URL_IN_TEXT)
+    // The pattern captures, so the URLs are at the odd indexes.
     .map((part, index) => (index % 2 === 1 ? markdownLink(part) : escapeMarkdown(part)))
     .join('');
 

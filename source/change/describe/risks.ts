@@ -24,9 +24,9 @@ export const isIrreversible = ({ context }: Run, steps: readonly Step[]): boolea
 /** Returns the outage that these steps of one question cause, or null if they leave weave running. */
 export const outageOf = (run: Run, steps: readonly Step[]): Outage | null => {
   const withEffect = (list: readonly Step[], ...effects: readonly string[]) =>
-    list.filter((one) => effects.includes(commandOf(one)?.weave ?? ''));
-  const cutting = withEffect(steps, 'stops', 'restarts', 'resets');
-  const hosts = [...new Set(cutting.flatMap((step) => receivingHosts(step, run.context)))];
+    list.filter((candidate) => effects.includes(commandOf(candidate)?.weave ?? ''));
+  const disruptive = withEffect(steps, 'stops', 'restarts', 'resets');
+  const hosts = [...new Set(disruptive.flatMap((step) => receivingHosts(step, run.context)))];
   if (hosts.length === 0) return null;
   if (withEffect(allSteps(run), 'resets').some(({ on }) => on === hosts[0]))
     return { hosts, lasts: 'for-good' };

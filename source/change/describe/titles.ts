@@ -18,16 +18,18 @@ import { changeState, removalState } from '../saved-state.ts';
  */
 const fullHostName = ({ context, procedure, saved }: Run, id: HostAddress): string => {
   if (context === null) return id;
-  const known = displayName({ peers: context.view.peers }, id);
-  if (known !== id) return known;
+  const nameInView = displayName({ peers: context.view.peers }, id);
+  if (nameInView !== id) return nameInView;
   const reading = context.readings.get(id);
   if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
   // Once a dead peer is removed, only the saved state has its name.
-  const word = id === procedure.target && changeState.read(saved).confirmWord;
-  return word && word !== id ? removalState.read(saved).nickname || word : id;
+  if (id !== procedure.target) return id;
+  const { confirmWord } = changeState.read(saved);
+  if (!confirmWord || confirmWord === id) return id;
+  return removalState.read(saved).nickname || confirmWord;
 };
 
-/** A run, and whether its texts have the full names of hosts although its view has labels. */
+/** A run whose texts use the full names of hosts if `hasFullNames` is set, and otherwise their short labels. */
 type NamedRun = Run & { readonly hasFullNames?: true };
 
 /** Returns the run for texts that are stored, or that a person must not mistake. They have the full names of hosts. */
@@ -37,9 +39,9 @@ export const withFullNames = memoize(
 
 /** Returns the name to show for a host of a change: its label, or else its full name. */
 export const hostName = (run: NamedRun, id: HostAddress): string => {
-  const known = run.hasFullNames ? undefined : run.context?.view.labels?.get(id);
-  const hasLabel = known !== undefined && (known.name !== id || known.label !== id);
-  return hasLabel ? known.label : fullHostName(run, id);
+  const naming = run.hasFullNames ? undefined : run.context?.view.labels?.get(id);
+  const hasLabel = naming !== undefined && (naming.name !== id || naming.label !== id);
+  return hasLabel ? naming.label : fullHostName(run, id);
 };
 
 /** Returns `[address, full name]` for each host of a change that has a name. */
@@ -57,7 +59,10 @@ export const runNames = memoize((run: NamedRun): Names => {
   return {
     host,
     hosts: view && ((ids) => formatHosts(view, ids, host)),
-    argument: (id) => (names.has(id) && cluster?.argument(id)) || id,
+    argument: (id) => {
+      if (!names.has(id)) return id;
+      return cluster?.argument(id) || id;
+    },
     path: (on, path) =>
       pathOnHost(path, run.procedure.hosts.find(({ address }) => address === on)?.layout?.root),
     clusterOptions: cluster?.clusterOptions,

@@ -32,7 +32,7 @@ type Warning = {
 export const groupWarnings = (checks: readonly CheckRecord[]): readonly Warning[] => {
   const distinct = groupsBy(
     checks.filter(({ level }) => level === 'warn'),
-    (one) => resultKey(one),
+    (result) => resultKey(result),
   );
   // Each distinct warning has one pattern for each host that it names: its text with that host blanked out.
   const variants = distinct.flatMap((results) => {
@@ -84,15 +84,15 @@ function acceptLabel(count: number): string {
  * `fits` allows, so that one key never accepts what isn't on the screen; the others come next.
  */
 export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): DraftPanel => {
-  const open = groupWarnings(currentUnresolvedChecks(run));
-  const withFirst = (count: number): DraftPanel => {
-    const shown = open.slice(0, count);
+  const pending = groupWarnings(currentUnresolvedChecks(run));
+  const panelWithFirst = (count: number): DraftPanel => {
+    const shown = pending.slice(0, count);
     const accepts = shown.flatMap(({ results }) => results);
-    const total = plural(open.length, 'warning');
-    const next = count < open.length ? `, and show the other ${open.length - count}` : ' and continue';
+    const total = plural(pending.length, 'warning');
+    const next = count < pending.length ? `, and show the other ${pending.length - count}` : ' and continue';
     const built = panel(
       'warning',
-      count < open.length ? `${count} of ${total}` : total,
+      count < pending.length ? `${count} of ${total}` : total,
       [
         ...(run.lock.kind === 'none' ? [msg`${titleOfChange(run)}?`, ''] : []),
         ...shown.flatMap((warning, index) =>
@@ -105,6 +105,6 @@ export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => 
     return { ...built, accepts };
   };
   let count = 1;
-  while (count < open.length && fits(renderPanel(run, withFirst(count + 1)))) count += 1;
-  return withFirst(count);
+  while (count < pending.length && fits(renderPanel(run, panelWithFirst(count + 1)))) count += 1;
+  return panelWithFirst(count);
 };

@@ -2,8 +2,8 @@ import { changeState, type SavedState } from '../saved-state.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import type { Run } from './run.ts';
 
-// An edit that restarts nothing goes to one peer first. Once it is verified there, the other peers get it at once, as a batch.
-// Each peer keeps its own step, with its own checks, log entries, result and undo.
+// An edit that restarts nothing goes to one peer first. Once it is verified there, the other peers get it at once,
+// as a batch. Each peer keeps its own step, with its own checks, log entries, result and undo.
 
 const batchOf = (step: Step | undefined): string | undefined => commandOf(step)?.batch;
 
@@ -15,8 +15,8 @@ const hasWorkedOnOnePeer = ({ procedure, saved, phases }: Run, batch: string): b
   });
 
 /**
- * Returns the later steps that may be sent along with the current `step`, if their checks pass: those that make the same
- * edit right after it, and that a person has confirmed.
+ * Returns the later steps that may be sent along with the current `step`, if their checks pass: those that make
+ * the same edit right after it, and that a person has confirmed.
  */
 export const batchCandidates = (run: Run, step: Step): readonly Step[] => {
   const { procedure, saved, confirmedGroup, sent } = run;
@@ -38,7 +38,10 @@ export const captureBatch = ({ procedure, saved, phases, sent, at }: Run): Saved
   return changeState.write({ lastStepOfBatch: procedure.steps(saved).findLast(isSentAhead)?.id });
 };
 
-/** Returns the steps after the one at `at` whose commands may have been sent, according to the saved state of a lock record. */
+/**
+ * Returns the steps after the one at `at` whose commands may have been sent, according to the saved state of a
+ * lock record.
+ */
 export const recordedBatch = (steps: readonly Step[], at: number, recorded: SavedState): readonly Step[] => {
   const { lastStepOfBatch } = changeState.read(recorded);
   const last = steps.findIndex(({ id }) => id === lastStepOfBatch);

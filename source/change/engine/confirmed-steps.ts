@@ -7,7 +7,10 @@ import { allSteps, restOfGroup } from './run-steps.ts';
 
 // Decides which steps one confirmation covers, and what of them must stay the same until they run.
 
-/** What a confirmation covers, by step id: the file's diff, or the commands. It has secrets, so that a change to them counts, too. */
+/**
+ * What a confirmation covers, by step id: the file's diff, or the commands. It has secrets, so that a change to
+ * them counts, too.
+ */
 type Shown = ReadonlyMap<string, Secret>;
 
 const fingerprint = (step: Step, context: CheckContext): Secret => {
@@ -18,30 +21,42 @@ const fingerprint = (step: Step, context: CheckContext): Secret => {
   return new Secret(JSON.stringify(diffOf ? [diff?.lines, diff?.whole.reveal()] : commands()));
 };
 
-/** Whether a step can be confirmed before its turn: its command is known, changes something, and needs no word but the `typed` one. */
-const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string): boolean =>
-  (step.confirmWord === undefined || step.confirmWord === typed) &&
-  stepCommands(step, context).length > 0 &&
-  (commandOf(step)?.file?.diff === undefined || (stepDiff(step, context)?.lines.length ?? 0) > 0);
+/**
+ * Whether a step can be confirmed before its turn: its command is known, changes something, and needs no word but
+ * the `typed` one.
+ */
+const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string): boolean => {
+  const needsAnotherWord = step.confirmWord !== undefined && step.confirmWord !== typed;
+  if (needsAnotherWord || stepCommands(step, context).length === 0) return false;
+  const writesFile = commandOf(step)?.file?.diff !== undefined;
+  if (!writesFile) return true;
+  const changedLines = stepDiff(step, context)?.lines ?? [];
+  return changedLines.length > 0;
+};
 
-/** Returns those of `steps` that have work to do. A start or restore has, although weave runs now, if a stop comes before it. */
+/**
+ * Returns the steps that have work to do. A start or restore looks done while weave still runs, so it also counts
+ * if another of these steps will stop weave on its host.
+ */
 const withWork = (steps: readonly Step[], context: CheckContext): readonly Step[] => {
-  const open = new Set(steps.filter((one) => !isAlreadyDone(one, context) && !isLeftOut(one, context)));
-  const stopped = new Set([...open].flatMap((one) => (commandOf(one)?.weave === 'stops' ? [one.on] : [])));
-  const restarted = new Set([...open].flatMap((one) => (commandOf(one)?.weave ? stepHosts(one) : [])));
-  return steps.filter((one) => {
-    if (open.has(one)) return true;
-    if (one.isRestore) return stepHosts(one).some((id) => restarted.has(id));
-    return commandOf(one)?.weave === 'starts' && stopped.has(one.on);
+  const pending = new Set(steps.filter((step) => !isAlreadyDone(step, context) && !isLeftOut(step, context)));
+  const affectingWeave = [...pending].filter((step) => commandOf(step)?.weave);
+  const stops = affectingWeave.filter((step) => commandOf(step)?.weave === 'stops');
+  const stopped = new Set(stops.map(({ on }) => on));
+  const restarted = new Set(affectingWeave.flatMap(stepHosts));
+  return steps.filter((step) => {
+    if (pending.has(step)) return true;
+    if (step.isRestore) return stepHosts(step).some((id) => restarted.has(id));
+    return commandOf(step)?.weave === 'starts' && stopped.has(step.on);
   });
 };
 
 /** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
 export const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Shown => {
   const rest = withWork([step, ...restOfGroup(run, step)], context).filter(
-    (one) => one !== step && canBeConfirmedEarly(one, context, step.confirmWord),
+    (member) => member !== step && canBeConfirmedEarly(member, context, step.confirmWord),
   );
-  return new Map([step, ...rest].map((one) => [one.id, fingerprint(one, context)]));
+  return new Map([step, ...rest].map((member) => [member.id, fingerprint(member, context)]));
 };
 
 /** Whether two confirmations would cover the same. */
@@ -55,24 +70,28 @@ const visibleEffect = (step: Step, context: CheckContext): string =>
   );
 
 /**
- * Returns the steps of the later turns of a rolling change that a person may confirm along with the steps in `shown`: those that
- * do the same on their hosts. Empty until one peer has had its turn.
+ * Returns the steps of the later turns of a rolling change that a person may confirm along with the steps in
+ * `shown`: those that do the same on their hosts. Empty until one peer has had its turn.
  */
 export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly Step[] => {
   const { context, phases, at, sent } = run;
   const all = allSteps(run);
-  const isOtherTurn = (one: Step) => one.group?.isTurn === true && one.group.id !== group?.id;
-  const hasOneFinished = all.some((one, index) => {
+  const isOtherTurn = (step: Step) => step.group?.isTurn === true && step.group.id !== group?.id;
+  const hasOneFinished = all.some((step, index) => {
     const phase = phases[index];
     return (
-      isOtherTurn(one) && commandOf(one)?.weave === 'starts' && phase?.phase === 'done' && !phase.already
+      isOtherTurn(step) && commandOf(step)?.weave === 'starts' && phase?.phase === 'done' && !phase.already
     );
   });
   if (!group?.isTurn || !hasOneFinished || context === null) return [];
-  const seen = new Set(all.flatMap((one) => (shown.has(one.id) ? visibleEffect(one, context) : [])));
-  const later = all.slice(at).filter((one) => isOtherTurn(one) && !sent.has(one.id));
+  const shownEffects = new Set(
+    all.filter(({ id }) => shown.has(id)).map((step) => visibleEffect(step, context)),
+  );
+  const later = all.slice(at).filter((step) => isOtherTurn(step) && !sent.has(step.id));
   return withWork(later, context).filter(
-    (one) => canBeConfirmedEarly(one, context) && (one.isRestore || seen.has(visibleEffect(one, context))),
+    (step) =>
+      canBeConfirmedEarly(step, context) &&
+      (step.isRestore || shownEffects.has(visibleEffect(step, context))),
   );
 };
 
@@ -80,5 +99,5 @@ export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly St
 export const withLaterTurns = (run: Run, step: Step, shown: Shown, context: CheckContext): Shown =>
   new Map([
     ...shown,
-    ...laterTurns(run, step, shown).map((one) => [one.id, fingerprint(one, context)] as const),
+    ...laterTurns(run, step, shown).map((later) => [later.id, fingerprint(later, context)] as const),
   ]);

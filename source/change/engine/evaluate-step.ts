@@ -67,13 +67,16 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
  */
 const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const { check, about, mandatory } = warning;
-  if (about !== undefined) return run.accepted.some((one) => one.same(about));
-  const own = stepCheckKey(step, check);
-  const [first = step] = allSteps(run);
-  const keys = mandatory ? [own] : [own, stepCheckKey(first, check), stepCheckKey(first, own)];
+  if (about !== undefined) return run.accepted.some((content) => content.same(about));
+  const keyInStep = stepCheckKey(step, check);
+  const [preCheck = step] = allSteps(run);
+  // The pre-check may have had the same check, or have foreseen this step's warning as `STEP/CHECK`.
+  const keys = mandatory
+    ? [keyInStep]
+    : [keyInStep, stepCheckKey(preCheck, check), stepCheckKey(preCheck, keyInStep)];
   return keys
     .flatMap((key) => run.acknowledged.get(key) ?? [])
-    .some((one) => (one.fact ?? resultKey(one)) === (warning.fact ?? resultKey(warning)));
+    .some((accepted) => (accepted.fact ?? resultKey(accepted)) === (warning.fact ?? resultKey(warning)));
 };
 
 /**
@@ -81,11 +84,11 @@ const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
  * check-only steps, where nobody would see it.
  */
 const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
-  [...run.overridden].some(
-    ([name, override]) =>
-      messageKey(override.because) === messageKey(because) &&
-      (step.action.kind === 'check-only' ? name === stepCheckKey(step, check) : name.endsWith(`/${check}`)),
-  );
+  [...run.overridden].some(([key, override]) => {
+    if (messageKey(override.because) !== messageKey(because)) return false;
+    if (step.action.kind === 'check-only') return key === stepCheckKey(step, check);
+    return key.endsWith(`/${check}`);
+  });
 
 /**
  * Returns the results that still keep the step from being confirmed: those that neither pass, nor are accepted or
@@ -96,10 +99,10 @@ export const unresolvedChecks = (
   step: Step,
   checks: readonly CheckRecord[],
 ): readonly CheckRecord[] =>
-  checks.filter((one) => {
-    if (one.level === 'pass') return false;
-    if (!one.mandatory && isOverridden(run, step, one)) return false;
-    return one.level !== 'warn' || !isAccepted(run, step, one);
+  checks.filter((result) => {
+    if (result.level === 'pass') return false;
+    if (!result.mandatory && isOverridden(run, step, result)) return false;
+    return result.level !== 'warn' || !isAccepted(run, step, result);
   });
 
 /** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
@@ -112,10 +115,10 @@ export const currentUnresolvedChecks = (run: Run): readonly CheckRecord[] => {
 const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): boolean =>
   a.length === b.length &&
   a.every(
-    (one, index) =>
-      one.check === b[index]?.check &&
-      one.level === b[index]?.level &&
-      resultKey(one) === resultKey(b[index]),
+    (result, index) =>
+      result.check === b[index]?.check &&
+      result.level === b[index]?.level &&
+      resultKey(result) === resultKey(b[index]),
   );
 
 /**
@@ -141,7 +144,7 @@ export const executeStep = (
   const attempt = run.lastNumber + 1;
   const saveBefore = commandOf(step)?.saveBefore;
   const saved = run.context && saveBefore ? { ...run.saved, ...saveBefore(run.context) } : run.saved;
-  const starting = new Set([step.id, ...batch.map((one) => one.step)]);
+  const starting = new Set([step.id, ...batch.map((later) => later.step)]);
   const running = { phase: 'running', since: now, attempt } as const;
   const steps = allSteps(run);
   const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
@@ -152,7 +155,10 @@ export const executeStep = (
   );
 };
 
-/** Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects. */
+/**
+ * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check
+ * objects.
+ */
 const isCoveredByGroup = (
   run: Run,
   step: Step,
@@ -162,7 +168,9 @@ const isCoveredByGroup = (
   shown !== undefined &&
   run.confirmedGroup?.get(step.id)?.same(shown) === true &&
   step.action.kind === 'command' &&
-  checks.every((one) => one.level === 'pass' || (one.level === 'warn' && isAccepted(run, step, one)));
+  checks.every(
+    (result) => result.level === 'pass' || (result.level === 'warn' && isAccepted(run, step, result)),
+  );
 
 /** How long a step waits for the hosts of its batch, in ms. Those that answer later get their turn afterwards. */
 const batchPatience: Millis = 8_000;
@@ -171,12 +179,12 @@ const batchPatience: Millis = 8_000;
 const isReadyToEvaluate = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
   if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0) return false;
   if (context.now - since > batchPatience) return true;
-  return batchCandidates(run, step).every((one) => areHostsReadSince(one, context, since));
+  return batchCandidates(run, step).every((later) => areHostsReadSince(later, context, since));
 };
 
 /**
- * Returns the commands that go along with that of the current step. Each of their steps must pass all that it would have to
- * pass in its own turn, and the batch ends before the first that doesn't.
+ * Returns the commands that go along with that of the current step. Each of their steps must pass all that it
+ * would have to pass in its own turn, and the batch ends before the first that doesn't.
  */
 const chooseBatch = (
   run: Run,
@@ -186,12 +194,16 @@ const chooseBatch = (
 ): readonly BatchCommand[] => {
   const batch: BatchCommand[] = [];
   for (const later of batchCandidates(run, step)) {
-    const [own] = stepCommands(later, context);
-    if (own === undefined || context.unlocked?.has(own.on) || !areHostsReadSince(later, context, since))
+    const [hostCommand] = stepCommands(later, context);
+    if (
+      hostCommand === undefined ||
+      context.unlocked?.has(hostCommand.on) ||
+      !areHostsReadSince(later, context, since)
+    )
       break;
     if (run.skipping.has(later.id) || later.autoSkipReason?.(run.saved)) break;
     if (!isCoveredByGroup(run, later, runPreconditions(later, context), shown.get(later.id))) break;
-    batch.push({ step: later.id, ...own });
+    batch.push({ step: later.id, ...hostCommand });
   }
   return batch;
 };
@@ -228,8 +240,8 @@ const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate =>
 };
 
 /**
- * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or ready, or it
- * starts at once if the confirmation of its group covers it.
+ * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or
+ * ready, or it starts at once if the confirmation of its group covers it.
  */
 export const evaluateStep = (
   run: Run,
@@ -249,7 +261,7 @@ export const evaluateStep = (
   if (run.lock.kind !== 'held' && run.lock.kind !== 'none') return blocked;
   const autoSkipReason = step.autoSkipReason?.(run.saved) ?? null;
   if (autoSkipReason !== null) return skipStep(run, step, context, autoSkipReason);
-  // If its own command ran before, the result is that of the change.
+  // It counts as "no change needed" only if its command was never sent.
   if (isAlreadyDone(step, context)) {
     const proof = runChecks(step.postconditions, context);
     return markStepVerified(run, step, context, !run.sent.has(step.id), proof);
@@ -270,7 +282,9 @@ export const evaluateStep = (
     isSameShown(phase.shown, shown);
   if (sameAsBefore) return [run, readEffects];
   const confirmationId = run.lastNumber + 1;
-  const others = step.on === null && command !== null && { alongside: stepCommands(step, context).slice(1) };
+  const isParallel = step.on === null && command !== null;
+  // `command` is that of the first host.
+  const others = isParallel ? { alongside: stepCommands(step, context).slice(1) } : {};
   const ready = { phase: 'ready', since, checks, confirmationId, command, ...others, shown } as const;
   const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
   const isFresh = now - context.now <= maxContextAge;

@@ -4,6 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { LockRecord } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, withoutFields } from '../saved-state.ts';
@@ -33,7 +34,10 @@ const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): R
   ended: null,
 });
 
-/** The warnings that the operator accepted and the checks that they overrode in a plan. They carry over to the change. */
+/**
+ * The warnings that the operator accepted and the checks that they overrode in a plan. They carry over to the
+ * change.
+ */
 export type CheckDecisions = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
 
 /** Starts a run at its first step. It takes over the decisions that were made in the plan, and logs them. */
@@ -77,7 +81,8 @@ export const plannedState = (procedure: Procedure, context: CheckContext | null)
   context === null ? {} : { ...procedure.steps(context.saved)[0]?.saveState?.(context), ...context.saved };
 
 /**
- * Returns the run with `plannedState` as its saved state while it is at its first step, so that later steps can be shown.
+ * Returns the run with `plannedState` as its saved state while it is at its first step, so that later steps can be
+ * shown.
  */
 export const withPlannedState = (run: Run): Run => {
   if (run.at > 0) return run;
@@ -86,9 +91,9 @@ export const withPlannedState = (run: Run): Run => {
 };
 
 /**
- * Resumes a change at the step in its lock record. If that step's command may have run, the step is uncertain until its
- * result is seen, and only a person repeats it. The change restarts at the pre-check if the step is unknown, or if it or
- * a later step copies files from another host.
+ * Resumes a change at the step in its lock record. If that step's command may have run, the step is uncertain
+ * until its result is seen, and only a person repeats it. The change restarts at the pre-check if the step is
+ * unknown, or if it or a later step copies files from another host.
  */
 export const resumeRun = (
   { id, who, step: lastStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,
@@ -98,30 +103,32 @@ export const resumeRun = (
   if (lastStep === null) return openRun(id, procedure, now);
   const { notes: recorded = {} } = lastStep;
   const steps = procedure.steps(recorded);
-  const found = steps.findIndex((step) => step.id === lastStep.id);
+  const recordedIndex = steps.findIndex((step) => step.id === lastStep.id);
   // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
-  const startsAgain = found < 0 || steps.slice(found).some((one) => commandOf(one)?.file?.isCopy);
-  const withoutTemplate = withoutFields(recorded, changeState.write({ copySource: null }));
+  const startsAgain =
+    recordedIndex < 0 || steps.slice(recordedIndex).some((later) => commandOf(later)?.file?.isCopy);
+  const withoutCopySource = withoutFields(recorded, changeState.write({ copySource: null }));
   const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recorded);
-  const at = startsAgain ? 0 : found;
-  const saved = startsAgain ? withoutTemplate : recorded;
-  const phases = steps.map((one, index): StepPhase => {
+  const at = startsAgain ? 0 : recordedIndex;
+  const saved = startsAgain ? withoutCopySource : recorded;
+  const phases = steps.map((earlier, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
-    return skippedSteps?.includes(one.id)
-      ? { phase: 'skipped', ...(absentPeers?.includes(one.on ?? '') && { isLeftOut: true }) }
-      : { phase: 'done', already: unchangedSteps?.includes(one.id) === true };
+    if (!skippedSteps?.includes(earlier.id))
+      return { phase: 'done', already: unchangedSteps?.includes(earlier.id) === true };
+    const isHostAbsent = absentPeers?.includes(earlier.on ?? UNKNOWN_HOST);
+    return isHostAbsent ? { phase: 'skipped', isLeftOut: true } : { phase: 'skipped' };
   });
   const commandsBefore = (end: number) =>
     steps.filter(
       ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
     );
-  const reached = commandsBefore(lastStep.sent === 'this' ? found + 1 : found);
+  const reached = commandsBefore(lastStep.sent === 'this' ? recordedIndex + 1 : recordedIndex);
   // If the step is unknown, or the change started again before, nobody knows which commands were sent.
   const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
   const sent = isUnknown
     ? commandsBefore(steps.length)
-    : [...reached, ...recordedBatch(steps, found, recorded)];
-  const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map((one) => one.id)) };
+    : [...reached, ...recordedBatch(steps, recordedIndex, recorded)];
+  const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map(({ id }) => id)) };
   const step = steps[at];
   const why = `${who} may have sent the command of this step. Its result is not known here.`;
   const [resumed, effects] =

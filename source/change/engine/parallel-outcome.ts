@@ -13,11 +13,12 @@ export type StepOutcome = Outcome | (Extract<Outcome, { kind: 'lost' }> & { read
 const didNotRun = ({ outcome }: HostOutcome): boolean =>
   outcome.kind === 'unsent' || fenceRefusal(outcome) !== null;
 
-const describeDoubt = (one: HostOutcome): Message | readonly [] => {
-  const { on, outcome } = one;
+/** Says that the command did not run on a host, or that its result is unknown. Null if it ran to an end. */
+const describeDoubt = (result: HostOutcome): Message | null => {
+  const { on, outcome } = result;
   const why = 'why' in outcome ? outcome.why.text : 'the lock there refused it.';
-  if (didNotRun(one)) return msg`It did not run on ${hostRef(on)}: ${why}`;
-  return outcome.kind === 'lost' ? msg`Its result on ${hostRef(on)} is not known: ${why}` : [];
+  if (didNotRun(result)) return msg`It did not run on ${hostRef(on)}: ${why}`;
+  return outcome.kind === 'lost' ? msg`Its result on ${hostRef(on)} is not known: ${why}` : null;
 };
 
 /** Returns the output of a command, with its host in front of each line. */
@@ -28,8 +29,9 @@ const outputWithHost = ({ on, outcome }: HostOutcome): string => {
 };
 
 /**
- * Merges the outcomes of a parallel step into one. Only if no host ran the command does that say so. If some ran it and others
- * did not, or may not have, the outcome is `lost`: then the step is uncertain, and only a person repeats it.
+ * Merges the outcomes of a parallel step into one. If no host ran the command, it is the first host's. If some ran
+ * it and others did not, or may not have, the outcome is `lost`: then the step is uncertain, and only a person
+ * repeats it.
  */
 export const mergeOutcomes = (all: readonly HostOutcome[]): StepOutcome => {
   const [first] = all;
@@ -37,7 +39,7 @@ export const mergeOutcomes = (all: readonly HostOutcome[]): StepOutcome => {
   if (all.length === 1 || all.every(didNotRun)) return first.outcome;
   const failed = all.filter(({ outcome }) => !succeeded(outcome));
   const stdout = failed.map(outputWithHost).join('');
-  const doubts = joinMessages(all.flatMap(describeDoubt));
+  const doubts = joinMessages(all.map(describeDoubt).filter((doubt) => doubt !== null));
   if (doubts !== '')
     return { kind: 'lost', stdout, doubts, why: { kind: 'closed', layer: 'ssh', text: render(doubts) } };
   const took = Math.max(...all.map(({ outcome }) => ('took' in outcome ? outcome.took : 0)));

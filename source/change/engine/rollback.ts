@@ -17,7 +17,10 @@ const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(com
 export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
   changeState.read(saved).rollingBack === true;
 
-/** Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no command runs. */
+/**
+ * Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no
+ * command runs.
+ */
 export const canRestore = (run: Run): boolean =>
   run.procedure.rollback?.isPossible(run.saved) === true &&
   !isRollingBack(run) &&
@@ -34,13 +37,13 @@ const givenUpEntries = ({ sent, phases, at }: Run, { id: step }: Step): readonly
 };
 
 /**
- * Gives up the current step, and enters the first step of the procedure's `rollback`, which a person then confirms. The lock is
- * kept throughout, so that nobody else meets the broken cluster.
+ * Gives up the current step, and enters the first step of the procedure's `rollback`, which a person then
+ * confirms. The lock is kept throughout, so that nobody else meets the broken cluster.
  */
 export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
-  const restarted = allSteps(run).flatMap((one) =>
-    commandOf(one)?.weave && run.sent.has(one.id) ? stepHosts(one) : [],
-  );
+  const restarted = allSteps(run)
+    .filter((earlier) => commandOf(earlier)?.weave && run.sent.has(earlier.id))
+    .flatMap(stepHosts);
   const saved = {
     ...run.saved,
     ...changeState.write({ rollingBack: true, restartedPeers: [...new Set(restarted)] }),
@@ -55,14 +58,18 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
 };
 
 /**
- * Goes on to the question of the rollback if `step` has just failed and the procedure sees its new settings as the cause. The
- * network is down meanwhile, so nobody should have to look for the way back. Any other update stays as it is.
+ * Goes on to the question of the rollback if `step` has just failed and the procedure sees its new settings as the
+ * cause. The network is down meanwhile, so nobody should have to look for the way back. Any other update stays as
+ * it is.
  */
 export const offerRollback = ([run, effects]: RunUpdate, step: Step): RunUpdate => {
   const { context, procedure } = run;
   const phase = run.phases[run.at];
-  const hasWorked = allSteps(run).some((one, at) => at < run.at && run.sent.has(one.id) && startsWeave(one));
-  if (phase?.phase !== 'failed' || !startsWeave(step) || hasWorked || !canRestore(run)) return [run, effects];
+  const hasStartedBefore = allSteps(run).some(
+    (earlier, at) => at < run.at && run.sent.has(earlier.id) && startsWeave(earlier),
+  );
+  if (phase?.phase !== 'failed' || !startsWeave(step) || hasStartedBefore || !canRestore(run))
+    return [run, effects];
   if (!context || !procedure.rollback?.isCalledFor(context, stepHosts(step))) return [run, effects];
   const [next, more] = startRollback({ ...run, rollbackCause: phase.why }, step, context.now);
   return [next, [...effects, ...more]];

@@ -17,7 +17,10 @@ export type RunUpdate = readonly [Run, readonly RunEffect[]];
 /** The maximum age of the check context with which a step may start, in ms. */
 export const maxContextAge: Millis = 10_000;
 
-/** The maximum age of the host readings with which a step may be confirmed, in ms. They are renewed well before that. */
+/**
+ * The maximum age of the host readings with which a step may be confirmed, in ms. They are renewed well before
+ * that.
+ */
 export const maxReadingAge: Millis = 60_000;
 
 /** The age at which the host readings of a step are renewed, in ms, by the step's phase. */
@@ -52,10 +55,19 @@ export const allSteps = ({ procedure, saved }: Run): readonly Step[] => procedur
 /** Returns the current step of the run, or undefined after the last one. */
 export const currentStep = (run: Run): Step | undefined => allSteps(run)[run.at];
 
-/** Whether all hosts of the step were read, and its traffic was tested, at or after `since`. A failed reading counts. */
-export const areHostsReadSince = (step: Step, { readings, traffic }: CheckContext, since: Millis): boolean =>
-  (trafficOf(step) === undefined || (traffic?.step === step.id && traffic.at >= since)) &&
-  hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
+/**
+ * Whether all hosts of the step were read, and its traffic was tested, at or after `since`. A failed reading
+ * counts.
+ */
+export const areHostsReadSince = (
+  step: Step,
+  { readings, traffic }: CheckContext,
+  since: Millis,
+): boolean => {
+  const isTrafficTested = traffic?.step === step.id && traffic.at >= since;
+  if (trafficOf(step) !== undefined && !isTrafficTested) return false;
+  return hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
+};
 
 /**
  * Returns the steps that can be confirmed together with this one: the later steps of its group whose command was never
@@ -64,16 +76,20 @@ export const areHostsReadSince = (step: Step, { readings, traffic }: CheckContex
 export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
   allSteps(run)
     .slice(run.at + 1)
-    .filter((one) => one.group !== undefined && one.group.id === step.group?.id && !run.sent.has(one.id));
+    .filter(
+      (later) => later.group !== undefined && later.group.id === step.group?.id && !run.sent.has(later.id),
+    );
 
 /**
- * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional, otherwise only
- * `step`.
+ * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional,
+ * otherwise only `step`.
  */
 export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
   const phase = run.phases[run.at];
   const asked = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
-  return asked.length > 0 && asked.every((one) => optionalReason(one, run.context) !== null) ? asked : [step];
+  return asked.length > 0 && asked.every((member) => optionalReason(member, run.context) !== null)
+    ? asked
+    : [step];
 };
 
 /** Returns why the operator may skip this step and those that go with it, or null if it is required. */
@@ -87,15 +103,15 @@ export const skipReason = (run: Run, step: Step): Message | null =>
 export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] => [
   ...new Set(
     restOfGroup(run, step)
-      .flatMap((one) => hostsToRead(one))
+      .flatMap((later) => hostsToRead(later))
       .filter((host) => !run.context?.readings.has(host) && !hostsToRead(step).includes(host)),
   ),
 ];
 
 /**
  * Returns the effect that reads those hosts of the step again whose reading is at least `every` ms old, or no
- * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`. The step's traffic
- * test is renewed alike.
+ * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`. The step's
+ * traffic test is renewed alike.
  */
 export const renewReadingsEffects = (
   step: Step,
@@ -128,14 +144,20 @@ export const endAfter = ([run, effects]: RunUpdate, now: Millis, how: 'paused' |
 };
 
 /**
- * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were skipped,
- * so that whoever resumes sees the same steps.
+ * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were
+ * skipped, so that whoever resumes sees the same steps.
  */
 export const stateToRecord = (run: Run): SavedState => {
   const { procedure, phases, saved } = run;
   const before = changeState.read(saved);
-  const idsWhere = (is: (phase: StepPhase | undefined) => boolean, old: readonly string[] | undefined) => {
-    const ids = procedure.steps(saved).flatMap(({ id }, index) => (is(phases[index]) ? [id] : []));
+  const idsWhere = (
+    matches: (phase: StepPhase | undefined) => boolean,
+    old: readonly string[] | undefined,
+  ) => {
+    const ids = procedure
+      .steps(saved)
+      .filter((_, index) => matches(phases[index]))
+      .map(({ id }) => id);
     // A change that started again may have saved old ids, which must be replaced.
     return ids.length === 0 && old === undefined ? undefined : ids;
   };
@@ -155,14 +177,19 @@ const recordEffect = (run: Run, step: Step): RunEffect => ({
   saved: stateToRecord(run),
 });
 
-/** Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the run. */
+/**
+ * Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the
+ * run.
+ */
 export const enterStep = (run: Run, now: Millis): RunUpdate => {
   const step = currentStep(run);
   if (step === undefined) return endRun(run, now, 'finished');
   // A confirmation lasts across steps that pass by themselves. Any step that is blocked, or asks, ends it.
-  const isAhead = allSteps(run).some(({ id }, index) => index >= run.at && run.confirmedGroup?.has(id));
-  const confirmedGroup = isAhead ? run.confirmedGroup : null;
-  const batchHosts = batchCandidates(run, step).flatMap((one) => hostsToRead(one));
+  const hasConfirmedStepsLeft = allSteps(run).some(
+    ({ id }, index) => index >= run.at && run.confirmedGroup?.has(id),
+  );
+  const confirmedGroup = hasConfirmedStepsLeft ? run.confirmedGroup : null;
+  const batchHosts = batchCandidates(run, step).flatMap((later) => hostsToRead(later));
   return withEffects(
     { ...withPhase(run, { phase: 'checking', since: now }), confirmedGroup },
     recordEffect(run, step),
@@ -171,8 +198,9 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
 };
 
 /**
- * Whether the readings that have just verified the step before, taken `since`, also serve this step of the same group and host.
- * They do if it has nothing to do, or writes a file: that command refuses a file that has changed since it was read.
+ * Whether the readings that have just verified the step before, taken `since`, also serve this step of the same
+ * group and host. They do if it has nothing to do, or writes a file: that command refuses a file that has changed
+ * since it was read.
  */
 const canUseReadBack = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
   const previous = allSteps(run)[run.at - 1];
@@ -186,8 +214,8 @@ const canUseReadBack = (run: Run, step: Step, context: CheckContext, since: Mill
 };
 
 /**
- * Goes on to the step at `run.at`, from one whose last phase was `before`. A step that was sent in a batch keeps the phase that
- * its outcome has given it.
+ * Goes on to the step at `run.at`, from one whose last phase was `before`. A step that was sent in a batch keeps
+ * the phase that its outcome has given it.
  */
 const arriveAtStep = (run: Run, context: CheckContext, before: StepPhase | undefined): RunUpdate => {
   const { now } = context;
@@ -212,8 +240,8 @@ const arriveAtStep = (run: Run, context: CheckContext, before: StepPhase | undef
 };
 
 /**
- * Ends the current step in this phase, saves its state and logs `entry`. Then enters the next step, or pauses if that was
- * requested.
+ * Ends the current step in this phase, saves its state and logs `entry`. Then enters the next step, or pauses if
+ * that was requested.
  */
 export const completeStep = (
   run: Run,
@@ -223,19 +251,21 @@ export const completeStep = (
   entry: RunJournalEntry,
 ): RunUpdate => {
   const saved = step.saveState === undefined ? run.saved : { ...run.saved, ...step.saveState(context) };
-  const known = withPhase(run, phase).phases;
+  const currentPhases = withPhase(run, phase).phases;
   // What the step has saved may add steps after it.
-  const phases = run.procedure.steps(saved).map((_, at): StepPhase => known[at] ?? { phase: 'waiting' });
-  const [later, effects] = arriveAtStep(
+  const phases = run.procedure
+    .steps(saved)
+    .map((_, at): StepPhase => currentPhases[at] ?? { phase: 'waiting' });
+  const [next, effects] = arriveAtStep(
     { ...run, phases, saved, at: run.at + 1 },
     context,
     run.phases[run.at],
   );
   // A pause waits until the whole batch has been read back.
-  const isInBatch = later.phases[later.at]?.phase === 'verifying';
-  if (!run.pausing || isInBatch || later.ended !== null)
-    return withEffects(later, journalEffect(entry), ...effects);
-  return endAfter([later, [journalEffect(entry), ...effects]], context.now, 'paused');
+  const isInBatch = next.phases[next.at]?.phase === 'verifying';
+  if (!run.pausing || isInBatch || next.ended !== null)
+    return withEffects(next, journalEffect(entry), ...effects);
+  return endAfter([next, [journalEffect(entry), ...effects]], context.now, 'paused');
 };
 
 /** Completes the current step as done, and logs the checks that prove it. `already` means that nothing had to run. */
@@ -253,8 +283,8 @@ export const markStepVerified = (
     kind: 'verified',
     step: step.id,
     already,
-    because: checks.map((one) => render(one.because)),
-    parts: entryParts({ because: checks.map((one) => one.because) }),
+    because: checks.map((result) => render(result.because)),
+    parts: entryParts({ because: checks.map((result) => result.because) }),
   };
   return completeStep(run, step, context, { phase: 'done', already, took }, entry);
 };
@@ -262,7 +292,10 @@ export const markStepVerified = (
 /** Why a step failed or is uncertain, with its last check results. */
 type StepProblem = { readonly why: Message; readonly checks?: readonly CheckRecord[] };
 
-/** Puts the current step into a failed or uncertain phase, and cancels its group's confirmation and a requested pause. */
+/**
+ * Puts the current step into a failed or uncertain phase, and cancels its group's confirmation and a requested
+ * pause.
+ */
 const withProblemPhase = (run: Run, phase: StepPhase): Run =>
   withPhase({ ...run, confirmedGroup: null, pausing: false }, phase);
 
@@ -273,14 +306,14 @@ export const markStepFailed = (
   now: Millis,
   { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
 ): RunUpdate => {
-  const because = checks.filter(({ level }) => level !== 'pass').map((one) => one.because);
+  const because = checks.filter(({ level }) => level !== 'pass').map((result) => result.because);
   return withEffects(
     withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
     journalEffect({
       kind: 'not-verified',
       step: step.id,
       why: render(why),
-      because: because.map((one) => render(one)),
+      because: because.map((text) => render(text)),
       parts: entryParts({ why, because }),
     }),
   );
@@ -313,13 +346,15 @@ export const hasChangedNothing = (run: Run): boolean =>
     );
   });
 
-/** Whether the run can stop at its current step with nothing half done: always, or since its command was not sent yet. */
+/**
+ * Whether the run can stop at its current step with nothing half done: always, or since its command was not sent
+ * yet.
+ */
 export const isSafeToAbandon = (run: Run): boolean => {
   const step = currentStep(run);
-  return (
-    step?.abandon?.safe === 'always' ||
-    (step?.abandon?.safe === 'before' && !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running')
-  );
+  if (step?.abandon?.safe === 'always') return true;
+  if (step?.abandon?.safe !== 'before') return false;
+  return !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running';
 };
 
 /**
@@ -340,6 +375,9 @@ export const needsNoResume = (run: Run): boolean =>
   isSafeToAbandon(run) ||
   hasChangedNothing(run);
 
-/** Whether the run only waits for a result that comes by itself, as with a prime. Another change may then replace it. */
+/**
+ * Whether the run only waits for a result that comes by itself, as with a prime. Another change may then replace
+ * it.
+ */
 export const isOnlyWatching = (run: Run): boolean =>
   run.ended === null && run.procedure.needsNoResume === true && run.phases[run.at]?.phase === 'verifying';

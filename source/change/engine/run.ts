@@ -56,15 +56,18 @@ export type StepPhase =
   | (CheckedPhase<'failed'> & { readonly why: Message; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
-  /** `failure`: the error of its command, if a later step does the work in another way. `isLeftOut`: its host was accepted as absent. */
+  /**
+   * `failure`: the error of its command, if a later step does the work in another way. `isLeftOut`: its host was
+   * accepted as absent.
+   */
   | { readonly phase: 'skipped'; readonly failure?: Message; readonly isLeftOut?: true };
 
 /** The variant of `StepPhase` with this name. */
 export type PhaseOf<Name extends StepPhase['phase']> = Extract<StepPhase, { phase: Name }>;
 
 /**
- * The state of the maintenance lock, as the run sees it. `none` is for a plan, which can't send anything. While the lock
- * is `suspended` the run doesn't go on. `lost` is final.
+ * The state of the maintenance lock, as the run sees it. `none` is for a plan, which can't send anything. While
+ * the lock is `suspended` the run doesn't go on. `lost` is final.
  */
 export type LockState =
   | { readonly kind: 'none' }
@@ -95,7 +98,10 @@ export type Run = {
   readonly sent: ReadonlySet<string>;
   /** When a person confirmed each manual step in this session, by step id. */
   readonly doneByHand: ReadonlyMap<string, Millis>;
-  /** What was shown when several steps were confirmed at once, by step id. It covers only steps that still show exactly that. */
+  /**
+   * What was shown when several steps were confirmed at once, by step id. It covers only steps that still show
+   * exactly that.
+   */
   readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
   /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
@@ -103,7 +109,10 @@ export type Run = {
   readonly pausing: boolean;
   /** Set if the operator gave the run up for a rollback, which needs the lock itself. */
   readonly isGivenUp?: true;
-  /** The failure for which the engine itself has turned to the rollback. The question of the rollback begins with it. */
+  /**
+   * The failure for which the engine itself has turned to the rollback. The question of the rollback begins with
+   * it.
+   */
   readonly rollbackCause?: Message;
   /** The latest check context, or null before the first one arrives. */
   readonly context: CheckContext | null;
@@ -152,14 +161,20 @@ export type EventOf<Kind extends RunEvent['kind']> = Extract<RunEvent, { kind: K
 
 /** A side effect that a transition asks for. The effect runner performs them in order. */
 export type RunEffect =
-  /** Read these hosts, and run the traffic test of the step `testsFor`. With `renews`, work that is in progress is enough. */
+  /**
+   * Read these hosts, and run the traffic test of the step `testsFor`. With `renews`, work that is in progress is
+   * enough.
+   */
   | {
       readonly kind: 'inspect';
       readonly hosts: readonly HostAddress[];
       readonly testsFor?: Step;
       readonly renews?: true;
     }
-  /** Evaluate the current step: at once, since what it needs may be known already, or with a new poll `after` this time. */
+  /**
+   * Evaluate the current step: at once, since what it needs may be known already, or with a new poll `after` this
+   * time.
+   */
   | { readonly kind: 'evaluate'; readonly after?: Millis }
   /** Send the command: its intent is in the journal before, its outcome afterwards. */
   | {

@@ -8,8 +8,8 @@ import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-steps.ts';
 
 /**
- * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a single
- * step.
+ * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a
+ * single step.
  */
 export type Stage = {
   readonly title: Message;
@@ -20,7 +20,10 @@ export type Stage = {
   readonly last: number;
   /** The most urgent phase among its steps. */
   readonly phase: StepPhase['phase'];
-  /** A short remark beside the title: progress such as `2/5`, `6s` once it is done, `optional`, `automatic`, or empty. */
+  /**
+   * A short remark beside the title: progress such as `2/5`, `6s` once it is done, `optional`, `automatic`, or
+   * empty.
+   */
   readonly note: string;
 };
 
@@ -45,11 +48,16 @@ export const hostCount = (steps: readonly Step[]): number => new Set(steps.flatM
 export const isHostByHost = (steps: readonly Step[]): boolean =>
   hostCount(steps.filter(({ on }) => on !== null)) > 1;
 
-/** Whether these steps go by their group's title: not if the group has only one step, or they cover one of its several hosts. */
+/**
+ * Whether these steps go by their group's title: not if the group has only one step, or they cover one of its
+ * several hosts.
+ */
 export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
   if (steps[0]?.isRestore) return false;
-  const group = allSteps(run).filter((one) => one.group && one.group.id === steps[0]?.group?.id);
-  return group.length > 1 && !(hostCount(steps) === 1 && hostCount(group) > 1);
+  const group = allSteps(run).filter((step) => step.group && step.group.id === steps[0]?.group?.id);
+  if (group.length <= 1) return false;
+  const coversOneOfSeveralHosts = hostCount(steps) === 1 && hostCount(group) > 1;
+  return !coversOneOfSeveralHosts;
 };
 
 /** Returns one title for steps of the same group: that of the group, or else that of the first. */
@@ -58,49 +66,58 @@ export const stepsTitle = (run: Run, steps: readonly Step[]): Message =>
 
 /** Returns the `note` of a stage with these steps and phases. */
 const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
-  const over = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
+  const finishedCount = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
   const isWaiting = phases.every(({ phase }) => phase === 'waiting');
   if (steps[0]?.action.kind === 'check-only') return 'automatic';
-  if (isHostByHost(steps) && !isWaiting) return `${over}/${steps.length}`;
-  const took = phases.reduce((sum, one) => sum + ((one.phase === 'done' && one.took) || 0), 0);
-  if (took > 0 && over === steps.length) return formatDuration(Math.max(1_000, took));
-  return isWaiting && steps.every(({ optional }) => optional !== undefined && typeof optional !== 'function')
-    ? 'optional'
-    : '';
+  if (isHostByHost(steps) && !isWaiting) return `${finishedCount}/${steps.length}`;
+  const took = phases
+    .filter((state) => state.phase === 'done')
+    .reduce((sum, done) => sum + (done.took ?? 0), 0);
+  if (took > 0 && finishedCount === steps.length) return formatDuration(Math.max(1_000, took));
+  const areAlwaysOptional = steps.every(
+    ({ optional }) => optional !== undefined && typeof optional !== 'function',
+  );
+  return isWaiting && areAlwaysOptional ? 'optional' : '';
 };
 
 /**
- * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host, because its
- * need can't be judged yet.
+ * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host,
+ * because its need can't be judged yet.
  */
 const stepsWithWork = ({ procedure, phases, saved, context, sent }: Run): readonly Step[] => {
   // The context lags behind the saved state until the next poll.
   const current = context === null || context.saved === saved ? context : { ...context, saved };
   const changed = new Set<HostAddress>();
-  return procedure.steps(saved).filter((step, index) => {
+  const result: Step[] = [];
+  for (const [index, step] of procedure.steps(saved).entries()) {
     const phase = phases[index] ?? { phase: 'waiting' };
     const action = commandOf(step);
-    const isOpen = phase.phase === 'waiting' || phase.phase === 'checking';
-    if (phase.phase === 'skipped' && phase.isLeftOut) return false;
-    if (isOpen && current !== null && isLeftOut(step, current)) return false;
-    if (isOpen && action?.batch !== undefined && sent.has(step.id)) return true;
-    const isIdle =
-      (phase.phase === 'done' && phase.already) ||
-      ((isOpen || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null) ||
-      (isOpen &&
-        step.on !== null &&
-        (action?.isRare || !changed.has(step.on)) &&
-        context !== null &&
-        isAlreadyDone(step, context));
-    if (isIdle) return false;
+    const isPending = phase.phase === 'waiting' || phase.phase === 'checking';
+    if (phase.phase === 'skipped' && phase.isLeftOut) continue;
+    if (isPending && current !== null && isLeftOut(step, current)) continue;
+    const wasSentInBatch = action?.batch !== undefined && sent.has(step.id);
+    if (isPending && wasSentInBatch) {
+      result.push(step);
+      continue;
+    }
+    if (phase.phase === 'done' && phase.already) continue;
+    const isAutoSkipped = (isPending || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null;
+    if (isAutoSkipped) continue;
+    const canBeJudgedNow = step.on !== null && (action?.isRare || !changed.has(step.on));
+    if (isPending && canBeJudgedNow && context !== null && isAlreadyDone(step, context)) continue;
+
+    result.push(step);
     // A new file or image changes nothing that runs.
     if (step.on !== null && !action?.file && step.abandon?.safe !== 'always') changed.add(step.on);
     if (action?.weave === 'restarts') for (const id of stepHosts(step)) changed.add(id);
-    return true;
-  });
+  }
+  return result;
 };
 
-/** Returns the phase by which a step counts in its stage. Nothing is skipped if its fallback in the same stage does the work. */
+/**
+ * Returns the phase by which a step counts in its stage. Nothing is skipped if its fallback in the same stage does
+ * the work.
+ */
 const shownPhase = (
   step: Step | undefined,
   phase: StepPhase | undefined,
@@ -112,8 +129,8 @@ const shownPhase = (
 };
 
 /**
- * Groups the steps of a run into the stages that the operator sees, without the pre-check and steps that have nothing to
- * do.
+ * Groups the steps of a run into the stages that the operator sees, without the pre-check and steps that have
+ * nothing to do.
  */
 export const buildStages = (run: Run): readonly Stage[] => {
   const all = allSteps(run);
@@ -132,7 +149,7 @@ export const buildStages = (run: Run): readonly Stage[] => {
       steps,
       first: indexes[0] ?? 0,
       last: indexes.at(-1) ?? 0,
-      phase: phasesByUrgency.find((phase) => phases.some((one) => one.phase === phase)) ?? 'waiting',
+      phase: phasesByUrgency.find((phase) => phases.some((state) => state.phase === phase)) ?? 'waiting',
       note: stageNote(steps, phases),
     };
   });
@@ -142,9 +159,14 @@ export const buildStages = (run: Run): readonly Stage[] => {
 export const stagesToConfirm = (stages: readonly Stage[]): readonly Stage[] =>
   stages.filter(({ steps }) => steps[0]?.action.kind !== 'check-only');
 
-/** Returns the number of a stage among those that the operator confirms, from 1. A stage that only runs checks has none. */
-export const stageNumber = (stages: readonly Stage[], stage: Stage): number | null =>
-  stagesToConfirm(stages).indexOf(stage) + 1 || null;
+/**
+ * Returns the number of a stage among those that the operator confirms, from 1. A stage that only runs checks has
+ * none.
+ */
+export const stageNumber = (stages: readonly Stage[], stage: Stage): number | null => {
+  const index = stagesToConfirm(stages).indexOf(stage);
+  return index < 0 ? null : index + 1;
+};
 
 /** Returns the stage that contains the current step, if there is one. */
 export const currentStage = (run: Run): Stage | undefined =>
@@ -155,10 +177,10 @@ export const currentStage = (run: Run): Stage | undefined =>
  * confirms. The index is 0 at the pre-check, and `of + 1` after the last of them.
  */
 export const stagePosition = (stages: readonly Stage[], at: number): StepPosition => {
-  const own = stagesToConfirm(stages);
+  const toConfirm = stagesToConfirm(stages);
   // A step that has nothing to do belongs to the next stage.
-  const stage = own.findIndex(({ last }) => at <= last);
-  const of = own.length;
-  if (at === 0 && own[0]?.first !== 0) return { index: 0, of };
+  const stage = toConfirm.findIndex(({ last }) => at <= last);
+  const of = toConfirm.length;
+  if (at === 0 && toConfirm[0]?.first !== 0) return { index: 0, of };
   return { index: stage < 0 ? of + 1 : stage + 1, of };
 };

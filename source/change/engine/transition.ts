@@ -55,13 +55,13 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
     return withEffects(run);
   if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return withEffects(run);
-  const old = renewReadingsEffects(
+  const renewals = renewReadingsEffects(
     step,
     { ...run.context, now },
     phase.since,
     maxReadingAge * waitFactor(run.context.view),
   );
-  if (old.length > 0) return [run, old];
+  if (renewals.length > 0) return [run, renewals];
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
   const confirmedGroup = event.group || event.rest ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
@@ -78,7 +78,7 @@ const logAndRecheck = (run: Run, step: Step, entry: RunJournalEntry, now: Millis
 const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
-  const warning = checks.find((one) => one.check === check && one.level === 'warn');
+  const warning = checks.find((result) => result.check === check && result.level === 'warn');
   if (warning === undefined || run.context === null) return withEffects(run);
   const reason = render(warning.because);
   const { about } = warning;
@@ -94,7 +94,7 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
   const phase = run.phases[run.at];
   if (phase?.phase !== 'blocked' || run.context === null) return withEffects(run);
   const { check } = event;
-  const found = phase.checks.find((one) => one.check === check);
+  const found = phase.checks.find((result) => result.check === check);
   const reason = event.reason.trim();
   if (found === undefined || found.mandatory || found.level === 'pass' || found.level === 'warn')
     return withEffects(run);
@@ -138,8 +138,8 @@ const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate =
 };
 
 /**
- * Applies an event to a run, and returns its next state and the effects to perform. A step starts only from `ready`, after
- * a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
+ * Applies an event to a run, and returns its next state and the effects to perform. A step starts only from
+ * `ready`, after a confirmation, with fresh readings and the lock held. An event that doesn't fit changes nothing.
  */
 export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
   const step = currentStep(run);

@@ -37,7 +37,7 @@ import {
 const lastErrorLine = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string => {
   const line = `${stdout}\n${stderr}`
     .split('\n')
-    .findLast((one) => one.trim() !== '' && !one.includes('docker run --help'));
+    .findLast((text) => text.trim() !== '' && !text.includes('docker run --help'));
   return describeOutputLine(clean(line ?? '', 300).trim());
 };
 
@@ -52,9 +52,8 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
   if (outcome.kind !== 'exited') return null;
   if (outcome.code === EXIT_FENCED)
     return describeFenceRefusal(outcome, receivingHosts(step, context)[0] ?? '');
-  return commandOf(step)?.unchanged?.includes(outcome.code)
-    ? lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`
-    : null;
+  if (!commandOf(step)?.unchanged?.includes(outcome.code)) return null;
+  return lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`;
 };
 
 /**
@@ -112,12 +111,12 @@ const applyOutcome = (
     return markStepUncertain(run, step, now, {
       why: 'doubts' in outcome ? outcome.doubts : outcome.why.text,
     });
-  const skipsAt = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
-  if (outcome.kind === 'exited' && outcome.code === skipsAt && run.context !== null)
+  const fallbackCode = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
+  if (outcome.kind === 'exited' && outcome.code === fallbackCode && run.context !== null)
     return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', true);
   const isClean = succeeded(outcome);
-  const nothing = isClean ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
-  if (nothing) return markStepFailed(run, step, now, { why: nothing, changed: 'maybe' });
+  const noEffectReason = isClean ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
+  if (noEffectReason) return markStepFailed(run, step, now, { why: noEffectReason, changed: 'maybe' });
   return withEffects(
     withPhase(
       { ...run, confirmedGroup: isClean ? run.confirmedGroup : null },
@@ -146,10 +145,15 @@ const describeHowStepRan = (outcome: Outcome | null, { action }: Step): string =
 const errorTimeout = 20_000;
 
 /** Returns how long to wait for the step's postconditions after this outcome. */
-const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Millis =>
-  outcome === null || succeeded(outcome) || timeout !== Number.POSITIVE_INFINITY ? timeout : errorTimeout;
+const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Millis => {
+  const hasFailed = outcome !== null && !succeeded(outcome);
+  return hasFailed && timeout === Number.POSITIVE_INFINITY ? errorTimeout : timeout;
+};
 
-/** Returns the effect that begins the traffic test of a new peer, so that it runs while that peer's start is watched. */
+/**
+ * Returns the effect that begins the traffic test of a new peer, so that it runs while that peer's start is
+ * watched.
+ */
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   const testsFor = allSteps(run).slice(run.at).find(trafficOf);
   const traffic = testsFor && trafficOf(testsFor);
@@ -158,9 +162,9 @@ const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
 };
 
 /**
- * Evaluates the postconditions of a verifying step. The step is done once they have passed for `stableFor` and the lock is
- * held. It fails on a `failFastReason`. After its timeout it fails, or becomes uncertain if the result couldn't be
- * checked.
+ * Evaluates the postconditions of a verifying step. The step is done once they have passed for `stableFor` and the
+ * lock is held. It fails on a `failFastReason`. After its timeout it fails, or becomes uncertain if the result
+ * couldn't be checked.
  */
 export const verifyStep = (
   run: Run,
@@ -181,14 +185,14 @@ export const verifyStep = (
   if (!isRead && !isLate) return [run, readEffects];
   const checks = runChecks(step.postconditions, context);
   // After a long gap between contexts nobody knows whether the result held, so the stable time starts again.
-  const before = gap > maxContextAge ? null : phase.heldSince;
-  const heldSince = isRead && allPass(checks) ? (before ?? now) : null;
+  const heldBefore = gap > maxContextAge ? null : phase.heldSince;
+  const heldSince = isRead && allPass(checks) ? (heldBefore ?? now) : null;
   if (heldSince !== null) {
     const remaining = heldSince + stableTime(step, context) - now;
     if (remaining <= 0 && run.lock.kind === 'held')
       return markStepVerified(run, step, context, false, checks);
     const watching = withPhase(run, { ...phase, checks, heldSince });
-    if (before !== null || remaining <= 0) return [watching, readEffects];
+    if (heldBefore !== null || remaining <= 0) return [watching, readEffects];
     return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), {
       kind: 'evaluate',
       after: remaining,
@@ -210,8 +214,8 @@ export const verifyStep = (
 };
 
 /**
- * Evaluates the postconditions of an uncertain step, and moves it to verifying if they pass. Its command is never repeated
- * here.
+ * Evaluates the postconditions of an uncertain step, and moves it to verifying if they pass. Its command is never
+ * repeated here.
  */
 export const recheckUncertain = (
   run: Run,

@@ -30,9 +30,8 @@ type EntryContext = { readonly log: readonly JournalEntry[]; readonly at: string
 /** Renders a message for the log: hosts keep their addresses, and a command has a line of its own. */
 const loggedText = (run: Run, message: Message | null | undefined): string | undefined => {
   const { path, clusterOptions } = runNames(run);
-  return message
-    ? renderLines(message, { path, clusterOptions }).map(formatLine).join('\n')
-    : (message ?? undefined);
+  if (!message) return message ?? undefined;
+  return renderLines(message, { path, clusterOptions }).map(formatLine).join('\n');
 };
 
 /** Returns what the final check has left to a person; undefined if containers can talk, and all are back. */
@@ -51,7 +50,10 @@ const unrestoredAdditions = (run: Run): Message | undefined => {
   return lines.length > 0 ? joinMessages(lines) : undefined;
 };
 
-/** Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo it. */
+/**
+ * Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo
+ * it.
+ */
 const closingDetails = (run: Run, { log, resume }: EntryContext) => {
   const { procedure, context, ended } = run;
   if (ended?.how === 'finished') {
@@ -60,11 +62,12 @@ const closingDetails = (run: Run, { log, resume }: EntryContext) => {
     const isListOnly = ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? '');
     const remember = isRolledBack ? undefined : procedure.afterwards;
     const undo = wholeUndo(run, log);
+    const wasTrafficTested = endState.read(run.saved).trafficFaults !== undefined;
     return {
       parts: entryParts({ remember, undo }),
       remember: loggedText(run, remember),
       problems,
-      proved: (endState.read(run.saved).trafficFaults && !problems) || undefined,
+      proved: wasTrafficTested && !problems ? true : undefined,
       undo: undo?.map((text) => loggedText(run, text)).join('\n'),
       managed: context ? managedLines(context, run.saved, isListOnly) : undefined,
     };
@@ -94,8 +97,8 @@ const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
 };
 
 const draftEntry = (effect: LoggedEffect, run: Run, moment: EntryContext): JournalEntry => {
-  const known = loggedHostNames(moment.log);
-  const names = hostNamePairs(run).filter(([address]) => !known.has(address));
+  const loggedNames = loggedHostNames(moment.log);
+  const names = hostNamePairs(run).filter(([address]) => !loggedNames.has(address));
   const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
   switch (effect.kind) {
     case 'record':

@@ -53,10 +53,10 @@ export const summarizeProgress = (run: Run): Progress => {
 
 /** Builds what whoever resumes a change must know: its progress, who worked on it, and the accepted warnings. */
 export const buildHandover = (run: Run, log: readonly JournalEntry[]): Handover => {
-  const taken = log.findLast((entry) => entry.kind === 'opened')?.handover;
+  const inherited = log.findLast((entry) => entry.kind === 'opened')?.handover;
   return {
-    // Until the hosts are read, the progress that the previous holder handed over is more accurate.
-    ...(run.context === null && taken !== undefined ? taken : summarizeProgress(run)),
+    // Until the hosts are read, the progress that the previous operator handed over is more accurate.
+    ...(run.context === null && inherited !== undefined ? inherited : summarizeProgress(run)),
     people: shortenForHandover(loggedOperators(log)),
     accepted: shortenForHandover(loggedAcceptances(log)),
   };

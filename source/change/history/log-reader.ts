@@ -46,7 +46,7 @@ export const createLogReader = (log: readonly JournalEntry[]) => {
     host,
     messages,
     say,
-    lines: (all: readonly Message[]) => all.flatMap((one) => renderLines(one, { host, argument })),
+    lines: (all: readonly Message[]) => all.flatMap((message) => renderLines(message, { host, argument })),
     /** Returns a field as one line for people. */
     text: (entry: EntryWithTexts, field: MessageField) => say(joinMessages(messages(entry, field))),
     undo: (intent: Extract<JournalEntry, { kind: 'intent' }>): Undo => ({

@@ -78,8 +78,8 @@ export const rewordAsAccepted = (warning: string): string =>
   warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
 
 /**
- * Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Format 2 first
- * had no other names.
+ * Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Early logs of
+ * format 2 have names only there.
  */
 export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
   const [, name, address] = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/.exec(title) ?? [];

@@ -13,8 +13,8 @@ import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
 import { buildChangeRecord, type ChangeRecord, foreignHandovers } from './record.ts';
 
 /**
- * Returns how to undo a finished change as a whole; undefined if the commands in its log tell that. They
- * don't if it was begun on another machine, so then the steps of the run do.
+ * Returns how to undo a finished change as a whole, or undefined if the undo texts of the commands in its log are
+ * enough. For a change that began on another machine the log is incomplete, so the run's steps are used.
  */
 export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Message[] | undefined => {
   if (isRollingBack(run)) return [nothingToUndo('the change was rolled back').text];
@@ -26,7 +26,9 @@ export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Mess
     if (!run.sent.has(step.id) || (phase?.phase === 'done' && phase.already)) return [];
     // An undo that depends on the host is best known from before the step.
     const logged =
-      typeof step.undo === 'function' && intents.find((intent) => intent.step === step.id && intent.undo);
+      typeof step.undo === 'function'
+        ? intents.find((intent) => intent.step === step.id && intent.undo)
+        : undefined;
     const undo = logged ? createLogReader(log).undo(logged) : stepUndo(step, run.context);
     return stepHosts(step).map((on) => ({ ...undo, on }));
   });

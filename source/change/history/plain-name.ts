@@ -4,4 +4,4 @@ import type { HostAddress } from '../../host/inventory.ts';
 export const isPlainName = (names: ReadonlyMap<HostAddress, string>, name = ''): boolean =>
   /^\w[\w.-]*$/.test(name) &&
   !names.has(name) &&
-  [...names.values()].filter((one) => one === name).length === 1;
+  [...names.values()].filter((other) => other === name).length === 1;

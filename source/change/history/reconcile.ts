@@ -21,10 +21,7 @@ export type ChangeEvidence = {
   readonly lock: ObservedLock;
   /** The audit log of each peer that could be read, oldest note first. */
   readonly audits?: readonly (readonly LockNote[])[];
-  /**
-   * Whether this console ran the change and has watched since. That nothing else is known then means that
-   * nothing happened.
-   */
+  /** Whether this console ran the change and has watched the cluster since, so that it has missed nothing. */
   readonly isWatched?: boolean;
 };
 
@@ -39,11 +36,14 @@ export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeE
   if (!endsEarly(record) || record.release) return record.release;
   const { lock: id } = record.opened;
   const epoch = Math.max(record.epoch ?? 1, lock?.record?.id === id ? lock.record.epoch : 1);
-  const notes = audits.flat().filter((one) => one.id === id && one.did === 'released' && one.epoch >= epoch);
+  const notes = audits
+    .flat()
+    .filter((note) => note.id === id && note.did === 'released' && note.epoch >= epoch);
   const last = notes.toSorted((a, b) => a.epoch - b.epoch).at(-1);
   // People run an undo as root, so a single peer must not be able to forge it.
   const isAgreed = notes.every(({ undo }) => undo?.join('\n') === last?.undo?.join('\n'));
-  return last && (isAgreed ? last : { ...last, undo: undefined });
+  if (last === undefined) return undefined;
+  return isAgreed ? last : { ...last, undo: undefined };
 };
 
 /** Returns the record with a sentence in place of its undo. */
@@ -98,19 +98,22 @@ const withRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
 const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): ChangeRecord => {
   const { end, opened, epoch } = record;
   const { clusterOptions } = opened;
-  const holder = lock?.record;
-  if (!holder && lock?.kind !== 'free') {
+  const lockRecord = lock?.record;
+  if (!lockRecord && lock?.kind !== 'free') {
     if (isWatched || record.undo.length === 0) return record;
     return withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
   }
-  const isSame = holder?.id === opened.lock;
-  const isLeft = isSame && lock?.kind === 'left-behind';
-  const resume = isLeft ? (record.resume ?? render(consoleCommand('resume'), { clusterOptions })) : undefined;
-  if (holder && isSame && holder.epoch <= (epoch ?? holder.epoch))
+  const isSameChange = lockRecord?.id === opened.lock;
+  const isLeftBehind = isSameChange && lock?.kind === 'left-behind';
+  const resume = isLeftBehind
+    ? (record.resume ?? render(consoleCommand('resume'), { clusterOptions }))
+    : undefined;
+  // Whoever resumes a change raises the epoch of its lock.
+  if (lockRecord && isSameChange && lockRecord.epoch <= (epoch ?? lockRecord.epoch))
     return { ...record, resume: resume ?? record.resume };
   let sequel: string = MOVED_ON;
-  if (isSame) sequel = `resumed by ${holder?.who}`;
-  if (isLeft) sequel += ', not finished';
+  if (isSameChange) sequel = `resumed by ${lockRecord?.who}`;
+  if (isLeftBehind) sequel += ', not finished';
   const ending = end === 'paused' ? 'paused' : 'interrupted';
   const moved = movedOn(record, `${ending}, then ${sequel}`);
   // That the lock was lost stays the news, since both consoles may have sent commands.
@@ -149,7 +152,9 @@ const withCurrentUndo = (record: ChangeRecord, { lock, audits = [], isWatched }:
     const what = isChangeKind(procedure) ? describeChangeKind(procedure, target, newHosts) : procedure;
     return withoutUndo(record, `Not offered: it may do harm after a later change by ${who} (${what}).`);
   }
-  if (isWatched || (auditsWithChange.length > 0 && (lock?.kind === 'free' || lock?.record))) return record;
+  const isLockKnown = lock?.kind === 'free' || Boolean(lock?.record);
+  const peersShowNoLaterChange = auditsWithChange.length > 0 && isLockKnown;
+  if (isWatched || peersShowNoLaterChange) return record;
   const doubt = 'It is not known whether the cluster was changed since, so an undo may do harm now.';
   // A change of this console has a plan, which checks the cluster as it is now. A shell command has none.
   const hasNoShellCommands = record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text));

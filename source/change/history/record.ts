@@ -103,23 +103,27 @@ export const loggedOperators = (log: Log): readonly string[] => [
 ];
 
 /** Returns the handovers that describe work which this log doesn't contain. */
-export const foreignHandovers = (log: Log): readonly Handover[] =>
-  log
-    .filter((entry) => entry.kind === 'opened')
-    .flatMap(({ handover, epoch = 1 }, index, all) =>
-      all[index - 1]?.epoch === epoch - 1 ? [] : (handover ?? []),
-    );
+export const foreignHandovers = (log: Log): readonly Handover[] => {
+  const sessions = log.filter((entry) => entry.kind === 'opened');
+  const handovers: Handover[] = [];
+  for (const [index, { handover, epoch = 1 }] of sessions.entries()) {
+    // Each resume raises the lock's epoch by one, so a gap means that another console worked in between.
+    const followsPreviousSession = sessions[index - 1]?.epoch === epoch - 1;
+    if (handover && !followsPreviousSession) handovers.push(handover);
+  }
+  return handovers;
+};
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const loggedAcceptances = (log: Log): readonly string[] => {
   const { host, text } = createLogReader(log);
-  const own = log.flatMap((entry) => {
+  const inThisLog = log.flatMap((entry) => {
     if (entry.kind === 'acknowledged') return rewordAsAccepted(text(entry, 'reason'));
     if (entry.kind !== 'override') return [];
     const problem = entry.problem === undefined ? '' : ` (The check said: ${text(entry, 'problem')})`;
     return `Overridden: ${entry.check.replace(/(?<=:).*/, host)}. Reason: ${entry.reason}${problem}`;
   });
-  return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...own])];
+  return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...inThisLog])];
 };
 
 /** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
@@ -131,7 +135,7 @@ const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
     if (entry.kind === 'arrived') lastOfStep.clear();
     const isRefused = entry.kind === 'not-verified' && entry.changed === 'no';
     const isUnsent = entry.kind === 'outcome' && entry.how === 'unsent';
-    const needless = (isRefused || isUnsent) && lastOfStep.get(entry.step);
+    const needless = isRefused || isUnsent ? lastOfStep.get(entry.step) : undefined;
     if (needless) sent.delete(needless);
     if (entry.kind === 'intent' && entry.undo !== undefined) {
       const undo = { on: entry.on, ...reader.undo(entry) };
@@ -199,10 +203,11 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
 
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
   const isPartial = foreignHandovers(log).some(({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0);
-  const whole = closed?.undo === undefined ? undos : reader.messages(closed, 'undo');
-  const isManual = whole.some((text) => readLoggedUndo(names, render(text)).kind === 'manual');
+  const undoTexts = closed?.undo === undefined ? undos : reader.messages(closed, 'undo');
+  const isManual = undoTexts.some((text) => readLoggedUndo(names, render(text)).kind === 'manual');
   const isWithheld = isPartial && closed?.undo === undefined;
-  const kept = log.findLast((entry) => entry.kind === 'lock' && entry.note !== undefined);
+  const releaseEntry = log.findLast((entry) => entry.kind === 'lock' && entry.note !== undefined);
+  const release = releaseEntry?.kind === 'lock' ? parseLockNote(releaseEntry.note ?? '') : undefined;
   return {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? defaultTitle(opened, reader),
     end,
@@ -216,7 +221,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,
     people: loggedOperators(log),
-    release: (kept?.kind === 'lock' && parseLockNote(kept.note ?? '')) || undefined,
+    release: release ?? undefined,
     names,
     turns: loggedTurns(log),
     doneElsewhere,
@@ -224,7 +229,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: reader.lines(isWithheld ? [PARTIAL_UNDO] : whole),
+    undo: reader.lines(isWithheld ? [PARTIAL_UNDO] : undoTexts),
     canBeUndone: isManual && !isWithheld,
     handover: closed?.handover,
     resume: closed?.resume,

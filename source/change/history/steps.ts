@@ -58,14 +58,29 @@ const entryResult = (
   }
 };
 
-/** Returns the checks of the first host with `each` in its place, if they stand for all `verified` checks of several hosts. */
+/** If several hosts all had the same checks, returns them once, with `each` for the host. Otherwise undefined. */
 const sameOnEachHost = (verified: readonly Message[], hosts: readonly string[]) => {
   const [first = [], ...others] = hosts.map((on) =>
-    verified.flatMap((text) => (hostsIn(text).includes(on) ? replaceHost(text, on, 'each') : [])),
+    verified.filter((text) => hostsIn(text).includes(on)).map((text) => replaceHost(text, on, 'each')),
   );
-  const isSame = others.every((own) => messageKey(own) === messageKey(first));
+  const isSame = others.every((checks) => messageKey(checks) === messageKey(first));
   return others.length > 0 && isSame && first.length * hosts.length === verified.length ? first : undefined;
 };
+
+/** Returns the `intent` entries, which are logged before each command, except those of commands that were not sent. */
+function sentIntents(entries: readonly AttributedEntry[]) {
+  const events = entries.filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome');
+  const sent: Extract<JournalEntry, { kind: 'intent' }>[] = [];
+  for (const [index, entry] of events.entries()) {
+    if (entry.kind !== 'intent') continue;
+    // The intents of a parallel step share one outcome. Those of a batch each have their own.
+    const ofSameStep = events.slice(index).filter(({ step }) => step === entry.step);
+    const next = ofSameStep.find((event) => event.kind === 'outcome' || event.attempt !== entry.attempt);
+    const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
+    if (!isUnsent) sent.push(entry);
+  }
+  return sent;
+}
 
 /** Merges the log entries that belong to one title into a step. The latest result of each step id counts. */
 const buildRecordedStep = (
@@ -79,26 +94,18 @@ const buildRecordedStep = (
     return result && 'step' in entry ? { ...result, entry, step: entry.step, at: entry.at } : [];
   });
   const latest = [...new Map(results.map((result) => [result.step, result])).values()];
-  const isOpen = entries.some(
+  const isUnfinished = entries.some(
     (entry) => entry.kind === 'arrived' && !latest.some(({ step }) => step === entry.step),
   );
-  const fine = !isOpen && latest.every((result) => result.fine);
+  const fine = !isUnfinished && latest.every((result) => result.fine);
   const isDone = ({ entry }: { entry: JournalEntry }) => entry.kind === 'verified' && !entry.already;
   // A host that needed no change is only mentioned if no other has a result.
   const withWork = latest.filter(({ entry }) => entry.kind !== 'verified' || !entry.already);
-  const texts = (withWork.length > 0 ? withWork : latest).map((one) =>
-    isDone(one) && !fine ? 'partly done' : one.text,
+  const texts = (withWork.length > 0 ? withWork : latest).map((result) =>
+    isDone(result) && !fine ? 'partly done' : result.text,
   );
   const isFinal = entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID);
-  const sent = entries
-    .filter((entry) => entry.kind === 'intent' || entry.kind === 'outcome')
-    .flatMap((entry, index, all) => {
-      // The intents of a parallel step share one outcome. Those of a batch each have their own.
-      const own = all.slice(index).filter(({ step }) => step === entry.step);
-      const next = own.find((one) => one.kind === 'outcome' || one.attempt !== entry.attempt);
-      const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
-      return entry.kind === 'intent' && !isUnsent ? entry : [];
-    });
+  const sent = sentIntents(entries);
   const hosts = [...new Set(sent.map(({ on }) => on))];
   const verified = uniqueMessages(
     entries.flatMap((entry) =>
@@ -109,14 +116,14 @@ const buildRecordedStep = (
     title,
     result: [...new Set(texts)].join('; ') || (isFinal ? 'not passed' : 'not started'),
     fine,
-    wasDone: !isOpen && latest.some(isDone),
+    wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: hosts.map(host),
     confirmed: entries.flatMap((entry) => {
       if (!('confirmed' in entry) || entry.confirmed === undefined) return [];
       const { confirmed, at, by } = entry;
-      const shown = confirmed.shown.map((one) => ({ ...one, hosts: one.hosts.map(host) }));
+      const shown = confirmed.shown.map((effect) => ({ ...effect, hosts: effect.hosts.map(host) }));
       return { ...confirmed, shown, only: confirmed.only && host(confirmed.only), at, who: by };
     }),
     commands: [...new Set(sent.flatMap(({ says }) => says ?? []))],

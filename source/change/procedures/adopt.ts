@@ -52,7 +52,7 @@ import { unitFileEdit } from '../steps/unit.ts';
 type AdoptedHost = {
   readonly run: string;
   readonly host: HostConfig;
-  readonly adoptionIn: ReturnType<typeof hostAdoptionPlanner>;
+  readonly planAdoption: ReturnType<typeof hostAdoptionPlanner>;
 };
 
 /** Returns the fields that all steps on an adopted host share. A host that is away is skipped, or may be. */
@@ -73,12 +73,12 @@ const adoptStepFields = (
 
 /** Returns the step that writes the environment file with the complete peer list. */
 const listFileStep = (adopted: AdoptedHost): Step => {
-  const { run, host, adoptionIn } = adopted;
+  const { run, host, planAdoption } = adopted;
   const { written, action, undo } = environmentFileEdit(run, host, {
-    text: (context) => automaticAdoption(adoptionIn(context))?.environment ?? null,
+    text: (context) => automaticAdoption(planAdoption(context))?.environment ?? null,
     isPrivate: (file, context) => exposesSecret(file, lookUpHost(context, host.address).facts?.file),
-    like: (context) => {
-      const after = automaticAdoption(adoptionIn(context))?.after;
+    model: (context) => {
+      const after = automaticAdoption(planAdoption(context))?.after;
       return after ? { facts: after } : null;
     },
   });
@@ -97,13 +97,13 @@ const listFileStep = (adopted: AdoptedHost): Step => {
 
 /** Returns the step that makes the unit launch weave with the peer list from the environment file. */
 const writeUnitStep = (adopted: AdoptedHost): Step => {
-  const { run, host, adoptionIn } = adopted;
+  const { run, host, planAdoption } = adopted;
   const id = host.address;
   const { diff, ...edit } = unitFileEdit(run, host, { path: host.layout?.listIn }, (context) => {
-    const adoption = automaticAdoption(adoptionIn(context));
-    const own = lookUpHost(context, id).facts?.unitFile;
-    const file = adoption?.unit ?? { path: null, text: own?.content?.reveal() ?? '' };
-    return adoption && { mode: own?.mode, ...file };
+    const adoption = automaticAdoption(planAdoption(context));
+    const currentUnit = lookUpHost(context, id).facts?.unitFile;
+    const file = adoption?.unit ?? { path: null, text: currentUnit?.content?.reveal() ?? '' };
+    return adoption && { mode: currentUnit?.mode, ...file };
   });
   return step({
     ...adoptStepFields('unit', adopted, (who) => msg`Write the unit on ${who}`, 'write unit'),
@@ -122,10 +122,10 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
 
 /** Returns the step that makes systemd, instead of Docker, responsible for starting the running weave. */
 const takeOverStep = (adopted: AdoptedHost): Step => {
-  const { host, adoptionIn } = adopted;
+  const { host, planAdoption } = adopted;
   const id = host.address;
   const takeOverNeeds = (context: CheckContext) => {
-    const after = automaticAdoption(adoptionIn(context))?.after;
+    const after = automaticAdoption(planAdoption(context))?.after;
     return after ? pendingTakeOver(context, id, after) : null;
   };
   return step({
@@ -141,7 +141,7 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
       const need = takeOverNeeds(context);
       return need && unitTakeOver(host, need);
     }),
-    postconditions: [unitManagesWeave(id, adoptionIn)],
+    postconditions: [unitManagesWeave(id, planAdoption)],
     wait: waitUpTo(20_000, { stableFor: 2_000 }),
     undo: (context) => {
       const { unit, container } = lookUpHost(context, id);
@@ -157,9 +157,9 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
 /** Returns the entries of the saved peer list that the running weave on `id` doesn't have as connection targets. */
 const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
   answeringPeerReports(context, [id]).flatMap(({ report }) => {
-    const known = [id, ...resolvePeerList(context, report.targets)];
+    const covered = [id, ...resolvePeerList(context, report.targets)];
     return (changeState.read(context.saved).peerList ?? []).filter(
-      (entry) => !known.includes(resolvePeerList(context, [entry])[0] ?? ''),
+      (entry) => !covered.includes(resolvePeerList(context, [entry])[0] ?? ''),
     );
   });
 
@@ -188,8 +188,8 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
 /** Builds the steps of `adopt`: write the files, write the units, hand weave over to systemd, and connect all peers. */
 const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
   const ids = hostAddresses(members);
-  const hosts = members.map((host): AdoptedHost => ({ run, host, adoptionIn: hostAdoptionPlanner(host) }));
-  const planners = new Map(hosts.map(({ host, adoptionIn }) => [host.address, adoptionIn]));
+  const hosts = members.map((host): AdoptedHost => ({ run, host, planAdoption: hostAdoptionPlanner(host) }));
+  const planners = new Map(hosts.map(({ host, planAdoption }) => [host.address, planAdoption]));
   const steps = [
     preCheck({
       why: 'All linked peers must be known, and the way in which each starts weave must be understood.',

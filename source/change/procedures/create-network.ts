@@ -17,16 +17,22 @@ import {
 } from '../checks/check.ts';
 import { hostWithMostSettings } from '../checks/config/copied-files.ts';
 import { linksEncrypted } from '../checks/config/password.ts';
-import { checkFactsOfEach, hostsWhere, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import {
+  checkFactsOfEach,
+  hostsWhere,
+  lookUpHost,
+  readableHosts,
+  UNKNOWN_HOST,
+} from '../checks/host-lookup.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './params/create.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
 
 /** Returns the facts of the host whose files all others get. */
-const templateFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
-  lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? '').facts;
+const sourceFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
+  lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? UNKNOWN_HOST).facts;
 
-type TemplateFacts = ReturnType<typeof templateFacts>;
+type SourceFacts = ReturnType<typeof sourceFacts>;
 
 const rangeIsFree = (ids: readonly HostAddress[], chosen: string): Check =>
   check('range-free', 'No route overlaps the IP range', (context) =>
@@ -37,31 +43,32 @@ const rangeIsFree = (ids: readonly HostAddress[], chosen: string): Check =>
     }),
   );
 
+/** Checks that the hosts' files set no IP range or password that conflicts with the chosen ones. */
 const noConflict = (ids: readonly HostAddress[], { range, password }: NetworkChoice): Check =>
   mandatoryCheck('not-set-already', 'The hosts set no other range or password', (context) => {
-    const ranged = range
+    const withOtherRange = range
       ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
       : [];
     // After a resume, a password in the files is that of this change.
     const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
     return mergeIssues([
-      ranged.length === 0
+      withOtherRange.length === 0
         ? null
-        : msg`The files on ${listHosts(ranged)} set another IP range. Take it out there, or leave out --range.`,
+        : msg`The files on ${listHosts(withOtherRange)} set another IP range. Take it out there, or leave out --range.`,
       withPassword.length === 0
         ? null
         : msg`The files on ${listHosts(withPassword)} set a password already. Take it out there, or create the cluster without a new one.`,
     ]);
   });
 
-function describeEncryption({ password }: NetworkChoice, facts: TemplateFacts): string {
+function describeEncryption({ password }: NetworkChoice, facts: SourceFacts): string {
   if (password?.isChosen) return 'on, with your password';
   if (password) return 'on, with a generated password';
   return nextPassword(facts) ? "on, with the password in the hosts' files" : 'off';
 }
 
 /** Returns the lines of the plan that state range and encryption. */
-function describeNetwork(choice: NetworkChoice, facts: TemplateFacts): readonly string[] {
+function describeNetwork(choice: NetworkChoice, facts: SourceFacts): readonly string[] {
   const range = choice.range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range'];
   return [
     `IP range: ${range}. It can't be changed later.`,
@@ -90,14 +97,14 @@ function adaptChecks(
   );
   if (range || password) checks.push(withReads(ids, noConflict(ids, choice)));
   if (password) {
-    const isWritten = (context: CheckContext) => Boolean(nextPassword(templateFacts(context, ids)));
+    const isWritten = (context: CheckContext) => Boolean(nextPassword(sourceFacts(context, ids)));
     checks.push(warnOfShortPassword(password), warnOfSubstitute(password, isWritten));
   }
   return checks;
 }
 
 /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
-function withChoices(text: string, { range, password }: NetworkChoice, facts: TemplateFacts): string | null {
+function withChoices(text: string, { range, password }: NetworkChoice, facts: SourceFacts): string | null {
   const options = facts ? analyzeStartup(facts).options : [];
   // An option that came from PEERS is the one that this change has written there.
   const isRangeInUnit = options.some(
@@ -106,6 +113,7 @@ function withChoices(text: string, { range, password }: NetworkChoice, facts: Te
   const withRange = range && !isRangeInUnit ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
   if (withRange === null) return null;
   if (!password || listValue(withRange, 'WEAVE_PASSWORD') !== '') return withRange;
+  // A resumed change has no `secret`. It uses the password that is in the files by now, or else a generated one.
   const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
   return secret ? withVariable(withRange, 'WEAVE_PASSWORD', secret) : null;
 }
@@ -123,17 +131,17 @@ function choicesInUse(ids: readonly HostAddress[], { range, password }: NetworkC
 
 /** Returns the parts of `create` that deal with the IP range and the encryption of the new cluster. */
 export const networkParts = (ids: readonly HostAddress[], choice: NetworkChoice) => ({
-  describe: (context: CheckContext) => describeNetwork(choice, templateFacts(context, ids)),
+  describe: (context: CheckContext) => describeNetwork(choice, sourceFacts(context, ids)),
   afterwards: noteForRecord(choice),
   preconditions: (usual: readonly Check[]) => adaptChecks(usual, ids, choice),
-  edit: (text: string, context: CheckContext) => withChoices(text, choice, templateFacts(context, ids)),
+  edit: (text: string, context: CheckContext) => withChoices(text, choice, sourceFacts(context, ids)),
   results: choicesInUse(ids, choice),
 });
 
 /** Checks that the peers that answer run with this IP range. */
 const runsWithRange = (ids: readonly HostAddress[], range: string): Check =>
   reportsCheck(ids, 'chosen-range', `The IP range is ${range}`, (reports) => {
-    const others = reports.filter(({ report }) => report.ipam?.range !== range);
-    if (others.length === 0) return null;
-    return msg`Weave on ${listHosts(others)} runs with another IP range than ${range}.`;
+    const differing = reports.filter(({ report }) => report.ipam?.range !== range);
+    if (differing.length === 0) return null;
+    return msg`Weave on ${listHosts(differing)} runs with another IP range than ${range}.`;
   });

@@ -32,7 +32,7 @@ import {
 } from '../checks/config/copied-files.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { factsOfHosts, lookUpHost, readableHosts } from '../checks/host-lookup.ts';
+import { factsOfHosts, lookUpHost, readableHosts, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
 import {
   addressesValid,
@@ -68,10 +68,7 @@ import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
 import { type CreateChoice, choosesNetwork, createParams } from './params/create.ts';
 
-/**
- * Returns the scripts of the hosts if all have one of the same version. Otherwise a person must choose, so
- * none is right.
- */
+/** Returns the hosts' weave scripts if all have the same version. Otherwise none: a person must choose one. */
 const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
   const scripts = factsOfHosts(context, ids).map(({ upgrade }) => upgrade?.scripts.installed);
   const versions = new Set(scripts.map((script) => script?.version));
@@ -91,14 +88,14 @@ const chosenScript = ({ weave }: CreateChoice): ScriptSource | undefined => {
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoice>): Checklist => {
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
-  const template = (context: CheckContext) => hostWithMostSettings(context, ids);
+  const chooseCopySource = (context: CheckContext) => hostWithMostSettings(context, ids);
   const sources = params.sourceHost && !ids.includes(params.sourceHost.address) ? [params.sourceHost] : [];
   const install = installWeave({
     run,
     hosts: members,
     peers: sources,
     rightScripts: (context) => (params.weave ? [params.weave.release] : agreedScripts(context, ids)),
-    template,
+    chooseCopySource,
     given: chosenScript(params),
   });
   const entries = entriesForCreation(members, params.hostNetwork);
@@ -120,7 +117,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
       // A null source means that no host had a file. A host that left the config since can't be read.
-      const from = copySource === null ? null : (ids.find((id) => id === copySource) ?? '');
+      const from = copySource === null ? null : (ids.find((id) => id === copySource) ?? UNKNOWN_HOST);
       return [
         preCheck({
           why: 'No host may have weave data yet, and all must reach each other.',
@@ -130,7 +127,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             weaveRunsNowhere(ids),
             peersComeFromFile(ids),
             mandatory(hasNoOldWeaveData(...ids)),
-            ...install.preconditions(readyForWeave(ids, template, [], entries)),
+            ...install.preconditions(readyForWeave(ids, chooseCopySource, [], entries)),
             unitsReadEnvironmentFile(members),
             onlyInPlan(noSettingLost(ids)),
             noPeerEntryDropped(ids),
@@ -140,7 +137,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             ...changeState.write({
               absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
               peerList: ids.map((id) => entries.chosen(context, id)),
-              copySource: template(context),
+              copySource: chooseCopySource(context),
             }),
           }),
         }),
@@ -206,12 +203,12 @@ const skipIfUnreachable = (
 ): Partial<Step> => {
   const why = msg`${hostRef(id)} can't be reached; give it the same files before weave starts there`;
   if (away.includes(id)) return { optional: why };
-  const isLost = (context: CheckContext) => lookUpHost(context, id).problem !== null;
-  const isMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
+  const isUnreachable = (context: CheckContext) => lookUpHost(context, id).problem !== null;
+  const leavesMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
   return {
-    optional: (context) => (isLost(context) && isMajority ? why : null),
+    optional: (context) => (isUnreachable(context) && leavesMajority ? why : null),
     saveState: (context): SavedState =>
-      isLost(context) ? changeState.write({ absentPeers: [...away, id] }) : {},
+      isUnreachable(context) ? changeState.write({ absentPeers: [...away, id] }) : {},
   };
 };
 

@@ -42,7 +42,13 @@ import {
 } from '../steps/step.ts';
 import { type HealParams, healParams } from './params/heal.ts';
 
-/** Returns the fields of a step in the group `name`, which does the same to weave on each peer of the side to reset. */
+// In a split cluster, several groups of peers ("sides") have each divided the IP range among themselves, and refuse
+// each other. `heal` keeps one side, and deletes weave's data on all other peers, so that they can join it.
+
+/**
+ * Returns the fields of a step in the group `name`, which does the same to weave on each peer of the side to
+ * reset.
+ */
 const sideFields = (name: string, verb: string, { address }: HostConfig) =>
   perPeerFields(
     name,
@@ -78,7 +84,7 @@ function healPreCheck(split: Split): Step {
       warnIfLargerSideIsReset(split),
       ...warnOfAbsentPeers(kept, () => 'It is left alone. If it has the old data, heal again later.'),
       mandatory(hostsReachable(reset)),
-      ...canRunAsRoot(...reset).filter((one) => one.onlyInPlan),
+      ...canRunAsRoot(...reset).filter((check) => check.onlyInPlan),
       onlyInPlan(dockerRuns(...reset)),
       combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
       peersComeFromFile(reset, { isComplete: false }),
@@ -132,8 +138,8 @@ function stopSideStep(peer: HostConfig, split: Split): Step {
         ...willStillStart(id),
         lockHeldOn(id),
       ],
-      postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, kept)].map((one) =>
-        unlessJoined(id, split, one),
+      postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, kept)].map((check) =>
+        unlessJoined(id, split, check),
       ),
     },
   );

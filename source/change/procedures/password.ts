@@ -153,7 +153,8 @@ const buildChecklist = (
           isPrivate: (text, context) =>
             parseEnvironmentFile(text).entries.some(({ value }) => value === wanted(context)?.reveal()),
           preconditions: [warnOfSubstitute(password, hasArrived)],
-          saveState: () => passwordState.write({ isOnFirstHost: peer.address !== first || undefined }),
+          // The first host may have several files. All are written once a step of another host has ended.
+          saveState: () => (peer.address === first ? {} : passwordState.write({ isOnFirstHost: true })),
         }),
       }),
     ),

@@ -133,6 +133,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const { members, target, others: rest } = plan;
   const id = target.address;
   const others = hostAddresses(rest);
+  // `rest` is `members` without the target, so it is shorter only if the target is a member.
   const member = rest.length < members.length;
   const stale: ResetTarget = { id, others, member };
   const restart = { peer: target, others };
@@ -194,8 +195,8 @@ const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
     preconditions: [...canRunAsRoot(on), lockHeldOn(on)],
     action: commandAction(
       (context) => {
-        const noted = [hostState.read(context.saved, id).peerName ?? ''].filter(isPeerName);
-        const names = [...new Set([...tombstonedNames(context, on, id), ...noted])];
+        const savedNames = [hostState.read(context.saved, id).peerName ?? ''].filter(isPeerName);
+        const names = [...new Set([...tombstonedNames(context, on, id), ...savedNames])];
         return names.length === 0 ? null : removeTombstones(peer, names);
       },
       { unchanged: tombstonesUnchangedCodes },

@@ -6,7 +6,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { compareNumerically } from '../../host/release.ts';
 import { assignVariables } from '../../host/startup/settings-edit.ts';
 import { type Rollout, weaveSettings } from '../../weave/settings.ts';
-import { readsOn, withReads } from '../checks/check.ts';
+import { type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import { valuesWork } from '../checks/config/new-values.ts';
 import {
   hasValuesInUse,
@@ -86,7 +86,7 @@ function newMtu({ values, rollout }: SettingsChange): number | 'default' | undef
   return Number(values.get('WEAVE_MTU')) || 'default';
 }
 
-/** Returns the `autoSkipReason` of a restart of these peers. */
+/** Returns an `autoSkipReason` that skips the restart if these peers already ran with the new values. */
 const unlessSettled = (ids: readonly HostAddress[]) => (saved: SavedState) => {
   const { settled = [] } = setState.read(saved);
   return ids.every((id) => settled.includes(id)) ? 'weave runs with these settings already' : null;
@@ -189,6 +189,8 @@ const buildChecklist = (input: SetInput): Checklist => {
   const isRolling = rollout === 'restart' || rollout === 'reboot';
   const restart = isRolling ? rollOutInTurns(input, members) : rollOutTogether(input, members);
 
+  const usualMtu = (context: CheckContext) =>
+    mostCommon(all.map((id) => currentMtu(context, id))) ?? undefined;
   const check = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
@@ -203,7 +205,7 @@ const buildChecklist = (input: SetInput): Checklist => {
       ...captureForRollback(context, all),
       ...setState.write({
         settled: all.filter((id) => hasValuesInUse(context, id, values)),
-        oldMtu: (mtu && mostCommon(all.map((id) => currentMtu(context, id)))) ?? undefined,
+        oldMtu: mtu ? usualMtu(context) : undefined,
       }),
     }),
   });

@@ -105,7 +105,7 @@ const targetStartChecks = (ids: readonly HostAddress[], target: TargetRelease): 
 const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAddress[]): readonly Step[] => {
   const { peer, others, isDown } = turn;
   const id = peer.address;
-  const isBack = target.place === 'old';
+  const isRollback = target.place === 'old';
   const stop = stopStep(turn, {
     abandon: { safe: 'before' },
     preconditions: [
@@ -119,7 +119,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
       ...comeBackChecks(turn),
       targetScriptPresent(supplied, target),
       targetImagesPresent(supplied, imagesOfTarget(target)),
-      ...targetStartChecks([id], target).map((one) => warningsAs('pass', one)),
+      ...targetStartChecks([id], target).map((check) => warningsAs('pass', check)),
       lockHeldOn(id),
     ],
   });
@@ -138,11 +138,12 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
       targetScriptInstalled(id, target),
       unlessOnTarget(id, target, weaveContainerRemoved(id)),
     ],
+    // Replaced below by the undo that the three steps share.
     undo: undoByHand(''),
   });
   const start = startAsSamePeerStep(turn);
-  const what = msg`${isBack ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
-  const undoCommand = isBack ? consoleCommand('upgrade') : consoleCommand('upgrade', '--back');
+  const what = msg`${isRollback ? 'Roll back' : 'Upgrade'} ${hostRef(id)}`;
+  const undoCommand = isRollback ? consoleCommand('upgrade') : consoleCommand('upgrade', '--back');
   return [
     {
       ...stop,
@@ -150,11 +151,11 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     },
     swap,
     { ...start, postconditions: [...start.postconditions, ...onTargetChecks(id, target)] },
-  ].map((one) => ({
-    ...one,
+  ].map((turnStep) => ({
+    ...turnStep,
     group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
     undo: undoByHand(msg`${undoCommand}.`),
-    abandon: { ...one.abandon, rollsBack: !isBack },
+    abandon: { ...turnStep.abandon, rollsBack: !isRollback },
   }));
 };
 
@@ -239,6 +240,7 @@ function upgradePreCheck(
           isSpared: (context, id) => isOnTarget(context, id, target),
         }),
       ),
+      // One peer stands for all, since only one is stopped at a time.
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     saveState: (context) => {

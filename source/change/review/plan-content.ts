@@ -22,9 +22,12 @@ import type { PlanContent } from './plan-schema.ts';
 const stepKinds = { command: 'command', human: 'manual', 'check-only': 'check' } as const;
 
 const shownLines = (parts: readonly FilePart[]): string[] =>
-  parts.flatMap(({ shown }) => clean(shown).trim() || []);
+  parts.map(({ shown }) => clean(shown).trim()).filter((line) => line !== '');
 
-/** Returns the redacted lines of the files by which a host starts weave. A digest would help to guess a password. */
+/**
+ * Returns the redacted lines of the files by which a host starts weave. A plan stores these and no digest of the
+ * files, which would help to guess a password.
+ */
 const startupFiles = (facts: HostFacts) => {
   const { file, setup, unitFile } = facts;
   const environment = [file, ...(setup?.otherFiles ?? [])].flatMap(({ path, content }) => {
@@ -46,9 +49,9 @@ const startupFiles = (facts: HostFacts) => {
 
 /** Returns what the scripts of a host's unit do with weave. The host has removed their secrets. */
 const scriptLines = ({ setup }: HostFacts): string[] =>
-  (setup?.directives ?? []).flatMap(({ key, value }) =>
-    key.startsWith('Script') ? describeHiddenNames(value) : [],
-  );
+  (setup?.directives ?? [])
+    .filter(({ key }) => key.startsWith('Script'))
+    .flatMap(({ value }) => describeHiddenNames(value));
 
 /** Renders a message with hosts as addresses, so that it is the same on every machine. */
 const portableText = (run: Run, message: Message): string => render(message, { path: runNames(run).path });

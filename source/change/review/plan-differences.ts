@@ -17,19 +17,24 @@ const MAX_LINES = 500;
 type Difference = { readonly what: string; readonly on?: string; readonly lines?: readonly string[] };
 
 /** Returns the items of `some` that `others` lacks. An item that comes twice must come twice there, too. */
-const without = <T>(some: readonly T[], others: readonly T[], keyOf: (one: T) => string): readonly T[] => {
-  const left = Map.groupBy(others, keyOf);
-  return some.filter((one) => left.get(keyOf(one))?.pop() === undefined);
+const without = <T>(some: readonly T[], others: readonly T[], keyOf: (item: T) => string): readonly T[] => {
+  const unmatched = Map.groupBy(others, keyOf);
+  const missing: T[] = [];
+  for (const item of some) {
+    const match = unmatched.get(keyOf(item))?.pop();
+    if (match === undefined) missing.push(item);
+  }
+  return missing;
 };
 
-const labelled = (was: readonly string[], is: readonly string[]): readonly string[] => [
-  ...was.map((line) => `planned: ${line}`),
-  ...is.map((line) => `now:     ${line}`),
+const labelled = (before: readonly string[], now: readonly string[]): readonly string[] => [
+  ...before.map((line) => `planned: ${line}`),
+  ...now.map((line) => `now:     ${line}`),
 ];
 
 /** Returns the lines that only one side has as one difference, or none. Their order doesn't count. */
-const compareLines = (place: Difference, was: readonly string[], is: readonly string[]) => {
-  const lines = labelled(without(was, is, String), without(is, was, String));
+const compareLines = (place: Difference, before: readonly string[], now: readonly string[]) => {
+  const lines = labelled(without(before, now, String), without(now, before, String));
   return lines.length === 0 ? [] : [{ ...place, lines }];
 };
 
@@ -37,75 +42,81 @@ const compareLines = (place: Difference, was: readonly string[], is: readonly st
 const compareFile = (
   name: string,
   on: string,
-  was: readonly string[],
-  is: readonly string[],
+  before: readonly string[],
+  now: readonly string[],
 ): readonly Difference[] => {
-  const edited = compareLines({ what: `${name} was edited`, on }, was, is);
+  const edited = compareLines({ what: `${name} was edited`, on }, before, now);
   if (edited.length > 0) return edited;
-  const hasMoved = (_: string, at: number) => was[at] !== is[at];
-  const lines = labelled(was.filter(hasMoved), is.filter(hasMoved));
+  const hasMoved = (_: string, at: number) => before[at] !== now[at];
+  const lines = labelled(before.filter(hasMoved), now.filter(hasMoved));
   return lines.length === 0 ? [] : [{ what: `${name} has its lines in another order`, on, lines }];
 };
 
 /** Pairs the items of two lists by their keys. */
-const pair = <T>(was: readonly T[], is: readonly T[], keyOf: (one: T) => string) => {
-  const before = Map.groupBy(was, keyOf);
-  const after = Map.groupBy(is, keyOf);
-  const keys = new Set([...before.keys(), ...after.keys()]);
-  return [...keys].map((key) => ({ key, planned: before.get(key)?.[0], current: after.get(key)?.[0] }));
+const pair = <T>(before: readonly T[], now: readonly T[], keyOf: (item: T) => string) => {
+  const plannedByKey = Map.groupBy(before, keyOf);
+  const currentByKey = Map.groupBy(now, keyOf);
+  const keys = new Set([...plannedByKey.keys(), ...currentByKey.keys()]);
+  return [...keys].map((key) => ({
+    key,
+    planned: plannedByKey.get(key)?.[0],
+    current: currentByKey.get(key)?.[0],
+  }));
 };
 
-function weaveDifferences(on: string, was: Host['weave'], is: Host['weave']): readonly Difference[] {
+function weaveDifferences(on: string, before: Host['weave'], now: Host['weave']): readonly Difference[] {
   const describe = ({ peerName, version }: NonNullable<Host['weave']>) => [
     `peer name ${peerName}`,
     `version ${version}`,
   ];
-  if (was && is) return compareLines({ what: 'Weave differs', on }, describe(was), describe(is));
-  if (was) return [{ what: 'Weave no longer answers', on }];
-  if (is) return [{ what: 'Weave now answers', on }];
+  if (before && now) return compareLines({ what: 'Weave differs', on }, describe(before), describe(now));
+  if (before) return [{ what: 'Weave no longer answers', on }];
+  if (now) return [{ what: 'Weave now answers', on }];
   return [];
 }
 
-function fileDifferences(on: string, was: Host['files'], is: Host['files']): readonly Difference[] {
-  if (!was && !is) return [];
-  if (!was) return [{ what: 'Can now be read', on }];
-  if (!is) return [{ what: 'Can no longer be read', on }];
-  return pair(was, is, ({ path }) => path).flatMap(({ key: path, planned, current }) => {
+function fileDifferences(on: string, before: Host['files'], now: Host['files']): readonly Difference[] {
+  if (!before && !now) return [];
+  if (!before) return [{ what: 'Can now be read', on }];
+  if (!now) return [{ what: 'Can no longer be read', on }];
+  return pair(before, now, ({ path }) => path).flatMap(({ key: path, planned, current }) => {
     // Like is compared with like: a saved plan may lack `linesAsUsed`.
     if (!planned?.linesAsUsed) return compareFile(path, on, planned?.lines ?? [], current?.lines ?? []);
     return compareFile(path, on, planned.linesAsUsed, current?.linesAsUsed ?? current?.lines ?? []);
   });
 }
 
-const hostDifferences = (on: string, was?: Host, is?: Host): readonly Difference[] => {
-  if (is?.isPeer && !was?.isPeer) return [{ what: 'New peer', on }];
-  if (was?.isPeer && !is?.isPeer) return [{ what: 'No longer a peer', on }];
-  if (!is) return [{ what: 'No longer in the change', on }];
-  if (!was) return [{ what: 'New in the change', on }];
+const hostDifferences = (on: string, before?: Host, now?: Host): readonly Difference[] => {
+  if (now?.isPeer && !before?.isPeer) return [{ what: 'New peer', on }];
+  if (before?.isPeer && !now?.isPeer) return [{ what: 'No longer a peer', on }];
+  if (!now) return [{ what: 'No longer in the change', on }];
+  if (!before) return [{ what: 'New in the change', on }];
 
   const differences = [
-    ...weaveDifferences(on, was.weave, is.weave),
-    ...fileDifferences(on, was.files, is.files),
+    ...weaveDifferences(on, before.weave, now.weave),
+    ...fileDifferences(on, before.files, now.files),
   ];
-  if (was.scriptLines && is.scriptLines)
-    differences.push(...compareFile("A script of weave's unit", on, was.scriptLines, is.scriptLines));
+  if (before.scriptLines && now.scriptLines)
+    differences.push(...compareFile("A script of weave's unit", on, before.scriptLines, now.scriptLines));
   return differences;
 };
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
 /** Compares the checks that don't pass. A failure may say since when, so only its id counts. */
-const checkDifferences = (reviewed: Reviewed, { checks: is }: PlanContent): readonly Difference[] => {
-  const { checks: was, version = packageJson.version } = reviewed;
+const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): readonly Difference[] => {
+  const { checks: before, version = packageJson.version } = reviewed;
   const warningKey = createWarningKey(reviewed, version === packageJson.version);
   const keyOf = (check: Check) =>
     `${check.id} ${check.level} ${check.level === 'warn' ? warningKey(check) : ''}`;
   const onlyIn = (some: readonly Check[], others: readonly Check[], what: string) => {
-    const open = without(some, others, keyOf).filter(({ level, varies }) => level !== 'pass' && !varies);
-    const lines = [...new Set(open.map(({ level, text }) => `${checkLabels[level]}: ${text}`))];
+    const notPassing = without(some, others, keyOf).filter(
+      ({ level, varies }) => level !== 'pass' && !varies,
+    );
+    const lines = [...new Set(notPassing.map(({ level, text }) => `${checkLabels[level]}: ${text}`))];
     return lines.length === 0 ? [] : [{ what, lines }];
   };
-  return [...onlyIn(is, was, 'The checks now say'), ...onlyIn(was, is, 'The checks no longer say')];
+  return [...onlyIn(now, before, 'The checks now say'), ...onlyIn(before, now, 'The checks no longer say')];
 };
 
 /**
@@ -135,17 +146,17 @@ function effectOf({ commands, diff, file, instruction, hosts }: Step, detail: De
   return [...lines, ...hosts.map((host) => `on ${host}`)];
 }
 
-const stepDifferences = (was?: Step, is?: Step): readonly Difference[] => {
-  // A saved plan can't exempt a step that will run.
-  if ((is ?? was)?.varies) return [];
-  if (!was || !is) {
-    const step = is ?? was;
+const stepDifferences = (before?: Step, now?: Step): readonly Difference[] => {
+  // The current step decides, so that an edited plan file can't exempt a step from the comparison.
+  if ((now ?? before)?.varies) return [];
+  if (!before || !now) {
+    const step = now ?? before;
     // Checks come and go with the steps that they prove.
     if (step === undefined || step.kind === 'check') return [];
-    return [{ what: is ? 'New step' : 'No longer needed', on: step.title, lines: effectOf(step, 'shown') }];
+    return [{ what: now ? 'New step' : 'No longer needed', on: step.title, lines: effectOf(step, 'shown') }];
   }
   const compare = (detail: Detail) =>
-    compareLines({ what: 'Step differs', on: is.title }, effectOf(was, detail), effectOf(is, detail));
+    compareLines({ what: 'Step differs', on: now.title }, effectOf(before, detail), effectOf(now, detail));
   const shown = compare('shown');
   return shown.length > 0 ? shown : compare('exact');
 };
@@ -154,17 +165,17 @@ const stepDifferences = (was?: Step, is?: Step): readonly Difference[] => {
  * Describes how the plan of this moment differs from a reviewed one, as lines to show; none if the reviewed
  * plan holds. Hosts, checks and steps are matched by their ids, so their order is no difference.
  */
-export const planDifferences = (was: Reviewed, is: PlanContent): readonly string[] => {
+export const planDifferences = (before: Reviewed, now: PlanContent): readonly string[] => {
   const names = new Map<string, string>();
-  for (const { name, address } of [...was.hosts, ...is.hosts]) {
+  for (const { name, address } of [...before.hosts, ...now.hosts]) {
     if (name !== address) names.set(address, `${name} (${address})`);
   }
-  const hosts = pair(was.hosts, is.hosts, ({ address }) => address);
-  const steps = pair(was.steps, is.steps, ({ id }) => id);
+  const hosts = pair(before.hosts, now.hosts, ({ address }) => address);
+  const steps = pair(before.steps, now.steps, ({ id }) => id);
   const all: readonly Difference[] = [
-    ...compareLines({ what: 'The kind of change differs' }, [was.procedure], [is.procedure]),
+    ...compareLines({ what: 'The kind of change differs' }, [before.procedure], [now.procedure]),
     ...hosts.flatMap(({ key, planned, current }) => hostDifferences(key, planned, current)),
-    ...checkDifferences(was, is),
+    ...checkDifferences(before, now),
     ...steps.flatMap(({ planned, current }) => stepDifferences(planned, current)),
   ];
   const shown = groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {

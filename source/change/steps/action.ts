@@ -25,7 +25,10 @@ export type CommandAction = {
   readonly kind: 'command';
   /** Returns the command as it would be sent now, or null if too little is known to build it. */
   readonly command: (context: CheckContext) => Command<'changes'> | null;
-  /** Set if several hosts get a command at the same time. The step's `on` is null then, and `command` is the first of them. */
+  /**
+   * Set if several hosts get a command at the same time. The step's `on` is null then, and `command` is the first
+   * of them.
+   */
   readonly parallel?: {
     readonly hosts: readonly HostAddress[];
     readonly commands: (context: CheckContext) => readonly HostCommand[] | null;
@@ -33,13 +36,16 @@ export type CommandAction = {
     readonly retryTitle?: (hosts: readonly HostAddress[]) => Message;
   };
   /**
-   * The name of the edit, if it restarts nothing and doesn't depend on the same edit on another peer. Consecutive steps with
-   * one name are sent at once, after the first has been verified. See `engine/batch.ts`.
+   * The name of the edit, if it restarts nothing and doesn't depend on the same edit on another peer. Consecutive
+   * steps with one name are sent at once, after the first has been verified. See `engine/batch.ts`.
    */
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
-  /** The later `step` that does the work in another way if the command ends with `code`, and what the host then `couldNot`. */
+  /**
+   * The later `step` that does the work in another way if the command ends with `code`, and what the host then
+   * `couldNot`.
+   */
   readonly fallback?: { readonly code: number; readonly step: string; readonly couldNot: string };
   /** Returns a failure message if the output shows that the command did nothing despite exit code 0, or null. */
   readonly didNothing?: (stdout: string) => Message | null;
@@ -48,21 +54,33 @@ export type CommandAction = {
   /** Returns what to add to the saved state just before the command is sent: what the postconditions compare with. */
   readonly saveBefore?: (context: CheckContext) => SavedState;
   readonly file?: ChangedFile;
-  /** Returns the facts of the host after the command, on which the plan tries the later steps. Null if they can't be known. */
+  /**
+   * Returns the facts of the host after the command, on which the plan tries the later steps. Null if they can't
+   * be known.
+   */
   readonly predict?: (facts: HostFacts, context: CheckContext) => HostFacts | null;
-  /** What it does to weave. Its question names the outage, the containers are saved at a stop or restart, and a traffic test follows a start. */
+  /**
+   * What it does to weave. Its question names the outage, the containers are saved at a stop or restart, and a
+   * traffic test follows a start.
+   */
   readonly weave?: 'stops' | 'starts' | 'restarts' | 'resets';
   /** Set for a command that is seldom needed. Plans and progress hide its step while the postconditions pass. */
   readonly isRare?: true;
 };
 
-/** The traffic test that runs before the checks of a step: between those of `hosts` whose weave answers, or `only` to and from one. */
+/**
+ * The traffic test that runs before the checks of a step: between those of `hosts` whose weave answers, or `only`
+ * to and from one.
+ */
 export type StepTraffic = {
   readonly hosts: readonly HostAddress[];
   readonly only?: HostAddress;
   /** Whether the pairs without that host are tested, too, so that the result can serve the final check. */
   readonly withOtherPairs?: boolean;
-  /** Whether an earlier test is enough if its result still holds. The test of one host then begins while its start is watched. */
+  /**
+   * Whether an earlier test is enough if its result still holds. The test of one host then begins while its start
+   * is watched.
+   */
   readonly mayReuse?: boolean;
 };
 
@@ -94,8 +112,8 @@ type PartialRetry = {
 };
 
 /**
- * Returns the action that runs a command on all `hosts` at the same time. None is sent unless all can be built. If `retry`
- * finds every host done although the step's result is missing, all get the command again.
+ * Returns the action that runs a command on all `hosts` at the same time. None is sent unless all can be built. If
+ * `retry` finds every host done although the step's result is missing, all get the command again.
  */
 export const parallelAction = (
   hosts: readonly HostConfig[],

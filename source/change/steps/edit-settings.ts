@@ -107,7 +107,7 @@ export const restoreSettingsSteps = (
       }),
     )
     // One question covers all hosts, so the first step reads them all.
-    .map((one, index) => (index > 0 ? one : { ...one, reads: readsOn(hostAddresses(members)) }));
+    .map((restore, index) => (index > 0 ? restore : { ...restore, reads: readsOn(hostAddresses(members)) }));
 
 const awayReason = (context: CheckContext, id: HostAddress, run: string): Message | null => {
   if (lookUpHost(context, id).problem === null) return null;

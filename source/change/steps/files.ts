@@ -23,7 +23,7 @@ import {
   keepsOwnIdentity,
   warnOfHiddenContent,
 } from '../checks/config/copied-files.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { fileRetired } from '../checks/membership/peer-lists.ts';
 import type { TargetedInput } from '../procedure.ts';
@@ -59,7 +59,7 @@ type FileEditOptions = {
    * Returns the model of the new file: the facts whose unit says which variables go to weave, and the file
    * whose mode to use.
    */
-  readonly like?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
+  readonly model?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
 
 /** Returns the diff from a file to its new text, with secrets hidden. `facts` say which variables go to weave. */
@@ -85,7 +85,7 @@ function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
 export const environmentFileEdit = (
   run: string,
   peer: HostConfig,
-  { path, text: buildText, like, isPrivate, typed, isCopy }: FileEditOptions,
+  { path, text: buildText, model, isPrivate, typed, isCopy }: FileEditOptions,
 ) => {
   const { address: id, environmentFile } = peer;
   const currentFile = (context: CheckContext) => {
@@ -93,27 +93,30 @@ export const environmentFileEdit = (
     return path === undefined ? facts?.file : findFile(facts, path);
   };
   const written = memoize((context: CheckContext): WrittenFile | null => {
-    const own = currentFile(context);
-    const facts = like?.(context)?.facts ?? lookUpHost(context, id).facts;
-    if (own === undefined || own.state === 'unreadable') return null;
+    const current = currentFile(context);
+    const facts = model?.(context)?.facts ?? lookUpHost(context, id).facts;
+    if (current === undefined || current.state === 'unreadable') return null;
     const text = buildText(context);
     if (text === null || !facts) return null;
-    const file = { text: new Secret(text), diff: redactedDiff(own, text, facts, typed) };
+    const file = { text: new Secret(text), diff: redactedDiff(current, text, facts, typed) };
     const { lines } = file.diff;
-    const changesMode = lines.length > 0 && own.mode && own.mode !== '600' && isPrivate?.(file, context);
+    const changesMode =
+      lines.length > 0 && current.mode && current.mode !== '600' && isPrivate?.(file, context);
     if (!changesMode) return file;
-    return { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${own.mode})`, '+ (mode 600)'] } };
+    return { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${current.mode})`, '+ (mode 600)'] } };
   });
   const hidesBackup = (context: CheckContext, file: FileState) =>
-    [lookUpHost(context, id).facts, like?.(context)?.facts].some((facts) => mustHideBackup(facts, file, run));
+    [lookUpHost(context, id).facts, model?.(context)?.facts].some((facts) =>
+      mustHideBackup(facts, file, run),
+    );
   const command = (context: CheckContext): Command<'changes'> | null => {
     const newFile = written(context);
-    const own = currentFile(context);
-    if (newFile === null || own === undefined) return null;
-    const mode = isPrivate?.(newFile, context) ? 'private' : modeOfNewFile(newFile, like?.(context)?.file);
+    const current = currentFile(context);
+    if (newFile === null || current === undefined) return null;
+    const mode = isPrivate?.(newFile, context) ? 'private' : modeOfNewFile(newFile, model?.(context)?.file);
     return writeEnvironmentFile(
-      { environmentFile: own.name, hidesBackup: hidesBackup(context, own) },
-      own.digest ?? 'missing',
+      { environmentFile: current.name, hidesBackup: hidesBackup(context, current) },
+      current.digest ?? 'missing',
       run,
       newFile.text,
       mode,
@@ -121,16 +124,19 @@ export const environmentFileEdit = (
   };
   const predict: CommandAction['predict'] = (facts, context) => {
     const newFile = written(context);
-    const own = currentFile(context);
-    return newFile && own ? withEnvironmentFile(facts, own.name, newFile.text.reveal()) : null;
+    const current = currentFile(context);
+    return newFile && current ? withEnvironmentFile(facts, current.name, newFile.text.reveal()) : null;
   };
   const undo = (context: CheckContext): Undo => {
-    const own = currentFile(context);
-    const name = own?.path ?? path;
+    const current = currentFile(context);
+    const name = current?.path ?? path;
     if (name === undefined)
       return undoByHand(msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${run}.`);
-    if (own?.state === 'missing') return undoByCommands(id, deleteFileCommand(peer, name));
-    return undoByCommands(id, ...restoreFileCommands(peer, name, run, own && hidesBackup(context, own)));
+    if (current?.state === 'missing') return undoByCommands(id, deleteFileCommand(peer, name));
+    return undoByCommands(
+      id,
+      ...restoreFileCommands(peer, name, run, current && hidesBackup(context, current)),
+    );
   };
   const diff = (context: CheckContext) => written(context)?.diff ?? null;
   const file = { path: path ?? environmentFile, diff, isCopy };
@@ -144,10 +150,7 @@ export const environmentFileEdit = (
 
 /** What to copy, and any fields of the step that replace the defaults. */
 type FileCopyOptions = Partial<Step> & {
-  /**
-   * The source host. With null the file gets only the peer list. An empty string means unknown, so nothing is
-   * written.
-   */
+  /** The source host. With null the file gets only the peer list. With `UNKNOWN_HOST` nothing is written. */
   readonly from: HostAddress | null;
   /** The path of the file. The default is the file with the peer list. */
   readonly path?: string;
@@ -175,23 +178,22 @@ export const copyEnvironmentFileStep = (
     isCopy: true,
     text: (context) => {
       const copy = currentCopy(context);
-      const text =
-        from === null
-          ? withPeerList('', list?.(context) ?? [])
-          : copy && copiedEnvironmentText(copy, path, list?.(context) ?? null);
+      let text: string | null = null;
+      if (from === null) text = withPeerList('', list?.(context) ?? []);
+      else if (copy !== null) text = copiedEnvironmentText(copy, path, list?.(context) ?? null);
       return edit && text !== null ? edit(text, context) : text;
     },
     isPrivate: (file, context) => {
       const copy = currentCopy(context);
       if (edit && file.diff.hidden.includes('WEAVE_PASSWORD')) return true;
-      return copy !== null && exposesSecret(file, findFile(copy.ours, path), sourceFile(copy, path));
+      return copy !== null && exposesSecret(file, findFile(copy.targetFacts, path), sourceFile(copy, path));
     },
-    like: (context) => {
+    model: (context) => {
       const copy = currentCopy(context);
-      return copy && { facts: copy.theirs, file: sourceFile(copy, path) };
+      return copy && { facts: copy.sourceFacts, file: sourceFile(copy, path) };
     },
   });
-  const sources = from === null || from === '' || from === id ? [] : [from];
+  const sources = from === null || from === UNKNOWN_HOST || from === id ? [] : [from];
   return step({
     id: `file:${id}`,
     title: msg`Write PEERS on ${hostRef(id)}`,

@@ -21,7 +21,7 @@ import {
   readsOn,
   withReads,
 } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import {
   scriptDestination,
@@ -47,7 +47,7 @@ type Installing = {
   /** Returns the scripts that are right for a new host. A host that has none of them gets the most common one. */
   readonly rightScripts: (context: CheckContext) => readonly Release[];
   /** Returns the host whose settings are copied, which may choose other images than the script does. */
-  readonly template: CopySourceLookup;
+  readonly chooseCopySource: CopySourceLookup;
   /** Where the script comes from, if a person has named a file or a download. */
   readonly given?: ScriptSource;
 };
@@ -85,8 +85,8 @@ const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet 
   const [owner, version] = needs.imageSettings;
   return {
     version: version || needs.release.version,
-    names: (own) => {
-      const kept = needs.needScript.includes(id) ? undefined : own?.scripts.installed;
+    names: (upgradeFacts) => {
+      const kept = needs.needScript.includes(id) ? undefined : upgradeFacts?.scripts.installed;
       const script = kept ?? needs.release;
       return imageNames(owner || script.owner, version || script.version);
     },
@@ -97,15 +97,20 @@ const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet 
  * Compares what the new hosts have with what they need. Returns null if they lack nothing, or no script is
  * known to be right.
  */
-const findNeeds = (context: CheckContext, { hosts, rightScripts, template }: Installing): Needs | null => {
+const findNeeds = (
+  context: CheckContext,
+  { hosts, rightScripts, chooseCopySource }: Installing,
+): Needs | null => {
   const scripts = rightScripts(context);
   const release = mostCommonRelease(scripts);
   if (!release) return null;
   const read = hosts.flatMap((host) => {
     const { facts } = lookUpHost(context, host.address);
-    return facts?.upgrade ? { id: host.address, own: facts.upgrade, script: usableScript(host, facts) } : [];
+    return facts?.upgrade
+      ? { id: host.address, upgradeFacts: facts.upgrade, script: usableScript(host, facts) }
+      : [];
   });
-  const source = lookUpHost(context, template(context) ?? '').facts;
+  const source = lookUpHost(context, chooseCopySource(context) ?? UNKNOWN_HOST).facts;
   const imageSettings = [source?.upgrade?.owner, source && launchVariable(source, 'WEAVE_VERSION')].map(
     (value) => (value && isImageName(value) ? value : ''),
   );
@@ -114,7 +119,10 @@ const findNeeds = (context: CheckContext, { hosts, rightScripts, template }: Ins
     .map(({ id }) => id);
   const partial = { release, needScript, imageSettings };
   const needImages = read
-    .filter(({ id, own }) => findMissingImages(own, own, imagesFor(id, partial).names(own)).length > 0)
+    .filter(
+      ({ id, upgradeFacts }) =>
+        findMissingImages(upgradeFacts, upgradeFacts, imagesFor(id, partial).names(upgradeFacts)).length > 0,
+    )
     .map(({ id }) => id);
   return needScript.length + needImages.length > 0 ? { ...partial, needImages } : null;
 };
@@ -132,8 +140,11 @@ const installScriptStep = (host: HostConfig, release: Release, installing: Insta
   const { run, given, peers, hosts } = installing;
   const id = host.address;
   const donors = [...peers, ...hosts];
-  const source = (context: CheckContext) =>
-    given?.input ? given : (scriptFromDonor(context, donors, { ...release, place: 'new' }) ?? given);
+  const source = (context: CheckContext) => {
+    // The script's text is used if this console has it. A copy from a host comes next, and a download last.
+    if (given?.input) return given;
+    return scriptFromDonor(context, donors, { ...release, place: 'new' }) ?? given;
+  };
   const command = (context: CheckContext) => {
     const { facts } = lookUpHost(context, id);
     const from = source(context);
@@ -172,7 +183,8 @@ const installSteps = (needs: Needs, installing: Installing): readonly Step[] => 
   const among = (ids: readonly HostAddress[]) => hosts.filter(({ address }) => ids.includes(address));
   const supply = ({ address }: HostConfig) => {
     const images = imagesFor(address, needs);
-    const missing: ImageSet['names'] = (own) => (own ? findMissingImages(own, own, images.names(own)) : []);
+    const missing: ImageSet['names'] = (upgradeFacts) =>
+      upgradeFacts ? findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts)) : [];
     return { images: { ...images, names: missing }, donors: [...peers, ...hosts] };
   };
   const names = listHosts(hostAddresses(among([...needScript, ...needImages])));
@@ -186,10 +198,10 @@ const installSteps = (needs: Needs, installing: Installing): readonly Step[] => 
     ...among(needScript).map((host) => installScriptStep(host, release, installing)),
     ...among(needImages).map((host) => pullImagesStep(host, supply(host))),
     ...among(needImages).map((host) => copyImagesStep(host, supply(host), { mayBeOld: true })),
-  ].map((one) => ({
-    ...one,
+  ].map((installStep) => ({
+    ...installStep,
     group,
-    why: needImages.length > 0 ? why : one.why,
+    why: needImages.length > 0 ? why : installStep.why,
     undo: nothingToUndo('weave does not run there yet'),
   }));
 };
@@ -246,12 +258,13 @@ export const installWeave = (installing: Installing) => {
      * installation.
      */
     preconditions: (checks: readonly Check[]): readonly Check[] => [
-      ...checks.map((one): Check => ({ ...one, run: (context) => one.run(afterInstall(context)) })),
+      ...checks.map((check): Check => ({ ...check, run: (context) => check.run(afterInstall(context)) })),
       withReads(readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'), canGetImages),
     ],
     /** Returns what the pre-check saves. After a resume, it replaces what was saved before. */
     saveState: (context: CheckContext): SavedState => {
       const needs = needsNow(context);
+      // An empty release clears the needs that were saved before.
       if (needs === null) return savedNeeds(context.saved) ? needsState.write({ release: [] }) : {};
       const { version, digest, owner } = needs.release;
       return needsState.write({ ...needs, release: [version, digest, owner] });

@@ -20,7 +20,13 @@ import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts'
 import { copyHasRunningSettings } from '../checks/config/running-settings.ts';
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { factsOfHosts, findSilentPeers, lookUpHost, resolvePeerList } from '../checks/host-lookup.ts';
+import {
+  factsOfHosts,
+  findSilentPeers,
+  lookUpHost,
+  resolvePeerList,
+  UNKNOWN_HOST,
+} from '../checks/host-lookup.ts';
 import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
 import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
@@ -43,7 +49,10 @@ type Joining = {
   /** The peers that the new hosts must link with. The first one that answers is the source of their files. */
   readonly members: readonly HostConfig[];
   readonly newHosts: readonly HostConfig[];
-  /** The peer that the same change removes. The new hosts list it only if it is among `members`, and only until then. */
+  /**
+   * The peer that the same change removes. The new hosts list it only if it is among `members`, and only until
+   * then.
+   */
   readonly leaving?: HostAddress;
   readonly addressChoice: AddressChoice;
 };
@@ -60,10 +69,10 @@ const nextPeerList = (
 ): readonly string[] => {
   const list = [...new Set(firstPeerList(context, ids))];
   const hosts = resolvePeerList(context, list);
-  const missing = [...ids, ...added.keys()].filter((one) => one !== leaving && !hosts.includes(one));
+  const missing = [...ids, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
   return [
     ...list.filter((_, at) => hosts[at] !== leaving),
-    ...missing.map((one) => added.get(one) ?? listEntryFor(context.view, one, [...added.values()])),
+    ...missing.map((id) => added.get(id) ?? listEntryFor(context.view, id, [...added.values()])),
   ];
 };
 
@@ -80,8 +89,8 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   const isSingle = hosts.length === 1;
   const entries = entriesForJoining(ids, hosts, addressChoice);
   const chooseCopySource = (context: CheckContext) =>
-    ids.find((one) => {
-      const { report, facts } = lookUpHost(context, one);
+    ids.find((id) => {
+      const { report, facts } = lookUpHost(context, id);
       return report !== null && facts?.file.state === 'there';
     }) ?? null;
   const install = installWeave({
@@ -89,16 +98,21 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     hosts,
     peers: members,
     rightScripts: scriptsInUse(ids),
-    template: chooseCopySource,
+    chooseCopySource,
   });
   const onEachHost = (checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
-    hosts.flatMap((host) => checksOf(host).map((one) => (isSingle ? one : checkOfHost(host.address, one))));
+    hosts.flatMap((host) =>
+      checksOf(host).map((check) => (isSingle ? check : checkOfHost(host.address, check))),
+    );
   const hasDependencies = (host: HostConfig): Check => {
     const isScript = (path: string) =>
       !host.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
     return hasUnitDependencies(chooseCopySource, host.address, isScript);
   };
-  /** Returns the checks that the installed script is where the copied unit looks for it, which a plan can only assume. */
+  /**
+   * Returns the checks that the installed script is where the copied unit looks for it, which a plan can only
+   * assume.
+   */
   const findsScript = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
     install.steps(saved).length > 0 && !host.siteUnit ? [hasDependencies(host)] : [];
   const canTakeCopy = (host: HostConfig): readonly Check[] => {
@@ -112,17 +126,19 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   };
   const newHost = (id: HostAddress, saved: SavedState): NewHost => ({
     host: requireHost(hosts, id),
-    source: ids.find((one) => one === changeState.read(saved).copySource) ?? ids[0] ?? '',
+    source: ids.find((member) => member === changeState.read(saved).copySource) ?? ids[0] ?? UNKNOWN_HOST,
     isOneOfSeveral: !isSingle,
   });
-  const firstList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) =>
-    [
-      ...(changeState.read(saved).peerList ?? nextIds),
-      ...ids.flatMap((id) => (id === leaving ? listEntryFor(context.view, id) : [])),
-    ].filter(
-      (entry) =>
-        entry !== savedEntry(saved, host.address) || ids.length === 1 || !peerListOmitsSelf(context, source),
-    );
+  /** Returns the PEERS that a new host starts with. It omits the host itself if that is the style of the cluster. */
+  const initialPeerList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) => {
+    const finalList = changeState.read(saved).peerList ?? nextIds;
+    const leavingEntries = ids.filter((id) => id === leaving).map((id) => listEntryFor(context.view, id));
+    return [...finalList, ...leavingEntries].filter((entry) => {
+      const isHostItself = entry === savedEntry(saved, host.address);
+      if (!isHostItself || ids.length === 1) return true;
+      return !peerListOmitsSelf(context, source);
+    });
+  };
   const configure = {
     id: 'configure',
     title: () => msg`Configure ${listHosts(newIds)}`,
@@ -168,13 +184,16 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
         ),
       );
     },
-    /** Returns the steps that install weave where it is missing, and write the files of all new hosts, each with the whole list of peers. */
+    /**
+     * Returns the steps that install weave where it is missing, and write the files of all new hosts, each with
+     * the whole list of peers.
+     */
     configure: (saved: SavedState): readonly Step[] => [
       ...install.steps(saved),
       ...newIds
         .map((id) => newHost(id, saved))
-        .flatMap((one) =>
-          configureNewHostSteps(run, one, (context) => firstList(context, one, saved), configure),
+        .flatMap((joiner) =>
+          configureNewHostSteps(run, joiner, (context) => initialPeerList(context, joiner, saved), configure),
         ),
     ],
     /** Returns the checks that the configured hosts will start and link, for an earlier step that can't be undone. */
@@ -182,7 +201,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       onEachHost(({ address }) => [
         checkOfHost(address, hostsReachable([address])),
         ...newHostStarts(newHost(address, saved), ids),
-      ]).map((one) => warningsAs('pass', one)),
+      ]).map((check) => warningsAs('pass', check)),
     /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
       saved: SavedState,

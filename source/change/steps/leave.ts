@@ -25,8 +25,9 @@ import { disableUnitStep } from './unit.ts';
 const gossipInterval: Millis = 30_000;
 
 /**
- * Whether a round of gossip can bring no news of the handover: all peers `ids` answer, see nobody else, and agree on the ring.
- * The unit of the host that left must be at rest, too. Without a unit, nobody knows what might start weave again.
+ * Whether a round of gossip can bring no news of the handover: all peers `ids` answer, see nobody else, and agree
+ * on the ring. The unit of the host that left must be at rest, too. Without a unit, nobody knows what might start
+ * weave again.
  */
 const isHandoverFinal = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): boolean => {
   const unit = lookUpHost(context, id).facts?.unit;

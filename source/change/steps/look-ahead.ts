@@ -12,7 +12,7 @@ import {
   onlyInPlan,
   runChecks,
 } from '../checks/check.ts';
-import { acceptedAbsentPeers, lookUpHost } from '../checks/host-lookup.ts';
+import { acceptedAbsentPeers, lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandOf, isAlreadyDone, type Step } from './step.ts';
 
@@ -50,7 +50,7 @@ const splitIntoBatches = (steps: readonly Step[]): readonly (readonly Step[])[] 
 /** Runs the checks that work on predicted facts. */
 const runPredictableChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
   runChecks(
-    checks.filter((one) => one.predictable),
+    checks.filter(({ predictable }) => predictable),
     context,
   );
 
@@ -113,7 +113,7 @@ const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): F
     const changed = new Map<HostAddress, HostFacts>();
     for (const step of ready) {
       const predict = commandOf(step)?.predict;
-      const { facts } = lookUpHost(context, step.on ?? '');
+      const { facts } = lookUpHost(context, step.on ?? UNKNOWN_HOST);
       if (step.on === null || !predict || !facts) continue;
       const next = predict(facts, context);
       if (next) changed.set(step.on, next);
@@ -166,8 +166,10 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
       const refusals = tryAhead(planned(now)).refusals;
       if (refusals.length === 0) return null;
       const reported = runChecks(checks, now).filter(isBlocking);
-      if (reported.some((result) => checks.find(({ id }) => id === result.check)?.precedesLookAhead))
-        return null;
+      const isRootCauseReported = reported.some(
+        (result) => checks.find(({ id }) => id === result.check)?.precedesLookAhead,
+      );
+      if (isRootCauseReported) return null;
       const messageKeys = ({ because, merged = [because] }: CheckRecord) =>
         merged.map((text) => messageKey(text));
       const isDuplicateOf = (result: CheckRecord) => (other: CheckRecord) =>

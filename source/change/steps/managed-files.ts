@@ -6,7 +6,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { unitTexts } from '../../host/predicted-facts.ts';
 import { analyzeStartup, passedVariables } from '../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, onlyInPlan, warn } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
 import { commandOf } from './step.ts';
@@ -73,7 +73,7 @@ export const managedLines = (
   isListOnly: boolean,
 ): ManagedLines | undefined => {
   const [tool, host, ...paths] = managedState.read(saved).managed ?? [];
-  const facts = lookUpHost(context, host ?? '').lastFacts;
+  const facts = lookUpHost(context, host ?? UNKNOWN_HOST).lastFacts;
   if (!tool || !host || !facts) return undefined;
   const relevantLines = (path: string): readonly string[] => {
     const file = analyzeStartup(facts).files.find(({ name }) => name.endsWith(path));
@@ -82,9 +82,9 @@ export const managedLines = (
         .filter(({ sets }) => sets !== null && (!isListOnly || sets === facts.file.variable))
         .map(({ shown }) => shown);
     const text = unitTexts(facts).find(({ name }) => name.endsWith(path))?.text ?? '';
-    return redactUnit(text).flatMap(({ sets, shown }) =>
-      /^(?:Exec|Environment|Type)/.test(sets ?? '') ? shown : [],
-    );
+    return redactUnit(text)
+      .filter(({ sets }) => /^(?:Exec|Environment|Type)/.test(sets ?? ''))
+      .map(({ shown }) => shown);
   };
   return {
     tool,

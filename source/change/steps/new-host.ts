@@ -30,7 +30,7 @@ export type NewHost = {
   readonly isOneOfSeveral: boolean;
 };
 
-/** Returns the id of a new host's step. That of a single host is the one that all releases have stored. */
+/** Returns the id of a new host's step. For a single host it has no address, as earlier releases stored it. */
 const stepId = ({ host, isOneOfSeveral }: NewHost, name: string): string =>
   isOneOfSeveral ? `${name}:${host.address}` : name;
 

@@ -27,7 +27,7 @@ import type { PeerEntries } from '../checks/network/network.ts';
 import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { hostAddresses, requireHost } from './step.ts';
 
-/** The entries of a change, with the lines that its plan shows about them. */
+/** How PEERS will name each host of a change (its "entry"), with the lines that the plan shows about that. */
 type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };
 
 /** Returns a line with both addresses of a host, if people log in at another one than the peers will use. */
@@ -57,8 +57,8 @@ export const entriesForJoining = (
     const given = givenAddress(host.address);
     if (given) return withListPort(view, given);
     const members = factsOfHosts(context, ids);
-    const own = lookUpHost(context, host.address).facts;
-    return chooseNewEntry(view, host, own, members, addressOf(view, host, members));
+    const hostFacts = lookUpHost(context, host.address).facts;
+    return chooseNewEntry(view, host, hostFacts, members, addressOf(view, host, members));
   };
   const newEntries = memoize(
     (context: CheckContext) => new Map(hosts.map((host) => [host.address, choose(context, host)])),
@@ -97,7 +97,9 @@ export const entriesForJoining = (
 const describeSharedSubnets = (view: ClusterView, ids: readonly HostAddress[]): readonly string[] => {
   const [first = [], ...others] = ids.map((id) => ownAddressesOf(view, id) ?? []);
   const subnets = [...new Set(first.map(({ subnet }) => subnet))];
-  const shared = subnets.filter((subnet) => others.every((own) => own.some((one) => one.subnet === subnet)));
+  const shared = subnets.filter((subnet) =>
+    others.every((addresses) => addresses.some((address) => address.subnet === subnet)),
+  );
   if (subnets.length < 2 || shared.length === 0) return [];
   return [
     `PEERS gets the hosts as you named them. They all have an address in ${listNames(shared)}: --network CIDR chooses the network for weave.`,

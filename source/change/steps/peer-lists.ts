@@ -39,7 +39,10 @@ const describeListUpdate = ({ add = [], remove }: MemberChange): Message => {
     : msg`Replace ${hostRef(remove)} with ${listHosts(add)} in PEERS`;
 };
 
-/** Returns the step that updates PEERS on one peer, in one write. It also deletes the tombstones of the added hosts there. */
+/**
+ * Returns the step that updates PEERS on one peer, in one write. It also deletes the tombstones of the added hosts
+ * there.
+ */
 const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange, saved: SavedState): Step => {
   const on = peer.address;
   const { remove } = change;
@@ -86,10 +89,10 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
     optional: away.includes(on)
       ? awayReason
       : (context) => (lookUpHost(context, on).problem === null ? manualEditReason(context) : awayReason),
-    saveState: (context): SavedState =>
-      away.includes(on) || findSilentPeers(context, [on]).length === 0
-        ? {}
-        : changeState.write({ absentPeers: [...away, on] }),
+    saveState: (context): SavedState => {
+      const hasGoneSilent = !away.includes(on) && findSilentPeers(context, [on]).length > 0;
+      return hasGoneSilent ? changeState.write({ absentPeers: [...away, on] }) : {};
+    },
     preconditions: [peerListEditable(on)],
     action: {
       ...action,
@@ -117,8 +120,8 @@ export const updatePeerLists = (
   );
 
 /**
- * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the outbound
- * connections of `others`. Once the peer is gone, these connections no longer name it.
+ * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the
+ * outbound connections of `others`. Once the peer is gone, these connections no longer name it.
  */
 const peerEndpoints = (
   context: CheckContext,
@@ -126,15 +129,15 @@ const peerEndpoints = (
   others: readonly HostAddress[],
 ): readonly string[] => {
   const { name } = lookUpHost(context, id);
-  const rows = answeringPeerReports(context, others).flatMap(({ report }) =>
+  const connections = answeringPeerReports(context, others).flatMap(({ report }) =>
     report.connections.filter(({ outbound, peer }) => outbound && peer !== null && peer.name === name),
   );
-  return [...new Set([...(isIpv4(id) ? [`${id}:6783`] : []), ...rows.map(({ address }) => address)])];
+  return [...new Set([...(isIpv4(id) ? [`${id}:6783`] : []), ...connections.map(({ address }) => address)])];
 };
 
 /**
- * Returns the connection targets of weave on `on` that refer to the peer `id`. `weave forget` needs exactly these strings,
- * and silently ignores any other.
+ * Returns the connection targets of weave on `on` that refer to the peer `id`. `weave forget` needs exactly these
+ * strings, and silently ignores any other.
  */
 export const connectTargetsForPeer = (
   context: CheckContext,
@@ -145,15 +148,15 @@ export const connectTargetsForPeer = (
   const endpoints = peerEndpoints(context, id, others);
   const refersToPeer = (target: string): boolean => {
     const host = toRuleContext(context).hostOf(target);
-    return host === null
-      ? hostPart(target) === lookUpHost(context, id).nickname || endpoints.includes(weaveEndpoint(target))
-      : host === id;
+    if (host !== null) return host === id;
+    return hostPart(target) === lookUpHost(context, id).nickname || endpoints.includes(weaveEndpoint(target));
   };
   return answeringPeerReports(context, [on]).flatMap(({ report }) => report.targets.filter(refersToPeer));
 };
 
 /**
- * Returns the saved state that says how the other peers connect to `id`. It must be saved while they still know that peer.
+ * Returns the saved state that says how the other peers connect to `id`. It must be saved while they still know
+ * that peer.
  */
 export const captureConnectTargets = (
   context: CheckContext,
@@ -190,7 +193,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
   const on = peer.address;
   const savedTargets = hostState.read(saved, on).targetsToForget ?? [];
   // Without saved targets, as for a peer that was away at the pre-check, use the address as PEERS has it.
-  const strings = savedTargets.length === 0 ? [id] : savedTargets;
+  const targets = savedTargets.length === 0 ? [id] : savedTargets;
   return step({
     ...perPeerFields(
       'forget',
@@ -201,10 +204,10 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
     why: msg`Weave stops trying to connect to ${hostRef(id)}.`,
     needsWeave: true,
     optional: msg`harmless, weave keeps looking for ${hostRef(id)} until its next restart`,
-    preconditions: [weaveAnswers(on), addressesValid(strings)],
-    action: commandAction(() => (strings.every(isWeaveAddress) ? weaveForget(peer, strings) : null)),
-    postconditions: [peerForgotten(on, id, strings)],
-    undo: undoByCommands(on, `weave connect ${strings.map(quote).join(' ')}`),
+    preconditions: [weaveAnswers(on), addressesValid(targets)],
+    action: commandAction(() => (targets.every(isWeaveAddress) ? weaveForget(peer, targets) : null)),
+    postconditions: [peerForgotten(on, id, targets)],
+    undo: undoByCommands(on, `weave connect ${targets.map(quote).join(' ')}`),
   });
 };
 
@@ -216,8 +219,8 @@ export const unlistSteps = (
   updatePeerLists(run, others, { add: hostAddresses(newHosts), remove: target.address }, saved);
 
 /**
- * Returns the steps that run `weave forget` for the target on all other peers. They come after `unlistSteps`, because after a
- * restart weave connects again to every host in PEERS.
+ * Returns the steps that run `weave forget` for the target on all other peers. They come after `unlistSteps`,
+ * because after a restart weave connects again to every host in PEERS.
  */
 export const forgetSteps = ({ target, others }: TargetedInput, saved: SavedState): readonly Step[] =>
   asBatch(

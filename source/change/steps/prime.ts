@@ -18,11 +18,11 @@ import { nothingToUndo } from './undo.ts';
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
-    const open = ids.filter((id) => {
+    const unpolled = ids.filter((id) => {
       const { report, silence } = lookUpHost(context, id);
       return report === null && silence === null;
     });
-    if (open.length > 0) return inconclusive(msg`Still checking ${listHosts(open)}.`);
+    if (unpolled.length > 0) return inconclusive(msg`Still checking ${listHosts(unpolled)}.`);
     const reports = answeringPeerReports(context, ids);
     if (reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0))
       return 'Addresses are not allocated yet.';

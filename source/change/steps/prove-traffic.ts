@@ -40,7 +40,10 @@ const readingContainers = (step: Step, hosts: readonly HostAddress[]): Step => (
   reads: [...(step.reads ?? []), ...readsOn(hosts, 'attached')],
 });
 
-/** Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have lost some. */
+/**
+ * Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have
+ * lost some.
+ */
 const savingContainers = (step: Step, action: CommandAction): Step => {
   const saveBefore = (context: CheckContext): SavedState =>
     Object.assign(
@@ -66,7 +69,10 @@ const baselineStep = ({ before }: TrafficScope): Step =>
 export const leavesTrafficAlone = (step: Step): boolean =>
   step.action.kind === 'check-only' || commandOf(step)?.batch !== undefined;
 
-/** Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the next step would. */
+/**
+ * Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the
+ * next step would.
+ */
 const afterStartStep = (
   id: HostAddress,
   start: Step,
@@ -76,10 +82,12 @@ const afterStartStep = (
 ): Step => {
   const [next] = laterSteps;
   // A new peer has no containers that must come back first.
-  const forNewPeer = joining.includes(id) && {
-    mayReuse: true,
-    withOtherPairs: laterSteps.every(leavesTrafficAlone),
-  };
+  const forNewPeer = joining.includes(id)
+    ? {
+        mayReuse: true,
+        withOtherPairs: laterSteps.every(leavesTrafficAlone),
+      }
+    : {};
   return checkStep({
     id: `traffic:${id}`,
     title: msg`Test traffic of ${hostRef(id)}`,
@@ -87,11 +95,14 @@ const afterStartStep = (
     action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
     preconditions: [trafficAsBefore, containersAreBack(saved, id, resets), warnOfNewFallbacks],
     saveState: (context) => keepLostContainers(context, id, resets),
-    abandon: { safe: next?.abandon?.safe && 'always', rollsBack: start.abandon?.rollsBack },
+    abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
   });
 };
 
-/** Says which of these peers a test left out because they didn't answer, although other peers are linked to their weave. */
+/**
+ * Says which of these peers a test left out because they didn't answer, although other peers are linked to their
+ * weave.
+ */
 const describeLeftOut = (
   { hosts }: TrafficTest,
   ids: readonly HostAddress[],
@@ -138,30 +149,41 @@ const withFinalTest = (final: Step, saved: SavedState, { after, joining, resets 
 };
 
 /**
- * Adds the proof of traffic to the steps of a change: a test after the pre-check, one after each start of weave, and one in the
- * final check. The containers of a host are saved when weave stops there, and compared after its start.
+ * Adds the proof of traffic to the steps of a change: a test after the pre-check, one after each start of weave,
+ * and one in the final check. The containers of a host are saved when weave stops there, and compared after its
+ * start.
  */
 export const withTrafficTests = (
   steps: readonly Step[],
   saved: SavedState,
   scope: TrafficScope,
 ): readonly Step[] => {
-  let started: Step | undefined;
-  return steps.flatMap((step, index): readonly Step[] => {
-    if (index === 0) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
-    if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
+  const result: Step[] = [];
+  let untestedStart: Step | undefined;
+  for (const [index, step] of steps.entries()) {
     const { on, group } = step;
     const action = commandOf(step);
-    if (action?.weave === 'stops' && on !== null)
-      return [alsoSaving(step, (context) => captureContainers(context, on))];
-    if (action?.weave === 'restarts') return [savingContainers(step, action)];
-    if (action?.weave === 'starts') started = step;
-    const start = started;
-    const next = steps[index + 1];
-    const awaitsRestore = step === start && next?.isRestore && next.on === on;
-    // One confirmation covers a group, so the test comes after its last step.
-    if (!start?.on || awaitsRestore || (group !== undefined && next?.group?.id === group.id)) return [step];
-    started = undefined;
-    return [step, afterStartStep(start.on, start, steps.slice(index + 1), saved, scope)];
-  });
+    const isPreCheck = index === 0;
+    if (isPreCheck) {
+      result.push(step);
+      if (scope.before.length > 0) result.push(baselineStep(scope));
+    } else if (step.id === FINAL_CHECK_ID) {
+      result.push(withFinalTest(step, saved, scope));
+    } else if (action?.weave === 'stops' && on !== null) {
+      result.push(alsoSaving(step, (context) => captureContainers(context, on)));
+    } else if (action?.weave === 'restarts') {
+      result.push(savingContainers(step, action));
+    } else {
+      result.push(step);
+      if (action?.weave === 'starts') untestedStart = step;
+      const next = steps[index + 1];
+      const awaitsRestore = step === untestedStart && next?.isRestore && next.on === on;
+      // One confirmation covers a group, so the test comes after its last step.
+      const groupContinues = group !== undefined && next?.group?.id === group.id;
+      if (!untestedStart?.on || awaitsRestore || groupContinues) continue;
+      result.push(afterStartStep(untestedStart.on, untestedStart, steps.slice(index + 1), saved, scope));
+      untestedStart = undefined;
+    }
+  }
+  return result;
 };

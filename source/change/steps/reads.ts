@@ -20,7 +20,11 @@ const isExtraRead = ({ extraFacts = [], entries }: HostRead): boolean =>
 
 /** Returns the hosts that must be read again before the checks of this step run. */
 export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
-  ...new Set(stepReads(step).flatMap(({ host, mayBeOld }) => (mayBeOld ? [] : host))),
+  ...new Set(
+    stepReads(step)
+      .filter(({ mayBeOld }) => !mayBeOld)
+      .map(({ host }) => host),
+  ),
 ]);
 
 /** Whether the step needs more of a host than every reading has. */
@@ -50,8 +54,9 @@ export const probeOptionsFor = (
   at: number,
   view?: ClusterView,
 ): ProbeOptions => {
+  const isPreCheck = at === 0;
   const reads = (readsByHost(steps).get(host) ?? []).filter(
-    ({ index, isUsedEarly }) => at === 0 || index === at || (index > at && isUsedEarly),
+    ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && isUsedEarly),
   );
   const ports = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
   return {

@@ -59,7 +59,7 @@ export const comesBackAfterWipe = (restart: Restart): readonly Check[] =>
     ...joinAfterWipeChecks(restart),
     onlyInPlan(restartsWithSamePassword(restart.peer.address, restart.others)),
     ...willStillStart(restart.peer.address),
-  ].map((one) => warningsAs('pass', one));
+  ].map((check) => warningsAs('pass', check));
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
 export const joinAfterWipeStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {

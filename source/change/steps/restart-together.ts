@@ -132,7 +132,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         warnOfClosedPorts(all, all),
         ...all.map(restartsWithSameVersion),
         warnOfContainerOutage(all, { mayReboot: false, isTogether: true }),
-      ].map((one) => unlessPeerIsAway(all, one)),
+      ].map((check) => unlessPeerIsAway(all, check)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
     saveState: (context: CheckContext) => captureBeforeRestarts(context, turns),

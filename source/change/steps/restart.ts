@@ -79,7 +79,7 @@ export const strictHealthChecks = (
     ...clusterSettled(ids, sameRing(ids, { orNone: true })),
     ...more,
   ];
-  return ids.length === 0 ? [] : [...checks.map((one) => warningsAs('block', one)), peerNamesUnique(ids)];
+  return ids.length === 0 ? [] : [...checks.map((check) => warningsAs('block', check)), peerNamesUnique(ids)];
 };
 
 /**
@@ -172,7 +172,7 @@ export const restartSteps = (
   // A peer that was stopped before is only started.
   if (hostState.read(saved, id).wasStopped) return [stop, start];
   const shared = { group: restartGroup(restart), undo: nothingToUndo('weave is started again at once') };
-  return [stop, start].map((one) => ({ ...one, ...shared }));
+  return [stop, start].map((part) => ({ ...part, ...shared }));
 };
 
 /** Returns the step that starts a stopped peer and verifies that it has its former name and addresses. */

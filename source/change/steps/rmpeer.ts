@@ -175,7 +175,7 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
       ...canRunAsRoot(on),
       ...ids
         .filter((host) => !changeState.read(saved).absentPeers?.includes(host))
-        .map((one) => tombstoneWritten(one, run)),
+        .map((host) => tombstoneWritten(host, run)),
       noEarlierRmpeerPending(id, ids, run),
       ...laterNeeds,
     ],

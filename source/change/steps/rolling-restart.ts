@@ -80,6 +80,7 @@ export const rollingRestart = (
       warnOfOnlyRelay(all),
       ...all.flatMap(restartWarnings),
       warnOfContainerOutage(all, { mayReboot: pauseForReboot }),
+      // One peer stands for all, since only one is stopped at a time.
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */

@@ -70,8 +70,8 @@ export const captureForRollback = (context: CheckContext, ids: readonly HostAddr
 });
 
 /**
- * Makes the step that restores a file note a peer that has started meanwhile, as by a reboot: it may run with
- * the new file.
+ * Extends a restore step: if weave has started on its peer during the change, as by a reboot, the peer is saved as
+ * restarted, because it may run with the new file.
  */
 const savingRestartedPeer = (restore: Step): Step => ({
   ...restore,

@@ -24,7 +24,10 @@ type Wait = {
   readonly stableFor: Millis;
   /** A shorter time that is enough while the hosts show that the result `isFinal`. */
   readonly whenFinal?: { readonly isFinal: (context: CheckContext) => boolean; readonly stableFor: Millis };
-  /** Returns why the result can't come any more, which fails the step at once, or null. `since` is when the wait began. */
+  /**
+   * Returns why the result can't come any more, which fails the step at once, or null. `since` is when the wait
+   * began.
+   */
   readonly failFastReason?: (context: CheckContext, since: Millis) => Message | null;
   /** Set if the command only begins the work. The peers are then polled faster, since a person watches it. */
   readonly progress?: (context: CheckContext) => Progress;
@@ -34,8 +37,8 @@ type Wait = {
 export const waitUpTo = (timeout: Millis, more?: Partial<Wait>): Wait => ({ timeout, stableFor: 0, ...more });
 
 /**
- * One step of a procedure, as data. The engine checks its preconditions, has the operator confirm it, performs its action,
- * and waits for its postconditions.
+ * One step of a procedure, as data. The engine checks its preconditions, has the operator confirm it, performs its
+ * action, and waits for its postconditions.
  */
 export type Step = {
   /** The id of the step, unique in its procedure. Logs and lock records store it. */
@@ -48,7 +51,10 @@ export type Step = {
   readonly why: Message;
   /** The host that the step changes, or null if there is none, or if its action has several. */
   readonly on: HostAddress | null;
-  /** The group of steps that are shown and confirmed together. Its `title` and `label` get the number of their hosts. */
+  /**
+   * The group of steps that are shown and confirmed together. Its `title` and `label` get the number of their
+   * hosts.
+   */
   readonly group?: {
     readonly id: string;
     readonly title: (hosts: number) => Message;
@@ -56,7 +62,10 @@ export type Step = {
     readonly label?: (hosts: number) => Message;
     /** What its question says in place of the first step's `why`. */
     readonly why?: Message;
-    /** Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at once. */
+    /**
+     * Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at
+     * once.
+     */
     readonly isTurn?: true;
   };
   /** What must be read besides what its checks declare, because its action or its saved state relies on it. */
@@ -64,8 +73,8 @@ export type Step = {
   /** The checks that must pass, or be accepted or overridden, before the step can be confirmed. */
   readonly preconditions: readonly Check[];
   /**
-   * The word that the operator types in place of a key, if the step can't be undone or only a person can check it. Steps of a
-   * group that have the same word are one question.
+   * The word that the operator types in place of a key, if the step can't be undone or only a person can check it.
+   * Steps of a group that have the same word are one question.
    */
   readonly confirmWord?: string;
   readonly action: Action;
@@ -79,15 +88,15 @@ export type Step = {
   /** Set if the step only changes a running weave, which forgets that at its next start. */
   readonly needsWeave?: true;
   /**
-   * The reason or condition under which the operator may skip the step. If null or missing, the step is required. For a host that is
-   * away, it says what that host still needs, and the record keeps it.
+   * The reason or condition under which the operator may skip the step. If null or missing, the step is required.
+   * For a host that is away, it says what that host still needs, and the record keeps it.
    */
   readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => Message | null;
   /**
-   * Set if it only gives back what the restart before it has lost. Its work is not known until then, so the confirmation and
-   * the review of that restart cover it, whatever it turns out to be.
+   * Set if the step restores the DNS names and exposed addresses that a restart has lost. Its commands are not
+   * known in advance, so the confirmation and the review of that restart cover it.
    */
   readonly isRestore?: true;
   /** What it means to give up the change at this step. */
@@ -120,10 +129,15 @@ export const isAlreadyDone = ({ action, postconditions }: Step, context: CheckCo
   action.kind === 'command' && postconditions.length > 0 && allPass(runChecks(postconditions, context));
 
 /** Returns the hosts that a step changes. */
-export const stepHosts = ({ on, action }: StepFields<'on'>): readonly HostAddress[] =>
-  (action?.kind === 'command' && action.parallel?.hosts) || (on === null ? [] : [on]);
+export const stepHosts = ({ on, action }: StepFields<'on'>): readonly HostAddress[] => {
+  if (action?.kind === 'command' && action.parallel) return action.parallel.hosts;
+  return on === null ? [] : [on];
+};
 
-/** Returns the commands that the step would send now, with their hosts. Empty if it has none, or they can't be built. */
+/**
+ * Returns the commands that the step would send now, with their hosts. Empty if it has none, or they can't be
+ * built.
+ */
 export const stepCommands = ({ on, action }: Step, context: CheckContext): readonly HostCommand[] => {
   if (action.kind !== 'command') return [];
   if (action.parallel) return action.parallel.commands(context) ?? [];
@@ -131,7 +145,10 @@ export const stepCommands = ({ on, action }: Step, context: CheckContext): reado
   return command === null || on === null ? [] : [{ on, command }];
 };
 
-/** Returns the hosts that would get the step's command now. They are fewer than `stepHosts` in the retry of a parallel step. */
+/**
+ * Returns the hosts that would get the step's command now. They are fewer than `stepHosts` in the retry of a
+ * parallel step.
+ */
 export const receivingHosts = (step: Step, context: CheckContext | null): readonly HostAddress[] => {
   const commands = context && step.on === null ? stepCommands(step, context) : [];
   return commands.length > 0 ? commands.map(({ on }) => on) : stepHosts(step);
@@ -140,7 +157,9 @@ export const receivingHosts = (step: Step, context: CheckContext | null): readon
 /** Returns the heading of the question for a retry that leaves out some hosts of a parallel step; otherwise null. */
 export const partialRetryTitle = (step: Step, context: CheckContext | null): Message | null => {
   const hosts = receivingHosts(step, context);
-  return (hosts.length < stepHosts(step).length && commandOf(step)?.parallel?.retryTitle?.(hosts)) || null;
+  const isPartial = hosts.length < stepHosts(step).length;
+  if (!isPartial) return null;
+  return commandOf(step)?.parallel?.retryTitle?.(hosts) || null;
 };
 
 /** Returns how to undo a step. A computed text needs a context. */
@@ -150,8 +169,10 @@ export const stepUndo = ({ undo }: Step, context: CheckContext | null): Undo => 
 };
 
 /** Returns why the operator may skip the step, or null if it is required. A computed reason needs a context. */
-export const optionalReason = ({ optional }: Step, context: CheckContext | null): Message | null =>
-  typeof optional === 'function' ? context && optional(context) : (optional ?? null);
+export const optionalReason = ({ optional }: Step, context: CheckContext | null): Message | null => {
+  if (typeof optional !== 'function') return optional ?? null;
+  return context === null ? null : optional(context);
+};
 
 /** Returns the SSH addresses of the hosts, which identify them. */
 export const hostAddresses = (hosts: readonly HostConfig[]): readonly HostAddress[] =>
@@ -180,15 +201,17 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
 
 /** Returns the steps, marked as the edit `batch`, which goes to one peer first and then to the others at once. */
 export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>
-  steps.map((one) => (one.action.kind === 'command' ? { ...one, action: { ...one.action, batch } } : one));
+  steps.map((edit) =>
+    edit.action.kind === 'command' ? { ...edit, action: { ...edit.action, batch } } : edit,
+  );
 
 /** Builds a step that only runs checks and changes no host. */
 export const checkStep = (given: StepFields<'id' | 'title' | 'why' | 'preconditions'>): Step =>
   step({ on: null, action: { kind: 'check-only' }, undo: nothingToUndo(), ...given });
 
 /**
- * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on several peers.
- * `title` gets the peer, or a count such as `3 peers`. So does `label`, if it is a function.
+ * Returns the id, title, group and host of one peer's step in the group `name`, which does the same work on
+ * several peers. `title` gets the peer, or a count such as `3 peers`. So does `label`, if it is a function.
  */
 export const perPeerFields = (
   name: string,

@@ -1,4 +1,4 @@
-import { joinMessages, type Message } from '../../base/text/message.ts';
+import { joinMessages } from '../../base/text/message.ts';
 import type { Step } from './step.ts';
 
 /**
@@ -6,8 +6,8 @@ import type { Step } from './step.ts';
  * work. A skip is explained by the last step, so the one that matters most comes last.
  */
 export const tidyUp = (...kinds: readonly (readonly Step[])[]): readonly Step[] => {
-  const reasons = kinds.flatMap(([first]): Message | readonly [] => first?.why ?? []);
+  const reasons = kinds.map(([first]) => first?.why).filter((why) => why !== undefined);
   if (reasons.length < 2) return kinds.flat();
   const group = { id: 'tidy-up', title: () => 'Tidy up', label: () => 'tidy up', why: joinMessages(reasons) };
-  return kinds.flat().map((one) => ({ ...one, group }));
+  return kinds.flat().map((step) => ({ ...step, group }));
 };

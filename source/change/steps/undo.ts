@@ -47,8 +47,8 @@ export const undoByCommands = (on: HostAddress, ...commands: readonly string[]):
  * changed.
  */
 export const mergeUndos = (done: readonly (Undo & { readonly on: HostAddress })[]): readonly Message[] => {
-  const final = done.findLast(({ kind }) => kind === 'impossible');
-  if (final !== undefined) return [final.text];
+  const irreversible = done.findLast(({ kind }) => kind === 'impossible');
+  if (irreversible !== undefined) return [irreversible.text];
   const work = done.filter(({ kind }) => kind !== 'none');
   const shown = work.length > 0 ? work : done;
   // Texts that differ only in their host form a group.
@@ -75,10 +75,10 @@ export const restoreFileCommands = (
   isHidden = false,
 ): readonly string[] => {
   const path = pathOnHost(given, layout?.root);
-  const at = path.lastIndexOf('/');
-  const name = path.slice(at + 1).replace(/^-/, './-');
+  const lastSlash = path.lastIndexOf('/');
+  const name = path.slice(lastSlash + 1).replace(/^-/, './-');
   return [
-    `cd ${quote(path.slice(0, at) || '/')}`,
+    `cd ${quote(path.slice(0, lastSlash) || '/')}`,
     `cp -p ${quote(backupPath(name, run, isHidden))} ${quote(name)}`,
   ];
 };

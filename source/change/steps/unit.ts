@@ -62,41 +62,44 @@ export const unitFileEdit = (
   const id = host.address;
   const adminUnit = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
   /**
-   * Plans the write. `part` is the drop-in or target, if it is one, and `base` the digest that the old file
-   * must have.
+   * Plans the write. `extraFile` is the drop-in or target, or undefined for the unit itself. `oldDigest` is the
+   * digest that the file must still have, or `missing` for a new file.
    */
   const edit = memoize((context: CheckContext) => {
     const change = unitChange(context);
     const { facts, unit } = lookUpHost(context, id);
     if (change === null || facts === null) return null;
-    const part = change.path === null ? undefined : findFile(facts, change.path);
-    if (change.path !== null && (!part || part.state === 'unreadable')) return null;
-    const old = part ?? facts.unitFile;
-    const isNew = part
-      ? part.state === 'missing'
+    const extraFile = change.path === null ? undefined : findFile(facts, change.path);
+    if (change.path !== null && (!extraFile || extraFile.state === 'unreadable')) return null;
+    const old = extraFile ?? facts.unitFile;
+    const isNew = extraFile
+      ? extraFile.state === 'missing'
       : unit?.load === 'not-found' || !old.path.endsWith(adminUnit);
     const diff = fileDiff(redactUnit(old.content?.reveal() ?? ''), redactUnit(change.text));
-    return { ...change, part, diff, base: isNew ? 'missing' : old.digest };
+    return { ...change, extraFile, diff, oldDigest: isNew ? 'missing' : old.digest };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
     const planned = edit(context);
-    if (!planned?.base) return null;
+    if (!planned?.oldDigest) return null;
     const text = new Secret(planned.text);
     const mode = unitFileMode(planned.mode);
-    if (planned.part) return writeSystemdFile(planned.part.name, planned.base, run, text, mode);
-    return writeUnit(host, planned.base, run, text, mode);
+    if (planned.extraFile)
+      return writeSystemdFile(planned.extraFile.name, planned.oldDigest, run, text, mode);
+    return writeUnit(host, planned.oldDigest, run, text, mode);
   };
   const predict: CommandAction['predict'] = (facts, context) => {
     const planned = edit(context);
-    if (!planned?.base) return null;
-    if (planned.part) return withSystemdFile(facts, planned.part.name, planned.text);
+    if (!planned?.oldDigest) return null;
+    if (planned.extraFile) return withSystemdFile(facts, planned.extraFile.name, planned.text);
     return withUnitFile(facts, adminUnit, planned.text);
   };
   const undo = (context: CheckContext): Undo => {
     const planned = edit(context);
-    const path = planned?.part?.name ?? adminUnit;
+    const path = planned?.extraFile?.name ?? adminUnit;
     const how =
-      planned?.base === 'missing' ? [deleteFileCommand(host, path)] : restoreFileCommands(host, path, run);
+      planned?.oldDigest === 'missing'
+        ? [deleteFileCommand(host, path)]
+        : restoreFileCommands(host, path, run);
     return undoByCommands(id, ...how, 'systemctl daemon-reload');
   };
   const diff = (context: CheckContext) => edit(context)?.diff ?? null;
@@ -156,13 +159,13 @@ const copyUnitFileStep = (
   const unitChange = (context: CheckContext): UnitChange | null => {
     const copy = currentCopy(context);
     if (copy === null) return null;
-    const source = path === null ? copy.theirs.unitFile : sourceFile(copy, path);
+    const source = path === null ? copy.sourceFacts.unitFile : sourceFile(copy, path);
     const text = copiedText(copy, path, part);
     if (text !== null) return { path, text, mode: source?.mode };
     // A target that the source has from a package is not copied: the host keeps its own text.
     const isFromPackage = source && 'state' in source && source.state === 'missing';
     if (!path || !isFromPackage) return null;
-    return { path, text: findFile(copy.ours, path)?.content?.reveal() ?? '', mode: source.mode };
+    return { path, text: findFile(copy.targetFacts, path)?.content?.reveal() ?? '', mode: source.mode };
   };
   const knownAs = (context: CheckContext) =>
     isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null;

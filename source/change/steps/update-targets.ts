@@ -18,12 +18,12 @@ import { undoByCommands } from './undo.ts';
 
 // A peer that was away while others were added or removed has missed their `weave connect` and `weave forget`, too.
 
+/** The connection targets that a running weave lacks, and those that it should forget. */
 const state = defineState({ missing: listField('missing-targets'), stale: listField('stale-targets') });
 
 /**
- * Returns the saved state that says how the targets of the weave on `on` must follow when its PEERS becomes
- * `wanted`. That must not change the mesh: it is told only of peers that it sees already, and forgets only
- * hosts to which it has no link.
+ * Returns, as saved state, which connection targets weave on `on` must add and forget when its PEERS becomes
+ * `wanted`. The mesh must not change, so it adds only peers that it sees already, and forgets only unlinked hosts.
  */
 export const captureTargetChanges = (
   context: CheckContext,

@@ -149,9 +149,10 @@ export const pullImagesStep = (
 export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply, age: ReadingAge): Step => {
   const id = peer.address;
   const command = (context: CheckContext) => {
-    const own = upgradeFactsOf(context, id);
-    const names = images.names(own);
-    const from = own && findImageHolder(context, reachableFirst(context, donors), own, names);
+    const upgradeFacts = upgradeFactsOf(context, id);
+    const names = images.names(upgradeFacts);
+    const from =
+      upgradeFacts && findImageHolder(context, reachableFirst(context, donors), upgradeFacts, names);
     return from ? loadImages(peer, { from: from.address, command: sendImages(from, names) }) : null;
   };
   return step({
@@ -163,10 +164,10 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
       withReads(
         donorReads(donors, age),
         mandatoryCheck('image-source', 'A host has the images', (context) => {
-          const own = upgradeFactsOf(context, id);
-          if (!own || command(context)) return null;
+          const upgradeFacts = upgradeFactsOf(context, id);
+          if (!upgradeFacts || command(context)) return null;
           const advice = msg`Bring them to ${hostRef(id)} with docker load.`;
-          return msg`No host has ${images.names(own).join(', ')} for ${own.architecture}. ${advice}`;
+          return msg`No host has ${images.names(upgradeFacts).join(', ')} for ${upgradeFacts.architecture}. ${advice}`;
         }),
       ),
     ],

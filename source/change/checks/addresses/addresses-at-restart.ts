@@ -48,13 +48,16 @@ export const maxReportedAddressCount = (
   id: HostAddress,
   others: readonly HostAddress[],
 ): number | null => {
-  const { report: own, facts } = lookUpHost(context, id);
-  const name = own?.name ?? weavePeerName(context, id);
+  const { report: hostReport, facts } = lookUpHost(context, id);
+  const name = hostReport?.name ?? weavePeerName(context, id);
+  const belongsToHost = (owner: string, nickname: string): boolean => {
+    if (name !== null) return owner === name;
+    // A peer's nickname is its host name by default.
+    return nickname !== '' && nickname === facts?.hostname;
+  };
   const sums = answeringPeerReports(context, [id, ...others]).map(({ report }) =>
     ringEntries(report)
-      .filter(({ owner, nickname }) =>
-        name === null ? nickname !== '' && nickname === facts?.hostname : owner === name,
-      )
+      .filter(({ owner, nickname }) => belongsToHost(owner, nickname))
       .reduce((sum, { size }) => sum + size, 0),
   );
   return sums.length === 0 ? null : Math.max(...sums);
@@ -71,6 +74,7 @@ export const captureBeforeRestart = (
 ): SavedState => {
   const name = weavePeerName(context, id);
   const owned = maxReportedAddressCount(context, id, others) ?? 0;
+  // A field that is undefined is not saved.
   const wasStopped = isWeaveStopped(context, id) || undefined;
   return hostState.write({ wasStopped, peerName: name ?? undefined, addressCount: owned || undefined }, id);
 };
@@ -104,7 +108,8 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
   check('same-name', msg`${hostRef(id)} has its old peer name`, (context) => {
     const { report } = lookUpHost(context, id);
     const before = hostState.read(context.saved, id).peerName ?? undefined;
-    if (report === null || before === undefined || report.name === before) return noAnswerIssue(context, id);
+    if (report === null) return noAnswerIssue(context, id);
+    if (before === undefined || report.name === before) return null;
     const advice = msg`Start it with --name ${before}.`;
     return msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. ${advice}`;
   });
@@ -119,7 +124,8 @@ export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Ch
     if (report === null) return noAnswerIssue(context, id, exactly ? inconclusive : block);
     const before = hostState.read(context.saved, id).addressCount ?? 0;
     const now = countOwnedAddresses(report, report.name);
-    if (before === 0 || before === now || (!exactly && now > 0)) return null;
+    if (before === 0 || before === now) return null;
+    if (!exactly && now > 0) return null;
     const text = msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`;
     return exactly ? warn(text) : block(text);
   });

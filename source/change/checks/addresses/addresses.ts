@@ -30,14 +30,18 @@ import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../m
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
 
-/** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
+/**
+ * Describes the first range on whose owner two peers disagree, as a sentence without a full stop. The ring is
+ * weave's table of who owns which addresses, and a token is the first address of a range in it.
+ */
 export const describeRingDisagreement = (a: HostReport, b: HostReport): Message => {
   const owner = ({ report }: HostReport, token: string) => {
     const entry = ringEntries(report).find((entry) => entry.token === token);
     return entry === undefined ? 'nobody' : entry.nickname || entry.owner;
   };
   const tokens = [...ringEntries(a.report), ...ringEntries(b.report)].map(({ token }) => token).sort();
-  const token = tokens.find((token) => owner(a, token) !== owner(b, token)) ?? tokens[0] ?? '';
+  const disputed = tokens.find((token) => owner(a, token) !== owner(b, token));
+  const token = disputed ?? tokens[0] ?? '';
   return msg`${hostRef(a.id)} says ${owner(a, token)} owns ${token}, ${hostRef(b.id)} says ${owner(b, token)}`;
 };
 
@@ -84,7 +88,8 @@ const ownersOutside = (
 ): readonly PeerRef[] => {
   const names = ids.map((id) => weavePeerName(context, id));
   const others = owners.filter(({ name }) => !names.includes(name));
-  return others.length > names.filter((name) => name === null).length ? others : [];
+  const hostsWithoutName = names.filter((name) => name === null).length;
+  return others.length > hostsWithoutName ? others : [];
 };
 
 const describeUnreachable = (owners: readonly PeerRef[]): string =>
@@ -107,21 +112,21 @@ const describeOldName = ({ name, nickname, successor }: OldName): Message => {
  */
 export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
-    const old = findOldNames(context.view).filter(({ isSure }) => isSure);
+    const oldNames = findOldNames(context.view).filter(({ isSure }) => isSure);
     const silent = exceptSilent ? findSilentPeers(context, ids) : [];
     const absent = [...new Set([...acceptedAbsentPeers(context), ...silent])];
     const owners = findUnreachableOwners(reports).filter(
-      ({ name, size }) => size > 0 && !old.some((one) => one.name === name),
+      ({ name, size }) => size > 0 && !oldNames.some((oldName) => oldName.name === name),
     );
-    const lost = ownersOutside(context, absent, owners);
-    const others = ownersOutside(context, ids, lost);
-    if (others.length > 0) {
+    const unreachable = ownersOutside(context, absent, owners);
+    const notInConfig = ownersOutside(context, ids, unreachable);
+    if (notInConfig.length > 0) {
       const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
-      return msg`${describeUnreachable(others)}, and is not in the config here. ${advice}`;
+      return msg`${describeUnreachable(notInConfig)}, and is not in the config here. ${advice}`;
     }
     return mergeIssues([
-      lost.length === 0 ? null : warn(`${describeUnreachable(lost)}.`),
-      ...old.map((one) => warn(describeOldName(one))),
+      unreachable.length === 0 ? null : warn(`${describeUnreachable(unreachable)}.`),
+      ...oldNames.map((oldName) => warn(describeOldName(oldName))),
     ]);
   });
 
@@ -131,12 +136,14 @@ export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = fa
  */
 export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
   check('owners-listed', 'Every owner of addresses will be in the list', (context) => {
-    const lost = findUnreachableOwners(answeringPeerReports(context, ids)).filter(({ size }) => size > 0);
-    const others = ownersOutside(context, ids, lost);
-    if (others.length === 0) return null;
+    const unreachable = findUnreachableOwners(answeringPeerReports(context, ids)).filter(
+      ({ size }) => size > 0,
+    );
+    const unlisted = ownersOutside(context, ids, unreachable);
+    if (unlisted.length === 0) return null;
     const advice = 'Run adopt again when it is back.';
     return warn(
-      `${describeUnreachable(others)}. The list leaves out such a peer, because its IP address is not known. ${advice}`,
+      `${describeUnreachable(unlisted)}. The list leaves out such a peer, because its IP address is not known. ${advice}`,
     );
   });
 

@@ -7,9 +7,12 @@ import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { hasFault, hasRing, ipamPhase } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, check, inconclusive, mandatoryCheck, warn } from '../check.ts';
-import { lookUpHost, resolvePeerList, weavePeerName } from '../host-lookup.ts';
+import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
 import { sameRing, unownedAddressesIssue } from './addresses.ts';
+
+// Checks for `weave prime`, in which a quorum of peers agrees on the first ring: weave's table of who owns which
+// IP addresses. Two groups that each reach a quorum become two clusters, which can't be merged.
 
 /**
  * Checks that every peer was started with the complete PEERS. Weave computes the quorum from the list that it was
@@ -33,17 +36,23 @@ export const noRingYet = (ids: readonly HostAddress[]): Check =>
     const reports = answeringPeerReports(context, ids);
     const withRing = reports.filter(({ report }) => hasRing(report));
     if (withRing.length === 0) return null;
-    const known = ids.map((id) => weavePeerName(context, id));
-    const others = findUnknownPeers(
+    const memberNames = ids.map((id) => weavePeerName(context, id));
+    const areAllNamesKnown = !memberNames.includes(null);
+    const unidentified = findUnknownPeers(
       reports.map(({ report }) => report),
-      new Set(known),
-    ).filter(({ address }) => (address === null ? !known.includes(null) : !ids.includes(address)));
-    if (others.length === 0) {
+      new Set(memberNames),
+    );
+    const outsiders = unidentified.filter(({ address }) => {
+      if (address !== null) return !ids.includes(address);
+      // Without an address, the peer may be a member whose name is not known.
+      return areAllNamesKnown;
+    });
+    if (outsiders.length === 0) {
       const advice = 'Reset weave there first.';
       return msg`${hostsWithVerb(withRing, 'has', 'have')} addresses already, from old data or an earlier prime. ${advice}`;
     }
     const advice = msg`Stop weave there, then reset ${listHosts(withRing)}.`;
-    return msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${others.map(describeUnknownPeer).join(', ')}, which is not in PEERS. ${advice}`;
+    return msg`${hostsWithVerb(withRing, 'got', 'got')} addresses from ${outsiders.map(describeUnknownPeer).join(', ')}, which is not in PEERS. ${advice}`;
   });
 
 /** Checks that address allocation is still idle on every peer, so none was primed yet. */
@@ -61,9 +70,10 @@ const consensusSetting = (context: CheckContext, id: HostAddress): number | null
 export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
     const reports = answeringPeerReports(context, ids);
-    const consensus = reports[0] && consensusSetting(context, reports[0].id);
+    const [firstPeer] = reports;
+    const configuredPeerCount = firstPeer ? consensusSetting(context, firstPeer.id) : null;
     const running = reports.length;
-    const quorum = majorityOf(consensus ?? ids.length);
+    const quorum = majorityOf(configuredPeerCount ?? ids.length);
     if (running >= quorum) return null;
     return `${running} of ${ids.length} peers run, and prime needs ${quorum}. Start the others first.`;
   });
@@ -93,10 +103,10 @@ export const everyAddressOwned = (ids: readonly HostAddress[]): Check =>
 export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
     checkAvailableReports(context, ids, (reports) => {
-      const apart = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
-      // A peer that knows no owners yet is no second cluster.
+      const meetsOtherCluster = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
+      // A peer that has no ring yet doesn't count as a second cluster.
       const withRing = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
-      if (apart) return sameRing(ids).run(context);
+      if (meetsOtherCluster) return sameRing(ids).run(context);
       return withRing.length > 0 ? sameRing(withRing).run(context) : null;
     }),
   );
@@ -105,18 +115,18 @@ export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
  * Checks that each unprimed peer has recognised its own address in PEERS. Until then, it counts itself twice and asks
  * for too big a quorum.
  */
-export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
+export const peersKnowOwnAddress = (ids: readonly HostAddress[]): Check =>
   check('self-recognised', 'Every peer knows its own address', (context) => {
-    const reports = answeringPeerReports(context, asked);
-    if (reports.length === 0) return noAnswerIssue(context, asked[0] ?? '', inconclusive);
-    const open = reports.filter(
-      ({ id, report }) =>
-        ipamPhase(report) === 'idle' &&
-        !hasFault(report, 'ourself') &&
-        resolvePeerList(context, report.targets).includes(id),
-    );
-    if (open.length === 0) return null;
-    return msg`${hostsWithVerb(open, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
+    const reports = answeringPeerReports(context, ids);
+    if (reports.length === 0) return noAnswerIssue(context, ids[0] ?? UNKNOWN_HOST, inconclusive);
+    const unaware = reports.filter(({ id, report }) => {
+      const isUnprimed = ipamPhase(report) === 'idle';
+      // Weave recognises its address when it dials it, and fails with "cannot connect to ourself".
+      const hasDialledItself = hasFault(report, 'ourself');
+      return isUnprimed && !hasDialledItself && resolvePeerList(context, report.targets).includes(id);
+    });
+    if (unaware.length === 0) return null;
+    return msg`${hostsWithVerb(unaware, "doesn't know its", "don't know their")} own address yet. Wait a few seconds.`;
   });
 
 /**
@@ -127,20 +137,22 @@ export const peersKnowOwnAddress = (asked: readonly HostAddress[]): Check =>
 export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
     if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);
-    const count = Math.max(ids.length, context.view.quorum.mesh.configured);
-    const wrongQuorums = answeringPeerReports(context, ids)
-      .filter((peer) => peer.id === id || peer.report.ipam?.paxos?.elector)
-      .flatMap(
-        (peer) => findWrongQuorum(peer.report, peer.id, count, consensusSetting(context, peer.id)) ?? [],
-      );
+    const peerCount = Math.max(ids.length, context.view.quorum.mesh.configured);
+    // An elector is a peer on which a prime has begun.
+    const voters = answeringPeerReports(context, ids).filter(
+      (peer) => peer.id === id || peer.report.ipam?.paxos?.elector,
+    );
+    const wrongQuorums = voters
+      .map((peer) => findWrongQuorum(peer.report, peer.id, peerCount, consensusSetting(context, peer.id)))
+      .filter((wrong) => wrong !== null);
     const tooSmall = wrongQuorums.find(({ isSmall }) => isSmall);
     if (tooSmall) return msg`${tooSmall.text} The cluster could split.`;
     const [tooLarge] = wrongQuorums;
     if (tooLarge) return warn(tooLarge.text);
 
-    const chosen = majorityOf(consensusSetting(context, id) ?? count);
-    if (chosen >= majorityOf(count)) return null;
+    const configuredQuorum = majorityOf(consensusSetting(context, id) ?? peerCount);
+    if (configuredQuorum >= majorityOf(peerCount)) return null;
     return warn(
-      `Because of --ipalloc-init, prime needs only ${chosen} of ${count} peers. Unlinked peers could make a second cluster.`,
+      `Because of --ipalloc-init, prime needs only ${configuredQuorum} of ${peerCount} peers. Unlinked peers could make a second cluster.`,
     );
   });

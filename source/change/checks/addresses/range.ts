@@ -15,7 +15,7 @@ import { hostCheck, lookUpHost } from '../host-lookup.ts';
 
 /** Returns the IP range that the peers other than `id` report now; null if none does. */
 const rangeOfOthers = (context: CheckContext, id: HostAddress): string | null =>
-  usualRange(context.view.peers.flatMap((peer) => (peer.id === id ? [] : lookUpHost(context, peer.id))));
+  usualRange(context.view.peers.filter((peer) => peer.id !== id).map((peer) => lookUpHost(context, peer.id)));
 
 /**
  * Checks that the files of a host don't start weave with another IP range, at which it would delete its
@@ -30,8 +30,8 @@ export const startsWithSameRange = (id: HostAddress): Check =>
       if (change === null) return null;
       // The same sentence for all hosts with this edit, so that a change of all peers says it once.
       const hosts = new Set([...context.view.peers.map((peer) => peer.id), id]);
-      const same = [...hosts].filter((host) => changeOn(host)?.next === change.next);
-      return msg`${describeRangeChange(change, listHosts(same))} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`;
+      const affected = [...hosts].filter((host) => changeOn(host)?.next === change.next);
+      return msg`${describeRangeChange(change, listHosts(affected))} At a start, weave there would lose its addresses. ${restoreRangeAdvice(change)}`;
     }),
   );
 
@@ -41,9 +41,11 @@ export const startsWithSameRange = (id: HostAddress): Check =>
  */
 export const wrongRangeReason = (context: CheckContext, id: HostAddress, since: Millis): Message | null => {
   const { report, state } = lookUpHost(context, id);
-  const own = report?.ipam?.range;
-  const theirs = rangeOfOthers(context, id);
-  if (!own || theirs === null || (state?.poll?.at ?? 0) < since || isSameRange(own, theirs)) return null;
-  const advice = msg`Stop weave there, set --ipalloc-range ${theirs}, and start it again.`;
-  return msg`Weave on ${hostRef(id)} started with the IP range ${own}, but the other peers run with ${theirs}, so it can't join them. ${advice}`;
+  const hostRange = report?.ipam?.range;
+  const clusterRange = rangeOfOthers(context, id);
+  if (!hostRange || clusterRange === null) return null;
+  const isReportOld = (state?.poll?.at ?? 0) < since;
+  if (isReportOld || isSameRange(hostRange, clusterRange)) return null;
+  const advice = msg`Stop weave there, set --ipalloc-range ${clusterRange}, and start it again.`;
+  return msg`Weave on ${hostRef(id)} started with the IP range ${hostRange}, but the other peers run with ${clusterRange}, so it can't join them. ${advice}`;
 };

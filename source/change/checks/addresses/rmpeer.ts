@@ -21,7 +21,7 @@ import {
   mandatoryCheck,
   mandatoryCheckOn,
 } from '../check.ts';
-import { lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { lookUpHost, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
 import { noOtherOwnerMissing, noSignOfLife } from '../membership/dead-host.ts';
 import { deadPeerNameKnown, nameToRemove } from '../membership/dead-peer-name.ts';
 import { noPendingAllocations } from '../membership/peers.ts';
@@ -68,22 +68,24 @@ export const chosenExecutor = (context: CheckContext, others: readonly HostAddre
  */
 const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
-    const on = chosenExecutor(context, others);
-    if (on === null) return inconclusive('No remaining peer answers and is linked with another one.');
-    const { report } = lookUpHost(context, on);
+    const executor = chosenExecutor(context, others);
+    if (executor === null) return inconclusive('No remaining peer answers and is linked with another one.');
+    const { report } = lookUpHost(context, executor);
     if (report === null)
-      return msg`${hostRef(on)} must run rmpeer, and no other peer. Wait until it answers.`;
+      return msg`${hostRef(executor)} must run rmpeer, and no other peer. Wait until it answers.`;
     if (report.name === nameToRemove(context, id, others))
-      return msg`${hostRef(on)} has the same peer name as ${hostRef(id)}.`;
+      return msg`${hostRef(executor)} has the same peer name as ${hostRef(id)}.`;
     const reports = answeringPeerReports(context, others);
-    const [apart] =
-      groupByOwnership(reports).sides.find((group) => !group.some((one) => one.id === on)) ?? [];
-    if (apart) {
+    const otherSide = groupByOwnership(reports).sides.find(
+      (side) => !side.some((peer) => peer.id === executor),
+    );
+    const dissenter = otherSide?.[0];
+    if (dissenter) {
       const advice = 'Wait a few seconds; if it stays, see the findings.';
-      return msg`${describeRingDisagreement({ id: on, report }, apart)}. ${advice}`;
+      return msg`${describeRingDisagreement({ id: executor, report }, dissenter)}. ${advice}`;
     }
     if (reports.length > 1 && !reports.some((other) => isLinked(report, other.report.name)))
-      return msg`${hostRef(on)} must run rmpeer and is linked with no other peer. Fix its links first.`;
+      return msg`${hostRef(executor)} must run rmpeer and is linked with no other peer. Fix its links first.`;
     return null;
   });
 
@@ -99,8 +101,8 @@ const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]):
       const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
       if (refusing || describeAddressConflict(context.view) !== null)
         return 'Two peers may own the same addresses. Fix that first: see the findings.';
-      if (new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join())).size === 1)
-        return null;
+      const distinctViews = new Set(reports.map(({ report }) => formatOwnedRanges(report, name).join()));
+      if (distinctViews.size === 1) return null;
       return msg`The peers disagree on what ${hostRef(id)} owns. Wait a few seconds; if it stays, see the findings.`;
     }),
   );
@@ -123,11 +125,11 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
   check('taken-over', msg`The other peers own all addresses of ${hostRef(id)}`, (context) => {
     const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.saved);
     if (name === undefined) return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
-    const on = executor ?? '';
+    const on = executor ?? UNKNOWN_HOST;
     const executorName = weavePeerName(context, on);
     return checkAllReports(context, others, (reports) => {
-      const wrong = incompleteHandoverIssue(reports, id, name ?? undefined);
-      if (wrong !== null) return wrong;
+      const handoverIssue = incompleteHandoverIssue(reports, id, name ?? undefined);
+      if (handoverIssue !== null) return handoverIssue;
       const elsewhere = reports.filter(({ report }) =>
         owned.some((savedRange) => {
           const { token, version } = parseOwnedRange(savedRange);
@@ -147,7 +149,7 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
 export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =>
   mandatoryCheckOn(others, 'did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
     const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.saved);
-    const on = executor ?? '';
+    const on = executor ?? UNKNOWN_HOST;
     const { report, facts } = lookUpHost(context, on);
     if (name === null || report === null || facts === null || facts.running === null)
       return inconclusive(

@@ -54,10 +54,10 @@ export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
   const title = msg`${hostsWithVerb(reset, 'was', 'were')} seeded apart from the others`;
   return mandatoryCheck('sides', title, ({ view }) => {
     const sides = findSides(view);
-    const [stays, ...more] = sides.filter((side) => side.some((id) => kept.includes(id)));
-    const others = sides.filter((side) => side !== stays).flat();
-    const isSame = others.length === reset.length && others.every((id) => reset.includes(id));
-    if (stays !== undefined && more.length === 0 && isSame) return null;
+    const [keptSide, ...furtherKeptSides] = sides.filter((side) => side.some((id) => kept.includes(id)));
+    const others = sides.filter((side) => side !== keptSide).flat();
+    const isResetAsPlanned = others.length === reset.length && others.every((id) => reset.includes(id));
+    if (keptSide !== undefined && furtherKeptSides.length === 0 && isResetAsPlanned) return null;
     const current = sides.length > 0 ? msg`: ${formatSides(sides)}` : '';
     return msg`The sides have changed since this was planned${current}. Start the change again.`;
   });
@@ -67,11 +67,12 @@ export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
 export const warnIfLargerSideIsReset = ({ kept }: Split): Check =>
   check('larger-side', 'No larger side is reset', ({ view }) => {
     const sides = findSides(view);
-    const stays = sides.find((side) => side.some((id) => kept.includes(id)));
+    const keptSide = sides.find((side) => side.some((id) => kept.includes(id)));
+    // `findSides` returns the largest side first.
     const [largest = []] = sides;
-    if (stays === undefined || stays.length >= largest.length) return null;
+    if (keptSide === undefined || keptSide.length >= largest.length) return null;
     return warn(
-      msg`The larger side is reset: ${listHosts(largest)}. Only ${hostsWithVerb(stays, 'is', 'are')} kept.`,
+      msg`The larger side is reset: ${listHosts(largest)}. Only ${hostsWithVerb(keptSide, 'is', 'are')} kept.`,
     );
   });
 
@@ -83,7 +84,7 @@ export const noStrangerOnResetSide = ({ kept, reset }: Split): Check =>
   mandatoryCheck('whole-side', 'The config has every peer of the side to reset', (context) => {
     const members = new Set([...kept, ...reset].map((id) => lookUpHost(context, id).name));
     const strangers = answeringPeerReports(context, reset).flatMap(({ report }) =>
-      report.peers.flatMap(({ name, nickname }) => (members.has(name) ? [] : nickname || name)),
+      report.peers.filter(({ name }) => !members.has(name)).map(({ name, nickname }) => nickname || name),
     );
     if (strangers.length === 0) return null;
     return msg`The side of ${listHosts(reset)} also has ${listHosts([...new Set(strangers)])}, which is not in your config and would give the old data back. Stop weave there first.`;

@@ -26,7 +26,9 @@ import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
  */
 const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => {
   const { facts, state } = lookUpHost(context, id);
-  const address = [id, state?.peer.host, facts?.file.resolved[id]].find((one) => isIpv4(one ?? ''));
+  const address = [id, state?.peer.host, facts?.file.resolved[id]].find((candidate) =>
+    isIpv4(candidate ?? ''),
+  );
   if (facts === null) return null;
   const names = [facts.hostname, shortName(facts.hostname), address ?? ''] as const;
   return { facts: withSecretsRevealed(facts), names };
@@ -50,7 +52,7 @@ export const hostSpecificTestFor = memoize(
 
 /** Returns the members whose files were read, except for `ids`. Their files show what all hosts have in common. */
 export const membersExcept = (context: CheckContext, ...ids: readonly HostAddress[]): readonly NamedHost[] =>
-  [...completeMembers(context)].flatMap(([id, host]) => (ids.includes(id) ? [] : host));
+  [...completeMembers(context)].filter(([id]) => !ids.includes(id)).map(([, host]) => host);
 
 /**
  * The source and target of a copy of weave's config files. Both hosts were read, and their facts have secrets
@@ -59,10 +61,8 @@ export const membersExcept = (context: CheckContext, ...ids: readonly HostAddres
 export type ConfigCopy = {
   readonly from: HostConfig;
   readonly to: HostConfig;
-  /** The facts of the source. */
-  readonly theirs: HostFacts;
-  /** The facts of the target. */
-  readonly ours: HostFacts;
+  readonly sourceFacts: HostFacts;
+  readonly targetFacts: HostFacts;
   /** How host-specific settings are recognised and adapted for the target. */
   readonly rules: CopyRules;
 };
@@ -80,8 +80,8 @@ export const prepareConfigCopy = (
   return {
     from: withDetectedSetup(peer, lookUpHost(context, from).facts ?? source.facts),
     to,
-    theirs: source.facts,
-    ours: target.facts,
+    sourceFacts: source.facts,
+    targetFacts: target.facts,
     rules: copyRules(source, target, membersExcept(context, from, to.address), hostSpecificTestFor(context)),
   };
 };
@@ -93,7 +93,8 @@ export const prepareConfigCopy = (
 export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boolean | null => {
   const hosts = new Set(resolvePeerList(context, launchPeers(lookUpHost(context, id).lastFacts) ?? []));
   if (hosts.has(id)) return false;
-  return context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id)) || null;
+  const namesAllOthers = context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id));
+  return namesAllOthers ? true : null;
 };
 
 /**
@@ -105,18 +106,21 @@ export const peerListForTarget = (
   from: HostAddress,
   id: HostAddress,
 ): readonly string[] => {
-  const list = launchPeers(lookUpHost(context, from).lastFacts) ?? [];
-  const all = peerListOmitsSelf(context, from) ? [listEntryFor(context.view, from), ...list] : list;
-  if (!(peerListOmitsSelf(context, id) ?? peerListOmitsSelf(context, from))) return all;
+  const sourceList = launchPeers(lookUpHost(context, from).lastFacts) ?? [];
+  const all = peerListOmitsSelf(context, from)
+    ? [listEntryFor(context.view, from), ...sourceList]
+    : sourceList;
+  const shouldOmitTarget = peerListOmitsSelf(context, id) ?? peerListOmitsSelf(context, from);
+  if (!shouldOmitTarget) return all;
   const wanted = all.filter((entry) => resolvePeerList(context, [entry])[0] !== id);
-  const own = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
-  return own.length === wanted.length && isSameList(own, wanted) ? own : wanted;
+  const current = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
+  return current.length === wanted.length && isSameList(current, wanted) ? current : wanted;
 };
 
 /** Returns the file on the source that corresponds to `path` on the target. */
-export const sourceFile = ({ from, to, theirs }: ConfigCopy, path: string) => {
-  if (path === to.environmentFile) return theirs.file;
-  return [...environmentFiles(theirs), ...(theirs.setup?.unitFiles ?? [])].find(
+export const sourceFile = ({ from, to, sourceFacts }: ConfigCopy, path: string) => {
+  if (path === to.environmentFile) return sourceFacts.file;
+  return [...environmentFiles(sourceFacts), ...(sourceFacts.setup?.unitFiles ?? [])].find(
     ({ name }) => correspondingPath(name, from, to) === path,
   );
 };
@@ -133,9 +137,11 @@ export const copiedEnvironmentText = (
   const file = sourceFile(copy, path);
   const source = file?.content?.reveal();
   if (!file || source === undefined) return null;
-  const isSame = list === null || file !== copy.theirs.file || file.peers?.join() === list.join();
-  const text = isSame ? source : withPeerList(source, list, file.variable);
-  return text && copyEnvironmentFile(text, findFile(copy.ours, path)?.content?.reveal() ?? '', copy.rules);
+  const keepsPeerList = list === null || file !== copy.sourceFacts.file || file.peers?.join() === list.join();
+  const text = keepsPeerList ? source : withPeerList(source, list, file.variable);
+  if (!text) return text;
+  const targetText = findFile(copy.targetFacts, path)?.content?.reveal() ?? '';
+  return copyEnvironmentFile(text, targetText, copy.rules);
 };
 
 /**
@@ -146,27 +152,33 @@ const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string => 
   let adapted = text;
   for (const setting of ['weave', 'environmentFile'] as const) {
     if (to.detect?.includes(setting)) continue;
-    const theirs = pathOnHost(from[setting], from.layout?.root);
-    const ours = pathOnHost(to[setting], to.layout?.root);
-    adapted = adapted.replaceAll(theirs, () => ours);
+    const sourcePath = pathOnHost(from[setting], from.layout?.root);
+    const targetPath = pathOnHost(to[setting], to.layout?.root);
+    adapted = adapted.replaceAll(sourcePath, () => targetPath);
   }
   return adapted;
 };
 
 /**
- * Returns the new text of the target's unit, or of its drop-in or systemd target `path`. The text stays as it is if
- * the two units are the same in `part`. Returns null if the source has no such file.
+ * Returns the new text of the target's drop-in or systemd target `path`, or of its unit if `path` is null. The
+ * text stays as it is if the two units are the same in `part`. Returns null if the source has no such file.
  */
 export const copiedUnitFileText = (
   copy: ConfigCopy,
   path: string | null,
   part: 'all' | 'launch',
 ): string | null => {
-  const { theirs, ours, rules } = copy;
+  const { sourceFacts, targetFacts, rules } = copy;
   const file =
-    path === null ? { name: theirs.unitFile.path, content: theirs.unitFile.content } : sourceFile(copy, path);
+    path === null
+      ? { name: sourceFacts.unitFile.path, content: sourceFacts.unitFile.content }
+      : sourceFile(copy, path);
   if (!file?.content) return null;
-  const own = (path === null ? ours.unitFile : findFile(ours, path))?.content?.reveal();
-  if (own !== undefined && haveSameUnit(theirs, ours, rules.isOwn, part)) return own;
-  return withConfiguredPaths(copyUnitText(file.content.reveal(), file.name, theirs, ours, rules), copy);
+  const currentText = (path === null ? targetFacts.unitFile : findFile(targetFacts, path))?.content?.reveal();
+  if (currentText !== undefined && haveSameUnit(sourceFacts, targetFacts, rules.isOwn, part))
+    return currentText;
+  return withConfiguredPaths(
+    copyUnitText(file.content.reveal(), file.name, sourceFacts, targetFacts, rules),
+    copy,
+  );
 };

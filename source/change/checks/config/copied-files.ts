@@ -33,6 +33,7 @@ import {
   readableHosts,
   resolvePeerList,
   toRuleContext,
+  UNKNOWN_HOST,
   unreadableHostIssue,
 } from '../host-lookup.ts';
 import { whyNotEditable } from '../membership/peer-lists.ts';
@@ -75,17 +76,17 @@ export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAdd
 };
 
 /**
- * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from` can be
- * copied. `from` is null if nothing is copied. An empty `from` means that the source is unknown, and so is the result.
+ * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from`
+ * can be copied. `from` is null if nothing is copied. For `UNKNOWN_HOST` the result is unknown.
  */
 export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check => {
   const title = msg`The file on ${hostRef(id)} can be written`;
   return predictable(
     checkOn(from ? [id, from] : [id], 'new-file', title, (context) => {
-      if (from === '') return inconclusive('Which host to copy from is not known.');
+      if (from === UNKNOWN_HOST) return inconclusive('Which host to copy from is not known.');
       return checkHostFacts(context, id, (facts) => {
-        const own = findFile(facts, path);
-        if (own === undefined)
+        const targetFile = findFile(facts, path);
+        if (targetFile === undefined)
           return inconclusive(msg`${path} on ${hostRef(id)} was not read. Open the plan again.`);
         const source = from === null ? null : lookUpHost(context, from);
         if (source !== null && source.facts === null) return unreadableHostIssue(source);
@@ -93,8 +94,8 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
         if (file?.state === 'missing') return msg`${hostRef(from)} has no ${file.path} to copy.`;
         // The source is only read, and the target is replaced, whatever it holds.
         return mergeIssues([
-          file ? whyNotEditable(from ?? '', { ...file, writable: true }) : null,
-          whyNotEditable(id, { ...own, obstacle: null }),
+          file ? whyNotEditable(from ?? UNKNOWN_HOST, { ...file, writable: true }) : null,
+          whyNotEditable(id, { ...targetFile, obstacle: null }),
         ]);
       });
     }),
@@ -138,22 +139,22 @@ type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 /** The shared settings of a file, and the host that they come from. */
 type HostSettings = { readonly host: HostAddress; readonly settings: Settings };
 
-/** Returns the names of the settings that only `own` has, and that set a peer's name or mention its host. */
+/** Returns the names of the settings that only `subject` has, and that set a peer's name or mention its host. */
 function identitySettings(
   context: CheckContext,
   { rules }: ConfigCopy,
-  own: HostSettings,
+  subject: HostSettings,
   other: HostSettings,
 ): readonly string[] {
-  const ofMembers = membersExcept(context, own.host, other.host).map(({ facts }) =>
+  const ofMembers = membersExcept(context, subject.host, other.host).map(({ facts }) =>
     sharedSettings(facts.file.content?.reveal() ?? '', rules),
   );
   const elsewhere = [other.settings, ...ofMembers];
   const names: string[] = [];
-  for (const [name, value] of own.settings) {
+  for (const [name, value] of subject.settings) {
     if (elsewhere.some((settings) => settings.get(name) === value)) continue;
     const mentionsHost = (id: HostAddress) => mentions(value, addressAndHostname(context, id));
-    if (SETS_NAME.test(value) || (mentionsHost(own.host) && !mentionsHost(other.host))) names.push(name);
+    if (SETS_NAME.test(value) || (mentionsHost(subject.host) && !mentionsHost(other.host))) names.push(name);
   }
   return names;
 }
@@ -174,32 +175,38 @@ export const keepsOwnIdentity = (
       if (copy === null) return null;
       const { rules } = copy;
       const from = copy.from.address;
-      const content = findFile(copy.ours, path)?.content?.reveal() ?? '';
-      const text = written(context)?.text.reveal();
-      const kept = copyEnvironmentFile(text ?? '', content, { ...rules, derive: ({ value }) => value });
-      if (kept === null || (text !== undefined && kept !== text))
+      const oldText = findFile(copy.targetFacts, path)?.content?.reveal() ?? '';
+      const newText = written(context)?.text.reveal();
+      // Putting the target's host-specific values into the new text must change nothing.
+      const withOldIdentity = copyEnvironmentFile(newText ?? '', oldText, {
+        ...rules,
+        derive: ({ value }) => value,
+      });
+      if (withOldIdentity === null || (newText !== undefined && withOldIdentity !== newText))
         return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
 
-      const before = { host: id, settings: sharedSettings(content, rules) };
-      const after = { host: from, settings: sharedSettings(text ?? '', rules) };
+      const before = { host: id, settings: sharedSettings(oldText, rules) };
+      const after = { host: from, settings: sharedSettings(newText ?? '', rules) };
       const sourceText = sourceFile(copy, path)?.content?.reveal();
       const format = (names: readonly string[], file = '') =>
         names
-          .map((name) => clean(redactSettingName(name, passedVariables(copy.theirs), file), 80))
+          .map((name) => clean(redactSettingName(name, passedVariables(copy.sourceFacts), file), 80))
           .join(', ');
-      const takes = format(identitySettings(context, copy, after, before), sourceText);
-      const loses = format(identitySettings(context, copy, before, after), content);
-      if (takes !== '')
-        return msg`The file on ${hostRef(from)} has its own name or address in ${takes}. Edit the file by hand.`;
-      if (loses !== '')
-        return msg`The file on ${hostRef(id)} has its own name or address in ${loses}. Edit the file by hand.`;
+      const takenFromSource = format(identitySettings(context, copy, after, before), sourceText);
+      const lostByTarget = format(identitySettings(context, copy, before, after), oldText);
+      if (takenFromSource !== '')
+        return msg`The file on ${hostRef(from)} has its own name or address in ${takenFromSource}. Edit the file by hand.`;
+      if (lostByTarget !== '')
+        return msg`The file on ${hostRef(id)} has its own name or address in ${lostByTarget}. Edit the file by hand.`;
 
-      const lacks = hostSpecificListeners(sourceText).filter(
-        (name) => !hostSpecificListeners(text).includes(name),
+      const uncopiedListeners = hostSpecificListeners(sourceText).filter(
+        (name) => !hostSpecificListeners(newText).includes(name),
       );
-      if (lacks.length === 0) return null;
+      if (uncopiedListeners.length === 0) return null;
       const advice = msg`If ${hostRef(id)} needs its own, set it in ${path} first.`;
-      return warn(msg`Not copied: ${lacks.join(', ')}, with the address of ${hostRef(from)}. ${advice}`);
+      return warn(
+        msg`Not copied: ${uncopiedListeners.join(', ')}, with the address of ${hostRef(from)}. ${advice}`,
+      );
     }),
   );
 
@@ -209,26 +216,27 @@ const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
 /**
- * Whether writing this file would put a secret into the file `own`, which every user on its host can read. A
- * setting that `own` has already doesn't count, unless it is copied from a `source` that is private.
+ * Whether the write would put a secret into a `target` that every user on its host can read. A setting that
+ * `target` has already doesn't count, unless it is copied from a `source` that is private.
  */
 export const exposesSecret = (
   { diff }: WrittenFile,
-  own: FileState | undefined,
+  target: FileState | undefined,
   source?: FileState,
-): boolean =>
-  own !== undefined &&
-  isWorldReadable(own) &&
-  diff.hidden.some((name) => (source && !isWorldReadable(source)) || own.settings[name] === undefined);
+): boolean => {
+  if (target === undefined || !isWorldReadable(target)) return false;
+  const isSourcePrivate = source !== undefined && !isWorldReadable(source);
+  return diff.hidden.some((name) => isSourcePrivate || target.settings[name] === undefined);
+};
 
 /** Checks that the file `path` on the host now has the content that the diff showed. */
 export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>
   predictable(
     hostCheck(id, 'same-settings', msg`The file on ${hostRef(id)} is as it was shown`, (_, context) => {
-      const left = written(context)?.diff.lines.length;
-      if (left === undefined)
+      const differingLines = written(context)?.diff.lines.length;
+      if (differingLines === undefined)
         return inconclusive(msg`What ${path} on ${hostRef(id)} should be is not known.`);
-      return left === 0 ? null : msg`${path} on ${hostRef(id)} is not what it should be.`;
+      return differingLines === 0 ? null : msg`${path} on ${hostRef(id)} is not what it should be.`;
     }),
   );
 
@@ -237,6 +245,7 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
   predictable(
     check('same-files', 'Every host has the same environment file', (context) => {
       const read = readableHosts(context, ids).filter((id) => lookUpHost(context, id).facts !== null);
+      // A copy onto an empty file leaves out the host-specific settings.
       const texts = read.map((id) =>
         copyEnvironmentFile(lookUpHost(context, id).facts?.file.content?.reveal() ?? '', ''),
       );

@@ -36,17 +36,17 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check => {
   const title = 'The new settings fit the encryption of the running peers';
   return checkOn([from], 'encryption-kept', title, (context) => {
-    const now = majorityEncrypts(context, members);
-    const later = willEncrypt(context, from);
-    if (now === null || later === null) return null;
-    if (!now && !later) return null;
-    if (!later) {
+    const encryptsNow = majorityEncrypts(context, members);
+    const encryptsLater = willEncrypt(context, from);
+    if (encryptsNow === null || encryptsLater === null) return null;
+    if (!encryptsNow && !encryptsLater) return null;
+    if (!encryptsLater) {
       const advice = msg`Sync from another host. To turn encryption off: ${consoleCommand('password', '--off')}.`;
       return msg`The running peers encrypt, and ${hostRef(from)} sets no WEAVE_PASSWORD. ${advice}`;
     }
 
     const advice = msg`Afterwards, run ${consoleCommand('restart', '--together')}.`;
-    if (!now)
+    if (!encryptsNow)
       return warn(msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. ${advice}`);
     const isNewPassword = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
     if (!isNewPassword) return null;
@@ -65,29 +65,30 @@ const passwordIssue = (
   id: HostAddress,
   others: readonly HostAddress[],
 ): CheckIssue => {
-  const theirs = majorityEncrypts(context, others);
-  const ours = willEncrypt(context, id);
+  const othersEncrypt = majorityEncrypts(context, others);
+  const hostWillEncrypt = willEncrypt(context, id);
   if (others.length === 0) return null;
-  if (theirs === null) return inconclusive('Whether the other peers encrypt is not known.');
-  if (ours === null) return null;
+  if (othersEncrypt === null) return inconclusive('Whether the other peers encrypt is not known.');
+  if (hostWillEncrypt === null) return null;
   const advice = msg`Correct the file first. If all files are right, run ${consoleCommand('restart', '--together')}.`;
-  if (ours && !theirs)
+  if (hostWillEncrypt && !othersEncrypt)
     return msg`The file on ${hostRef(id)} sets a password, the others run without one. ${advice}`;
-  if (!ours && theirs)
+  if (!hostWillEncrypt && othersEncrypt)
     return msg`The file on ${hostRef(id)} sets no password, the others run with one. ${advice}`;
   // Digests can only be compared if one salt made them: that of the session's polling.
-  const polled = (host: HostAddress) => {
+  const polledFacts = (host: HostAddress) => {
     const reading = lookUpHost(context, host).state?.reading;
     return reading?.kind === 'facts' ? reading.facts : null;
   };
-  const own = polled(id);
-  const file = (own && analyzeStartup(own).password?.digest) ?? null;
-  const apart = others.filter((other) => {
-    const running = polled(other)?.file.runningPasswordDigest ?? null;
-    return ours && file !== null && running !== null && running !== file;
+  const hostFacts = polledFacts(id);
+  const password = hostFacts ? analyzeStartup(hostFacts).password : null;
+  const fileDigest = password?.digest ?? null;
+  const mismatched = others.filter((other) => {
+    const runningDigest = polledFacts(other)?.file.runningPasswordDigest ?? null;
+    return hostWillEncrypt && fileDigest !== null && runningDigest !== null && runningDigest !== fileDigest;
   });
-  if (apart.length === 0) return null;
-  return msg`The file on ${hostRef(id)} has another password than ${hostsWithVerb(apart, 'runs', 'run')} with. ${advice}`;
+  if (mismatched.length === 0) return null;
+  return msg`The file on ${hostRef(id)} has another password than ${hostsWithVerb(mismatched, 'runs', 'run')} with. ${advice}`;
 };
 
 /** Checks that a peer that restarts alone comes back with the password that the other peers still run with. */

@@ -28,6 +28,7 @@ import {
   mergeIssues,
   warn,
 } from '../check.ts';
+import { UNKNOWN_HOST } from '../host-lookup.ts';
 import {
   type ConfigCopy,
   copiedEnvironmentText,
@@ -37,38 +38,38 @@ import {
 
 /** Returns the facts that the target will have once all of its new files are written. */
 const predictFactsAfterCopy = (copy: ConfigCopy, part: 'all' | 'launch'): HostFacts => {
-  const { to, ours } = copy;
+  const { to, targetFacts } = copy;
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
-  let facts = ours;
+  let facts = targetFacts;
   for (const path of [to.environmentFile, ...environmentFiles]) {
     const text = copiedEnvironmentText(copy, path, null);
-    if (text !== null) facts = withEnvironmentFile(facts, findFile(ours, path)?.name ?? path, text);
+    if (text !== null) facts = withEnvironmentFile(facts, findFile(targetFacts, path)?.name ?? path, text);
   }
   const unit = copiedUnitFileText(copy, null, part);
   if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNIT_DIR}/${to.unit}`, unit);
   for (const path of unitFiles) {
     const text = copiedUnitFileText(copy, path, part);
-    if (text !== null) facts = withSystemdFile(facts, findFile(ours, path)?.name ?? path, text);
+    if (text !== null) facts = withSystemdFile(facts, findFile(targetFacts, path)?.name ?? path, text);
   }
   return facts;
 };
 
 /** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
 const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => {
-  const { from, to, theirs } = copy;
-  const { variables, options } = analyzeStartup(theirs);
+  const { from, to, sourceFacts } = copy;
+  const { variables, options } = analyzeStartup(sourceFacts);
   const content = variables.get(setting.name)?.file?.content?.reveal();
-  const name = clean(redactSettingName(setting.name, passedVariables(theirs), content), 80);
-  const holder = options.find(({ option }) => `--${option}` === setting.name)?.holder;
-  const file = variables.get(holder ?? setting.name)?.file;
-  const place = settingsInUnit(theirs).find((one) => one.name === setting.name)?.directive;
+  const name = clean(redactSettingName(setting.name, passedVariables(sourceFacts), content), 80);
+  const containingVariable = options.find(({ option }) => `--${option}` === setting.name)?.holder;
+  const file = variables.get(containingVariable ?? setting.name)?.file;
+  const place = settingsInUnit(sourceFacts).find((inUnit) => inUnit.name === setting.name)?.directive;
   const isNeeded =
-    findVariableUse(theirs, setting.name) !== undefined ||
+    findVariableUse(sourceFacts, setting.name) !== undefined ||
     !(isHostSpecific(setting) || name.startsWith(EXPOSE));
   const id = to.address;
   if (file) {
-    const path = file === theirs.file ? to.environmentFile : correspondingPath(file.name, from, to);
-    const written = holder ? `${clean(holder, 80)}="${name} VALUE"` : `${name}=VALUE`;
+    const path = file === sourceFacts.file ? to.environmentFile : correspondingPath(file.name, from, to);
+    const written = containingVariable ? `${clean(containingVariable, 80)}="${name} VALUE"` : `${name}=VALUE`;
     const line = name === setting.name ? written : msg`that line of ${hostRef(from.address)}`;
     // `keepsOwnIdentity` warns of the settings that are not required.
     if (!isNeeded) return null;
@@ -101,26 +102,32 @@ export const hasHostSpecificValues = (
 ): Check => {
   const title = msg`${hostRef(to.address)} has all values that differ from host to host`;
   return checkOn([to.address], 'own-values', title, (context) => {
-    const copy = prepareConfigCopy(context, from(context) ?? '', to);
-    if (copy === null || (to.siteUnit !== null && part === 'launch')) return null;
-    const { theirs, ours, rules } = copy;
+    const copy = prepareConfigCopy(context, from(context) ?? UNKNOWN_HOST, to);
+    if (copy === null) return null;
+    const getsUnitFromConfig = to.siteUnit !== null && part === 'launch';
+    if (getsUnitFromConfig) return null;
+    const { sourceFacts, targetFacts, rules } = copy;
     const facts = predictFactsAfterCopy(copy, part);
-    const before = settingsOfHost(ours);
+    const before = settingsOfHost(targetFacts);
     const after = settingsOfHost(facts);
-    const lost = settingsInUnit(ours).filter((setting) => rules.isOwn(setting) && !after.has(setting.name));
+    const lost = settingsInUnit(targetFacts).filter(
+      (setting) => rules.isOwn(setting) && !after.has(setting.name),
+    );
     // An option that takes its value from a variable is reported under the name of that variable.
     const comesFromVariable = ({ name }: Setting) =>
-      analyzeStartup(theirs).options.some((one) => `--${one.option}` === name && one.valueFrom);
-    const missing = hostSpecificSettings(theirs, rules.isOwn).filter(
+      analyzeStartup(sourceFacts).options.some(
+        (argument) => `--${argument.option}` === name && argument.valueFrom,
+      );
+    const missing = hostSpecificSettings(sourceFacts, rules.isOwn).filter(
       (setting) => !after.get(setting.name) && !comesFromVariable(setting),
     );
     const missingIssues = missing.map((setting) => missingSettingIssue(copy, setting));
     // A peer that does without a setting already needs no warning, so only what blocks is kept.
-    const isConfiguredPeer = part === 'all' && ours.unitFile.content && before.size > 0;
+    const isConfiguredPeer = part === 'all' && targetFacts.unitFile.content && before.size > 0;
     const issues = isConfiguredPeer ? missingIssues.filter(isSentence) : missingIssues;
 
     const lostIssues = lost.map(({ name, directive }) => {
-      const shownName = clean(redactSettingName(name, passedVariables(ours)), 80);
+      const shownName = clean(redactSettingName(name, passedVariables(targetFacts)), 80);
       const advice = 'Edit the unit there by hand.';
       return msg`The copy would lose ${shownName} in ${formatLocation(directive)} on ${hostRef(to.address)}. ${advice}`;
     });

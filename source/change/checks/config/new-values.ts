@@ -58,7 +58,8 @@ const optionValueObstacle = ({ after, values }: Edited): Obstacle | null => {
     const name = referencedVariable(value) ?? '';
     if (option === null || !values.has(name)) continue;
     const text = values.get(name) ?? '';
-    const fault = !text && words.length > 1 ? `--${option} needs a value` : whyOptionInvalid(option, text);
+    const lacksValue = !text && words.length > 1;
+    const fault = lacksValue ? `--${option} needs a value` : whyOptionInvalid(option, text);
     if (fault)
       return fatalObstacle((on) => msg`The unit on ${on} passes ${name} to weave, and ${fault}.`, '');
   }
@@ -70,28 +71,28 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
   const old = listeners(runningOptions(before));
   const next = listeners(nextOptions(after));
   const routes = after.routes.known ? after.routes.value : null;
-  const foreign = next.find(
-    ({ host }) =>
-      isIpv4(host) &&
-      !isLoopback(host) &&
-      !old.some((one) => one.host === host) &&
-      routes?.every((route) => !rangesOverlap(route, host)),
-  );
-  if (foreign)
+  const unroutable = next.find(({ host }) => {
+    if (!isIpv4(host) || isLoopback(host)) return false;
+    const isNewAddress = !old.some((listener) => listener.host === host);
+    return isNewAddress && routes?.every((route) => !rangesOverlap(route, host));
+  });
+  if (unroutable)
     return fatalObstacle(
-      (on) => msg`Weave can't listen on ${foreign.host}, which is no address of ${on}.`,
+      (on) => msg`Weave can't listen on ${unroutable.host}, which is no address of ${on}.`,
       '',
     );
-  const ports = next.flatMap(({ port }) => (old.some((one) => one.port === port) ? [] : port));
-  const taken = ports.filter((port) => after.inUse?.sockets.some((socket) => socket.port === port));
+  const newPorts = next
+    .map(({ port }) => port)
+    .filter((port) => !old.some((listener) => listener.port === port));
+  const taken = newPorts.filter((port) => after.inUse?.sockets.some((socket) => socket.port === port));
   if (taken.length > 0)
     return fatalObstacle(
       (on) => msg`Another program on ${on} has port ${listNames(taken)}, so weave would exit.`,
       'Choose a free port. ss -lntup there names the program.',
     );
-  if (ports.length > 0 && !after.inUse)
+  if (newPorts.length > 0 && !after.inUse)
     return possibleObstacle(
-      (on) => msg`Whether ${listNames(ports)} is free on ${on} is not known.`,
+      (on) => msg`Whether ${listNames(newPorts)} is free on ${on} is not known.`,
       'Check it with ss -lntu.',
     );
   return null;
@@ -100,8 +101,9 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
 /** Judges a new Docker bridge, whose address the script needs for weaveDNS. */
 const bridgeObstacle = ({ before, after }: Edited): Obstacle | null => {
   const bridge = nextOptions(after)('docker-bridge') ?? '';
-  if (bridge === runningOptions(before)('docker-bridge') || after.inUse?.links.includes(bridge) !== false)
-    return null;
+  if (bridge === runningOptions(before)('docker-bridge')) return null;
+  const isKnownToBeMissing = after.inUse?.links.includes(bridge) === false;
+  if (!isKnownToBeMissing) return null;
   return fatalObstacle(
     (on) => msg`Weave can't start on ${on}: ${bridge} is no bridge of Docker with an address there.`,
     'ip -4 address there lists the links.',
@@ -109,14 +111,15 @@ const bridgeObstacle = ({ before, after }: Edited): Obstacle | null => {
 };
 
 /** Judges a new limit of connections. A peer must be able to link with all others. */
-const limitObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
+const limitObstacle = ({ before, after }: Edited, otherPeerCount: number): Obstacle | null => {
   const limitOf = (facts: HostFacts) => Number(nextOptions(facts)('conn-limit'));
   const old = limitOf(before);
   const limit = limitOf(after);
-  if (limit !== old && limit > 0 && limit < others)
+  if (limit !== old && limit > 0 && limit < otherPeerCount)
     return fatalObstacle(
-      (on) => msg`With --conn-limit ${limit}, weave on ${on} can't link with all ${others} other peers.`,
-      `Allow at least ${2 * others}, because both ends of a link may dial.`,
+      (on) =>
+        msg`With --conn-limit ${limit}, weave on ${on} can't link with all ${otherPeerCount} other peers.`,
+      `Allow at least ${2 * otherPeerCount}, because both ends of a link may dial.`,
     );
   return null;
 };
@@ -125,9 +128,9 @@ const limitObstacle = ({ before, after }: Edited, others: number): Obstacle | nu
  * Judges a new type of bridge. Each type has its own default MTU, so the hosts would differ until the last
  * one is rebooted.
  */
-const mtuObstacle = ({ before, after }: Edited, others: number): Obstacle | null => {
+const mtuObstacle = ({ before, after }: Edited, otherPeerCount: number): Obstacle | null => {
   const usesSleeve = (facts: HostFacts) => nextOptions(facts)('no-fastdp') !== null;
-  if (usesSleeve(before) === usesSleeve(after) || others === 0) return null;
+  if (usesSleeve(before) === usesSleeve(after) || otherPeerCount === 0) return null;
   const [ofFastdp, ofSleeve] = DEFAULT_MTUS;
   const current = before.path && bridgeMtu(before.path);
   const next = configuredMtu(after) ?? (usesSleeve(after) ? ofSleeve : ofFastdp);
@@ -165,7 +168,7 @@ const configObstacle = ({ peer, before, after }: Edited): Obstacle | null => {
 /** Checks that weave on every host starts and works with the new values. */
 export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Check =>
   checkOn(readsOn(ids, 'launch'), 'values-work', 'Weave starts with the new settings', (context) => {
-    const refused = mergeIssues([...values].map((one) => whyRefused(one) ?? null));
+    const refused = mergeIssues([...values].map((assignment) => whyRefused(assignment) ?? null));
     if (refused) return refused;
     const found = ids.map((id) => {
       const { facts, state } = lookUpHost(context, id);
@@ -173,17 +176,18 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
       if (!facts || !after) return [id, null] as const;
       const edited = { peer: state?.peer, before: withSecretsRevealed(facts), after, values };
       const docker = dockerObstacle(after);
-      const all = [
+      const breaksDocker = docker?.weight === 'fatal' && dockerObstacle(facts)?.weight !== 'fatal';
+      const obstacles = [
         optionValueObstacle(edited),
         launchObstacle(after, 'After this change, weave'),
-        docker?.weight === 'fatal' && dockerObstacle(facts)?.weight !== 'fatal' ? docker : null,
+        breaksDocker ? docker : null,
         listenerObstacle(edited),
         bridgeObstacle(edited),
         limitObstacle(edited, ids.length - 1),
         mtuObstacle(edited, ids.length - 1),
         configObstacle(edited),
       ].filter((obstacle) => obstacle !== null);
-      const worst = all.find(({ weight }) => weight === 'fatal') ?? all[0] ?? null;
+      const worst = obstacles.find(({ weight }) => weight === 'fatal') ?? obstacles[0] ?? null;
       return [id, worst] as const;
     });
     return mergeIssues(obstaclesToIssues(found));

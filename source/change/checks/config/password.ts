@@ -115,10 +115,8 @@ export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Chec
     checkAllReports(context, ids, (reports) => {
       const wrong = reports.filter(({ id, report }) => {
         const trusted = launchOption(lookUpHost(context, id).facts, 'trusted-subnets')?.match(/[^,]+/g) ?? [];
-        return (
-          report.encryption !== isOn ||
-          (isOn && report.connections.some((connection) => lacksEncryption(connection, trusted)))
-        );
+        if (report.encryption !== isOn) return true;
+        return isOn && report.connections.some((connection) => lacksEncryption(connection, trusted));
       });
       if (wrong.length === 0) return null;
       return msg`Weave on ${listHosts(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;

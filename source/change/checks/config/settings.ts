@@ -39,7 +39,7 @@ import {
 } from '../check.ts';
 import { checkFactsOfEach, factsOfHosts, lookUpHost } from '../host-lookup.ts';
 
-// Checks for a change of variables in the environment files.
+// Checks for a change of variables in the environment files. A value of null unsets its variable.
 
 /**
  * The launch options that must not change through a variable of the site, such as OPTIONS, each with what to
@@ -68,6 +68,7 @@ const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
   ),
 };
 
+/** Returns the launch option that the weave script makes of this variable, if any. */
 const optionOf = (name: string) =>
   Object.keys(FROM_VARIABLE).find((option) => FROM_VARIABLE[option] === name);
 
@@ -81,9 +82,9 @@ function findOverride(after: HostFacts, name: string, value: string | null): str
     if (weaveSettings.get(name)?.shownAs && words.some((word) => word.startsWith(`${name}=`)))
       return `${dockerArgs} sets ${name}, and wins. Take it out of there first.`;
   }
-  const own = options.findLast(({ option }) => option === optionOf(name));
-  if (!own || own.valueFrom === name) return undefined;
-  return `weave is launched with --${own.option}, which wins over ${name}. Take that option out by hand first.`;
+  const explicitOption = options.findLast(({ option }) => option === optionOf(name));
+  if (!explicitOption || explicitOption.valueFrom === name) return undefined;
+  return `weave is launched with --${explicitOption.option}, which wins over ${name}. Take that option out by hand first.`;
 }
 
 /** Returns why these values can't be set on a host, as text that follows "On HOST, "; undefined if they can. */
@@ -108,8 +109,12 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
   if (changed) return `this changes --${changed}. ${GUARDED_OPTIONS[changed]}`;
   if (!values.has('WEAVE_PORT')) return undefined;
   const port = `:${values.get('WEAVE_PORT') ?? BY_SCRIPT.port}`;
-  const fixed = launchPeers(after)?.find((entry) => portSuffix(entry) !== '' && portSuffix(entry) !== port);
-  return fixed ? `PEERS names a port, as in ${fixed}. Take the ports out of PEERS by hand first.` : undefined;
+  const entryWithOtherPort = launchPeers(after)?.find(
+    (entry) => portSuffix(entry) !== '' && portSuffix(entry) !== port,
+  );
+  return entryWithOtherPort
+    ? `PEERS names a port, as in ${entryWithOtherPort}. Take the ports out of PEERS by hand first.`
+    : undefined;
 };
 
 /**
@@ -172,9 +177,15 @@ const runsWith = (facts: HostFacts, name: string, value: string | null): boolean
   if (running === null || shownAs === undefined) return null;
   const versions = [nextVersion(facts), facts.scriptVersion.known ? facts.scriptVersion.value : null];
   if (name === 'CHECKPOINT_DISABLE' && versions.some(disablesCheckpoint)) return true;
-  const usual = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
-  const own = (shownAs === 'variable' ? running.environment.get(name) : running.variables[name]) || usual;
-  return takes === 'switch' ? (own !== '') === (value !== null) : own === (value || usual);
+  const scriptDefault = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
+  const shown = shownAs === 'variable' ? running.environment.get(name) : running.variables[name];
+  const actual = shown || scriptDefault;
+  if (takes === 'switch') {
+    const isOn = actual !== '';
+    const shouldBeOn = value !== null;
+    return isOn === shouldBeOn;
+  }
+  return actual === (value || scriptDefault);
 };
 
 /** Whether a host needs nothing: its files have the values, and its running weave is known to have them, too. */
@@ -198,12 +209,14 @@ export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): C
       checkFactsOfEach(context, ids, (facts, id) => {
         if (containerLaunch(facts) === null)
           return inconclusive(msg`What weave runs with on ${hostRef(id)} is not known.`);
-        const old = [
-          ...[...values].flatMap(([name, value]) => (runsWith(facts, name, value) === false ? name : [])),
+        const outdated = [
+          ...[...values]
+            .filter(([name, value]) => runsWith(facts, name, value) === false)
+            .map(([name]) => name),
           ...pendingSettings(facts).map(({ name }) => name),
         ];
-        if (old.length === 0) return null;
-        return msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(old)])} of its files.`;
+        if (outdated.length === 0) return null;
+        return msg`Weave on ${hostRef(id)} doesn't run with the ${listNames([...new Set(outdated)])} of its files.`;
       }),
     ),
   );

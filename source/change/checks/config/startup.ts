@@ -38,7 +38,7 @@ import {
   warn,
   withReads,
 } from '../check.ts';
-import { hostCheck, lookUpHost, readableHosts, toRuleContext } from '../host-lookup.ts';
+import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks of the way in which a host starts weave.
@@ -117,13 +117,12 @@ export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
 const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
   const { list, files } = analyzeStartup(facts);
   const { setup, file } = facts;
+  const hasFileMatching = (pattern: string) =>
+    environmentFiles(facts).some(
+      ({ name, state }) => state !== 'missing' && matchesFilePattern(pattern, name),
+    );
   const missing = setup?.patterns.find(
-    ({ path, optional }) =>
-      !optional &&
-      !matchesFilePattern(path, file.name) &&
-      !environmentFiles(facts).some(
-        ({ name, state }) => state !== 'missing' && matchesFilePattern(path, name),
-      ),
+    ({ path, optional }) => !optional && !matchesFilePattern(path, file.name) && !hasFileMatching(path),
   );
   if (missing)
     return msg`The unit of ${hostRef(id)} needs ${displayPath(missing.path)}, which is not there. Correct it first.`;
@@ -146,7 +145,8 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
       if (!setup?.directives && unitFile.content === null)
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
       const why = whyPeerListNotRead(id, facts);
-      if (!unitFile.unread) return why;
+      const needsDaemonReload = unitFile.unread;
+      if (!needsDaemonReload) return why;
       if (isSentence(why)) return msg`${why} Then run systemctl daemon-reload.`;
       return whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),
@@ -163,10 +163,12 @@ export const hasUnitDependencies = (
 ): Check =>
   hostCheck(id, 'unit-needs', msg`${hostRef(id)} has all that the unit runs`, ({ setup }, context) => {
     const source = from(context);
-    const theirs = lookUpHost(context, source ?? '').facts?.setup;
-    const lacks = [...(theirs?.has ?? [])].flatMap(([name, isThere]) =>
-      isThere && setup?.has.get(name) === false && !isReplaced(pathOnHost(name, theirs?.root)) ? name : [],
-    );
+    const sourceSetup = lookUpHost(context, source ?? UNKNOWN_HOST).facts?.setup;
+    const lacks: string[] = [];
+    for (const [name, isOnSource] of sourceSetup?.has ?? []) {
+      const isOnlyOnSource = isOnSource && setup?.has.get(name) === false;
+      if (isOnlyOnSource && !isReplaced(pathOnHost(name, sourceSetup?.root))) lacks.push(name);
+    }
     if (lacks.length === 0) return null;
     const advice = 'Install the same there first.';
     return msg`The unit of ${hostRef(source)} needs ${lacks.join(' and ')}, which ${hostRef(id)} doesn't have. ${advice}`;
@@ -179,12 +181,13 @@ export const hasUnitDependencies = (
 export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress | null): Check =>
   check('copy-keeps-range', 'The new host gets the IP range that the peers run with', (context) => {
     const source = from(context);
-    const { facts } = lookUpHost(context, source ?? '');
+    const { facts } = lookUpHost(context, source ?? UNKNOWN_HOST);
     const running = lastKnownRange(context.view);
     if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
       return null;
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
-    if (isSameRange(next, running) || !/^[\d./]+$/.test(next)) return null;
+    const isLiteralRange = /^[\d./]+$/.test(next);
+    if (isSameRange(next, running) || !isLiteralRange) return null;
     const advice = msg`Give weave launch --ipalloc-range ${running} on all peers first.`;
     return msg`The unit of ${hostRef(source)} starts weave with the IP range ${next}, but the peers run with ${running}. ${advice}`;
   });
@@ -222,11 +225,11 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
           running.variables.WEAVE_PORT,
           running.environment.get('WEAVE_PASSWORD'),
         );
-        const others = Object.entries(next).flatMap(([name, value]) =>
-          now[name as keyof typeof now] === value ? [] : name,
-        );
-        if (others.length === 0) return null;
-        return msg`Weave on ${hostRef(id)} runs with another ${others.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
+        const differing = Object.entries(next)
+          .filter(([name, value]) => now[name as keyof typeof now] !== value)
+          .map(([name]) => name);
+        if (differing.length === 0) return null;
+        return msg`Weave on ${hostRef(id)} runs with another ${differing.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
       }),
     ),
   );

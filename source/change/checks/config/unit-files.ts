@@ -32,6 +32,7 @@ import {
   lookUpHost,
   readableHosts,
   toRuleContext,
+  UNKNOWN_HOST,
   unreadableHostIssue,
 } from '../host-lookup.ts';
 import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
@@ -60,20 +61,20 @@ function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
  */
 export const existingUnitsUsable = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkOn([...members, ...hosts], 'unit', 'The weave unit can be used as it is', (context) => {
-    const fresh = readableHosts(context, hosts);
-    if (fresh.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? ''));
+    const newHosts = readableHosts(context, hosts);
+    if (newHosts.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? UNKNOWN_HOST));
     const hasUnit = (id: HostAddress) => (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
-    const withUnit = [...readableHosts(context, members), ...fresh].filter(hasUnit);
+    const withUnit = [...readableHosts(context, members), ...newHosts].filter(hasUnit);
     const results = unitRule.check(toRuleContext(context), withUnit);
     const isJoining = members.length > 0;
     const matchesOthers = (id: HostAddress): boolean => {
       if (!results.some(({ host, state }) => host === id && state === 'ok')) return false;
       if (isJoining) return withUnit.length !== 1;
       // In a new cluster, the hosts without a unit get the standard one.
-      return fresh.every(hasUnit) || hasStandardUnit(context, id);
+      return newHosts.every(hasUnit) || hasStandardUnit(context, id);
     };
     return mergeIssues(
-      fresh.map((id) =>
+      newHosts.map((id) =>
         checkUnitFacts(context, id, ({ load, enabled }) => {
           if (load === 'not-found') return null;
           if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
@@ -102,17 +103,14 @@ export const unitReplaceable = (
       const copy = getCopy(context);
       if (load === 'masked' || enabled.startsWith('masked')) return maskedUnitMessage(id);
       if (load === 'not-found' || copy === null) return null;
-      const { ours, rules, from } = copy;
-      if (ours.unitFile.content === null)
+      const { targetFacts, rules, from } = copy;
+      if (targetFacts.unitFile.content === null)
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
-      const extra = settingsInUnit(ours).find((setting) => {
-        const path = pathOnHost(setting.directive.path, ours.setup?.root);
-        return (
-          path.startsWith(`${ADMIN_UNIT_DIR}/`) &&
-          path.endsWith('.conf') &&
-          !layout?.unitFiles.includes(path) &&
-          !rules.isOwn(setting)
-        );
+      const extra = settingsInUnit(targetFacts).find((setting) => {
+        const path = pathOnHost(setting.directive.path, targetFacts.setup?.root);
+        const isDropIn = path.startsWith(`${ADMIN_UNIT_DIR}/`) && path.endsWith('.conf');
+        const isCopied = layout?.unitFiles.includes(path);
+        return isDropIn && !isCopied && !rules.isOwn(setting);
       });
       if (extra === undefined) return null;
       const advice = 'Make these the same by hand.';
@@ -132,10 +130,11 @@ export const newUnitWorks = (host: HostConfig): Check =>
       unitName(host.unit),
       lookUpHost(context, host.address).facts?.hostname ?? '',
     );
-    return text.includes(host.environmentFile) ||
-      files.some(({ path }) => matchesFilePattern(path, host.environmentFile))
-      ? null
-      : `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
+    const readsEnvironmentFile =
+      text.includes(host.environmentFile) ||
+      files.some(({ path }) => matchesFilePattern(path, host.environmentFile));
+    if (readsEnvironmentFile) return null;
+    return `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
   });
 
 /** Checks that the unit that each new host has, or will get, reads the environment file. The pre-check uses it. */
@@ -159,19 +158,23 @@ export const copiedUnitIsPortable = (
 ): Check =>
   predictable(
     hostCheck(from, 'unit-fits', msg`The unit file works on ${hostRef(id)}`, (_, context) => {
-      const others = membersExcept(context, from, id).map(({ facts }) => analyzeStartup(facts).directives);
+      const otherUnits = membersExcept(context, from, id).map(
+        ({ facts }) => analyzeStartup(facts).directives,
+      );
       const isShared = (line: string) =>
-        others.some((all) => all.some(({ value }) => value !== '' && line.trim().endsWith(value)));
-      const own = redactUnit(text(context) ?? '').find(
+        otherUnits.some((directives) =>
+          directives.some(({ value }) => value !== '' && line.trim().endsWith(value)),
+        );
+      const lineNamingSource = redactUnit(text(context) ?? '').find(
         ({ text: line, sets }) =>
           sets !== null &&
           mentions(line, addressAndHostname(context, from)) &&
           !mentions(line, addressAndHostname(context, id)) &&
           !isShared(line),
       );
-      if (own === undefined) return null;
+      if (lineNamingSource === undefined) return null;
       const advice = msg`Write the unit on ${hostRef(id)} by hand.`;
-      return msg`The unit of ${hostRef(from)} names its own host: ${clean(own.shown.trim(), 160)}. ${advice}`;
+      return msg`The unit of ${hostRef(from)} names its own host: ${clean(lineNamingSource.shown.trim(), 160)}. ${advice}`;
     }),
   );
 
@@ -182,9 +185,10 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
     hostCheck(id, 'unit-alike', title, ({ unit, unitFile }, context) => {
       if (!unit.known || unit.value.load !== 'loaded')
         return msg`${hostRef(id)} has no weave unit that systemd can load.`;
-      const left = diff(context)?.lines.length;
-      if (left === undefined) return inconclusive(msg`The unit file on ${hostRef(id)} can't be compared.`);
-      if (left > 0) return msg`The unit file on ${hostRef(id)} is not what it should be.`;
+      const differingLines = diff(context)?.lines.length;
+      if (differingLines === undefined)
+        return inconclusive(msg`The unit file on ${hostRef(id)} can't be compared.`);
+      if (differingLines > 0) return msg`The unit file on ${hostRef(id)} is not what it should be.`;
       if (unitFile.unread === false) return null;
       return msg`systemd on ${hostRef(id)} has not read the new unit file yet.`;
     }),
@@ -193,15 +197,16 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
 
 /** Returns the options and variables in which the launches of two hosts differ, except for host-specific ones. */
 function launchDifferences(context: CheckContext, source: HostFacts, target: HostFacts): readonly string[] {
-  const theirs = settingsOfHost(source);
-  const ours = settingsOfHost(target);
+  const sourceSettings = settingsOfHost(source);
+  const targetSettings = settingsOfHost(target);
   const variables = [source, target].flatMap((facts) => [...analyzeStartup(facts).variables.keys()]);
   const isHostSpecific = hostSpecificTestFor(context);
-  const names = new Set([...theirs.keys(), ...ours.keys()]);
+  const names = new Set([...sourceSettings.keys(), ...targetSettings.keys()]);
   return [...names].filter((name) => {
     const reachesWeave = name.startsWith('--') || variables.includes(name);
-    if (!reachesWeave || name === '--no-restart' || theirs.get(name) === ours.get(name)) return false;
-    const values = [theirs.get(name), ours.get(name)];
+    if (!reachesWeave || name === '--no-restart' || sourceSettings.get(name) === targetSettings.get(name))
+      return false;
+    const values = [sourceSettings.get(name), targetSettings.get(name)];
     return !values.some((value) => value !== undefined && isHostSpecific({ name, value }));
   });
 }
@@ -215,16 +220,20 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
   return predictable(
     hostCheck(id, 'same-launch', title, (target, context) =>
       checkHostFacts(context, from, (source) => {
-        const others = launchDifferences(context, withSecretsRevealed(source), withSecretsRevealed(target));
-        if (others.length === 0) return null;
+        const differing = launchDifferences(
+          context,
+          withSecretsRevealed(source),
+          withSecretsRevealed(target),
+        );
+        if (differing.length === 0) return null;
         // Such a peer still links, as one without the kernel module does.
-        if (others.every((name) => name === 'WEAVE_NO_FASTDP')) {
+        if (differing.every((name) => name === 'WEAVE_NO_FASTDP')) {
           const advice = 'If that is not meant, correct its files first.';
           return warn(
             msg`WEAVE_NO_FASTDP differs between ${hostRef(id)} and ${hostRef(from)}. The links of ${hostRef(id)} will use sleeve, and lose large packets unless both have the same WEAVE_MTU. ${advice}`,
           );
         }
-        const names = others
+        const names = differing
           .map((name) => clean(redactSettingName(name, passedVariables(source)), 80))
           .join(', ');
         return msg`${hostRef(id)} would launch weave with another ${names} than ${hostRef(from)}. Correct its unit first.`;

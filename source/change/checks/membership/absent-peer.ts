@@ -2,7 +2,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/m
 import { findMoves } from '../../../cluster/members/moves.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { unitName } from '../../../remote/unit.ts';
-import { block, type CheckContext, type CheckIssue, withCommands } from '../check.ts';
+import { block, type CheckContext, type CheckIssue, isOnlyPlanned, withCommands } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
 // What a check advises about a peer that it needs, and that is not there.
@@ -19,7 +19,7 @@ export const describeMove = ({ view }: CheckContext, id: HostAddress): Message |
  */
 export const startFirst = (context: CheckContext, id: HostAddress, because: Message): CheckIssue => {
   const unit = lookUpHost(context, id).state?.peer.unit ?? 'weave.service';
-  if (context.unlocked === undefined)
+  if (isOnlyPlanned(context))
     return msg`${because} Start it first: ${consoleCommand('restart', hostRef(id))}.`;
   return withCommands(block(msg`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
 };

@@ -35,9 +35,9 @@ import { answeringPeerReports } from '../reports.ts';
 const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
   const { name } = lookUpHost(context, id);
   const linked = answeringPeerReports(context, ids).flatMap(({ report }) =>
-    report.connections.flatMap(({ peer, address, state }) =>
-      peer?.name === name && state === 'established' ? hostPart(address) : [],
-    ),
+    report.connections
+      .filter(({ peer, state }) => peer?.name === name && state === 'established')
+      .map(({ address }) => hostPart(address)),
   );
   if ((isIp(id) && linked.includes(id)) || linked.length === 0) return listEntryFor(context.view, id);
   return mostCommon(linked) ?? id;
@@ -66,11 +66,14 @@ export const completePeerList = (context: CheckContext, ids: readonly HostAddres
  * or else the complete list that the pre-check saved.
  */
 export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
-  const own = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
-  const all = changeState.read(context.saved).peerList ?? [];
-  const has = resolvePeerList(context, own);
-  const isComplete = resolvePeerList(context, all).every((host) => host === id || has.includes(host));
-  return isComplete && own.length > 0 && new Set(has).size === has.length ? own : all;
+  const currentList = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
+  const completeList = changeState.read(context.saved).peerList ?? [];
+  const listedHosts = resolvePeerList(context, currentList);
+  const isComplete = resolvePeerList(context, completeList).every(
+    (host) => host === id || listedHosts.includes(host),
+  );
+  const hasDuplicates = new Set(listedHosts).size !== listedHosts.length;
+  return isComplete && currentList.length > 0 && !hasDuplicates ? currentList : completeList;
 };
 
 /** Returns the name of the variable that most hosts keep their list of peers in. */
@@ -136,9 +139,11 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   const { variables } = analyzeStartup(facts);
   const all = [...settingsOfHost(facts)];
   return new Map(
-    all.filter(([name, value]) =>
-      name.startsWith('--') ? name !== '--no-restart' : variables.has(name) && !/PEER/.test(name) && value,
-    ),
+    all.filter(([name, value]) => {
+      const isOption = name.startsWith('--');
+      if (isOption) return name !== '--no-restart';
+      return variables.has(name) && !/PEER/.test(name) && value !== '';
+    }),
   );
 };
 
@@ -208,10 +213,11 @@ export const pendingTakeOver = (
 ): TakeOverOptions | null => {
   const { unit, container } = lookUpHost(context, id);
   const { mode } = analyzeStartup(after);
-  const endsDockerRestarts =
-    launchOption(after, 'no-restart') !== null && (container?.restartPolicy || 'no') !== 'no';
-  const start =
-    container?.status === 'running' && unit?.active !== 'active' && mode !== 'ended' ? mode : null;
+  const hasRestartPolicy = (container?.restartPolicy || 'no') !== 'no';
+  const endsDockerRestarts = launchOption(after, 'no-restart') !== null && hasRestartPolicy;
+  const runsOutsideUnit = container?.status === 'running' && unit?.active !== 'active';
+  // A unit of the mode `ended` exits after the launch, so it is never active while weave runs.
+  const start = runsOutsideUnit && mode !== 'ended' ? mode : null;
   const isEnabled =
     unit?.enabled === 'enabled' || (after.unit.known && after.unit.value.enabled === 'static');
   return isEnabled && !endsDockerRestarts && start === null ? null : { endsDockerRestarts, start };

@@ -14,6 +14,7 @@ import {
   type CheckIssue,
   checkOn,
   inconclusive,
+  isOnlyPlanned,
   mandatoryCheck,
   mandatoryCheckOn,
   unreadResult,
@@ -51,14 +52,15 @@ const disableUnitCommand = (context: CheckContext, id: HostAddress): string => {
 const mayHaveRunRmpeer = (context: CheckContext): boolean => {
   const { peerName: name, executor: on = null } = removalState.read(context.saved);
   if (on === null) return false;
-  const marks = lookUpHost(context, on).facts?.reclaimed;
-  return !marks?.known || marks.value.some((mark) => mark.name === name && mark.begun);
+  const tombstones = lookUpHost(context, on).facts?.reclaimed;
+  return (
+    !tombstones?.known || tombstones.value.some((tombstone) => tombstone.name === name && tombstone.begun)
+  );
 };
 
 /** Returns what to do about a host that turns out to be alive. While our lock is held, no other change can start. */
 const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
-  if (context.unlocked === undefined)
-    return msg`To remove a live peer: ${consoleCommand('remove', hostRef(id))}.`;
+  if (isOnlyPlanned(context)) return msg`To remove a live peer: ${consoleCommand('remove', hostRef(id))}.`;
   const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
   if (mayHaveRunRmpeer(context)) return goOn;
   return `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
@@ -72,7 +74,8 @@ const hostShowsNoLife = (id: HostAddress): Check =>
     if (old)
       return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
     const advice = adviceIfAlive(context, id);
-    if (report !== null || (silence !== null && state?.poll?.kind === 'garbled'))
+    const answersGarbled = silence !== null && state?.poll?.kind === 'garbled';
+    if (report !== null || answersGarbled)
       return wrongChange(msg`Weave on ${hostRef(id)} answers, so it is alive. ${advice}`);
     if (silence === null) return noAnswerIssue(context, id);
     const life = assessLiveness(lookUpHost(context, id));
@@ -116,7 +119,8 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
       const stranger = reports
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
-      if (stranger && !(found.kind === 'known' && (found.sure || isIp(id)))) {
+      const isIdentified = found.kind === 'known' && (found.sure || isIp(id));
+      if (stranger && !isIdentified) {
         const advice = 'If so, it is alive: fix SSH first.';
         return msg`The others see ${formatPeerRef(stranger)}, which may be ${hostRef(id)}. ${advice}`;
       }
@@ -140,18 +144,18 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
       if (lookUpHost(context, other).silence === null) return noAnswerIssue(context, other);
       const reports = answeringPeerReports(context, [id, ...others]);
       const name = weavePeerName(context, other);
-      const known = [id, ...others].map((member) => weavePeerName(context, member));
+      const memberNames = [id, ...others].map((member) => weavePeerName(context, member));
       // If its name is unknown, any peer that is not a member here may be it.
       const seeing =
         name !== null
           ? reportsSeeingPeer(reports, name)
-          : reports.filter(({ report }) => report.peers.some((peer) => !known.includes(peer.name)));
-      const life = livenessIssue(
+          : reports.filter(({ report }) => report.peers.some((peer) => !memberNames.includes(peer.name)));
+      const issue = livenessIssue(
         other,
         assessLiveness(lookUpHost(context, other), seeing.length > 0),
         msg`${hostRef(other)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
       );
-      if (life !== null || acceptedAbsentPeers(context).includes(other)) return life;
+      if (issue !== null || acceptedAbsentPeers(context).includes(other)) return issue;
       const risk = msg`If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses.`;
       return warn(msg`${hostRef(other)} doesn't answer either. ${risk} Accept only if it is stopped.`);
     }),
@@ -182,12 +186,13 @@ const maxConfirmationAge: Millis = 30 * 60_000;
  */
 export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstalled = false): Check =>
   mandatoryCheck('said', msg`Somebody confirmed that ${hostRef(id)} is dead`, (context) => {
-    const at = context.doneByHand?.get(step);
-    if (context.doneByHand === undefined || (!isReinstalled && lookUpHost(context, id).facts !== null))
-      return null;
-    if (at !== undefined && context.now - at <= maxConfirmationAge) return null;
-    const since = at === undefined ? 'The change has been interrupted' : 'Too much time has passed';
-    return warn(msg`${since} since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`);
+    const confirmedAt = context.doneByHand?.get(step);
+    const isPlan = context.doneByHand === undefined;
+    if (isPlan) return null;
+    if (!isReinstalled && lookUpHost(context, id).facts !== null) return null;
+    if (confirmedAt !== undefined && context.now - confirmedAt <= maxConfirmationAge) return null;
+    const reason = confirmedAt === undefined ? 'The change has been interrupted' : 'Too much time has passed';
+    return warn(msg`${reason} since somebody confirmed that ${hostRef(id)} is dead. Check it once more.`);
   });
 
 /** Checks that weave does not run again on a host that was removed as dead. Two peers would use the same addresses. */

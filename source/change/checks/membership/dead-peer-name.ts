@@ -32,9 +32,9 @@ export const findUnidentifiedOwners = (
   others: readonly HostAddress[],
   id: HostAddress,
 ): readonly PeerRef[] => {
-  const members = [...others, id].map((one) => weavePeerName(context, one));
+  const memberNames = [...others, id].map((host) => weavePeerName(context, host));
   return findUnreachableOwners(answeringPeerReports(context, others)).filter(
-    ({ name }) => !members.includes(name),
+    ({ name }) => !memberNames.includes(name),
   );
 };
 
@@ -48,21 +48,23 @@ export const findDeadPeerName = (
   others: readonly HostAddress[],
 ): DeadPeerName => {
   const { peerName: savedName, nickname: savedNickname } = removalState.read(context.saved);
+  // Null was saved for a host that owns no addresses. Undefined means that nothing is saved yet.
   if (savedName === null) return { kind: 'none' };
   if (savedName !== undefined)
     return { kind: 'known', ref: { name: savedName, nickname: savedNickname ?? '' }, sure: true };
 
-  const { nickname: own, state } = lookUpHost(context, id);
+  const { nickname: reportedNickname, state } = lookUpHost(context, id);
   const name = isPeerName(id) ? id : weavePeerName(context, id);
   if (name !== null) {
     const entries = answeringPeerReports(context, others).flatMap(({ report }) => ringEntries(report));
-    const nickname = own || entries.find((entry) => entry.owner === name && entry.nickname)?.nickname || '';
+    const inRing = entries.find((entry) => entry.owner === name && entry.nickname);
+    const nickname = reportedNickname || inRing?.nickname || '';
     return { kind: 'known', ref: { name, nickname }, sure: true };
   }
 
   const candidates = findUnidentifiedOwners(context, others, id);
-  const hostnames = [id, state?.peer.host ?? ''].map((word) =>
-    isIpv4(word) ? word : word.replace(/[.:].*$/, ''),
+  const hostnames = [id, state?.peer.host ?? ''].map((address) =>
+    isIpv4(address) ? address : address.replace(/[.:].*$/, ''),
   );
   const [namesake, ...namesakes] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
   if (namesake !== undefined && namesakes.length === 0) return { kind: 'known', ref: namesake, sure: true };
@@ -131,10 +133,10 @@ export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]):
       return `This change was started for a different peer name than ${name}.`;
     if (!findOldNames(context.view).some((old) => old.name === name))
       return `${name} is in use, or owns no addresses any more. See the findings.`;
-    const stopped = members.find((id) => {
-      const { name: own, facts } = lookUpHost(context, id);
-      return own === null && facts !== null && facts.leftovers.volume !== false;
+    const unidentified = members.find((id) => {
+      const { name: memberName, facts } = lookUpHost(context, id);
+      return memberName === null && facts !== null && facts.leftovers.volume !== false;
     });
-    if (stopped === undefined) return null;
-    return inconclusive(msg`${name} may be ${hostRef(stopped)}. Start weave there, and check again.`);
+    if (unidentified === undefined) return null;
+    return inconclusive(msg`${name} may be ${hostRef(unidentified)}. Start weave there, and check again.`);
   });

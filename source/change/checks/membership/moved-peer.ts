@@ -50,10 +50,7 @@ const peersLinkedAt = (reports: readonly HostReport[], address: string): readonl
     ),
   );
 
-/**
- * Returns the random number that a weave got at its start, as a report has it. A clone has the same name, but
- * not this.
- */
+/** Returns the random id that a peer got at its start. It tells a peer from a clone with the same name. */
 const peerUid = ({ peers }: PeerReport, name: PeerName) => peers.find((peer) => peer.name === name)?.uid;
 
 /** Creates a check of the moved peer's report. All such checks give the same one reason if there is no report. */
@@ -67,11 +64,14 @@ const movedPeerCheck = checkFactory<HostAddress, PeerReport>(
   (id) => [id],
 );
 
-/** Returns the doubt about a peer whose former name nobody knows. Its link to itself at the old address removes it. */
+/**
+ * Warns that the old address may have been another peer's, for a moved peer whose former name is not known.
+ * Returns null if that peer has reached itself at the old address, which proves whose it was.
+ */
 const unknownNameIssue = (
   context: CheckContext,
   { host, from }: MovedPeer,
-  own: PeerReport,
+  movedReport: PeerReport,
   reports: readonly HostReport[],
 ): CheckIssue => {
   const { state } = lookUpHost(context, host);
@@ -79,8 +79,8 @@ const unknownNameIssue = (
   const lost = findUnreachableOwners(reports).filter(({ size }) => size > 0);
   return warn(
     lost.length > 0
-      ? `The old address ${from} may belong to ${listNames(lost.map(peerLabel))}, which can't be reached. Accept only if it was that of ${peerLabel(own)}.`
-      : `No peer remembers who had the old address ${from}. Accept only if it was ${peerLabel(own)}.`,
+      ? `The old address ${from} may belong to ${listNames(lost.map(peerLabel))}, which can't be reached. Accept only if it was that of ${peerLabel(movedReport)}.`
+      : `No peer remembers who had the old address ${from}. Accept only if it was ${peerLabel(movedReport)}.`,
   );
 };
 
@@ -90,24 +90,26 @@ const unknownNameIssue = (
  */
 export const isSamePeer = (moved: MovedPeer): Check => {
   const { host, from, to, name, others } = moved;
-  const there = `The host at the new address ${to}`;
+  const subject = `The host at the new address ${to}`;
   return mandatory(
-    movedPeerCheck(host, 'same-peer', 'The same peer answers at the new address', (own, context) => {
-      if (name !== null && own.name !== name)
-        return `${there} is ${peerLabel(own)} (${own.name}), and not the peer that has moved (${name}). Check the address.`;
+    movedPeerCheck(host, 'same-peer', 'The same peer answers at the new address', (movedReport, context) => {
+      if (name !== null && movedReport.name !== name)
+        return `${subject} is ${peerLabel(movedReport)} (${movedReport.name}), and not the peer that has moved (${name}). Check the address.`;
       if (others.length === 0) return null;
       return checkAvailableReports(context, others, (reports) => {
-        const isKnown = reports.some(
-          ({ report }) => areLinked(own, report) && peerUid(report, own.name) === peerUid(own, own.name),
+        const isLinkedWithCluster = reports.some(
+          ({ report }) =>
+            areLinked(movedReport, report) &&
+            peerUid(report, movedReport.name) === peerUid(movedReport, movedReport.name),
         );
-        if (!isKnown) {
+        if (!isLinkedWithCluster) {
           const advice = 'Check the address. A host that has just moved needs a minute.';
-          return `${there} is ${peerLabel(own)}, with which no peer is linked. ${advice}`;
+          return `${subject} is ${peerLabel(movedReport)}, with which no peer is linked. ${advice}`;
         }
-        const other = peersLinkedAt(reports, from).find((peer) => peer.name !== own.name);
+        const other = peersLinkedAt(reports, from).find((peer) => peer.name !== movedReport.name);
         if (other)
           return `The old address ${from} belongs to ${peerLabel(other)}, which is linked from there.`;
-        return name === null ? unknownNameIssue(context, moved, own, reports) : null;
+        return name === null ? unknownNameIssue(context, moved, movedReport, reports) : null;
       });
     }),
   );
@@ -118,10 +120,10 @@ export const isSamePeer = (moved: MovedPeer): Check => {
  * show that.
  */
 export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
-  movedPeerCheck(host, 'new-address', 'The peer has the new address', (own, context) => {
+  movedPeerCheck(host, 'new-address', 'The peer has the new address', (movedReport, context) => {
     if (lookUpHost(context, host).state?.peer.host === to) return null;
     const linked = peersLinkedAt(answeringPeerReports(context, others), to);
-    if (linked.some(({ name }) => name === own.name)) return null;
+    if (linked.some(({ name }) => name === movedReport.name)) return null;
     return msg`No link of ${hostRef(host)} comes from the new address ${to}. Check the address.`;
   });
 

@@ -41,6 +41,7 @@ import { answeringPeerReports } from '../reports.ts';
 import { scriptsInUse } from '../service/installation.ts';
 import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 
+/** The id and title that both checks of the version share. */
 const VERSION_CHECK = ['weave-version', 'The same version of weave is installed'] as const;
 
 /**
@@ -53,8 +54,8 @@ const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly Host
     if (running.length === 0) return inconclusive('No peer tells its version.');
     // With WEAVE_VERSION, a script starts another version than its own.
     const fitting = [...running, ...scriptsInUse(members)(context).map(({ version }) => version)];
-    return checkHostFacts(context, id, ({ scriptVersion: own }) => {
-      if (own.known && fitting.includes(own.value)) return null;
+    return checkHostFacts(context, id, ({ scriptVersion: installed }) => {
+      if (installed.known && fitting.includes(installed.value)) return null;
       const versions = [...new Set(running)].join(' or ');
       return msg`${hostRef(id)} needs the script of weave ${versions}, and no peer has one to copy. Install it there first.`;
     });
@@ -63,7 +64,7 @@ const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly Host
 /** Checks that all hosts of a new cluster will have the same version of weave. */
 const haveSameVersion = (hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, ...VERSION_CHECK, (context, id) =>
-    checkHostFacts(context, id, ({ scriptVersion: own }) => {
+    checkHostFacts(context, id, ({ scriptVersion: installed }) => {
       const [first] = readableHosts(context, hosts).flatMap((host) => {
         const version = lookUpHost(context, host).lastFacts?.scriptVersion;
         return version?.known ? { host, version: version.value } : [];
@@ -71,12 +72,12 @@ const haveSameVersion = (hosts: readonly HostAddress[]): Check =>
       const advice = first
         ? msg`To give all hosts the same, run create with --from ${first.host}.`
         : `To install it, run create with --download ${NEWEST_VERSION} or --from FILE.`;
-      if (!own.known) {
-        const bare = hostsWhere(context, hosts, ({ scriptVersion }) => !scriptVersion.known);
-        return msg`Weave is not installed on ${listHosts(bare)}. ${advice}`;
+      if (!installed.known) {
+        const withoutWeave = hostsWhere(context, hosts, ({ scriptVersion }) => !scriptVersion.known);
+        return msg`Weave is not installed on ${listHosts(withoutWeave)}. ${advice}`;
       }
-      if (own.value === first?.version) return null;
-      return msg`${hostRef(id)} has weave ${own.value}, others ${first?.version}. ${advice}`;
+      if (installed.value === first?.version) return null;
+      return msg`${hostRef(id)} has weave ${installed.value}, others ${first?.version}. ${advice}`;
     }),
   );
 
@@ -104,21 +105,21 @@ const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly Host
   return checkEachHost(hosts, 'unique-host', title, (context, id) => {
     const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
     return checkHostFacts(context, id, (facts) => {
-      const { machineId: own, hostname } = facts;
+      const { machineId: newMachineId, hostname } = facts;
       for (const other of others) {
-        const theirs = lookUpHost(context, other).lastFacts;
-        const taken = theirs ? hostSpecificSettings(theirs) : [];
-        const same = hostSpecificSettings(facts).find((one) =>
-          taken.some(({ name, value }) => name === one.name && value === one.value),
+        const otherFacts = lookUpHost(context, other).lastFacts;
+        const taken = otherFacts ? hostSpecificSettings(otherFacts) : [];
+        const duplicate = hostSpecificSettings(facts).find((setting) =>
+          taken.some(({ name, value }) => name === setting.name && value === setting.value),
         );
-        if (same)
-          return msg`${hostRef(id)} has the same ${same.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
+        if (duplicate)
+          return msg`${hostRef(id)} has the same ${duplicate.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
         if (configuredPeerName(facts) !== null) continue;
-        if (!own.known)
-          return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${own.because}.`);
-        if (!theirs?.machineId.known)
+        if (!newMachineId.known)
+          return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${newMachineId.because}.`);
+        if (!otherFacts?.machineId.known)
           return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
-        if (theirs.machineId.value !== own.value) continue;
+        if (otherFacts.machineId.value !== newMachineId.value) continue;
         const because = msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`;
         return withCommands(block(because), id, NEW_MACHINE_ID_COMMANDS);
       }
@@ -196,11 +197,11 @@ export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
 
 /**
  * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
- * `template` returns the host whose files are copied, and `entries` says how PEERS will name each host.
+ * `copySource` returns the host whose files are copied, and `entries` says how PEERS will name each host.
  */
 export const readyForWeave = (
   hosts: readonly HostAddress[],
-  template: CopySourceLookup,
+  copySource: CopySourceLookup,
   members: readonly HostAddress[],
   entries: PeerEntries,
 ): readonly Check[] => [
@@ -214,10 +215,10 @@ export const readyForWeave = (
   },
   noLeftovers(hosts),
   hasUniqueIdentity(hosts, members),
-  ...willStartWithCopy(hosts, template),
+  ...willStartWithCopy(hosts, copySource),
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
-  connectionLimitAllows(hosts, members, template),
+  connectionLimitAllows(hosts, members, copySource),
   portsOpen(hosts, members, entries),
   warnOfClosedVxlanPort(hosts, members, entries),
   existingUnitsUsable(hosts, members),

@@ -42,6 +42,7 @@ import {
   readableHosts,
   resolvePeerList,
   toRuleContext,
+  UNKNOWN_HOST,
   whyNotRead,
 } from '../host-lookup.ts';
 
@@ -73,7 +74,7 @@ export const peerListWithout = (
   const list = firstPeerList(context, ids);
   const hosts = resolvePeerList(context, list);
   // The list may omit the host that it was read from.
-  const missing = ids.flatMap((id) => (hosts.includes(id) ? [] : listEntryFor(context.view, id)));
+  const missing = ids.filter((id) => !hosts.includes(id)).map((id) => listEntryFor(context.view, id));
   return [...list.filter((_, index) => hosts[index] !== removed), ...missing];
 };
 
@@ -117,14 +118,16 @@ export const peerListsComplete = (
       return only === undefined ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
     if (failedResults(results).length > 0)
       return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
-    const open = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-    if (open.length > 0) return inconclusive(msg`PEERS on ${listHosts(open)} is not known.`);
+    const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+    if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
     const { hosts, by } = findUnconfiguredPeers(cluster, members);
     // A single peer needs no list.
     if (by === 'peers') return null;
     if (hosts.length > 0) return describeUnconfigured(context, hosts, members);
     // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
-    const listed = (hostPeerList(context, asked[0] ?? '') ?? []).map((entry) => cluster.hostOf(entry));
+    const listed = (hostPeerList(context, asked[0] ?? UNKNOWN_HOST) ?? []).map((entry) =>
+      cluster.hostOf(entry),
+    );
     const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
     if (lacking.length === 0 || listed.includes(null)) return null;
     const advice = 'Correct it. If that host is no longer a peer, start the change again.';
@@ -238,12 +241,12 @@ export const warnOfOutdatedPeerLists = (): Check =>
   predictable(
     check('left-to-do', 'Nothing is left to do by hand', (context) => {
       const { peerList = [] } = changeState.read(context.saved);
-      const open = acceptedAbsentPeers(context).filter(
+      const outdated = acceptedAbsentPeers(context).filter(
         (id) =>
           lookUpHost(context, id).facts !== null &&
           !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
       );
-      if (open.length === 0) return null;
-      return warn(msg`Correct PEERS on ${listHosts(open)} before weave starts there again.`);
+      if (outdated.length === 0) return null;
+      return warn(msg`Correct PEERS on ${listHosts(outdated)} before weave starts there again.`);
     }),
   );

@@ -73,12 +73,12 @@ export const sameNetworkSettings = (
 export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
   check('names-unique', 'Every peer has a name of its own', (context) => {
     const reports = answeringPeerReports(context, ids);
-    const sharing = (field: 'name' | 'nickname', among = reports): readonly HostReport[] => {
+    const peersWithSame = (field: 'name' | 'nickname', among = reports): readonly HostReport[] => {
       const values = among.map(({ report }) => report[field]);
-      const twice = values.find((value, index) => value !== '' && values.indexOf(value) < index);
-      return among.filter(({ report }) => report[field] === twice);
+      const duplicate = values.find((value, index) => value !== '' && values.indexOf(value) < index);
+      return among.filter(({ report }) => report[field] === duplicate);
     };
-    const clones = sharing('name');
+    const clones = peersWithSame('name');
     if (clones.length > 1) {
       const cloneIds = clones.map(({ id }) => id);
       const copy = leastLinkedPeer(context.view, cloneIds);
@@ -90,7 +90,7 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     if (refusing.length > 0)
       return msg`${hostsWithVerb(refusing, 'refuses', 'refuse')} a peer whose name is taken: some host is a clone. Fix it first.`;
     // Steps list the peers in different orders, and a warning stays accepted only while it says the same.
-    const [first, ...more] = sharing('nickname', answeringPeerReports(context, ids.toSorted()));
+    const [first, ...more] = peersWithSame('nickname', answeringPeerReports(context, ids.toSorted()));
     if (!first) return null;
     return warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`);
   });

@@ -22,19 +22,22 @@ export const dialsPortOfOthers = (id: HostAddress, others: readonly HostAddress[
       `same-port:${id}`,
       msg`${hostRef(id)} starts with the port of the others`,
       (facts, context) => {
-        const own = nextOptions(facts)('port') ?? '';
-        const ports = factsOfHosts(context, others).map((one) => runningOptions(one)('port'));
-        const dialled = (launchPeers(facts) ?? []).map((entry) => portSuffix(entry).slice(1) || own);
-        const isKnown =
-          [own, ...ports].every((port) => Number(port) > 0) && ports.length > 0 && dialled.length > 0;
-        if (!isKnown || dialled.some((port) => ports.includes(port))) return null;
-        const theirs = mostCommon(ports) ?? ports[0];
+        const hostPort = nextOptions(facts)('port') ?? '';
+        const otherPorts = factsOfHosts(context, others).map((other) => runningOptions(other)('port'));
+        const dialled = (launchPeers(facts) ?? []).map((entry) => portSuffix(entry).slice(1) || hostPort);
+        const arePortsKnown =
+          [hostPort, ...otherPorts].every((port) => Number(port) > 0) &&
+          otherPorts.length > 0 &&
+          dialled.length > 0;
+        if (!arePortsKnown || dialled.some((port) => otherPorts.includes(port))) return null;
+        const clusterPort = mostCommon(otherPorts) ?? otherPorts[0];
         const advice = msg`Correct WEAVE_PORT or --port there first. If all files are right, run ${consoleCommand('restart', '--together')}.`;
-        return msg`Weave on ${hostRef(id)} would dial port ${dialled[0] ?? own}, but the other peers run with ${theirs}. ${advice}`;
+        return msg`Weave on ${hostRef(id)} would dial port ${dialled[0] ?? hostPort}, but the other peers run with ${clusterPort}. ${advice}`;
       },
     ),
   );
 
+/** Returns the peer names in `--ipalloc-init seed=`, among which weave divides the IP range without a vote. */
 const seedOf = (facts: HostFacts): string | undefined =>
   /^seed=(.+)/.exec(launchOption(facts, 'ipalloc-init') ?? '')?.[1]?.toLowerCase();
 
@@ -46,7 +49,7 @@ export const takesDataOfOthers = (id: HostAddress, others: readonly HostAddress[
   predictable(
     hostCheck(id, `same-seed:${id}`, msg`${hostRef(id)} has no seed of its own`, (facts, context) => {
       const seed = seedOf(facts);
-      if (!seed || factsOfHosts(context, others).some((one) => seedOf(one) === seed)) return null;
+      if (!seed || factsOfHosts(context, others).some((other) => seedOf(other) === seed)) return null;
       const advice = 'Take that option out of its files first.';
       return msg`${hostRef(id)} has another --ipalloc-init seed= than ${listHosts(others)}, so it would start as a cluster of its own. ${advice}`;
     }),

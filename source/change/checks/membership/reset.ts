@@ -91,13 +91,13 @@ const groupAgreeingPeers = (
  */
 export const othersAgreeOnRing = (stale: ResetTarget): Check => {
   const { id, others } = stale;
-  const same = sameRing(others, { byTokens: true });
-  return mandatoryCheck('others-agree', same.title, (context) => {
-    const result = same.run(context);
-    const [most = [], ...rest] = groupAgreeingPeers(context, others);
-    if (result.level !== 'block' || rest.length === 0) return result;
-    if (most.length < majorityOf(countResetPeers(context, stale).all)) return result;
-    return msg`${result.because} If ${listHosts(rest.flat())} is stale, too: stop weave there, and reset it after ${hostRef(id)}.`;
+  const ringCheck = sameRing(others, { byTokens: true });
+  return mandatoryCheck('others-agree', ringCheck.title, (context) => {
+    const result = ringCheck.run(context);
+    const [largestGroup = [], ...otherGroups] = groupAgreeingPeers(context, others);
+    if (result.level !== 'block' || otherGroups.length === 0) return result;
+    if (largestGroup.length < majorityOf(countResetPeers(context, stale).all)) return result;
+    return msg`${result.because} If ${listHosts(otherGroups.flat())} is stale, too: stop weave there, and reset it after ${hostRef(id)}.`;
   });
 };
 
@@ -114,23 +114,25 @@ export const othersConnected = ({ others }: ResetTarget): Check => ({
 const differsPermanently = (
   context: CheckContext,
   { id, others }: ResetTarget,
-  own: HostReport,
-  theirs: HostReport,
+  target: HostReport,
+  reference: HostReport,
 ): boolean => {
-  const refuses = (one: HostReport, other: HostReport) =>
-    one.report.connections.some(
+  const refuses = (refuser: HostReport, other: HostReport) =>
+    refuser.report.connections.some(
       ({ fault, peer, address }) =>
         (fault === 'seeded-apart' || fault === 'ring-conflict') &&
         (peer === null ? isAddressOfHost(context, address, other.id) : peer.name === other.report.name),
     );
-  return (
-    hasStaleRing(own.report, theirs.report) ||
-    answeringPeerReports(context, others).some((other) => refuses(own, other) || refuses(other, own)) ||
-    others.some((on) => tombstonedNames(context, on, id).includes(own.report.name)) ||
-    hasStaleData(context.view, id) ||
-    context.view.conflicts.some((conflict) => isProvenConflict(conflict) && conflict.peers.includes(id)) ||
-    context.view.faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id)
+  if (hasStaleRing(target.report, reference.report)) return true;
+  const isLinkRefused = answeringPeerReports(context, others).some(
+    (other) => refuses(target, other) || refuses(other, target),
   );
+  if (isLinkRefused) return true;
+  const wasRemovedAsDead = others.some((on) => tombstonedNames(context, on, id).includes(target.report.name));
+  if (wasRemovedAsDead || hasStaleData(context.view, id)) return true;
+  const { conflicts, faults } = context.view;
+  if (conflicts.some((conflict) => isProvenConflict(conflict) && conflict.peers.includes(id))) return true;
+  return faults.some(({ fault, from }) => fault === 'ring-conflict' && from === id);
 };
 
 /**
@@ -140,19 +142,19 @@ const differsPermanently = (
 const issueFromOwnReport = (
   context: CheckContext,
   stale: ResetTarget,
-  own: HostReport,
-  theirs: HostReport,
+  target: HostReport,
+  reference: HostReport,
 ): CheckIssue => {
   const { id, member } = stale;
-  if (ringEntries(own.report).length === 0) {
+  if (ringEntries(target.report).length === 0) {
     if (!member) return null;
     return msg`${hostRef(id)} has no address data, so there is nothing to reset. See its links instead.`;
   }
-  if (groupByOwnership([own, theirs]).sides.length > 1) {
-    if (differsPermanently(context, stale, own, theirs)) return null;
-    return msg`${describeRingDisagreement(own, theirs)}. That may be temporary: check again in a minute.`;
+  if (groupByOwnership([target, reference]).sides.length > 1) {
+    if (differsPermanently(context, stale, target, reference)) return null;
+    return msg`${describeRingDisagreement(target, reference)}. That may be temporary: check again in a minute.`;
   }
-  if (member || countOwnedAddresses(theirs.report, own.report.name) > 0) {
+  if (member || countOwnedAddresses(reference.report, target.report.name) > 0) {
     const advice = msg`To remove it: ${consoleCommand('remove', hostRef(id))}.`;
     return wrongChange(msg`${hostRef(id)} agrees with the other peers, so its data is not stale. ${advice}`);
   }
@@ -170,8 +172,8 @@ const addressCountByOthers = (
 ): number | null => {
   const name = weavePeerName(context, id) ?? others.flatMap((on) => tombstonedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
-  const share = maxReportedAddressCount(context, id, others);
-  return share === 0 && findUnidentifiedOwners(context, others, id).length > 0 ? null : share;
+  const ownedCount = maxReportedAddressCount(context, id, others);
+  return ownedCount === 0 && findUnidentifiedOwners(context, others, id).length > 0 ? null : ownedCount;
 };
 
 /** Returns the issue that the host may be one of the unidentified owners of addresses. */
@@ -193,9 +195,10 @@ export const dataIsStale = (stale: ResetTarget): Check =>
     if (other === undefined) return inconclusive('No other peer answers.');
     const { report } = lookUpHost(context, id);
     if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
-    const share = addressCountByOthers(context, stale, other);
-    if (share === null) return possibleOwnerIssue(context, stale);
-    if (share > 0) return startFirst(context, id, msg`${hostRef(id)} is down and owns ${share} addresses.`);
+    const ownedCount = addressCountByOthers(context, stale, other);
+    if (ownedCount === null) return possibleOwnerIssue(context, stale);
+    if (ownedCount > 0)
+      return startFirst(context, id, msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`);
     return null;
   });
 
@@ -207,9 +210,9 @@ export const noAddressesOrphaned = (stale: ResetTarget): Check =>
   mandatoryCheck('orphans', 'No addresses get lost', (context) => {
     const [other] = answeringPeerReports(context, stale.others);
     if (other === undefined) return inconclusive('No other peer answers.');
-    const share = stale.member ? 0 : addressCountByOthers(context, stale, other);
-    if (share === 0) return null;
-    if (share === null) return possibleOwnerIssue(context, stale);
+    const ownedCount = stale.member ? 0 : addressCountByOthers(context, stale, other);
+    if (ownedCount === 0) return null;
+    if (ownedCount === null) return possibleOwnerIssue(context, stale);
     const advice = msg`Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
-    return msg`${hostRef(stale.id)} still owns ${share} addresses. ${advice}`;
+    return msg`${hostRef(stale.id)} still owns ${ownedCount} addresses. ${advice}`;
   });

@@ -15,12 +15,12 @@ import {
   mandatoryCheckOn,
   unreadResult,
 } from '../check.ts';
-import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
+import { checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { nameToRemove } from './dead-peer-name.ts';
 
 // Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back
-// unnoticed.
+// unnoticed. Messages call a tombstone a "mark", and a host's facts list them as `reclaimed`.
 
 /** Returns the tombstones that a host keeps, or null if they are unknown. */
 const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
@@ -79,10 +79,10 @@ export const tombstoneWritten = (on: HostAddress, run: string): Check =>
     if (name === undefined) return inconclusive('The peer name is not known.');
     if (name === null) return null;
     return checkTombstones(context, on, (marks) => {
-      const mine = marks.find((mark) => mark.name === name && mark.run === run);
-      if (mine === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
-      if (mine.executor === executor) return null;
-      const marked = mine.executor ? hostRef(mine.executor) : 'nobody';
+      const ofThisRun = marks.find((mark) => mark.name === name && mark.run === run);
+      if (ofThisRun === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
+      if (ofThisRun.executor === executor) return null;
+      const marked = ofThisRun.executor ? hostRef(ofThisRun.executor) : 'nobody';
       const planned = executor ? hostRef(executor) : 'another host';
       return msg`According to the mark on ${hostRef(on)}, ${marked} runs rmpeer. It must not run on ${planned}.`;
     });
@@ -115,15 +115,15 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
     const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
     const [first] = begun;
     if (first) {
-      const same = begun.filter(({ mark }) => mark.run === first.mark.run);
-      return msg`${listHosts(same.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
+      const ofSameRun = begun.filter(({ mark }) => mark.run === first.mark.run);
+      return msg`${listHosts(ofSameRun.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
     }
-    const open = answeringPeerReports(context, others).filter(
+    const unknown = answeringPeerReports(context, others).filter(
       (peer) => tombstonesOnHost(context, peer.id) === null,
     );
-    const level = open.some((one) => context.readings.has(one.id)) ? inconclusive : unreadResult;
-    if (open.length === 0) return null;
-    return level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(open)}.`);
+    const level = unknown.some((host) => context.readings.has(host.id)) ? inconclusive : unreadResult;
+    if (unknown.length === 0) return null;
+    return level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(unknown)}.`);
   });
 
 /**
@@ -134,11 +134,12 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
 export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   mandatoryCheckOn(others, 'earlier-ended', 'No earlier rmpeer can still run', (context) => {
     const { name, earlier } = findEarlierTombstones(context, id, others, run);
-    const open = earlier
-      .flatMap(({ mark }) => (mark.name === name ? (mark.executor ?? '') : []))
+    const pendingExecutors = earlier
+      .filter(({ mark }) => mark.name === name)
+      .map(({ mark }) => mark.executor ?? UNKNOWN_HOST)
       .filter((on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run));
-    if (open.length === 0) return null;
-    return msg`An earlier rmpeer may still run on ${listHosts([...new Set(open)])}. Mark the peer there first.`;
+    if (pendingExecutors.length === 0) return null;
+    return msg`An earlier rmpeer may still run on ${listHosts([...new Set(pendingExecutors)])}. Mark the peer there first.`;
   });
 
 /**

@@ -18,19 +18,21 @@ export type ClosedHost = {
 const NFT_TABLE = /^(ip|inet) (\w[\w.-]*)$/;
 
 /**
- * Returns the repair for a table of nftables. A reading doesn't tell the names of its input chains, so the
- * commands look them up.
+ * Returns the repair for a table of nftables, or none if its name doesn't match `NFT_TABLE`. The names of its
+ * input chains are not known here, so the commands look them up.
  */
-const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): Repair | [] => {
+const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): readonly Repair[] => {
   const [, family, table] = NFT_TABLE.exec(name) ?? [];
   if (family !== 'ip' && family !== 'inet') return [];
-  // The rule is in single quotes, which must end for the variable.
+  // The rule is in single quotes. These quotes interrupt them, so that the shell expands $chain.
   const { commands } = repair({ tool: 'nft', owner: null, family, table, entry: "'$chain'" });
   const chains = `nft list table ${name} | awk '$1 == "chain" { name = $2 } /hook input/ { print name }'`;
-  return {
-    commands: commands.map((command) => `for chain in $(${chains}); do ${command}; done`),
-    lasting: `To keep that over a reboot, add the rules to the file that defines the table ${name}.`,
-  };
+  return [
+    {
+      commands: commands.map((command) => `for chain in $(${chains}); do ${command}; done`),
+      lasting: `To keep that over a reboot, add the rules to the file that defines the table ${name}.`,
+    },
+  ];
 };
 
 /**
@@ -69,8 +71,8 @@ export const adviseToAdmit = (context: CheckContext, hosts: readonly ClosedHost[
     .filter(({ repairs }) => repairs.length > 0);
   return groupsBy(repairable, ({ repairs }) => JSON.stringify(repairs)).map((alike) => {
     const [{ repairs }] = alike;
-    const commands = [...new Set(repairs.flatMap((one) => one.commands))];
-    const lasting = [...new Set(repairs.map((one) => one.lasting))].join(' ');
+    const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
+    const lasting = [...new Set(repairs.map((repair) => repair.lasting))].join(' ');
     const names = allHostRefs(alike.map(({ id }) => id));
     return msg`Unless a firewall on the way is the cause, run on ${names}:${commandLines(commands)}${lasting}`;
   });

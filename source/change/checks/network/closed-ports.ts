@@ -24,15 +24,15 @@ const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostA
 });
 
 /**
- * Returns the protocols for which a peer takes no new connection, and how that is known. A real attempt
- * overrules a reading of rules.
+ * Returns the protocols for which a peer accepts no new connection, with the evidence: firewall `rules` that drop
+ * it, or a failed TCP `attempt`. A successful attempt overrules the rules for TCP.
  */
 const findClosedPorts = (context: CheckContext, members: readonly HostAddress[], id: HostAddress) => {
   const { view } = context;
   const prober = chooseProbers(view, members).get(id);
   const path = lookUpHost(context, id).facts?.path;
-  const reach =
-    (prober && lookUpHost(context, prober).facts?.reaches.get(listEntryFor(view, id))) ?? 'unknown';
+  const proberFacts = prober ? lookUpHost(context, prober).facts : null;
+  const reach = proberFacts?.reaches.get(listEntryFor(view, id)) ?? 'unknown';
   const rules = path?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];
   const hasFailed = reach !== 'open' && reach !== 'unknown';
   const protocols = new Set<string>(rules.map(({ protocol }) => protocol));
@@ -112,6 +112,6 @@ export const warnOfClosedPorts = (ids: readonly HostAddress[], members: readonly
       if (members.length < 2) return null;
       const all = members.map((id) => findClosedPorts(context, members, id));
       const closed = all.filter(({ id, protocols }) => ids.includes(id) && protocols.size > 0);
-      return mergeIssues(closed.map((one) => toWarning(context, one, all)));
+      return mergeIssues(closed.map((ports) => toWarning(context, ports, all)));
     },
   );

@@ -44,8 +44,8 @@ export const unclearAddressIssue = (
 
 /** Returns what speaks against the address that a person has given for a new host, or null. */
 export const givenAddressIssue = (context: CheckContext, id: HostAddress, ip: string): CheckIssue => {
-  const own = ownAddressesOf(context.view, id);
-  if (own === undefined || own.some((one) => one.ip === ip)) return null;
+  const hostAddresses = ownAddressesOf(context.view, id);
+  if (hostAddresses === undefined || hostAddresses.some((address) => address.ip === ip)) return null;
   if (findPeerNetwork(context.view).listed.includes(ip))
     return block(
       msg`${ip} is the address of a peer. ${hostRef(id)} has ${listOwnAddresses(context, id)}. Correct --address.`,

@@ -4,21 +4,21 @@ import { connectionLimit, runningConnectionLimit } from '../../../host/startup/c
 import { nextOptions } from '../../../host/startup/launch-obstacles.ts';
 import { fatalObstacle, nextVersion } from '../../../host/startup/start-obstacles.ts';
 import { type Check, check, mergeIssues } from '../check.ts';
-import { lookUpHost } from '../host-lookup.ts';
+import { lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { type CopySourceLookup, obstaclesToIssues } from '../service/start.ts';
 
 /**
  * Checks that weave's connection limit lets the `members` and the new `hosts`, which get the files of
- * `template`, all link.
+ * `copySource`, all link.
  */
 export const connectionLimitAllows = (
   hosts: readonly HostAddress[],
   members: readonly HostAddress[],
-  template: CopySourceLookup,
+  copySource: CopySourceLookup,
 ): Check =>
   check('conn-limit', "Weave's connection limit allows all links", (context) => {
     const needed = members.length + hosts.length - 1;
-    const source = template(context) ?? hosts[0] ?? '';
+    const source = copySource(context) ?? hosts[0] ?? UNKNOWN_HOST;
     const limitOf = (id: HostAddress): number => {
       const host = lookUpHost(context, id);
       const running = runningConnectionLimit(host) ?? Number.POSITIVE_INFINITY;

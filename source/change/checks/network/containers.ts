@@ -144,7 +144,7 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
     ids,
     () => ids,
     (containers, { loss, names }) => {
-      const proxied = containers.flatMap(({ name, method }) => (method === 'proxy' ? name : []));
+      const proxied = containers.filter(({ method }) => method === 'proxy').map(({ name }) => name);
       const proxyNote =
         proxied.length > 0
           ? ` What weave's proxy has started can't be restarted afterwards, and must be recreated: ${listSome(proxied)}.`

@@ -38,13 +38,14 @@ import { areIndirect } from './partial-mesh.ts';
 /** Says why these peers don't see each other. The network is blamed only if weave gives no reason of its own. */
 const partitionAdvice = (reports: readonly HostReport[], view: ClusterView): Message => {
   const anyHas = (fault: ConnectionFault) => reports.some(({ report }) => hasFault(report, fault));
-  if (anyHas('password') || new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1)
+  const isEncryptionMixed = new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
+  if (anyHas('password') || isEncryptionMixed)
     return 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.';
   if (view.returned.some(({ isStale }) => isStale) || anyHas('seeded-apart') || anyHas('ring-conflict'))
     return 'They disagree on who owns which addresses.';
   const refusals: readonly ConnectionFault[] = [...OWN_FAULTS, 'range-mismatch', 'version', 'clock'];
-  const own = view.faults.find(({ fault, to }) => to !== null && refusals.includes(fault));
-  if (own) return msg`Weave on ${hostRef(own.from)} says: “${clean(own.info, 120)}”.`;
+  const refusal = view.faults.find(({ fault, to }) => to !== null && refusals.includes(fault));
+  if (refusal) return msg`Weave on ${hostRef(refusal.from)} says: “${clean(refusal.info, 120)}”.`;
   return 'Fix the network between them.';
 };
 
@@ -79,9 +80,9 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
     }),
   );
 
-/** Checks that no other peer sees the host any more. `as` is the id of the check. */
-export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], as = 'gone'): Check =>
-  check(as, msg`No other peer sees ${hostRef(id)}`, (context) =>
+/** Checks that no other peer sees the host any more. */
+export const goneFromMesh = (id: HostAddress, others: readonly HostAddress[], checkId = 'gone'): Check =>
+  check(checkId, msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAllReports(context, others, (reports) => {
       const name = removedPeerName(context, id);
       const isLinkedByAddress = ({ report }: HostReport) =>
@@ -103,10 +104,12 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
   const title = msg`${hostRef(id)} and the other peers are linked both ways`;
   return peerCheck(block)(id, 'joined', title, (report, context) =>
     checkAllReports(context, others, (reports) => {
-      const open = reports.filter(
+      const unlinked = reports.filter(
         (other) => !areLinked(report, other.report) && !areIndirect(context, id, other.id),
       );
-      return open.length === 0 ? null : msg`${hostRef(id)} is not linked with ${listHosts(open)} yet.`;
+      return unlinked.length === 0
+        ? null
+        : msg`${hostRef(id)} is not linked with ${listHosts(unlinked)} yet.`;
     }),
   );
 };
@@ -153,9 +156,9 @@ export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddre
 export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check => {
   const title = msg`${hostRef(on)} connects to ${listHosts(addresses)}`;
   return peerCheck(inconclusive)(on, `target:${on}`, title, ({ targets }) => {
-    const open = addresses.filter((address) => !targets.includes(address));
-    if (open.length === 0) return null;
-    return msg`${hostRef(on)} doesn't connect to ${listHosts(open)} by itself yet.`;
+    const missing = addresses.filter((address) => !targets.includes(address));
+    if (missing.length === 0) return null;
+    return msg`${hostRef(on)} doesn't connect to ${listHosts(missing)} by itself yet.`;
   });
 };
 
@@ -169,12 +172,12 @@ export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: read
     const left = report.targets.filter((target) => itsTargets.includes(target));
     if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
     const name = removedPeerName(context, id);
-    const row = report.connections.find(
+    const connection = report.connections.find(
       ({ outbound, address, peer }) =>
         peer?.name === name ||
         (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
     );
-    if (row === undefined) return null;
-    return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${row.state}).`;
+    if (connection === undefined) return null;
+    return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${connection.state}).`;
   });
 };

@@ -19,6 +19,7 @@ import { attachedContainers } from './containers.ts';
  */
 const containerState = defineState({ list: listField('attached'), count: numberField('attached-count') });
 
+/** The `count` that is saved if Docker didn't list the containers. */
 const UNKNOWN_COUNT = -1;
 
 type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
@@ -69,11 +70,11 @@ const findLoss = (
 ): LostContainer | null => {
   const { id, name, method } = before;
   const lost = (state: string, ...commands: readonly string[]) => ({ ...before, state, commands });
-  const same = now.attached.find((container) => container.id === id || container.name === name);
-  if (same?.brokenLink) return lost('is cut off from the bridge', ...relinkCommands(same));
-  if (same && same.addresses.length > 0) return null;
+  const current = now.attached.find((container) => container.id === id || container.name === name);
+  if (current?.brokenLink) return lost('is cut off from the bridge', ...relinkCommands(current));
+  if (current && current.addresses.length > 0) return null;
 
-  const isRunning = same !== undefined || now.otherIds.includes(id);
+  const isRunning = current !== undefined || now.otherIds.includes(id);
   if (!isRunning && !now.stoppedIds.includes(id)) return lost('no longer exists');
   const state = isRunning ? 'runs without weave' : 'is not running';
   const start = `docker start ${name}`;
@@ -149,9 +150,9 @@ export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: 
         if (doubt !== undefined) return warn(doubt);
         const lost = lostContainers(context, id, wasReset) ?? [];
         if (lost.length === 0) return null;
-        const some = lost.slice(0, DESCRIBED);
-        const states = some.map(({ name, state }) => `${name} ${state}.`);
-        const commands = some.flatMap((one) => one.commands);
+        const described = lost.slice(0, DESCRIBED);
+        const states = described.map(({ name, state }) => `${name} ${state}.`);
+        const commands = described.flatMap((container) => container.commands);
         const otherNames = lost.slice(DESCRIBED).map(({ name }) => name);
         const rest =
           otherNames.length > 0

@@ -59,8 +59,8 @@ export const peerEntriesResolve = (
   withReads(
     entryReads([...members, ...hosts], peerEntries),
     check('resolves', 'Every entry of PEERS resolves', (context) => {
-      const doubt = entryIssues(context, hosts, peerEntries);
-      if (doubt !== null && isBlocking(doubt)) return doubt;
+      const entryIssue = entryIssues(context, hosts, peerEntries);
+      if (entryIssue !== null && isBlocking(entryIssue)) return entryIssue;
       const all = [...members, ...hosts];
       const entriesNeededBy = (on: HostAddress) =>
         (hosts.includes(on) ? all : hosts).map((host) => peerEntries.chosen(context, host));
@@ -71,7 +71,7 @@ export const peerEntriesResolve = (
 
       const asked = readableHosts(context, all);
       const issues: CheckIssue[] = [
-        doubt,
+        entryIssue,
         ...obstaclesToIssues(asked.map((on) => [on, nameObstacle(failedOn(on))])),
       ];
       for (const [entries, group] of Map.groupBy(asked, (on) => listNames(unknownOn(on)))) {
@@ -176,17 +176,17 @@ export const portsOpen = (
     entryReads([...members, ...hosts], peerEntries),
     check('ports', "Weave's port is open between all hosts", (context) => {
       // Without the right address, advice about ports would mislead.
-      const doubt = entryIssues(context, hosts, peerEntries);
-      if (doubt !== null && isBlocking(doubt)) return doubt;
-      const fresh = readableHosts(context, hosts);
-      const old = readableHosts(context, members);
+      const entryIssue = entryIssues(context, hosts, peerEntries);
+      if (entryIssue !== null && isBlocking(entryIssue)) return entryIssue;
+      const newHosts = readableHosts(context, hosts);
+      const oldHosts = readableHosts(context, members);
       const newPort = portAfterCopy(context.view, hosts, members);
-      const failed = [...old, ...fresh].flatMap((to) => {
-        const isNew = fresh.includes(to);
+      const failed = [...oldHosts, ...newHosts].flatMap((to) => {
+        const isNew = newHosts.includes(to);
         const port = isNew ? newPort : findWeavePort(context.view, to);
         const expectedOfMember = lookUpHost(context, to).report === null ? ['open', 'refused'] : ['open'];
         const expected = isNew ? ['refused'] : expectedOfMember;
-        const sources = isNew ? [...old, ...fresh] : fresh;
+        const sources = isNew ? [...oldHosts, ...newHosts] : newHosts;
         const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
       });

@@ -3,7 +3,10 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
-/** Returns what decides on a host whether packets get through, in a form to compare. Null if some of it is not known. */
+/**
+ * Returns what decides on a host whether packets get through, in a form to compare. Null if some of it is not
+ * known.
+ */
 const pathFingerprint = (context: CheckContext, id: HostAddress): string | null => {
   const { report, facts } = lookUpHost(context, id);
   if (report === null || facts?.path?.rulesDigest === undefined || !facts.path.bridge.known) return null;
@@ -24,7 +27,10 @@ const pathFingerprint = (context: CheckContext, id: HostAddress): string | null 
   ]);
 };
 
-/** Whether these hosts are known to have the same links, firewall rules and bridge `now` as at the time of a traffic test. */
+/**
+ * Whether these hosts are known to have the same links, firewall rules and bridge `now` as at the time of a
+ * traffic test.
+ */
 export const isPathAsTested = (
   tested: CheckContext,
   now: CheckContext,

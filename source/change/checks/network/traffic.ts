@@ -35,7 +35,7 @@ import {
 
 /**
  * The faults that the traffic had before the change, each as `HOST PARTNER RESULT`. The partner `*` means all
- * other hosts, and the results `dns` and `unknown` are about the host itself.
+ * other hosts. The result `none` means that no packet arrived; `dns` and `unknown` are about the host itself.
  */
 const baselineState = defineState({ faults: listField('traffic') });
 
@@ -115,12 +115,15 @@ export const describeTrafficFaults = (
   test: TrafficTest,
   { view }: Pick<CheckContext, 'view'>,
 ): readonly TrafficFault[] => {
-  const pathOf = (id: HostAddress) => trafficPaths(view).find((one) => one.id === id);
+  const pathOf = (id: HostAddress) => trafficPaths(view).find((candidate) => candidate.id === id);
   const ofHosts = test.hosts.filter(isCutOff).map(({ id, faults }) => {
     const path = pathOf(id);
-    const cause =
-      path &&
-      (faults.includes('bridge') ? diagnoseBridge(path) : diagnoseFirewall({ ...view, traffic: test }, path));
+    const diagnose = () => {
+      if (!path) return undefined;
+      if (faults.includes('bridge')) return diagnoseBridge(path);
+      return diagnoseFirewall({ ...view, traffic: test }, path);
+    };
+    const cause = diagnose();
     const title = cutOffTitle([id]);
     const text = cause ? msg`${title}. ${cause.because}` : msg`${title}.`;
     return { on: id, text, commands: cause?.commands };
@@ -133,7 +136,7 @@ export const describeTrafficFaults = (
     });
   const others = [
     ...failedPaths(test).map(failureTitle),
-    ...test.hosts.flatMap(({ id, dns }) => (isDnsFailure(dns) ? dnsFailureTitle([id]) : [])),
+    ...test.hosts.filter(({ dns }) => isDnsFailure(dns)).map(({ id }) => dnsFailureTitle([id])),
     ...ofContainers,
   ];
   const text = msg`${joinMessages(others.slice(0, 4), '. ')}. For the cause, run: ${consoleCommand('traffic')}`;

@@ -9,7 +9,7 @@ import { type Check, type CheckContext, check, mergeIssues, pass, warn } from '.
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import type { PeerEntries } from './network.ts';
 
-/** The links that had fallen back before the change, each as its two hosts. */
+/** The links that had fallen back from fast datapath to the slower sleeve before the change, as host pairs. */
 const transportState = defineState({ fallbacks: listField('fallbacks') });
 
 const pairOf = ({ from, to }: LinkEnd): string => [from, to].sort().join(' ');

@@ -60,11 +60,12 @@ export const warnOfPullOnly = (
   images: ImageSet,
   peers: readonly HostConfig[],
 ): Check =>
-  upgradeObstacleCheck('image-source', 'Another host has the images', [id], (own) => {
-    const missing = findMissingImages(own, own, images.names(own));
-    if (findImageHolder(context, peers, own, missing)) return null;
+  upgradeObstacleCheck('image-source', 'Another host has the images', [id], (upgradeFacts) => {
+    const missing = findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts));
+    if (findImageHolder(context, peers, upgradeFacts, missing)) return null;
     return possibleObstacle(
-      (on) => msg`No other host has ${missing.join(', ')} for ${own.architecture}, so ${on} must pull them.`,
+      (on) =>
+        msg`No other host has ${missing.join(', ')} for ${upgradeFacts.architecture}, so ${on} must pull them.`,
       'If it reaches no registry, bring them there with docker load.',
     );
   });

@@ -112,8 +112,8 @@ export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check => {
   const title = msg`Weave runs on ${hostRef(id)}${atBoot ? ' and starts at boot' : ''}`;
   return unitAndContainerCheck(id, 'unit-runs', title, (state, context) => {
     const { active, container, enabled } = state;
-    const isWell = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
-    if (isWell && container === 'running' && (!atBoot || startsAtBoot(enabled))) return null;
+    const isUnitHealthy = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
+    if (isUnitHealthy && container === 'running' && (!atBoot || startsAtBoot(enabled))) return null;
     return msg`On ${hostRef(id)} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
   });
 };
@@ -145,7 +145,8 @@ export const managedBySystemd = (id: HostAddress): Check => {
   const title = msg`The unit runs weave on ${hostRef(id)}`;
   return unitAndContainerCheck(id, 'under-unit', title, ({ active, container }, context) => {
     if (isWeaveStopped(context, id) || active === 'active') return null;
-    if (container !== 'running' || (active !== 'inactive' && active !== 'failed'))
+    const isUnitDown = active === 'inactive' || active === 'failed';
+    if (container !== 'running' || !isUnitDown)
       return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
     // Without a unit, another check says what to do.
     const isFine =
@@ -165,7 +166,8 @@ export const managedBySystemd = (id: HostAddress): Check => {
 export const enabledAtBoot = (id: HostAddress, { enabling = false } = {}): Check => {
   const title = msg`Weave starts at boot on ${hostRef(id)}`;
   return unitCheck(id, enabling ? 'unit-enabled' : `enabled:${id}`, title, (unit) => {
-    if (startsAtBoot(unit.enabled) || (!enabling && unit.load !== 'loaded')) return null;
+    if (startsAtBoot(unit.enabled)) return null;
+    if (!enabling && unit.load !== 'loaded') return null;
     const level = enabling ? block : warn;
     return level(
       msg`Weave doesn't start at boot on ${hostRef(id)}: its unit is ${unit.enabled || 'not enabled'}.`,
@@ -243,13 +245,11 @@ export const hasRebooted = (id: HostAddress): Check =>
  * abruptly. It passes if the host can't be read or has rebooted already.
  */
 export const stoppedBeforeReboot = (id: HostAddress): Check =>
-  checkOn([id], 'down', msg`Weave is stopped on ${hostRef(id)}`, (context) =>
-    lookUpHost(context, id).facts === null ||
-    isWeaveStopped(context, id) ||
-    hasRebooted(id).run(context).level === 'pass'
-      ? null
-      : warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`),
-  );
+  checkOn([id], 'down', msg`Weave is stopped on ${hostRef(id)}`, (context) => {
+    if (lookUpHost(context, id).facts === null || isWeaveStopped(context, id)) return null;
+    if (hasRebooted(id).run(context).level === 'pass') return null;
+    return warn(msg`Weave still runs on ${hostRef(id)}: a reboot would cut its links at once.`);
+  });
 
 /**
  * Returns a check that warns if the installed weave script has another version than the running weave, so
@@ -261,10 +261,10 @@ export const restartsWithSameVersion = (id: HostAddress): Check =>
     const { report, facts } = lookUpHost(context, id);
     const installed = facts?.scriptVersion;
     if (!report || !facts || !installed?.known || report.version === installed.value) return null;
-    const isRenamed =
+    const changesImageOwner =
       isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
       !launchVariable(facts, 'DOCKERHUB_USER');
-    if (isRenamed) {
+    if (changesImageOwner) {
       const advice = msg`Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`;
       return msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. ${advice}`;
     }

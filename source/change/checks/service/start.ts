@@ -47,17 +47,17 @@ import {
   factsOfHosts,
   lookUpHost,
   readableHosts,
+  UNKNOWN_HOST,
   unreadableHostIssue,
 } from '../host-lookup.ts';
 import { endsAfterLaunch } from './service.ts';
 
+// Checks that predict whether weave will start on a host. An `Obstacle` is a reason why it would not, with a remedy.
+
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
 export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 
-/**
- * Turns the start obstacles of hosts into issues, one for hosts with the same obstacle. Fatal ones block,
- * others warn.
- */
+/** Turns each host's obstacle into an issue, shared by hosts with the same one. Fatal ones block, others warn. */
 export const obstaclesToIssues = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly CheckIssue[] =>
@@ -70,50 +70,56 @@ export const obstaclesToIssues = (
 type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => Message | null;
 
 /**
- * Runs `obstacle` on each host to find what would keep weave from starting, and returns one merged issue, or null. A
+ * Runs `findObstacle` on each host for what would keep weave from starting, and returns one merged issue, or null. A
  * host that was not read, or for which `describeMissing` returns a sentence, gives an unknown result.
  */
 export const checkObstacles = (
   hosts: readonly CheckedHost[],
-  obstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
+  findObstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
   describeMissing?: DescribeMissingFact,
-): CheckIssue =>
-  mergeIssues([
-    ...obstaclesToIssues(hosts.map((host) => [host.id, host.facts && obstacle(host.facts, host)])),
-    ...hosts.map((host) => {
-      if (host.facts === null) return unreadableHostIssue(host);
-      const open = describeMissing?.(host.facts, host.id);
-      return open ? inconclusive(open) : null;
-    }),
-  ]);
+): CheckIssue => {
+  const obstacleIssues = obstaclesToIssues(
+    hosts.map((host) => [host.id, host.facts === null ? null : findObstacle(host.facts, host)]),
+  );
+  const unknownIssues = hosts.map((host) => {
+    if (host.facts === null) return unreadableHostIssue(host);
+    const missingFact = describeMissing?.(host.facts, host.id);
+    return missingFact ? inconclusive(missingFact) : null;
+  });
+  return mergeIssues([...obstacleIssues, ...unknownIssues]);
+};
 
 /**
- * Returns a function that creates a check for one kind of start obstacle. Given a `template`, the check judges each
- * host as if it had the files of that source.
+ * Defines the check for one kind of obstacle, as a function of the hosts to check. Given a `copySource`, the check
+ * judges each host as if it already had that host's files.
  */
 const obstacleCheck =
   (
     id: string,
     title: string,
-    obstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
+    findObstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
     describeMissing?: DescribeMissingFact,
   ) =>
-  (ids: readonly HostAddress[], template?: CopySourceLookup): Check =>
+  (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
     checkOn(readsOn(ids, 'starts'), id, title, (context) => {
+      // Of several hosts, the unreadable ones are left to `hostsReachable`.
       const asked = ids.length === 1 ? ids : readableHosts(context, ids);
       const hosts = asked.map((host) => lookUpHost(context, host));
-      const source = lookUpHost(context, template?.(context) ?? '').facts;
-      return checkObstacles(
-        hosts,
-        (own) => obstacle(source ? withCopiedFiles(own, source) : own, context, source ?? undefined),
-        describeMissing,
-      );
+      const sourceId = copySource?.(context);
+      const source = sourceId ? lookUpHost(context, sourceId).facts : null;
+      const obstacleOn = (facts: HostFacts) => {
+        if (source === null) return findObstacle(facts, context);
+        return findObstacle(withCopiedFiles(facts, source), context, source);
+      };
+      return checkObstacles(hosts, obstacleOn, describeMissing);
     });
 
+/** The id and title that the checks of an existing and of a copied environment file share. */
 const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file'] as const;
 
 /** The id and title of the iptables check, which first starts and upgrades share. */
 export const IPTABLES_CHECK = ['iptables', 'Weave will use the iptables of its host'] as const;
+/** The id and title that the checks of Docker before a start and before a sync share. */
 const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
 
 const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
@@ -148,10 +154,12 @@ const ownPeerListResolves = obstacleCheck(
   ({ file }) => nameObstacle(file.unresolved),
   (facts, id) => {
     const { resolved, unresolved } = facts.file;
-    const open = (launchPeers(facts) ?? []).filter(
-      (one) => !isIp(one) && !resolved[one] && !unresolved.includes(one),
+    const untested = (launchPeers(facts) ?? []).filter(
+      (entry) => !isIp(entry) && !resolved[entry] && !unresolved.includes(entry),
     );
-    return open.length === 0 ? null : msg`Whether ${hostRef(id)} resolves ${listNames(open)} is not known.`;
+    return untested.length === 0
+      ? null
+      : msg`Whether ${hostRef(id)} resolves ${listNames(untested)} is not known.`;
   },
 );
 
@@ -161,7 +169,10 @@ export const dockerCompatible = (id: HostAddress): Check => ({
   reads: readsOn([id]),
 });
 
-/** Checks that nothing blocks a start of any weave version. `routeCheck` decides how much a doubtful route weighs. */
+/**
+ * Returns the checks that apply to any weave version. The caller passes `routeCheck`, because its warnings block
+ * only in the pre-check.
+ */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
   hasDiskSpace(ids),
   predictable(portsFree(ids)),
@@ -203,21 +214,22 @@ export const willStartAnyVersion = (ids: readonly HostAddress[]): readonly Check
  * settled them.
  */
 export const willStillStart = (id: HostAddress): readonly Check[] =>
-  [...installedVersionStarts([id]), ...hostAllowsStart([id], noRouteOverlaps([id]))].map((one) =>
-    warningsAs('pass', one),
+  [...installedVersionStarts([id]), ...hostAllowsStart([id], noRouteOverlaps([id]))].map((startCheck) =>
+    warningsAs('pass', startCheck),
   );
 
 /**
  * Checks that systemd on each target will read all of the copied environment file. A flaw is reported for the source
  * host, where it must be corrected.
  */
-export const systemdReadsCopiedFile = (ids: readonly HostAddress[], template: CopySourceLookup): Check =>
+export const systemdReadsCopiedFile = (ids: readonly HostAddress[], copySource: CopySourceLookup): Check =>
   checkOn(readsOn(ids, 'starts'), ...FILE_READ_CHECK, (context) => {
-    const { id, facts: source } = lookUpHost(context, template(context) ?? '');
-    const obstacles = factsOfHosts(context, ids).flatMap(
-      (facts) => (source && fileObstacle(withCopiedFiles(facts, source))) ?? [],
-    );
-    return mergeIssues(obstaclesToIssues([[id, obstacles[0] ?? null]]));
+    const { id, facts: source } = lookUpHost(context, copySource(context) ?? UNKNOWN_HOST);
+    if (source === null) return null;
+    const obstacles = factsOfHosts(context, ids).map((facts) => fileObstacle(withCopiedFiles(facts, source)));
+    const firstObstacle = obstacles.find((obstacle) => obstacle !== null);
+    if (!firstObstacle) return null;
+    return mergeIssues(obstaclesToIssues([[id, firstObstacle]]));
   });
 
 /** Checks that each host's Docker accepts the API version in the files that a sync copies. It skips unread hosts. */
@@ -226,9 +238,10 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
     const source = lookUpHost(context, from).facts;
     const found = ids.map((id) => {
       const { facts } = lookUpHost(context, id);
-      const obstacle = facts && source && copiedApiObstacle(facts, source);
-      const because = (on: Message) => msg`After the sync: ${obstacle?.because(on)}`;
-      return [id, obstacle && { ...obstacle, because }] as const;
+      const obstacle = facts && source ? copiedApiObstacle(facts, source) : null;
+      if (obstacle === null) return [id, null] as const;
+      const because = (on: Message) => msg`After the sync: ${obstacle.because(on)}`;
+      return [id, { ...obstacle, because }] as const;
     });
     return mergeIssues(obstaclesToIssues(found));
   });
@@ -236,27 +249,28 @@ export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): 
 /** Checks that weave will start on new hosts with the copied files. Script and images have steps of their own. */
 export const willStartWithCopy = (
   ids: readonly HostAddress[],
-  template: CopySourceLookup,
+  copySource: CopySourceLookup,
 ): readonly Check[] => [
-  dockerFitsWeave(ids, template),
-  usesHostIptables(ids, template),
-  portsFree(ids, template),
+  dockerFitsWeave(ids, copySource),
+  usesHostIptables(ids, copySource),
+  portsFree(ids, copySource),
   hasDiskSpace(ids),
-  warningsAs('block', noRouteOverlaps(ids, template)),
-  systemdReadsCopiedFile(ids, template),
+  warningsAs('block', noRouteOverlaps(ids, copySource)),
+  systemdReadsCopiedFile(ids, copySource),
 ];
 
 /**
- * Returns the hosts' notices about Docker updates as saved state. Each sentence is stored once, followed by its hosts,
- * because the lock record has little room.
+ * Returns the hosts' notices about Docker updates as saved state. The lock record has little room, so each notice
+ * is stored once, as `update:N` = `[notice, ...hosts]`.
  */
 const captureDockerUpdates = (context: CheckContext, ids: readonly HostAddress[]): SavedState => {
-  const hosts = Map.groupBy(ids, (id) => {
+  const hostsByNotice = Map.groupBy(ids, (id) => {
     const { facts } = lookUpHost(context, id);
-    return facts && render(describeDockerUpdate(facts) ?? '', { clusterOptions: context.view.naming });
+    if (facts === null) return null;
+    return render(describeDockerUpdate(facts) ?? '', { clusterOptions: context.view.naming });
   });
   const saved: Record<string, readonly string[]> = {};
-  for (const [index, [notice, group]] of [...hosts].entries()) {
+  for (const [index, [notice, group]] of [...hostsByNotice].entries()) {
     if (notice) saved[`update:${index}`] = [notice, ...group];
   }
   return saved;
@@ -284,9 +298,8 @@ export const captureVersions = (context: CheckContext, ids: readonly HostAddress
 };
 
 /**
- * Returns a function that says why weave failed to start on the host `id`. That function returns null if the unit has
- * not failed, or the host was not read since `since`. A unit that is down after `systemctl start` is not worth waiting
- * for, nor is a weave with another IP range.
+ * Returns the `failFastReason` of a step that starts weave on `id`. It ends the wait, which began at `since`, if
+ * the unit is down again or weave runs with another IP range. It returns null while the start may still succeed.
  */
 export const startFailureReason =
   (id: HostAddress) =>
@@ -295,8 +308,10 @@ export const startFailureReason =
     const wrongRange = wrongRangeReason(context, id, since);
     if (wrongRange !== null) return wrongRange;
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
-    if (unit === null || (context.readings.get(id)?.at ?? 0) < since) return null;
-    if (['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart')
+    const isReadingOld = (context.readings.get(id)?.at ?? 0) < since;
+    if (unit === null || isReadingOld) return null;
+    const isUnitDown = ['failed', 'inactive'].includes(unit.active) || unit.sub === 'auto-restart';
+    if (isUnitDown)
       return msg`Weave did not start on ${hostRef(id)}. ${describeUnitFailure(unit, facts?.lastLine ?? null)}`;
     return null;
   };

@@ -26,11 +26,11 @@ import { describeMove } from '../membership/absent-peer.ts';
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
     const { missingInConfig, elsewhere } = context.view;
-    const unknown = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
+    const notInConfig = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
     return mergeIssues([
-      unknown.length === 0
+      notInConfig.length === 0
         ? null
-        : msg`${hostsWithVerb(unknown, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
+        : msg`${hostsWithVerb(notInConfig, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
       ...ids.map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return checkHostFacts(context, id, () => null);
@@ -101,9 +101,9 @@ export const wasStartedSince = (context: CheckContext, step: string, id: HostAdd
 /** Checks that weave was started on all these hosts since `captureStarts`. */
 export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'restarted', 'Weave was restarted on every host', (context) => {
-    const old = hostsWhere(context, ids, (_, id) => !wasStartedSince(context, step, id));
+    const notRestarted = hostsWhere(context, ids, (_, id) => !wasStartedSince(context, step, id));
     return mergeIssues([
-      old.length === 0 ? null : msg`Weave was not restarted on ${listHosts(old)} yet.`,
+      notRestarted.length === 0 ? null : msg`Weave was not restarted on ${listHosts(notRestarted)} yet.`,
       ...ids.map((id) => checkHostFacts(context, id, () => null)),
     ]);
   });

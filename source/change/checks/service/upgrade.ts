@@ -58,59 +58,62 @@ export const targetReleaseOnHost = (
   id: HostAddress,
   target: TargetRelease,
 ): Release => {
-  const own = upgradeFactsOf(context, id);
-  const place = findTargetScriptPlace(own, target);
-  return (place && own?.scripts[place]) ?? target;
+  const upgradeFacts = upgradeFactsOf(context, id);
+  const place = findTargetScriptPlace(upgradeFacts, target);
+  return (place && upgradeFacts?.scripts[place]) ?? target;
 };
 
 /** The Docker images of one version of weave. Their `names` may depend on the settings of a host. */
 export type ImageSet = {
   readonly version: string;
-  readonly names: (own: UpgradeFacts | undefined) => readonly string[];
+  readonly names: (upgradeFacts: UpgradeFacts | undefined) => readonly string[];
 };
 
 /** Returns the images that a host needs to run the target release, as its own copy of that script names them. */
 export const imagesOfTarget = (target: TargetRelease): ImageSet => ({
   version: target.version,
-  names: (own) => {
-    const place = findTargetScriptPlace(own, target);
-    const { owner, version } = (place && own?.scripts[place]) ?? target;
-    return imageNames(own?.owner ?? owner, version);
+  names: (upgradeFacts) => {
+    const place = findTargetScriptPlace(upgradeFacts, target);
+    const { owner, version } = (place && upgradeFacts?.scripts[place]) ?? target;
+    return imageNames(upgradeFacts?.owner ?? owner, version);
   },
 });
 
 /**
- * Returns those of the images that the host `holder` lacks for the architecture of the host `user`. Nothing
- * runs in weavedb, so its architecture doesn't matter.
+ * Returns the images that `supplier` lacks for the architecture of `recipient`, which may be the same host.
+ * Nothing runs in weavedb, so its architecture doesn't matter.
  */
 export const findMissingImages = (
-  holder: UpgradeFacts | undefined,
-  user: UpgradeFacts,
+  supplier: UpgradeFacts | undefined,
+  recipient: UpgradeFacts,
   images: readonly string[],
 ): readonly string[] =>
   images.filter((image) => {
-    if (image.endsWith('/weavedb:latest')) return !holder?.images?.has(image);
-    return holder?.images?.get(image) !== user.architecture;
+    if (image.endsWith('/weavedb:latest')) return !supplier?.images?.has(image);
+    return supplier?.images?.get(image) !== recipient.architecture;
   });
 
-/** Returns the first of `hosts` that has all these images for the architecture of the host `user`. */
+/** Returns the first of `hosts` that has all these images for the architecture of `recipient`. */
 export const findImageHolder = (
   context: CheckContext,
   hosts: readonly HostConfig[],
-  user: UpgradeFacts,
+  recipient: UpgradeFacts,
   images: readonly string[],
 ): HostConfig | undefined =>
-  hosts.find(({ address }) => findMissingImages(upgradeFactsOf(context, address), user, images).length === 0);
+  hosts.find(
+    ({ address }) => findMissingImages(upgradeFactsOf(context, address), recipient, images).length === 0,
+  );
 
 /** Whether Docker reported its images and its architecture. */
-const hasImageFacts = (own?: UpgradeFacts): own is UpgradeFacts => Boolean(own?.images && own.architecture);
+const hasImageFacts = (upgradeFacts?: UpgradeFacts): upgradeFacts is UpgradeFacts =>
+  Boolean(upgradeFacts?.images && upgradeFacts.architecture);
 
 /** Creates a check that looks for an obstacle to the upgrade on each host. `running` is the version that it has now. */
 export const upgradeObstacleCheck = (
   id: string,
   title: Message,
   ids: readonly HostAddress[],
-  obstacle: (own: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
+  obstacle: (upgradeFacts: UpgradeFacts, facts: HostFacts, running: string | undefined) => Obstacle | null,
 ): Check =>
   checkOn(readsOn(ids, 'starts', 'upgrade'), id, title, (context) =>
     checkObstacles(
@@ -139,8 +142,8 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
       : fatalObstacle((on) => msg`No weave.new with the checksum of the plan is on ${on}.`, '');
   const title = `The script of ${version} is there`;
   return mandatory(
-    upgradeObstacleCheck('next-script', title, ids, (own) =>
-      findTargetScriptPlace(own, target) ? null : missing,
+    upgradeObstacleCheck('next-script', title, ids, (upgradeFacts) =>
+      findTargetScriptPlace(upgradeFacts, target) ? null : missing,
     ),
   );
 };
@@ -148,8 +151,8 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
 /** Checks that the host's installed weave script is that of the target release. */
 export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): Check => {
   const title = msg`${hostRef(id)} has the script of ${target.version}`;
-  return upgradeObstacleCheck('script-installed', title, [id], (own) => {
-    if (findTargetScriptPlace(own, target) === 'installed') return null;
+  return upgradeObstacleCheck('script-installed', title, [id], (upgradeFacts) => {
+    if (findTargetScriptPlace(upgradeFacts, target) === 'installed') return null;
     return fatalObstacle((on) => msg`${on} still has another weave script.`, '');
   });
 };
@@ -167,11 +170,11 @@ export const weaveContainerRemoved = (id: HostAddress): Check =>
 /** Checks that every host has the Docker images of the target release, for its own architecture. */
 export const targetImagesPresent = (ids: readonly HostAddress[], images: ImageSet): Check =>
   mandatory(
-    upgradeObstacleCheck('next-images', `The images of ${images.version} are there`, ids, (own) => {
-      const missing = findMissingImages(own, own, images.names(own));
+    upgradeObstacleCheck('next-images', `The images of ${images.version} are there`, ids, (upgradeFacts) => {
+      const missing = findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts));
       if (missing.length === 0) return null;
       return fatalObstacle(
-        (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${own.architecture}.`,
+        (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${upgradeFacts.architecture}.`,
         '',
       );
     }),
@@ -191,15 +194,18 @@ const ROOM_MIB = 512;
 
 /** Checks that every host that lacks images of the target release has the disk space to load them. */
 export const hasRoomForImages = (ids: readonly HostAddress[], images: ImageSet): Check =>
-  upgradeObstacleCheck('image-room', 'Docker has room for the images', ids, (own, { start: { disk } }) =>
-    disk === null ||
-    disk.freeKib >= ROOM_MIB * 1024 ||
-    findMissingImages(own, own, images.names(own)).length === 0
-      ? null
-      : fatalObstacle(
-          (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,
-          `Free ${ROOM_MIB} MiB there first.`,
-        ),
+  upgradeObstacleCheck(
+    'image-room',
+    'Docker has room for the images',
+    ids,
+    (upgradeFacts, { start: { disk } }) => {
+      if (disk === null || disk.freeKib >= ROOM_MIB * 1024) return null;
+      if (findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts)).length === 0) return null;
+      return fatalObstacle(
+        (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,
+        `Free ${ROOM_MIB} MiB there first.`,
+      );
+    },
   );
 
 /** Checks that the target release works with each host's Docker, and that each unit will really launch that release. */
@@ -247,13 +253,13 @@ export const targetReleaseCompatible = (
       `Weave ${version} may follow what runs`,
       ids,
       (_, __, running = version) => {
-        const from = Number.parseInt(running, 10);
-        const to = Number.parseInt(version, 10);
-        if (Math.abs(to - from) > 1)
+        const runningMajor = Number.parseInt(running, 10);
+        const targetMajor = Number.parseInt(version, 10);
+        if (Math.abs(targetMajor - runningMajor) > 1)
           return fatalObstacle(
             (on) =>
               msg`Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
-            `Bring all peers to ${from + Math.sign(to - from)}.x first.`,
+            `Bring all peers to ${runningMajor + Math.sign(targetMajor - runningMajor)}.x first.`,
           );
         if (place === 'new' && isOlderVersion(version, running))
           return possibleObstacle(

@@ -36,7 +36,7 @@ export const parseNetwork = ({ network }: Arguments): string | undefined => {
 
 const parseAddresses = ({ address }: Arguments): readonly string[] | undefined => {
   if (typeof address !== 'string') return undefined;
-  const addresses = address.split(',').map((one) => one.trim());
+  const addresses = address.split(',').map((word) => word.trim());
   const wrong = addresses.find((address) => !isHostIp(address));
   if (wrong === undefined) return addresses;
   throw new UsageProblem(

@@ -50,7 +50,7 @@ const requireRange = (range: string): string => {
   if (last - first < 3) throw refuse(`${range} is too small: weave needs at least a /30`);
   if (!range.startsWith(`${start}/`))
     throw refuse(`must begin with the first address of its network, as in ${start}/${range.split('/')[1]}`);
-  if (SPECIAL_RANGES.some((one) => rangesOverlap(one, range)))
+  if (SPECIAL_RANGES.some((special) => rangesOverlap(special, range)))
     throw refuse(`${range} has addresses that no container can use`);
   return range;
 };
@@ -97,15 +97,15 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
   };
 };
 
-/** Returns the host that `--from` names, if it is none of the new cluster. It may be a peer of another one. */
+/** Returns the host that `--from` names, if it is outside the new cluster. It may be a peer of another one. */
 const findOutsideHost = async ({ from }: Arguments, lookups: Lookups): Promise<HostConfig | undefined> => {
   const { scripts, reachHost, readHost, view } = lookups;
   if (typeof from !== 'string' || scripts.readFile(from) || !reachHost) return undefined;
   const { host: name } = parseDestination(from);
-  const isOwn = allHosts(view).some(({ peer, lastReading }) =>
+  const isInCluster = allHosts(view).some(({ peer, lastReading }) =>
     [peer.address, peer.host, lastReading?.facts.hostname].includes(name),
   );
-  if (isOwn) return undefined;
+  if (isInCluster) return undefined;
   const host = await reachHost(from);
   const reading = await readHost(host, {});
   if (reading.kind === 'none')

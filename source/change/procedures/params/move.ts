@@ -111,17 +111,17 @@ const resolveMove = (
 ): StoredParams => {
   const request = readArguments(args);
   const { word } = request;
-  const seen = findMoves(view).find(({ from, host, nickname, name }) =>
+  const detectedMove = findMoves(view).find(({ from, host, nickname, name }) =>
     [from, host, nickname, name].includes(word),
   );
-  const from = seen?.from ?? findOldAddress(word, view, findHost);
+  const from = detectedMove?.from ?? findOldAddress(word, view, findHost);
   const addressIn = (network: string): string => {
-    if (seen && rangesOverlap(seen.to, network)) return seen.to;
-    const own = ownAddressesOf(view, seen?.host ?? findHost(word)) ?? [];
+    if (detectedMove && rangesOverlap(detectedMove.to, network)) return detectedMove.to;
+    const addresses = ownAddressesOf(view, detectedMove?.host ?? findHost(word)) ?? [];
     return requireOneAddress(
       word,
       network,
-      addressesWithin(own, network).filter((ip) => ip !== from),
+      addressesWithin(addresses, network).filter((ip) => ip !== from),
     );
   };
   const to = 'address' in request ? request.address : addressIn(request.network);
@@ -131,10 +131,10 @@ const resolveMove = (
     );
 
   const hostOf = createEntryResolver(allHosts(view));
-  const hostAtOld = seen?.host ?? hostOf(from);
+  const hostAtOld = detectedMove?.host ?? hostOf(from);
   const hostAtNew = hostOf(to);
   const nameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
-  const name = seen && (seen.isSure || word !== from) ? seen.name : nameOf(hostAtOld);
+  const name = detectedMove && (detectedMove.isSure || word !== from) ? detectedMove.name : nameOf(hostAtOld);
   const isSamePeer = hostAtNew === hostAtOld || (name !== null && nameOf(hostAtNew) === name);
   if (isListed(view, from, to) && !isSamePeer) {
     const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
@@ -157,7 +157,7 @@ export const moveParams: ParamsSpec<MoveParams> = {
   example: { host: '127.77.0.15', address: '127.78.0.15' },
   validate: readArguments,
   resolve: (args, { view, findHost }) => resolveMove(args, view, (word) => findHost(word).address),
-  resolveFromView: (args, view) => resolveMove(args, view, String),
+  resolveFromView: (args, view) => resolveMove(args, view, (word) => word),
   restore: restoreMove,
   addressChange: (stored) => {
     const move = restoreMove(stored);

@@ -7,7 +7,7 @@ import { SECRET_NAME } from '../../../weave/harmless-patterns.ts';
 import { type Rollout, refusedSettings, weaveSettings } from '../../../weave/settings.ts';
 import { defineParams, type ParamsSpec } from '../../params.ts';
 
-/** The variables that `set` changes, and what applies them all. */
+/** The variables that `set` changes (null removes one), and the kind of restart that applies them all. */
 export type SettingsChange = { readonly values: Assignments; readonly rollout: Rollout };
 
 const refuse = (why: Message) => new UsageProblem(msg`${why} Nothing was changed.`);
@@ -139,13 +139,16 @@ const splitTypedSettings = (line: string): readonly string[] => {
   return [line];
 };
 
+const effectiveSettingNames = (): readonly string[] =>
+  [...weaveSettings].filter(([, { isIgnored }]) => !isIgnored).map(([name]) => name);
+
 /** The parameters of `set`. */
 export const setParams: ParamsSpec<SettingsChange> = {
   ...declared,
   prompt: {
     about: () => [
       'Change settings of weave on all peers. Type NAME=VALUE for each, or --unset NAME.',
-      `Weave reads ${[...weaveSettings].flatMap(([name, { isIgnored }]) => (isIgnored ? [] : name)).join(', ')}.`,
+      `Weave reads ${effectiveSettingNames().join(', ')}.`,
     ],
     label: 'Setting',
     toArguments: (answer) => {

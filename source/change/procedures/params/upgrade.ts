@@ -58,7 +58,7 @@ export const storeUpgradeTarget = (target: UpgradeTarget): StoredParams => {
 const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
   const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
   const release = parseRelease(words);
-  const source = (['file', 'host', 'download'] as const).find((one) => one === kind);
+  const source = (['file', 'host', 'download'] as const).find((valid) => valid === kind);
   if (!release || !source || !down || only === undefined) return undefined;
   return { release, source, from, down, only: only ?? undefined, text: secret };
 };
@@ -85,9 +85,11 @@ export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
  * Returns the release that most hosts had before the upgrade, or undefined. If some hosts still have a `weave.new`,
  * their installed scripts decide, because their `weave.old` is from an earlier upgrade. Otherwise `weave.old` decides.
  */
-export const formerRelease = (hosts: readonly Scripts[]): Release | undefined =>
-  mostCommonRelease(hosts.flatMap((host) => (host.new && host.installed) ?? [])) ??
-  mostCommonRelease(hosts.flatMap((host) => host.old ?? []));
+export const formerRelease = (hosts: readonly Scripts[]): Release | undefined => {
+  const notUpgraded = hosts.filter((host) => host.new);
+  const stillInstalled = mostCommonRelease(notUpgraded.flatMap((host) => host.installed ?? []));
+  return stillInstalled ?? mostCommonRelease(hosts.flatMap((host) => host.old ?? []));
+};
 
 /** An upgrade's target before the peers that are down are added. */
 type ReleaseSource = Omit<UpgradeTarget, 'down'>;
@@ -147,13 +149,14 @@ const fromHosts = async (
     hosts.map(async (peer) => {
       const reading = await readHost(peer, { upgrade: true });
       if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
-      return (reading.kind === 'facts' && reading.facts.upgrade?.scripts) || {};
+      if (reading.kind !== 'facts') return {};
+      return reading.facts.upgrade?.scripts ?? {};
     }),
   );
   const release = choose(scripts);
   if (!release) return undefined;
-  const holder = hosts[scripts.findIndex((own) => Object.values(own).includes(release))];
-  return { release, source: 'host', from: holder?.address ?? '' };
+  const supplier = hosts[scripts.findIndex((ofHost) => Object.values(ofHost).includes(release))];
+  return { release, source: 'host', from: supplier?.address ?? '' };
 };
 
 /** Resolves `--from`: a script file on this machine if there is one, otherwise the script on the host of that name. */
@@ -298,7 +301,9 @@ export const rollbackParams: ParamsSpec<UpgradeTarget> = {
     const { view, findHost } = lookups;
     const word = textArgument(args.peer);
     const only = word && findHost(word).address;
-    const peers = view.peers.filter(({ id }) => id === (only ?? id)).map(({ host }) => host.peer);
+    const peers = view.peers
+      .filter(({ id }) => only === undefined || id === only)
+      .map(({ host }) => host.peer);
     if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);
     const source = await fromHosts(peers, formerRelease, lookups);
     if (!source) throw new UsageProblem('There is no upgrade to roll back: no weave.old was found.');
