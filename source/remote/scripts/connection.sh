@@ -12,4 +12,5 @@ pid=$(docker inspect -f '{{.Id}} {{.State.Pid}}' --type container "$1") || exit
 pid=${pid##* }
 [ "$pid" != 0 ] || { echo gone; exit 0; }
 shift
+# $container is weave's container. $slowness, the factor for time limits, is passed on if the console has set it.
 exec docker exec "$container" busybox nsenter -t "$pid" -n -- sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"

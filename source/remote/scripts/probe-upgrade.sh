@@ -3,7 +3,9 @@
 #   upgrade   the weave scripts and images of the host
 #   packages  the Docker that an update would install
 #
-# Arguments, output and exit code are those of probe.sh.
+# Arguments, output and exit code are those of probe.sh, which is included at the end and calls these functions.
+# They use its helpers and variables: $sudo and $long_timeout (command prefixes), $docker (the command), $weave (the
+# script's path), $launcher (the script that the unit launches), $settings (the unit's variables), $root (demo only).
 #
 # shellcheck disable=SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
 
@@ -24,6 +26,7 @@ emit_upgrade() {
   emit_script old "$weave.old"
   emit architecture "$($docker version --format '{{.Server.Arch}}')"
   emit setting "$settings"
+  # Report it if the unit launches another existing script than $weave.
   case $launcher in /*) [ ! -e "$root$launcher" ] || [ "$root$launcher" -ef "$weave" ] || emit other-script "$launcher" ;; esac
   images=$(list_images) || return
   images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')

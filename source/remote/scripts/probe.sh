@@ -3,8 +3,7 @@
 # Arguments: 1 unit               4 machine id file       7 state folder
 #            2 environment file   5 boot id file          8 salt for digests; without one there are no digests
 #            3 weave script       6 `sudo` or `no-sudo`
-#            With `?` in front, each of the first three is only what to expect: the script looks what the host really
-#            has.
+#            With `?` in front, each of the first three is only a guess, and the script searches for the real one.
 #
 #            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list
 #            of:
@@ -20,7 +19,13 @@
 #            With `-` as PORT only the name is checked.
 #
 # Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the
-#            factor for time limits, if the host is known to be slow.
+#            factor for time limits, if the host is known to be slow. These come from the files in probe/:
+#              $sudo, $timeout  command prefixes, empty if not needed or not available (common.sh)
+#              $nl, $uid        a newline, and the id of this user (common.sh)
+#              $peers           the arguments of `weave launch` that were found so far (common.sh)
+#              $unit_state      the output of `systemctl show` for weave's unit (unit.sh)
+#              $state           Docker's state of weave's container, as JSON (container.sh)
+#              $has_flaw        not empty if systemd may misread an environment file (environment.sh)
 #
 # Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of
 #            remote content gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted
@@ -34,7 +39,7 @@
 # shellcheck disable=SC2046,SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
 
 unit=$1 env_file=$2 weave=$3 machine_id_file=$4 boot_id_file=$5 sudo_mode=$6 state_dir=$7 salt=$8 extras=$9
-[ $# -lt 9 ] || shift 9
+if [ $# -ge 9 ]; then shift 9; fi
 
 # Take the `?` off the first three arguments, and note which of them must be searched for.
 case $unit in \?*) unit=${unit#?} find_unit=yes ;; *) find_unit= ;; esac
@@ -62,6 +67,7 @@ exec 2>/dev/null </dev/null
 more_env_files= more_unit_files= needs= backups_of=
 while :; do
   case $1 in
+  # One path on each line. The `?` tells emit_env_files to put the root folder of a demo host in front.
   --environment) more_env_files="$more_env_files?$2$nl" ;;
   --unit-file) more_unit_files="$more_unit_files $2" ;;
   --backups) backups_of=$2 ;;
@@ -77,7 +83,7 @@ emit_account() {
   emit hostname "$host_name"
   emit user "${LOGNAME:-$(id -un || id -u)}"
   emit uid "$uid"
-  [ "$sudo_mode" = sudo ] && [ "$uid" != 0 ] || return
+  if [ "$sudo_mode" != sudo ] || [ "$uid" = 0 ]; then return; fi
   if error=$(timed sudo $timeout sudo -n true 2>&1); then
     sudo='sudo -n'
     emit sudo yes
@@ -87,41 +93,50 @@ emit_account() {
   fi
 }
 
+# read_first_line FILE: sets $line, even if it has no newline. Fails if the file is empty or can't be read.
+read_first_line() {
+  line=
+  { IFS= read -r line || [ -n "$line" ]; } <"$1"
+}
+
 # emit_first_line FIELD FILE: prints the first line of a file, read by sudo if necessary, or why it is unknown.
 emit_first_line() {
-  line=
-  { IFS= read -r line || [ -n "$line" ]; } <"$2" || [ -z "$sudo" ] || line=$($sudo head -n 1 -- "$2")
+  if ! read_first_line "$2" && [ -n "$sudo" ]; then line=$($sudo head -n 1 -- "$2"); fi
   if [ -n "$line" ]; then emit "$1" "$line"
   elif path_exists "$2"; then emit_unknown "$1" empty "$2"
   else emit_unknown "$1" missing "$2"; fi
 }
+
+sed_works() { sed -n p /dev/null; }
 
 # Prints the version of the weave script. Sets $release.
 emit_script_version() {
   if version=$($sudo sed -n '/^SCRIPT_VERSION=/{s///p;q;}' "$weave") && [ -n "$version" ]; then
     release=$version
     emit script-version "$version"
-  elif ! sed -n p /dev/null && path_exists "$weave"; then
+  elif ! sed_works && path_exists "$weave"; then
     emit_unknown script-version failed sed
   elif path_exists "$weave"; then
     emit_unknown script-version no-version "$weave"
   else
     emit_unknown script-version missing "$weave"
-    [ -n "$will_start" ] && ! has "$weave" && emit script-missing "$weave"
+    if [ -n "$will_start" ] && ! has "$weave"; then emit script-missing "$weave"; fi
   fi
 }
 
-# Prints the marks of removed peers.
+# Prints the tombstones: the records of dead peers that were removed.
 emit_tombstones() {
   file=$state_dir/reclaimed
   path_exists "$file"
   case $? in
+  # There is no such file, and so no tombstone.
   1) emit reclaimed-known yes; return ;;
+  # This user may not look into the folder.
   2) emit_unknown reclaimed unreadable "$state_dir"; return ;;
   esac
   if text=$($sudo head -c 65536 -- "$file"); then
     emit reclaimed-known yes
-    [ -z "$text" ] || emit reclaimed "$text"
+    if [ -n "$text" ]; then emit reclaimed "$text"; fi
   else emit_unknown reclaimed unreadable "$file"; fi
 }
 
@@ -129,13 +144,23 @@ emit_tombstones() {
 # leading zeros, and busybox may have no `%N`.
 emit_clock() {
   set -- $(date '+%s %N')
-  case $2 in
-  '' | *[!0-9]* | ??????????*) emit clock-s "$1" ;;
-
-  # Pad the nanoseconds to nine digits, and keep the first three.
-  *) ns=00000000$2; ns=${ns#"${ns%?????????}"}; emit clock-ms "$1${ns%??????}" ;;
+  seconds=$1 nanoseconds=$2
+  case $nanoseconds in
+  # Empty, not a number, or longer than nine digits.
+  '' | *[!0-9]* | ??????????*) emit clock-s "$seconds" ;;
+  *)
+    while [ ${#nanoseconds} -lt 9 ]; do nanoseconds=0$nanoseconds; done
+    milliseconds=${nanoseconds%??????}
+    emit clock-ms "$seconds$milliseconds" ;;
   esac
 }
+
+# shows_failure STATE: whether the state of the unit or container shows a failure or a nonzero exit code.
+shows_failure() {
+  case $1 in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) return 0 ;; *) return 1 ;; esac
+}
+
+has_unit_failed() { contains "$unit_state" ActiveState=failed || contains "$unit_state" SubState=auto-restart; }
 
 main() {
   emit_account
@@ -146,29 +171,27 @@ main() {
   emit_env_files
   use_unit_settings
   emit_container
-  if [ -n "$extras" ] || ! is_running; then emit_leftovers; fi
+  if is_for_change || ! is_running; then emit_leftovers; fi
   emit_firewall &
   emit_routes
   emit_script_version
   resolve_peers "$peers"
-  # Nothing in the background may print into a long line of a file.
+  # Let the background jobs finish, so that their output can't land in the middle of a long line.
   wait
-  [ -z "$has_flaw$will_start" ] || emit_systemd_version
+  if [ -n "$has_flaw" ] || [ -n "$will_start" ]; then emit_systemd_version; fi
 
   # If the unit or the container has failed, look for the cause.
-  case $unit_state$state in *ActiveState=failed* | *SubState=auto-restart* | *'"ExitCode":'[1-9]*) emit_failure_log ;; esac
-  case $extras in
-  *launch* | *starts*) emit_ports_in_use ;;
-  *) case $unit_state in *ActiveState=failed* | *SubState=auto-restart*) emit_ports_in_use ;; esac ;;
-  esac
+  if shows_failure "$unit_state" || shows_failure "$state"; then emit_failure_log; fi
+  if wants launch || wants starts || has_unit_failed; then emit_ports_in_use; fi
   emit_bridge
   emit_tombstones
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do
     if has $tool; then emit tool $tool; fi
   done
-  [ -z "$extras" ] || inspect "$@"
+  if is_for_change; then inspect "$@"; fi
   emit_clock
 }
 
+# Descriptor 3 lets `timed` report a timeout even while the output of its command is captured.
 output=$(main "$@" 3>&1)
 printf '%s\n' '' 'weave-console-host 1' "$output" 'weave-console-host 1 end'

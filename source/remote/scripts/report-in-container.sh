@@ -4,6 +4,7 @@
 . ./lib/export-settings.sh
 . ./lib/reason.sh
 
+# $6 is the unit, and $7 the environment file.
 export_settings "$6" "$7"
 container=${WEAVE_CONTAINER_NAME:-weave}
 names=$(docker ps --format '{{.Names}}') || exit 1
@@ -19,6 +20,6 @@ case $names$(docker plugin ls --format '{{.Name}} {{.Enabled}}' 2>/dev/null) in
 *k8s_weave_* | *net-plugin*' true'*) refuse 1 no-curl ;;
 esac
 
-# Answer like a curl that could not connect.
+# Answer like a curl that could not connect to $5, the control address.
 printf '\n000 %s\n' "$5"
 exit 7

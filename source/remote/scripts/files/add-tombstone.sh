@@ -13,6 +13,7 @@ mkdir -p -- "$state" || fail
 
 # Look at the peer's existing tombstones. awk exits with 10 if ours is there already, 11 on a conflict, and 12 if ours
 # can be added. The codes start at 10, since awk and the shell use 1 and 2 for errors.
+# $old is the file's content. Fields: 1 peer name, 5 change id, 6 host that runs rmpeer, 7 `marked` or `begun`.
 print_lines "$old" | awk -v name="$name" -v run="$run" -v on="$on" '$1 != name { next }
 $5 == run { if ($6 == on) ours = 1; else clash = 1; next }
 $7 != "marked" { clash = 1 }
@@ -24,7 +25,7 @@ case $? in
 *) fail ;;
 esac
 
-# Append our tombstone.
+# Append our tombstone. `save` replaces the file by $text.
 now=$(date +%s)
 case $now in '' | *[!0-9]*) now=0 ;; esac
 text=$(print_lines "$old" && printf '%s\n' "$name $address $nickname $now $run $on marked")

@@ -6,6 +6,7 @@
 state=$1
 shift
 
+# Sets $file and its content $old, and defines `save`, which replaces the file by $text.
 . ./lib/tombstones.sh
 
 [ -e "$file" ] || exit 0

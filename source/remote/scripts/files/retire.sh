@@ -5,14 +5,16 @@
 # Output and exit codes: see lib/edit.sh.
 
 file=$1 id=$2 mode=
-# Without `hidden`, an argument of a script that follows may stand here.
+# Any value but `hidden` is ignored: it may be the first argument of a script that the console has appended.
 backup_kind=${3-}
 
 . ./lib/edit.sh
 
 exec </dev/null
+# Refuses unless the file's sha256 is $base, from the input. Sets $real (after symlinks), its $dir, and $backup.
 check_file
 [ "$base" != missing ] || exit 0
+# Don't overwrite a backup from an earlier step of this change.
 [ ! -e "$backup" ] || backup=$backup.retired
 mv -- "$real" "$backup" 2>/dev/null || refuse 65 read-only "$real"
 sync -- "$dir" 2>/dev/null || sync || :

@@ -7,6 +7,7 @@
 
 unit=$1 id=$2 mode=$3 file= backup_kind=
 
+# Reads $base, the expected sha256 or `missing`, from the input. Defines `write_file`, which writes $file.
 . ./lib/write.sh
 
 if [ "$base" = missing ]; then

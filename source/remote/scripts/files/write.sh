@@ -6,7 +6,8 @@
 # Output and exit codes: see lib/edit.sh.
 
 file=$1 id=$2 mode=$3
-# Without `hidden`, an argument of a script that follows may stand here.
+# `hidden` makes the backup a dotfile. Any other value is ignored: it may be the first argument of a script that the
+# console has appended.
 backup_kind=${4-}
 
 . ./lib/write.sh

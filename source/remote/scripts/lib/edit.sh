@@ -42,6 +42,7 @@ check_file() {
   # shellcheck disable=SC2034 # Only lib/write.sh needs it.
   new=$dir/.${real##*/}.weave-console-$id
   backup=$real.weave-console-$id
+  # Use the hidden name if it was asked for, unless this change already has a backup under the plain name.
   [ "$backup_kind" != hidden ] || [ -e "$backup" ] || backup=$dir/.old.${backup##*/}
   [ -n "$(digest </dev/null)" ] || refuse 65 no-checksum-tool
 

@@ -3,8 +3,8 @@
 
 . ./lib/weave-setup.sh
 
-# in_weave NAMESPACES SCRIPT ROLE [ARGUMENT...]: becomes SCRIPT, as the first process of a namespace of its own.
-# However it ends, the kernel then ends all that it has started. NAMESPACES are further options of unshare.
+# in_weave NAMESPACES SCRIPT ROLE [ARGUMENT...]: execs SCRIPT in $container, as PID 1 of a new PID namespace.
+# However it ends, the kernel then ends all that it has started. NAMESPACES are the options of unshare, and ROLE is $0.
 # Prints `missing TOOL` if it can't.
 in_weave() {
   # The inline script checks that the image has the tools and busybox applets that we need, and then runs unshare.

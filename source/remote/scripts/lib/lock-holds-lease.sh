@@ -1,5 +1,5 @@
-# Whether $lease is flocked and holds $token. `is_safe` isn't needed again: the folder was closed when the lease was
-# taken.
+# Whether our session holds the lease: the file $lease, in the folder $runtime, is flocked and its first line is $token.
+# The calling script sets these three. The folder got mode 700 when the lease was taken, so a short check is enough.
 # The test takes a shared flock, so tests never block each other. It may still collide with somebody who takes the lease
 # at that moment, which is why lock/lease.sh tries three times.
 holds_lease() {

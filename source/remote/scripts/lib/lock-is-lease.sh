@@ -5,6 +5,7 @@ is_lease() {
   # The file and its folder (`${1%/*}`) must be ours.
   [ -O "${1%/*}" ] && [ ! -L "$1" ] && [ -f "$1" ] && [ -O "$1" ] || return 1
 
-  # A folder that everybody can write to needs the sticky bit (-k). Our runtime folder is checked by `is_safe`.
+  # Accept our runtime folder ($runtime, which the caller checks), or a folder with the sticky bit (-k).
+  # Any other folder must not be world-writable, as the ninth character of its mode tells.
   [ "${1%/*}" = "$runtime" ] || [ -k "${1%/*}" ] || case $(ls -ldL -- "${1%/*}") in d???????w*) return 1 ;; esac
 }

@@ -1,6 +1,7 @@
 # The "compare" of a compare-and-swap of the lock record.
 #
-# Needs:      $state, $record, and what the record must be. $kind is `absent`, `own` (it begins with $value)
+# Needs:      $state (the state folder), $record (the path of lock.json), and what the record must be.
+#             $kind is `absent`, `own` (it begins with $value)
 #             or `exact` (its checksum is $value).
 # Output:     one line, `weave-console-record WORD`.
 # Exit codes: 0 swapped; 69 no-flock; 73 differs; 74 failed; 75 guarded, no-lease or running;
@@ -26,7 +27,7 @@ is_expected() {
 # Flocks `lock.guard` until the script ends, and exits unless the record is the expected one.
 compare() {
   is_safe "$state" || end "$why" 77
-  # Close the folder, so that no other user can flock its files and block the lock.
+  # `is_safe` has set $mode. Make the folder private, so that no other user can flock its files and block the lock.
   case $mode in d???------*) ;; *) chmod -- 700 "$state" ;; esac
   umask 077
   { true >>"$state/lock.guard"; } 2>/dev/null || end cannot 77

@@ -1,4 +1,6 @@
 # The end of weave/reset.sh and weave/wipe.sh: runs `weave "$@"`, leaves the unit inactive, and exits.
+#
+# Needs: $weave (the script) and $unit, from lib/weave-setup.sh.
 
 . ./lib/reason.sh
 . ./lib/unit-override.sh

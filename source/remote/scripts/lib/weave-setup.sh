@@ -9,7 +9,8 @@
 # shellcheck disable=SC2034 # Not every script needs $weave.
 weave=$1 control=$2 settings_file=$3 unit=$4
 export_settings "$unit" "$settings_file"
-# A control address that the config sets wins over that of the unit.
+# A control address that the config sets wins over that of the unit. So the unit's WEAVE_HTTP_ADDR stays only if the
+# config has the default address.
 [ -n "$WEAVE_HTTP_ADDR" ] && [ "$control" = 127.0.0.1:6784 ] || export WEAVE_HTTP_ADDR="$control"
 # shellcheck disable=SC2034 # Not every script needs it.
 container=${WEAVE_CONTAINER_NAME:-weave}

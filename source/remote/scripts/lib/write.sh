@@ -3,6 +3,8 @@
 # With `private` as $mode, the file gets mode 600 even if it exists, and keeps only its owner.
 #
 # Input: after the line of lib/edit.sh, the number of bytes on one line, then the new content.
+# Uses:  from lib/edit.sh, $base (the expected sha256, or `missing`), $real (the file after symlinks), its $dir, $new
+#        (the temporary file) and $backup.
 
 . ./lib/edit.sh
 

@@ -24,7 +24,7 @@ token=$line
 # shellcheck disable=SC2174 # Only the last folder is private.
 [ -e "$runtime" ] || [ -L "$runtime" ] || mkdir -p -m 700 -- "$runtime" 2>/dev/null || refuse cannot
 is_safe "$runtime" || refuse "$why"
-# Close the folder, so that no other user can flock its files and block the lock.
+# `is_safe` has set $mode. Make the folder private, so that no other user can flock its files and block the lock.
 case $mode in d???------*) ;; *) chmod -- 700 "$runtime" ;; esac
 umask 077
 (: >>"$lease") 2>/dev/null || refuse cannot
@@ -45,6 +45,7 @@ done
 fd=9
 for file in "$lease" "$@"; do
   eval "exec $fd"'>>"$file"'
+  # Try three times: a console that only tests the lease holds a shared flock for a moment.
   flock -n $fd || flock -n $fd || flock -n $fd
   case $? in
   0) fd=$((fd - 1)) ;;

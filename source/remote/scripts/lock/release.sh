@@ -6,10 +6,12 @@
 
 state=$1 record=$1/lock.json kind=$2
 
+# Defines `compare`, and `end WORD CODE`, which prints the result and exits.
 . ./lib/lock-record.sh
 
 IFS= read -r value && IFS= read -r note || end guarded 75
 [ -e "$state" ] || end differs 73
+# Exits unless the record matches $kind and $value, and keeps other writers out until this script ends.
 compare
 [ -z "$note" ] || printf "%s\n" "$note" >>"$state/lock.log"
 rm -f -- "$record" || end failed 74

@@ -7,12 +7,14 @@
 
 runtime=$1 lease=$1/lock state=$2 record=$2/lock.json kind=$3
 
+# Defines `compare`, and `end WORD CODE`, which prints the result and exits. $kind is `absent`, `own` or `exact`.
 . ./lib/lock-record.sh
 . ./lib/lock-holds-lease.sh
 
 IFS= read -r token && IFS= read -r value && IFS= read -r note && IFS= read -r new || end guarded 75
 # shellcheck disable=SC2174 # Only the last folder is private.
 [ -e "$state" ] || [ -L "$state" ] || mkdir -p -m 700 -- "$state" 2>/dev/null || end cannot 77
+# Exits unless the record matches $kind and $value, and keeps other writers out until this script ends.
 compare
 # A delayed write must not land after a takeover.
 holds_lease 2>/dev/null || end no-lease 75
@@ -20,6 +22,7 @@ holds_lease 2>/dev/null || end no-lease 75
 # A takeover fails while a fenced command of the previous holder still runs.
 if [ "$kind" != own ]; then
   exec 6>>"$state/lock.running"
+  # Try three times: a console that reads the lock holds this flock for a moment.
   flock -n 6 || flock -n 6 || flock -n 6 || end running 75
 fi
 

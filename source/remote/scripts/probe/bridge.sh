@@ -1,4 +1,10 @@
 # Part of probe.sh: the path that the traffic of containers takes on this host, and the containers on it.
+#
+# Uses common.sh, the formats in capitals from remote/containers.ts, and from container.sh:
+#   $docker, $plain_docker  the command that runs Docker, with and without sudo and a time limit
+#   $container, $state      the name of weave's container, and its state as JSON (empty if it could not be inspected)
+#   $config                 a line `- WORD` for each argument of that container
+#   $listed                 not empty if `docker ps` has answered
 
 bridge_awk=$(cat ./probe/bridge.awk)
 containers_awk=$(cat ./probe/containers.awk)
@@ -45,14 +51,17 @@ ask_router() {
   if has curl; then "$@"; else $docker exec "$container" "$@"; fi
 }
 
-# Prints the networks of weave's plugin, and their containers if the host has links of the plugin.
+# Prints the networks of weave's plugin, and their containers if the host has links of the plugin (`vethwl...`).
 list_plugin_networks() {
-  case $has_plugin$links in 1* | *' vethwl'*) ;; *) return ;; esac
+  if [ "$has_plugin" != 1 ] && ! contains "$links" ' vethwl'; then return; fi
   networks=$($docker network ls --format '{{.Name}}' --filter driver=weavemesh --filter driver=weave)
   code=$?
-  [ $code != 0 ] || printf '@ networks\n%s\n@ networks-known\n' "$networks"
-  case $links in *' vethwl'*) echo '@ endpoints' ;; *) return ;; esac
-  [ $code = 0 ] && { [ -z "$networks" ] || $docker network inspect -f "$ENDPOINTS_FORMAT" $networks; } && printf '\n@ endpoints-known\n'
+  if [ $code = 0 ]; then printf '@ networks\n%s\n@ networks-known\n' "$networks"; fi
+  contains "$links" ' vethwl' || return
+  echo '@ endpoints'
+  [ $code = 0 ] || return
+  if [ -n "$networks" ]; then $docker network inspect -f "$ENDPOINTS_FORMAT" $networks || return; fi
+  printf '\n@ endpoints-known\n'
 }
 
 # Prints the input of bridge.awk.
@@ -71,7 +80,8 @@ list_links_and_containers() {
   list_plugin_networks
   case $extras in *attached*) list_container_details ;; esac
   echo '@ running'
-  [ -n "$state$listed" ] && $docker ps --format "$RUNNING_FORMAT" -a && echo '@ running-known'
+  # Ask Docker only if it has answered before.
+  if [ -n "$state" ] || [ -n "$listed" ]; then $docker ps --format "$RUNNING_FORMAT" -a && echo '@ running-known'; fi
 }
 
 # Prints the further input of bridge.awk while a link has fallen back: since when, and the MAC addresses by which
@@ -112,6 +122,7 @@ confirm_link() {
   "$link_line") link_state='?' ;;
   *) case ${link_line%%"$nl"*} in *[\<,]UP[,\>]*' master weave '*) link_state=ok ;; esac ;;
   esac
+  # The words are ID NAME METHOD LINK and more. Replace LINK by the confirmed state.
   first_words="$2 $3 $4"
   shift 5
   emit attached-container "$first_words $link_state $*"
@@ -148,7 +159,7 @@ emit_name_servers() {
 }
 
 # emit_failures ID...: prints those that Docker could not start.
-# An error of the runtime may quote a command, so it stays here.
+# An error of the runtime may quote a command, so it is not printed.
 emit_failures() {
   inspect_briefly "$FAILURE_FORMAT" "$@" | while read -r id policy error; do
     case $error in
@@ -165,7 +176,8 @@ emit_weave_dns() {
   running_option dns-listen-address
   dns=${value:--} by_proxy=yes
   case $config in *"$nl- --no-dns$nl"*) dns=- ;; esac
-  case $dns$config in -* | *"$nl- --without-dns"*) by_proxy=no ;; esac
+  case $dns in -*) by_proxy=no ;; esac
+  if contains "$config" "$nl- --without-dns"; then by_proxy=no; fi
   running_option dns-domain
   emit weave-dns "$dns ${value:-weave.local} $by_proxy"
 }
@@ -174,9 +186,13 @@ emit_weave_dns() {
 emit_bridge() {
   # awk needs root only where /proc hides the processes of other users.
   as_root=
-  [ ! -d "$root/proc/self" ] || [ -r "$root/proc/1/cgroup" ] || as_root=$sudo
+  if [ -d "$root/proc/self" ] && [ ! -r "$root/proc/1/cgroup" ]; then as_root=$sudo; fi
   case $config in *"$nl- --no-bridged-fastdp$nl"*) no_bridge=1 ;; *) no_bridge=0 ;; esac
-  case $config in *"$nl- --plugin=false"* | *"$nl- --plugin-"*) has_plugin=0 ;; *"$nl- --plugin$nl"*) has_plugin=1 ;; *) has_plugin=0 ;; esac
+  case $config in
+  *"$nl- --plugin=false"* | *"$nl- --plugin-"*) has_plugin=0 ;;
+  *"$nl- --plugin$nl"*) has_plugin=1 ;;
+  *) has_plugin=0 ;;
+  esac
   if is_running; then emit_weave_dns; else has_plugin=0; fi
   pid=${state#*'"Pid":'}
   text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \

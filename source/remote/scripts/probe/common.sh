@@ -17,16 +17,29 @@ redact_awk=$AWK_PATTERNS$nl$redact_awk$nl
 # has PROGRAM: whether it is installed.
 has() { command -v "$1" >/dev/null; }
 
-# Sets $now to the uptime in hundredths of a second, without starting a program. It is 0 where there is no /proc.
-read_uptime() { read -r now _ </proc/uptime || now=0.00; now=$((${now%.*} * 100 + 1${now#*.} - 100)); }
+# contains TEXT PART: whether PART occurs in TEXT, literally.
+contains() { case $1 in *"$2"*) return 0 ;; *) return 1 ;; esac; }
 
-# Sets $uid, and $pace to the hundredths of a second that this small program takes.
-# A slow start counts only three times in a row.
+# wants EXTRA: whether the console has asked for this extra, such as `starts`. The header of probe.sh lists them.
+wants() { contains "$extras" "$1"; }
+
+# Whether the host is read for a change, and not just polled.
+is_for_change() { [ -n "$extras" ]; }
+
+# Sets $now to the uptime in hundredths of a second, without starting a program. It is 0 where there is no /proc.
+read_uptime() {
+  read -r now _ </proc/uptime || now=0.00
+  # The 1 in front, which is subtracted again, keeps a fraction such as 08 from being read as octal.
+  now=$((${now%.*} * 100 + 1${now#*.} - 100))
+}
+
+# Sets $uid, and $pace to the hundredths of a second that `id` takes to run. That measures how slow the host is.
+# A slow run is repeated, and the fastest of three counts.
 pace=999999
 for _ in 1 2 3; do
   read_uptime; began=$now; uid=$(id -u); read_uptime
-  [ $((now - began)) -ge "$pace" ] || pace=$((now - began))
-  [ "$pace" -ge 3 ] || break
+  if [ $((now - began)) -lt "$pace" ]; then pace=$((now - began)); fi
+  if [ "$pace" -lt 3 ]; then break; fi
 done
 
 # Read the load, and count the processors.
@@ -40,9 +53,11 @@ printf '\n= pace %s %s %s\n' "$pace" "$load" "$processors"
 : "${slowness:=1}"
 
 # On a slow host, raise the factor to $pace, but not beyond 10.
-[ "$pace" -lt 3 ] || [ "$pace" -le "$slowness" ] || [ "$slowness" -ge 10 ] || slowness=$((pace < 10 ? pace : 10))
+if [ "$pace" -ge 3 ] && [ "$pace" -gt "$slowness" ] && [ "$slowness" -lt 10 ]; then
+  slowness=$((pace < 10 ? pace : 10))
+fi
 timeout= long_timeout=
-! has timeout || timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"
+if has timeout; then timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"; fi
 
 # timed NAME COMMAND...: runs a command that has a time limit, and tells if it ran out.
 # Descriptor 3 is the output of the probe.
@@ -51,6 +66,7 @@ timed() {
   shift
   "$@" 3>&-
   timed_code=$?
+  # These are the exit codes of a command that `timeout` has ended.
   case $timed_code in 124 | 137 | 143) emit timed-out "$timed_name" >&3 ;; esac
   return $timed_code
 }
@@ -105,6 +121,6 @@ path_exists() {
   # Find the nearest folder above it that exists, and see whether this user may enter it.
   dir=$1
   until [ -e "$dir" ]; do case $dir in */*) dir=${dir%/*}; dir=${dir:-/} ;; *) dir=. ;; esac; done
-  [ -n "$sudo" ] || [ -x "$dir" ] || return 2
+  if [ -z "$sudo" ] && [ ! -x "$dir" ]; then return 2; fi
   return 1
 }

@@ -1,10 +1,15 @@
 # Part of probe.sh: reads the container of weave.
+#
+# Uses, besides common.sh and the arguments of probe.sh:
+#   $unit_text, $env_text  the text of the unit and of its environment files (unit.sh, environment.sh)
+#   $parsed                the output of unit.awk (unit.sh)
+#   $launcher              the weave script that the unit launches; empty if there is none (unit.sh)
 
 # Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are
 # called as the unit calls them. $plain_docker is that command without sudo and a time limit.
 use_unit_settings() {
   settings= container=weave
-  # Most hosts set none of them, which saves the programs of the filter.
+  # The filters start several programs, so run them only if either text may set one of these variables.
   case $unit_text$env_text in
   *DOCKER* | *IPTABLES_* | *WEAVE_[VHC]* | *WEAVE_PORT*)
     settings=$({ printf %s "$unit_text" | unit_variables; printf %s "$env_text"; } | weave_settings) ;;
@@ -16,14 +21,15 @@ use_unit_settings() {
     case $word in WEAVE_CONTAINER_NAME=?*) container=${word#*=} ;; DOCKER_[HCT]*) docker="$docker $word" ;; esac
   done
   # An ordinary user may have chosen another Docker than the unit's.
+  # So use the default context, unless Docker is called as root or by sudo, or the unit sets DOCKER_HOST.
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
   plain_docker="${docker:+env}$docker docker"
   docker="timed docker $sudo $timeout $plain_docker"
 }
 
 # Prints the state of the container, or why there is none.
-# Sets $state (JSON) and $config (a line for each argument and variable).
-# If it lists the containers, it sets $containers and $listed.
+# Sets $state (JSON) and $config (a line `- WORD` for each argument, and `NAME=VALUE` for each variable).
+# If it lists the containers, it sets $containers to their names, and $listed to `yes`.
 emit_container() {
   if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
@@ -73,8 +79,8 @@ emit_running_arguments() {
 
   # The unit doesn't show the peers if a script or a `$(...)` supplies them, or if it doesn't launch weave.
   case $launcher$parsed in *Script* | *\$\(* | *'program '*) tells_peers=yes ;; *) tells_peers= ;; esac
-  [ -n "$launcher" ] || tells_peers=yes
-  [ -n "$tells_peers" ] || is_running || return
+  if [ -z "$launcher" ]; then tells_peers=yes; fi
+  if [ -z "$tells_peers" ] && ! is_running; then return; fi
   line=$(printf '%s\n' "$config" | awk -v salt="$salt" "$redact_awk"'
     /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
     END { print "arguments " redact_list(all) }')

@@ -18,6 +18,7 @@ function print_unattached(id, name, state) {
 
 # Whether the current line of `docker ps` has a network of weave's plugin.
 # The network `weave` counts even while it is missing.
+# The last field of the line is `on=NETWORK,NETWORK,...`.
 function is_on_plugin_network(  count, network) {
   for (count = split(substr($NF, 4), network, ","); count > 0; count--)
     if (network[count] == "weave" || network[count] in plugin_networks) return 1
@@ -33,6 +34,7 @@ function read_stopped(name,  is_created, uses_plugin) {
   stopped_id[++stopped_total] = $1
   stopped_name[$1] = name
   stopped_state[$1] = is_created && uses_plugin ? "created" : "stopped"
+  # Note up to 50 containers on weave whose start may have failed. Weave's proxy puts /w/w before the command.
   if (!uses_plugin && $3 !~ /^"\/w\/w/) return
   if ((is_created || $0 ~ /" Exited \((12[678]|255)\)/) && ++doubtful <= 50) maybe_failed = maybe_failed " " $1
 }

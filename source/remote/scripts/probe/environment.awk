@@ -1,7 +1,9 @@
 # Part of probe.sh: parses an environment file like systemd (src/basic/env-file.c), and removes everything that may be
-# secret: - the text of comments and of lines that can't be parsed, - the names of variables, except common ones and
-# those in `used`, - their values, except the plain ones of weave's own variables and of those in `values`, - in PEERS
-# and the variables in `lists`: all but peers and harmless options.
+# secret:
+# - the text of comments and of lines that can't be parsed,
+# - the names of variables, except common ones and those in `used`,
+# - their values, except the plain ones of weave's own variables and of those in `values`,
+# - in PEERS and the variables in `lists`: all but peers and harmless options.
 #
 # Needs:  redact.awk, and the variables `used`, `values` and `lists`, which unit.awk has found.
 # Input:  the file.

@@ -1,5 +1,12 @@
 # Part of probe.sh: reads the environment files of the unit, and the one that the config names.
 # The facts of each file follow a field `file`.
+#
+# Uses, besides common.sh:
+#   $env_file, $find_file  the file from the config; $find_file is not empty if that path is only a guess (probe.sh)
+#   $more_env_files        the paths of `--environment`, one on each line, after a `?` (probe.sh)
+#   $backups_of            the id of the change whose backups to read, or empty (probe.sh)
+#   $unit_state            the output of `systemctl show` for the unit (unit.sh)
+#   $list_vars, $value_vars, $used_vars  the variables that the unit passes to weave (unit.sh)
 
 environment_awk=$(cat ./probe/environment.awk)
 # The content of the files whose settings count for Docker and weave.
@@ -10,7 +17,7 @@ env_text=
 read_file() {
   real=$2
   emit file "$1 $2"
-  if [ -n "$extras" ]; then
+  if is_for_change; then
     real=$($sudo readlink -f -- "$2")
     [ -n "$real" ] || real=$2
     emit file-path "$real"
@@ -19,11 +26,11 @@ read_file() {
   case $? in
   1)
     emit_unknown environment missing
-    [ -n "$extras" ] || return 1
+    is_for_change || return 1
     # A missing file can be created if the nearest existing folder above it is writable.
     dir=${real%/*}
     while [ -n "$dir" ] && ! $sudo test -e "$dir"; do dir=${dir%/*}; done
-    ! can_access w "$dir/" || emit file-writable yes
+    if can_access w "$dir/"; then emit file-writable yes; fi
     return 1 ;;
   2) emit_unknown environment unreadable; return 1 ;;
   esac
@@ -31,7 +38,7 @@ read_file() {
   # The dot keeps the shell from dropping line ends at the end. One byte more than 64 KiB shows that a file is too
   # long.
   content=$($sudo test -f "$real" && $sudo head -c 65537 -- "$real" && printf .)
-  [ -z "$extras" ] || emit_file_content
+  if is_for_change; then emit_file_content; fi
   return 0
 }
 
@@ -50,7 +57,8 @@ emit_file_content() {
 # emit_env_file PATH: prints an environment file without its secrets.
 emit_env_file() {
   read_file environment "$1" || return
-  # Its settings count if the unit reads it, or if the config names a file.
+  # Its settings count if the unit lists it as `EnvironmentFiles=PATH (...)` or has a wildcard,
+  # or if the config names a file.
   case $nl$unit_state in
   *"=$1 ("* | *'*'*) env_text=$env_text${content%.}$nl ;;
   *) [ -n "$find_file" ] || env_text=$env_text${content%.}$nl ;;
@@ -85,10 +93,14 @@ emit_env_files() {
     for file in ${line% (*}; do case $file in *[*?]*) ;; *) files=$files$file$nl ;; esac; done
     set -f
   done
-  [ -z "$find_file" ] || env_file=$root${env_file#"$root"}
-  # If the unit has files, only a change reads a file that is merely expected.
-  [ -n "$find_file" ] && [ -n "$files" ] && [ -z "$extras" ] || files=$files$env_file$nl
-  [ -n "$find_file" ] || emit configured-file "$env_file"
+  if [ -n "$find_file" ]; then
+    env_file=$root${env_file#"$root"}
+    # If the unit has files, only a change also reads the guessed one.
+    if [ -z "$files" ] || is_for_change; then files=$files$env_file$nl; fi
+  else
+    files=$files$env_file$nl
+    emit configured-file "$env_file"
+  fi
 
   # Print each file, and skip those already seen.
   seen=$nl

@@ -1,9 +1,15 @@
 # Part of probe.sh: the facts that only a change needs.
+#
+# Uses, besides common.sh and the arguments of probe.sh:
+#   $fragment, $dropins, $needs_reload  systemd's FragmentPath, DropInPaths and NeedDaemonReload of the unit (unit.sh)
+#   $launcher                           the weave script that the unit launches; empty if there is none (unit.sh)
+#   $state, $config                     the state of weave's container, and its arguments and variables (container.sh)
 
 # Prints whether a command under lock/fence.sh still runs.
 emit_fence_state() {
   has flock || return
   path_exists "$state_dir/lock.running"
+  # 1: there is no such file. 2: this user may not look.
   case $? in 1) emit running no; return ;; 2) return ;; esac
   $sudo flock -n -s "$state_dir/lock.running" true
   case $? in 0) emit running no ;; 1) emit running yes ;; esac
@@ -14,19 +20,24 @@ emit_fence_state() {
 emit_unit_files() {
   emit unit-reload "$needs_reload"
   for file in $dropins; do case $file in "$root"/etc/* | *"/$unit.d/"*) read_file unit "$file" ;; esac; done
-  for file in $more_unit_files; do case " $dropins " in *" $root$file "*) ;; *) read_file unit "$root$file" ;; esac; done
+  for file in $more_unit_files; do
+    if ! contains " $dropins " " $root$file "; then read_file unit "$root$file"; fi
+  done
   emit file end
 
   # A need is a path, or the name of a unit.
   for need in $needs; do
     case $need in
-    /*) $sudo test -e "$root$need" ;;
-    *) loaded=$(timed systemctl $timeout systemctl show "$need" -p LoadState) || continue; [ "$loaded" = LoadState=loaded ] ;;
-    esac && emit has "yes $need" || emit has "no $need"
+    /*) if $sudo test -e "$root$need"; then emit has "yes $need"; else emit has "no $need"; fi ;;
+    *)
+      loaded=$(timed systemctl $timeout systemctl show "$need" -p LoadState) || continue
+      if [ "$loaded" = LoadState=loaded ]; then emit has "yes $need"; else emit has "no $need"; fi ;;
+    esac
   done
 
   # The unit file itself, if it is readable and no longer than 64 KiB.
   [ -n "$fragment" ] && $sudo test -f "$fragment" && can_access r "$fragment" || return
+  # The final dot keeps the shell from dropping trailing newlines.
   content=$($sudo head -c 65537 -- "$fragment"; printf .)
   [ ${#content} -le 65537 ] || return
   emit unit-path "$fragment"
@@ -64,19 +75,22 @@ emit_ssh_connection() {
 inspect() {
   emit_fence_state
   emit_unit_files
-  case $extras in *launch*) emit_launch ;; esac
-  case $extras in *ssh*) emit_ssh_connection ;; esac
-  [ -z "$will_start" ] || { emit_images & emit_disks; }
-  case $extras in *starts* | *upgrade*) emit_iptables ;; esac
+  if wants launch; then emit_launch; fi
+  if wants ssh; then emit_ssh_connection; fi
+  if [ -n "$will_start" ]; then
+    emit_images &
+    emit_disks
+  fi
+  if wants starts || wants upgrade; then emit_iptables; fi
   # These two are in probe-upgrade.sh.
-  case $extras in *upgrade*) emit_upgrade ;; esac
-  case $extras in *packages*) emit_docker_update ;; esac
+  if wants upgrade; then emit_upgrade; fi
+  if wants packages; then emit_docker_update; fi
   count=0
   while [ $# -ge 3 ]; do
     emit_reach "$1" "$2" "$3" &
     shift 3
     count=$((count + 1))
-    [ $((count % 16)) -ne 0 ] || wait
+    if [ $((count % 16)) -eq 0 ]; then wait; fi
   done
   wait
 }

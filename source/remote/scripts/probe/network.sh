@@ -1,4 +1,6 @@
 # Part of probe.sh: addresses, routes, names, and whether the ports of other hosts can be reached.
+#
+# Uses the helpers and variables of common.sh, and $VALUE_OPTIONS: the options of `weave launch` that take a value.
 
 # Prints the IPv4 addresses of the host, without their lifetimes, which differ at every reading.
 emit_addresses() {
@@ -37,7 +39,9 @@ resolve() {
 # resolve_peers ARGUMENTS: looks up the host names among the arguments of `weave launch`, 32 at a time.
 # Only a change looks up more than the first 32.
 resolve_peers() {
-  [ -n "$timeout$extras" ] && has getent || return
+  # A lookup may hang, so only a change risks one without `timeout`.
+  if [ -z "$timeout" ] && ! is_for_change; then return; fi
+  has getent || return
   count=0 option=
   for entry in $1; do
     # Skip the values of options, the options themselves, words that are no host names, and IP addresses.
@@ -47,17 +51,20 @@ resolve_peers() {
     case $name in '' | *[!0-9.]*) ;; *) continue ;; esac
     {
       resolve "$name"
-      [ $? != 2 ] || emit unresolved "$entry"
+      if [ $? = 2 ]; then emit unresolved "$entry"; fi
       [ -z "$address" ] || emit resolved "$entry $address"
     } &
     count=$((count + 1))
-    [ $((count % 32)) -ne 0 ] || { wait; [ -n "$extras" ] || break; }
+    if [ $((count % 32)) -eq 0 ]; then
+      wait
+      is_for_change || break
+    fi
   done
   wait
 }
 
 # why_closed 'CODE MESSAGE': prints why a connection failed, or fails if it can't tell.
-# No exit code tells a refusal from a missing route. For that the C library's words count, and no program's own.
+# No exit code tells a refusal from a missing route. So this matches the C library's messages, which all programs share.
 why_closed() {
   case $1 in
   *'Connection refused'*) echo refused ;;
@@ -83,15 +90,18 @@ port_state() {
   case $reply in *'connected-after '*) took=${reply##*connected-after }; took=${took%%"$nl"*} ;; *) took= ;; esac
 
   # curl's other exit codes: 28 timed out, 6 name not resolved, 7 could not connect. A time above zero means connected.
-  case "$code $took" in
-  '48 '* | *' '*[1-9]*) echo open; return ;;
-  '28 0'*) echo timeout; return ;;
-  '6 '*) echo unknown; return ;;
-  '7 '*) why_closed "$reply" && return ;;
+  case $took in *[1-9]*) echo open; return ;; esac
+  case $code in
+  48) echo open; return ;;
+  28) case $took in 0*) echo timeout; return ;; esac ;;
+  6) echo unknown; return ;;
+  7) why_closed "$reply" && return ;;
   esac
   # shellcheck disable=SC2016 # bash expands these.
-  { [ -n "$timeout" ] && try_connect bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; } ||
-    try_connect nc -vz -w 3 "$1" "$2" || try_connect nc -w 3 "$1" "$2" || echo unknown
+  if [ -n "$timeout" ] && try_connect bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then return; fi
+  if try_connect nc -vz -w 3 "$1" "$2"; then return; fi
+  if try_connect nc -w 3 "$1" "$2"; then return; fi
+  echo unknown
 }
 
 # emit_reach ENTRY HOST PORT: prints whether the host resolves and, unless the port is `-`, whether it can be reached.
@@ -106,10 +116,12 @@ emit_reach() {
   [ "$3" != - ] || return 0
   reach=$(port_state "$2" "$3")
   emit reaches "$reach $1"
+  if [ "$reach" != refused ]; then return 0; fi
+
   # Where weave doesn't run yet, a packet to the UDP port of fast datapath is refused if it gets there.
-  # Hosts limit such answers.
+  # That port is PORT + 1. Hosts rate-limit such refusals, so up to four packets are sent, a second apart.
   # shellcheck disable=SC2016 # bash expands these.
-  [ "$reach" != refused ] || case $(exec 2>&1; $long_timeout bash -c 'exec 3<>"/dev/udp/$0/$1"
+  case $(exec 2>&1; $long_timeout bash -c 'exec 3<>"/dev/udp/$0/$1"
 for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in
   *'Connection refused'*) emit reaches-udp "yes $1" ;;
   esac

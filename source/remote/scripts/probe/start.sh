@@ -1,4 +1,9 @@
 # Part of probe.sh: what decides whether weave starts, and why it didn't.
+#
+# Uses, besides common.sh and the arguments of probe.sh:
+#   $docker, $container  the command that runs Docker, and the name of weave's container (container.sh)
+#   $settings            the unit's variables for Docker and weave, as NAME=VALUE words (container.sh)
+#   $release             the SCRIPT_VERSION of the weave script, perhaps in quotes (probe.sh)
 
 # Prints the version of Docker and of its API, and whether it really is Podman.
 emit_docker_version() {
@@ -51,6 +56,7 @@ would_pull() (
 # emit_free_space FOLDER: prints the free KiB of its file system.
 emit_free_space() {
   table=$($sudo $timeout df -Pk "$1") || { emit disk "unknown $1"; return; }
+  # Split the last line of df into arguments after the folder. Its fourth column, now $5, is the free space.
   set -- "$1" ${table##*"$nl"}
   emit disk "$5 $1"
 }
@@ -66,7 +72,8 @@ emit_disks() {
   folder=$($sudo sed -n -E "/^ *\[/q; s/^ *root *= *[\"']([^\"']+).*/\1/p" "$root/etc/containerd/config.toml")
   folder=$root${folder:-/var/lib/containerd}
   path_exists "$folder"
-  [ $? = 1 ] || emit_free_space "$folder"
+  # 1 means that the folder is certainly missing.
+  if [ $? != 1 ]; then emit_free_space "$folder"; fi
 }
 
 # Prints the log lines that tell why weave failed: those of known causes, and the last telling line of the unit's
@@ -94,7 +101,7 @@ emit_failure_log() {
   done
   unset IFS
 
-  # Never print a line that holds the password.
+  # Never print a line that holds the password. Without a password the pattern is a newline, which no line has.
   case $last in '' | *"${password:-$nl}"*) ;; *) emit last-line "$last" ;; esac
 }
 
@@ -103,7 +110,10 @@ emit_ports_in_use() {
   [ -r "$root/proc/net/tcp" ] || return
   emit ports-known yes
   set --
-  for table in tcp tcp6 udp udp6; do [ ! -r "$root/proc/net/$table" ] || set -- "$@" "protocol=${table%6}" "$root/proc/net/$table"; done
+  for table in tcp tcp6 udp udp6; do
+    # Collect awk's arguments: before each file, an assignment of its protocol.
+    if [ -r "$root/proc/net/$table" ]; then set -- "$@" "protocol=${table%6}" "$root/proc/net/$table"; fi
+  done
 
   # Field 2 is ADDRESS:PORT, and field 4 the state: 0A for a listening TCP socket, 07 for an unconnected UDP socket.
   awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {

@@ -1,4 +1,6 @@
 # Part of probe.sh: finds the unit that launches weave, and reads it.
+#
+# Uses common.sh, and from probe.sh $unit and $weave. $find_unit and $find_script are not empty if these are guesses.
 
 unit_awk=$(cat ./probe/unit.awk)
 # systemd's folders for units, once they were asked for.
@@ -56,7 +58,7 @@ read_unit() {
     unit_text="$unit_text=> $file$nl$text$nl"
   done
   parse_unit
-  [ -n "$launcher" ] && rank=$((rank + 1)) && return
+  if [ -n "$launcher" ]; then rank=$((rank + 1)); return; fi
 
   # The unit doesn't launch weave itself. Read the programs that it runs, except binaries and the weave script.
   IFS=$nl
@@ -73,12 +75,15 @@ read_unit() {
   if [ -n "$launcher" ]; then rank=$((rank + 1)); else rank=0; fi
 }
 
+# Whether the unit that was read last has the rank of one that launches weave, and is enabled or active.
+is_unit_in_use() { [ "$rank" -ge 3 ]; }
+
 # Looks through systemd's folders for units that launch weave, and reads the one with the highest rank.
 # For a change, it also prints the others that are enabled or active.
 search_units() {
   find_unit_dirs
   best=$unit best_rank=$rank tried=" $unit " in_use=
-  [ "$rank" -lt 3 ] || in_use=$unit
+  if is_unit_in_use; then in_use=$unit; fi
 
   # Collect all unit files and drop-ins in "$@".
   set +f; set --
@@ -90,7 +95,9 @@ search_units() {
 
   # Search them for `weave launch`, and failing that for any mention of weave.
   found=$($timeout grep -lsE '^[^#;]*weave[^ ]* +launch' "$@")
-  [ -n "$found" ] || [ "$rank" != 0 ] || found=$($timeout grep -lsiE '^ *(ExecStart|Description).*weave' "$@" | head -n 8)
+  if [ -z "$found" ] && [ "$rank" = 0 ]; then
+    found=$($timeout grep -lsiE '^ *(ExecStart|Description).*weave' "$@" | head -n 8)
+  fi
   for other in $found; do
     case $other in *.conf) other=${other%.d/*} ;; esac
     other=${other##*/}
@@ -98,11 +105,14 @@ search_units() {
     case $tried in *" $other "*) continue ;; esac
     tried="$tried$other "
     read_unit "$other"
-    [ "$rank" -lt 3 ] || in_use="$in_use $other"
-    [ "$rank" -le "$best_rank" ] || best=$other best_rank=$rank
+    if is_unit_in_use; then in_use="$in_use $other"; fi
+    if [ "$rank" -gt "$best_rank" ]; then best=$other best_rank=$rank; fi
   done
-  [ "$unit" = "$best" ] || read_unit "$best"
-  [ -z "$extras" ] || for other in $in_use; do [ "$other" = "$unit" ] || emit other-unit "$other"; done
+  if [ "$unit" != "$best" ]; then read_unit "$best"; fi
+  is_for_change || return 0
+  for other in $in_use; do
+    if [ "$other" != "$unit" ]; then emit other-unit "$other"; fi
+  done
 }
 
 # Prints the state and the directives of weave's unit.
@@ -118,7 +128,7 @@ emit_unit() {
     return ;;
   esac
   # While the expected unit launches weave and is in use, only a change searches for others.
-  if [ -n "$find_unit" ] && { [ "$rank" -lt 3 ] || [ -n "$extras" ]; }; then search_units; fi
+  if [ -n "$find_unit" ] && { ! is_unit_in_use || is_for_change; }; then search_units; fi
   emit unit "$unit_state"
   emit unit-name "$unit"
   [ -z "$root" ] || emit root-folder "$root"
@@ -148,7 +158,9 @@ emit_script_path() {
     expected=$root${weave#"$root"}
     case $launcher in
     /*) weave=$root${launcher#"$root"} ;;
-    *) [ ! -e "$expected" ] && weave=$(PATH=$PATH:/opt/bin; command -v weave) || weave=$expected ;;
+    *)
+      if [ -e "$expected" ]; then weave=$expected
+      else weave=$(PATH=$PATH:/opt/bin; command -v weave) || weave=$expected; fi ;;
     esac
   fi
   emit script-path "$weave"

@@ -6,4 +6,5 @@
 . ./lib/in-weave.sh
 
 trace=$(cat ./traffic/trace.sh)
+# Run the script in weave's container, in a new PID namespace (`unshare -pf`). $slowness is the factor for time limits.
 in_weave -pf "slowness=${slowness:-1}; $trace" trace "$@"

@@ -1,5 +1,5 @@
-# Starts `weave prime` in the background, and waits 5 s for it. It can block for hours, and nothing may hold the fence
-# so long.
+# Starts `weave prime` in the background, and waits 5 s for it. It can block for hours, and nobody can take over the
+# cluster's lock while a command runs.
 #
 # Arguments:  those of lib/weave-setup.sh.
 # Output:     weave's, or the reason `prime-waits`.
@@ -30,6 +30,7 @@ for _ in 1 2 3 4 5; do
   code=$?
   cat <&4
   cat <&6 >&2
+  # 125 is the exit code of a failed `docker run`. Tell if that is because Docker is down.
   [ "$code" != 125 ] || docker version >/dev/null 2>&1 || explain docker-down
   exit "$code"
 done

@@ -26,6 +26,8 @@ $name("*) refuse 78 peer-alive "$name" ;; esac
 [ -e "$file" ] || refuse 78 mark-missing "$name"
 # awk exits with 12 if it has found our tombstone, 10 if that is missing, and 11 on a conflict. The codes start at 10,
 # since awk and the shell use 1 and 2 for errors.
+# $old is the file's content, and `save` replaces it by $text.
+# Fields: 1 peer name, 5 change id, 6 host that runs rmpeer, 7 `marked` or `begun`.
 text=$(print_lines "$old" | awk -v name="$name" -v run="$run" -v on="$on" '
 $1 == name && $5 == run { if ($6 == on) ours = 1; else clash = 1; $7 = "begun" }
 $1 == name && $5 != run && $7 != "marked" { clash = 1 }
