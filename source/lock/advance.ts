@@ -38,9 +38,9 @@ const tooFew = (state: LockState, held: readonly HostAddress[], need: number): L
     unwritten.map(([peer, { problem }]) => [peer, problem ?? 'it did not get our record'] as const),
   );
   // A peer that answered is alive, even if it can't be locked. Nobody may declare it dead.
-  const unknown = unwritten.flatMap(([peer, { peerLock }]) =>
-    peerLock?.kind === 'unreachable' ? [] : [peer],
-  );
+  const unknown = unwritten
+    .filter(([, { peerLock }]) => peerLock?.kind !== 'unreachable')
+    .map(([peer]) => peer);
   return { kind: 'too-few', ...countShortage(held, need, state.options), missing, unknown };
 };
 
@@ -66,9 +66,9 @@ export const startAsking = (state: LockState, now: Millis): LockUpdate => {
     if (voter.peerLock.kind !== 'seen') continue;
     if (voter.lease.kind === 'none') return openLease(state, peer, now);
     if (voter.lease.kind === 'opening') return [state, []];
-    return voter.lease.kind === 'refused' && voter.lease.busy
-      ? [refuse(state, { kind: 'held', by: null, peers: [peer] }), []]
-      : askRemainingPeers(state);
+    const isLeasedByOther = voter.lease.kind === 'refused' && voter.lease.busy;
+    if (isLeasedByOther) return [refuse(state, { kind: 'held', by: null, peers: [peer] }), []];
+    return askRemainingPeers(state);
   }
   return [state, []];
 };
@@ -158,12 +158,13 @@ const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: M
   const live = voter.lease.kind === 'live';
   if (live && voter.writtenRevision === state.revision) return [state, []];
   const { expected, peerLock, retryAt } = voter;
+  // Without an expected record, the peer's lock must be read first. Setting it to null below asks for that.
   if (expected === null) {
     if (now < retryAt) return [state, []];
     return askPeer(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
   }
-  if (expected.kind === 'exact' && !isHeld(state, now))
-    return [withVoter(state, peer, { expected: null }), []];
+  const replacesForeignRecord = expected.kind === 'exact';
+  if (replacesForeignRecord && !isHeld(state, now)) return [withVoter(state, peer, { expected: null }), []];
   if (live) return writeRecord(state, peer, expected);
   const free = peerLock?.kind === 'seen' && peerLock.lease.kind === 'free';
   return free ? openLease(state, peer, now) : [withVoter(state, peer, { expected: null }), []];
@@ -176,7 +177,8 @@ const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: M
 const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate => {
   const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
   if (replaced.length > state.voters.size - need) {
-    const records = replaced.flatMap(({ peerLock }) => peerRecord(peerLock) ?? []);
+    const records = replaced.map(({ peerLock }) => peerRecord(peerLock)).filter((record) => record !== null);
+    // The lock went to the session with the highest epoch.
     const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;
     return [startLeaving(state, { kind: 'lost', to }, { remove: false }), []];
   }

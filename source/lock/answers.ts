@@ -92,7 +92,9 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
   const fields = new Map(header.split('\n').map(splitFirstWord));
   const cannot = fields.get('cannot');
   if (cannot !== undefined) return { kind: 'unknown', why: reasonFor(cannot) };
-  const running = fields.get('running');
+  const commandName = fields.get('running');
+  let running: string | null = null;
+  if (commandName !== undefined) running = clean(commandName, 80) || 'a command';
   const raw = follows < 0 ? null : body.slice(follows + '\nrecord follows\n'.length).replace(/\n+$/, '');
   const token = clean(fields.get('token') ?? '', 200);
   const beat = parseInteger(fields.get('beat'));
@@ -102,7 +104,7 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
     lease:
       fields.get('lease') === 'free' ? { kind: 'free', beatAge } : { kind: 'busy', token, beat, beatAge },
     record: parseRecordSeen(raw, fields),
-    running: running === undefined ? null : clean(running, 80) || 'a command',
+    running,
     clock: clean(fields.get('clock') ?? '', 60),
   };
 };
@@ -115,7 +117,8 @@ const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>
   const sum = fields.get('sum') || null;
   const age = parseInteger(fields.get('record-age'));
   const read = parseLockRecord(raw);
-  if (read.kind !== 'broken') return read.kind === 'absent' ? read : { ...read, sum, age };
+  if (read.kind === 'absent') return read;
+  if (read.kind === 'record') return { ...read, sum, age };
   const file = fields.get('file');
   const why = file === undefined ? read.why : `${clean(file, 200)}: ${read.why}`;
   return { ...read, why, sum: read.isNewer ? null : sum, age };

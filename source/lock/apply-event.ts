@@ -13,7 +13,7 @@ import {
 } from './state.ts';
 import { findUnfinishedChange } from './unfinished.ts';
 
-/** Returns what the holder's next compare-and-swap must find on this peer; null if it must not write there. */
+/** Returns what our next compare-and-swap must find on this peer; null if we must not write there. */
 const expectedRecord = (state: LockState, seen: PeerLock): ExpectedRecord | null => {
   if (seen.kind !== 'seen' || seen.record.kind === 'broken') return null;
   if (seen.record.kind === 'absent') return { kind: 'absent' };
@@ -34,16 +34,16 @@ const findLockProblem = (state: LockState, peerLock: PeerLock): string | null =>
 /** Returns the update of a voter whose lock was just read. */
 const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Voter> => {
   const seen = { peerLock, asking: false, problem: findLockProblem(state, peerLock) };
-  // While taking the lock, `decideLock` sets `expected` for all voters at once. Only a holder decides per peer.
+  // While taking the lock, `decideLock` sets `expected` for all voters at once. Once it is held, this does.
   if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return seen;
   const { record } = peerLock;
-  const ours = record.kind === 'record' && isOwnRecord(state, record.record);
+  const hasOurRecord = record.kind === 'record' && isOwnRecord(state, record.record);
   return {
     ...seen,
     expected: expectedRecord(state, peerLock),
-    mayHoldRecord: voter.mayHoldRecord || ours,
-    writtenRevision: ours ? voter.writtenRevision : null,
-    replaced: !ours && (record.kind !== 'absent' || voter.mayHoldRecord),
+    mayHoldRecord: voter.mayHoldRecord || hasOurRecord,
+    writtenRevision: hasOurRecord ? voter.writtenRevision : null,
+    replaced: !hasOurRecord && (record.kind !== 'absent' || voter.mayHoldRecord),
   };
 };
 
@@ -67,10 +67,15 @@ export const leaseRefused = (problem: string, retryAt: Millis, { busy = false } 
 /** Returns the lease after the peer has answered heartbeat `beat`. */
 const leaseAfterHeartbeat = (lease: Lease, beat: number): Lease => {
   if (lease.kind !== 'live') return lease;
-  const answered = lease.sent.find((one) => one.beat === beat);
+  const answered = lease.sent.find((heartbeat) => heartbeat.beat === beat);
   return answered === undefined
     ? lease
-    : { ...lease, provenAt: answered.at, answered: beat, sent: lease.sent.filter((one) => one.beat > beat) };
+    : {
+        ...lease,
+        provenAt: answered.at,
+        answered: beat,
+        sent: lease.sent.filter((heartbeat) => heartbeat.beat > beat),
+      };
 };
 
 /** Returns the update of a voter whose lease channel sent this line. */
@@ -115,7 +120,7 @@ const voterAfterSwap = (
       return { writtenRevision: revision, mayHoldRecord: true, replaced: false, expected, problem: null };
     }
     case 'differs': {
-      // A holder reads the peer again before it believes this.
+      // While we hold the lock, only a new read of the peer may conclude that our record was replaced.
       const replaced = state.phase.kind !== 'held' || voter.replaced;
       return { writtenRevision: null, replaced, problem: 'its lock file has changed since it was read' };
     }
@@ -140,7 +145,10 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
   const voter = state.voters.get(event.peer);
   if (voter === undefined) return state;
   const { lease } = voter;
-  if ('channel' in event && !('channel' in lease && lease.channel === event.channel)) return state;
+  if ('channel' in event) {
+    const isCurrentChannel = 'channel' in lease && lease.channel === event.channel;
+    if (!isCurrentChannel) return state;
+  }
   const later = now + state.options.timing.retryInterval;
   const update = (change: Partial<Voter>) => withVoter(state, event.peer, change);
   switch (event.kind) {

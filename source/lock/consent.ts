@@ -44,17 +44,16 @@ export const minorityRecordWarning = (
   record: LockRecord,
   evidence: readonly LockEvidence[],
 ): string | null => {
-  const seen = evidence.filter((one) => one.record !== null);
-  const holders = seen.filter(
-    ({ record: theirs }) =>
-      typeof theirs === 'object' &&
-      theirs?.id === record.id &&
-      (record.survivors === null || theirs.survivors !== null),
-  );
-  const without = seen.length - holders.length;
+  const seen = evidence.filter((shown) => shown.record !== null);
+  const confirming = seen.filter(({ record: theirs }) => {
+    if (theirs === 'none' || theirs === 'broken' || theirs?.id !== record.id) return false;
+    // If the record says that the change runs without a majority, the peer's copy must say so, too.
+    return record.survivors === null || theirs.survivors !== null;
+  });
+  const without = seen.length - confirming.length;
   if (without < majorityOf(evidence.length)) return null;
-  const peers = holders.map(({ peer }) => peer).join(', ');
-  return `Only ${peers} ${holders.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
+  const peers = confirming.map(({ peer }) => peer).join(', ');
+  return `Only ${peers} ${confirming.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
 };
 
 /**
@@ -63,13 +62,17 @@ export const minorityRecordWarning = (
  */
 export const takeoverOffer = (decision: LockDecision, peerLocks: PeerLocks): TakeoverConsent | null => {
   if (decision.kind !== 'left-behind' && decision.kind !== 'broken') return null;
-  const records = [...peerLocks.values()].flatMap((seen) => (seen.kind === 'seen' ? [seen.record] : []));
-  const broken = records.flatMap((one) => (one.kind === 'broken' && one.sum !== null ? [one.sum] : []));
+  const records = [...peerLocks.values()].filter((seen) => seen.kind === 'seen').map(({ record }) => record);
+  const broken = records
+    .filter((file) => file.kind === 'broken')
+    .map(({ sum }) => sum)
+    .filter((sum) => sum !== null);
   if (decision.kind === 'broken') return decision.isNewer ? null : { locks: [], broken };
+  // The highest epoch of each lock id. The change to continue must come first.
   const epochs = new Map([[decision.record.id, decision.record.epoch]]);
-  for (const one of records) {
-    if (one.kind !== 'record') continue;
-    const { id, epoch } = one.record;
+  for (const file of records) {
+    if (file.kind !== 'record') continue;
+    const { id, epoch } = file.record;
     epochs.set(id, Math.max(epoch, epochs.get(id) ?? 0));
   }
   return { locks: [...epochs].map(([id, epoch]) => ({ id, epoch })), broken };
@@ -92,9 +95,11 @@ export const validateTakeover = (
   return input.reason.trim() === '' ? 'give a reason: it is written to every peer' : null;
 };
 
+const NOTHING_TO_OVERRIDE = 'the lock is not short of peers; there is nothing to override';
+
 /** Returns the reason why a person can't continue without the missing peers, or null if they can. */
 export const whyMajorityRequired = (decision: LockDecision): string | null => {
-  if (decision.kind !== 'too-few') return 'the lock is not short of peers; there is nothing to override';
+  if (decision.kind !== 'too-few') return NOTHING_TO_OVERRIDE;
   const [maybeAlive] = decision.unknown;
   if (maybeAlive !== undefined) {
     const firstSentence = (decision.missing.get(maybeAlive) ?? '').replace(/\.(?: .*)?$/s, '');
@@ -113,7 +118,8 @@ export const consentToSurvivors = (
   cluster: string,
 ): SurvivorsConsent | string => {
   const why = whyMajorityRequired(seen);
-  if (seen.kind !== 'too-few' || why !== null) return why ?? '';
+  if (seen.kind !== 'too-few') return NOTHING_TO_OVERRIDE;
+  if (why !== null) return why;
   if (typed.trim() !== cluster)
     return `type the cluster's name (${cluster}) to go on without the missing peers`;
   return { missing: [...seen.missing.keys()] };

@@ -65,6 +65,6 @@ export const formatLockNote = (
     ...(did === 'released' && ending),
   });
 
-/** Parses a line of `lock.log` that any version wrote; null if it is no note. */
+/** Parses a line of `lock.log` that any version wrote; null if it is malformed. */
 export const parseLockNote = (line: string): LockNote | null =>
   note.safeParse(tryParseJson(line)).data ?? null;

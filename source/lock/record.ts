@@ -63,7 +63,7 @@ const record = z
     startedAt: text(60),
     /** The last heartbeat number when this was written. */
     beat: count,
-    /** The peers that vote: old list ∪ new list. */
+    /** The peers that vote: those from before the change, and those after it. */
     peers,
     /** Set if a person continued without a majority: the peers that hold the lock. */
     survivors: peers.nullable(),
@@ -162,12 +162,14 @@ export const boundedNotes = (given: NonNullable<LockStep['notes']>): NonNullable
     )
     .map((entry) => ({ entry, length: JSON.stringify(entry).length }))
     .sort((a, b) => a.length - b.length);
-  let room = NOTES_LIMIT - 2;
-  const kept = cleaned.filter(({ length }) => {
+  let room = NOTES_LIMIT - '{}'.length;
+  const kept = [];
+  for (const { entry, length } of cleaned) {
+    if (length > room) break;
     room -= length;
-    return room >= 0;
-  });
-  return Object.fromEntries(kept.map(({ entry }) => entry));
+    kept.push(entry);
+  }
+  return Object.fromEntries(kept);
 };
 
 type Identity = Pick<LockRecord, 'id' | 'epoch' | 'session'>;

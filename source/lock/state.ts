@@ -46,6 +46,7 @@ export type Lease =
       readonly provenAt: Millis;
       /** Number of the last answered heartbeat. */
       readonly answered: number;
+      /** The heartbeats that have no answer yet. */
       readonly sent: readonly { readonly beat: number; readonly at: Millis }[];
     }
   /** `busy`: another session holds it. */
@@ -111,6 +112,7 @@ export type LockPhase =
       readonly kind: 'leaving';
       readonly result: LockResult;
       readonly remove: boolean;
+      /** Whether the requests to remove the records were sent. */
       readonly asked: boolean;
     }
   | { readonly kind: 'over'; readonly result: LockResult };
@@ -205,7 +207,10 @@ export const voterAddresses = (state: LockState): HostAddress[] => [...state.vot
 
 /** Returns the sorted addresses of the voters that match a predicate. */
 export const filterVoters = (state: LockState, matches: (voter: Voter) => unknown): HostAddress[] =>
-  [...state.voters].flatMap(([peer, voter]) => (matches(voter) ? peer : [])).sort();
+  [...state.voters]
+    .filter(([, voter]) => matches(voter))
+    .map(([peer]) => peer)
+    .sort();
 
 /** Returns the lease token of our own session. */
 export const ownLeaseToken = (state: LockState): string => leaseToken(state.record);

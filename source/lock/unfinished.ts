@@ -23,11 +23,15 @@ const currentPeerLocks = ({ voters, record }: LockState): PeerLocks => {
  */
 export const findUnfinishedChange = (state: LockState, seen: PeerLock): LockRecord | 'unreadable' | null => {
   const { survivors, takeover, members } = state.options;
-  if (survivors === null || seen.kind !== 'seen' || seen.lease.kind !== 'free') return null;
+  if (survivors === null) return null;
+  // A change whose lease is still busy is running, not unfinished.
+  if (seen.kind !== 'seen' || seen.lease.kind !== 'free') return null;
   if (seen.record.kind === 'absent' || isConsented(takeover, seen.record)) return null;
   if (seen.record.kind === 'broken') return 'unreadable';
   const { record } = seen.record;
-  return isOwnRecord(state, record) || isObsolete(record, currentPeerLocks(state), members) ? null : record;
+  if (isOwnRecord(state, record)) return null;
+  if (isObsolete(record, currentPeerLocks(state), members)) return null;
+  return record;
 };
 
 /**

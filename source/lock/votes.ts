@@ -61,7 +61,7 @@ export type LockDecision =
 /** The decision that too few peers can be locked, with the reason for each missing one. */
 export type TooFewDecision = Extract<LockDecision, { kind: 'too-few' }>;
 
-/** Whether a majority of the peers that count for this record has none, or one that `speaksAgainst` it. */
+/** Whether a majority contradicts this record, by having no lock record or one that `speaksAgainst` it. */
 const isDeniedByMajority = (
   record: LockRecord,
   peerLocks: PeerLocks,
@@ -158,8 +158,9 @@ export const countShortage = (
 };
 
 const sentOrder: readonly LockStep['sent'][] = ['nothing', 'earlier', 'this'];
+/** Ranks how far a record's change has come: by its step, and within a step by what was sent. */
 const progress = ({ step }: LockRecord): number =>
-  step === null ? 0 : step.index * 3 + sentOrder.indexOf(step.sent);
+  step === null ? 0 : step.index * sentOrder.length + sentOrder.indexOf(step.sent);
 
 const newerFirst = (a: LockRecord, b: LockRecord): number => b.epoch - a.epoch || progress(b) - progress(a);
 
@@ -171,7 +172,7 @@ const workKey = ({ id, procedure, target, newHosts, step, peers, survivors }: Lo
   JSON.stringify([id, procedure, target, newHosts, step, peers, survivors]);
 
 /**
- * Whether a majority has other work than this record, and none that is newer.
+ * Whether a majority has no record, or one of another change or step that is not newer than this one.
  * Then no command was sent by it: its console died while it wrote it, or a bad peer made it up.
  */
 const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly HostAddress[]): boolean => {
@@ -204,14 +205,17 @@ const checkTakeoverDelay = (
   peerLocks: PeerLocks,
   { takeover, leaseTimeout, silentFor }: DecisionOptions,
 ): LockDecision | null => {
-  const waits = [...peerLocks.values()].flatMap((seen) => {
-    if (seen.kind !== 'seen' || seen.record.kind !== 'record' || seen.lease.kind !== 'free') return [];
+  const waits: { wait: Millis; record: LockRecord }[] = [];
+  for (const seen of peerLocks.values()) {
+    if (seen.kind !== 'seen' || seen.record.kind !== 'record' || seen.lease.kind !== 'free') continue;
     const { record } = seen.record;
     const { beatAge } = seen.lease;
-    if (beatAge === null || !takeover?.locks.some((lock) => lock.id === record.id)) return [];
+    const isTakenOver = takeover?.locks.some((lock) => lock.id === record.id);
+    if (beatAge === null || !isTakenOver) continue;
     // Negative age: the peer's clock was set back. Then only our own observation counts.
-    return [{ wait: leaseTimeout - (beatAge < 0 ? silentFor : beatAge * 1000), record }];
-  });
+    const sinceHeartbeat = beatAge < 0 ? silentFor : beatAge * 1000;
+    waits.push({ wait: leaseTimeout - sinceHeartbeat, record });
+  }
   const longest = waits.toSorted((a, b) => b.wait - a.wait)[0];
   return longest !== undefined && longest.wait > 0 ? { kind: 'too-soon', ...longest } : null;
 };
@@ -255,7 +259,10 @@ export const decideLock = (
 
   const held = peersThatAre('held', votes);
   if (held.length > 0) {
-    const holders = votes.filter((vote) => vote.kind === 'held').flatMap(({ by }) => by ?? []);
+    const holders = votes
+      .filter((vote) => vote.kind === 'held')
+      .map(({ by }) => by)
+      .filter((by) => by !== null);
     return { kind: 'held', by: newest(holders) ?? null, peers: held };
   }
 

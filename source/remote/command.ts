@@ -37,7 +37,7 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly privileged: boolean | 'if-possible';
 };
 
-/** Returns a builder of commands with this effect. They run as root unless `more` says otherwise. */
+/** Returns a builder of commands with this effect. They run as root unless `overrides` says otherwise. */
 const commandBuilder =
   <Effect extends Command['effect']>(effect: Effect) =>
   (
@@ -45,13 +45,13 @@ const commandBuilder =
     script: string,
     args: readonly string[],
     timeout: Millis,
-    more?: Partial<Command>,
-  ): Command<Effect> => ({ name, script, args, timeout, privileged: true, ...more, effect });
+    overrides?: Partial<Command>,
+  ): Command<Effect> => ({ name, script, args, timeout, privileged: true, ...overrides, effect });
 
-/** Builds a command that changes nothing on the host. It runs as root, unless `more` says otherwise. */
+/** Builds a command that changes nothing on the host. It runs as root, unless `overrides` says otherwise. */
 export const reads = commandBuilder('reads');
 
-/** Builds a command that changes the host. It runs as root, unless `more` says otherwise. */
+/** Builds a command that changes the host. It runs as root, unless `overrides` says otherwise. */
 export const changes = commandBuilder('changes');
 
 /** Input that comes from another host: the output of `command` on the host `from`. */
@@ -128,12 +128,12 @@ export const describeInput = ({ input, feed }: Command): readonly string[] => {
  * differ.
  */
 export const isSameCommand = (a: Command | null, b: Command | null): boolean => {
-  const comparedFields = (one: Command | null) => [
-    one?.name,
-    one?.script,
-    one?.feed,
-    one?.args,
-    one?.input?.reveal(),
+  const comparedFields = (command: Command | null) => [
+    command?.name,
+    command?.script,
+    command?.feed,
+    command?.args,
+    command?.input?.reveal(),
   ];
   return JSON.stringify(comparedFields(a)) === JSON.stringify(comparedFields(b));
 };

@@ -26,17 +26,18 @@ export const connectionCommand = (
 
 /** Returns the words of the lines that begin with `kind`. Other text, such as the banner of a login, is left out. */
 export const answerLines = (output: string, kind: string): readonly (readonly string[])[] =>
-  output.split('\n').flatMap((line) => {
-    const [first, ...words] = line.trim().split(' ');
-    return first === kind ? [words.map((word) => clean(word, 60))] : [];
-  });
+  output
+    .split('\n')
+    .map((line) => line.trim().split(' '))
+    .filter(([first]) => first === kind)
+    .map((words) => words.slice(1).map((word) => clean(word, 60)));
 
 const addressOrNull = (word = ''): string | null => (isPlainAddress(word) ? word : null);
 
 /** Parses the answer to `lookup`; undefined if there is none. */
 export const parseLookup = (output: string): Lookup | undefined => {
   const [word, server = '', source, ...found] = answerLines(output, 'lookup')[0] ?? [];
-  const result = lookupResults.find((one) => one === word);
+  const result = lookupResults.find((candidate) => candidate === word);
   const addresses = [...new Set(found.filter(isPlainAddress))].sort();
   if (result === undefined || (result === 'found' && addresses.length === 0)) return undefined;
   return {
@@ -50,7 +51,7 @@ export const parseLookup = (output: string): Lookup | undefined => {
 /** Parses the answer to `reach` for one address. */
 export const parseAttempt = (output: string, address: string): Attempt => {
   const [, word, arp, source] = answerLines(output, 'to').find(([to]) => to === address) ?? [];
-  const result = attemptResults.find((one) => one === word) ?? 'unknown';
+  const result = attemptResults.find((candidate) => candidate === word) ?? 'unknown';
   return {
     address,
     result,
@@ -59,25 +60,35 @@ export const parseAttempt = (output: string, address: string): Attempt => {
   };
 };
 
+/** Parses `LOST/SENT`. */
 const parseCounts = (word = ''): Loss['pings'] | undefined => {
   const [, lost, sent] = /^(\d{1,3})\/(\d{1,3})$/.exec(word) ?? [];
   return lost === undefined ? undefined : { lost: Number(lost), sent: Number(sent) };
 };
 
 /** Parses the answer to `loss`. If all pings are lost, a firewall blocks them, and that tells nothing about loss. */
-export const parseLosses = (output: string): readonly Loss[] =>
-  answerLines(output, 'loss').flatMap(([address = '', ofPings, ofConnections]) => {
-    const pings = parseCounts(ofPings);
-    if (!isPlainAddress(address) || pings === undefined || pings.lost >= pings.sent) return [];
-    return { address, pings, connections: parseCounts(ofConnections) };
-  });
+export const parseLosses = (output: string): readonly Loss[] => {
+  const losses: Loss[] = [];
+  for (const [address = '', pingCounts, connectionCounts] of answerLines(output, 'loss')) {
+    const pings = parseCounts(pingCounts);
+    if (!isPlainAddress(address) || pings === undefined) continue;
+    if (pings.lost < pings.sent) losses.push({ address, pings, connections: parseCounts(connectionCounts) });
+  }
+  return losses;
+};
 
 /** Parses the answer to `listeners`; null if there is none. */
-export const parseListeners = (output: string) =>
-  answerLines(output, 'listeners')[0]?.flatMap((word) => {
+export const parseListeners = (output: string) => {
+  const [sockets] = answerLines(output, 'listeners');
+  if (sockets === undefined) return null;
+  const listeners: { address: string; port: number }[] = [];
+  for (const word of sockets) {
+    // `ADDRESS:PORT` in hex, as in /proc/net/tcp.
     const [, hex = '', port = ''] = /^([\dA-F]+):([\dA-F]{4})$/.exec(word) ?? [];
     const address = decodeSocketAddress(hex);
     // Docker's own resolver listens on 127.0.0.11.
-    if (address === undefined || address === '127.0.0.11') return [];
-    return { address, port: Number.parseInt(port, 16) };
-  }) ?? null;
+    if (address === undefined || address === '127.0.0.11') continue;
+    listeners.push({ address, port: Number.parseInt(port, 16) });
+  }
+  return listeners;
+};

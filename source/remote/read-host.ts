@@ -106,6 +106,8 @@ const probeInput = (script: string): Secret => {
 const PROBE = probeInput(scripts.probe);
 const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 
+const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
+
 const EXTRAS = ['attached', 'names', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
 
 /**
@@ -130,6 +132,7 @@ const optionArguments = (
   addresses: readonly string[],
 ): readonly string[] => {
   const extras = EXTRAS.filter((extra) => options[extra]);
+  // To the script, `-` means "none": no extras here, and no port to test below.
   const args = [extras.join() || '-', ...layoutArguments(peer)];
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {
@@ -150,8 +153,12 @@ const optionArguments = (
  */
 export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOptions): Command<'reads'> => {
   const addresses = (options?.ask ?? []).filter(
-    (address) => isWeaveAddress(address) || /^[0-9A-Fa-f:]{2,45}$/.test(address),
+    (address) => isWeaveAddress(address) || BARE_IPV6.test(address),
   );
+  let privileged: Command['privileged'] = false;
+  if (peer.sudo === 'prompt') privileged = options ? true : 'if-possible';
+  // The script tests 16 addresses at a time.
+  const addressBatches = Math.ceil(addresses.length / 16);
   return {
     name: options ? 'inspect' : 'probe',
     // As an argument, the script would be longer than an SSH packet may be.
@@ -170,8 +177,8 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     ],
     effect: 'reads',
     measuresHost: true,
-    timeout: options ? 60_000 + Math.ceil(addresses.length / 16) * 10_000 : 30_000,
-    privileged: peer.sudo === 'prompt' && (options ? true : 'if-possible'),
+    timeout: options ? 60_000 + addressBatches * 10_000 : 30_000,
+    privileged,
   };
 };
 

@@ -43,7 +43,8 @@ export const trafficEndpointCommand = (peer: HostConfig, test: number): Command<
 export const linesOfKind = (lines: readonly string[], kind: string): readonly (readonly string[])[] =>
   lines
     .map((line) => line.trimEnd().split(' '))
-    .flatMap(([first, ...rest]) => (first === kind ? [rest] : []));
+    .filter(([first]) => first === kind)
+    .map((words) => words.slice(1));
 
 /** Says which program a script in weave's image has found missing or broken, as a clause; undefined if none. */
 export const describeFailedProgram = (lines: readonly string[]): string | undefined => {
@@ -71,7 +72,8 @@ export type EndpointFacts = {
 
 /** Parses what a test endpoint prints when it starts. */
 export const parseEndpointFacts = (lines: readonly string[]): EndpointFacts => {
-  const word = (kind: string, form: RegExp) => linesOfKind(lines, kind)[0]?.find((one) => form.test(one));
+  const word = (kind: string, form: RegExp) =>
+    linesOfKind(lines, kind)[0]?.find((candidate) => form.test(candidate));
   const gateway = word('docker', /^[\d.]{7,15}\/\d\d?$/);
   return {
     hasTcp: linesOfKind(lines, 'tcp').length > 0,
@@ -96,11 +98,11 @@ export const parseTestAnswer = (
 ): { readonly reach: ReadonlyMap<string, Reach>; readonly dns: DnsResult | undefined } => {
   const reach = new Map<string, Reach>();
   for (const [address = '', word, rtt = '', remark] of linesOfKind(lines, 'to')) {
-    const result = pairResults.find((known) => known === word);
+    const result = pairResults.find((candidate) => candidate === word);
     if (result === undefined) continue;
     const rttMs = /^\d{1,6}(?:\.\d{1,6})?$/.test(rtt) ? Number(rtt) : null;
     reach.set(address, { result, rttMs, isPingOnly: remark === 'ping-only' });
   }
   const [lookupWord] = linesOfKind(lines, 'lookup')[0] ?? [];
-  return { reach, dns: dnsResults.find((known) => known === lookupWord) };
+  return { reach, dns: dnsResults.find((candidate) => candidate === lookupWord) };
 };

@@ -11,6 +11,7 @@ export const EXIT_HOST_UNCHANGED = 78;
 /** How long a pull or copy of images may take, in ms. `scripts/lib/time-limit.sh` has the same limit. */
 const IMAGE_TIMEOUT = 1_800_000;
 
+/** Returns the path of the installed weave script, or of `weave.new` or `weave.old` beside it. */
 const scriptPath = ({ weave }: HostConfig, place: ScriptPlace): string =>
   place === 'installed' ? weave : `${weave}.${place}`;
 

@@ -1,15 +1,15 @@
 type Subscribable = { subscribe(listener: () => void): () => void };
 
 /** Creates an event emitter. `subscribe` returns a function that unsubscribes; `emit` calls all listeners. */
-export const createEmitter = <News = void>() => {
-  const listeners = new Set<(news: News) => void>();
+export const createEmitter = <Payload = void>() => {
+  const listeners = new Set<(payload: Payload) => void>();
   return {
-    subscribe: (listener: (news: News) => void): (() => void) => {
+    subscribe: (listener: (payload: Payload) => void): (() => void) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    emit: (news: News): void => {
-      for (const listener of [...listeners]) listener(news);
+    emit: (payload: Payload): void => {
+      for (const listener of [...listeners]) listener(payload);
     },
   };
 };
@@ -29,3 +29,7 @@ export const waitUntil = <T>(source: Subscribable, decide: () => T | null, stop?
     void stop?.then(end);
     end(decide());
   });
+
+/** Resolves as soon as `isMet` returns true. It is called now, and after each event of `source`. */
+export const waitForCondition = (source: Subscribable, isMet: () => boolean): Promise<unknown> =>
+  waitUntil(source, () => (isMet() ? true : null));

@@ -44,11 +44,14 @@ export interface Session {
   subscribe(listener: () => void): () => void;
   /** Polls these hosts at once; all without an argument. */
   pollNow(ids?: readonly HostAddress[]): void;
-  /** Polls all members several times a second, until the returned function is called. For people who wait for something. */
+  /**
+   * Polls all members several times a second, until the returned function is called. For people who wait for something.
+   */
   pollFast(): () => void;
   /**
-   * Postpones the dashboard's readings of hosts until the returned function is called, or for 15 s at most. A reading asks
-   * Docker and systemd, which slows down a restart of weave. Polls go on, and a change reads for its checks by itself.
+   * Postpones the dashboard's readings of hosts until the returned function is called, or for 15 s at most. A reading
+   * asks Docker and systemd, which slows down a restart of weave. Polls go on, and a change reads for its checks by
+   * itself.
    */
   postponeReadings(): () => void;
   /** Polls these hosts as often as members, and all without summaries, until the returned function is called. */

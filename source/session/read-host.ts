@@ -15,8 +15,9 @@ import { explainShellError, wantsPassword } from '../remote/shell-errors.ts';
 import type { LogLines } from './model.ts';
 
 /**
- * Runs the script that prints the facts of a host, and parses its output. The problem `no-shell` means that this account
- * can't run commands, because of a restricted key, a forced command or its login shell. That says nothing about weave.
+ * Runs the script that prints the facts of a host, and parses its output. The problem `no-shell` means that this
+ * account can't run commands, because of a restricted key, a forced command or its login shell. That says nothing about
+ * weave.
  */
 export const readHost = async (
   shell: RemoteShell,
@@ -51,7 +52,9 @@ export const readHost = async (
     return { kind: 'facts', at, facts: read.facts, skew };
   }
   if (read.began) return problem('protocol', `${read.why}.`);
-  const output = redactUnknownWords(read.excerpt || clean(outcome.stderr.slice(0, 400), 200)) || 'nothing';
+  // The script did not even start.
+  const excerpt = read.excerpt || clean(outcome.stderr.slice(0, 400), 200);
+  const output = redactUnknownWords(excerpt) || 'nothing';
   const reason = explainShellError(outcome.stderr) ?? `exit code ${outcome.code}; it said: ${output}`;
   return problem('no-shell', `this account can't run commands (${reason}), so the host can't be read.`);
 };

@@ -6,7 +6,7 @@ import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { HostEvent } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { wasRead, wasReadSince } from '../host/peer-state.ts';
-import { waitUntil } from './emitter.ts';
+import { waitForCondition } from './emitter.ts';
 import type { Session } from './model.ts';
 import { type HistoryReader, watchHistories } from './polling/history.ts';
 import type { RawAnswers } from './polling/host-poller.ts';
@@ -40,8 +40,8 @@ const maxReadWait: Millis = 10_000;
 const logLines = 40;
 
 /**
- * Returns how often each host is read: every 15 s or 5 polls. In a large cluster it is up to 45 s, so that about three hosts are
- * read in a second. A host whose weave stops or starts is read at once.
+ * Returns how often each host is read: every 15 s or 5 polls. In a large cluster it is up to 45 s, so that about three
+ * hosts are read in a second. A host whose weave stops or starts is read at once.
  */
 const defaultReadInterval = ({ interval, hosts }: Inventory): Millis =>
   Math.max(15_000, interval * 5, Math.min(45_000, hosts.length * 300));
@@ -51,12 +51,12 @@ const isSpare = ({ outside }: ClusterView, id: HostAddress): boolean =>
 
 /** Waits until the view has readings of these hosts from after `since`, or they are overdue. */
 const untilReadAfter = (store: ModelStore, ids: readonly HostAddress[], since: Millis, clock: Clock) =>
-  waitUntil(store, () => {
+  waitForCondition(store, () => {
     const { view } = store.snapshot();
     const wanted = allHosts(view).filter(({ peer }) => ids.includes(peer.address));
     const isRead = wanted.every(({ reading }) => (reading?.at ?? 0) > since);
     const isOverdue = clock.now() - since > maxReadWait * waitFactor(view);
-    return isRead || isOverdue ? true : null;
+    return isRead || isOverdue;
   });
 
 /** Reads the log of a host's unit into the model. Only one log is on the screen, so earlier ones are dropped. */
@@ -99,6 +99,12 @@ export const openSession = (parts: SessionParts): Session => {
   // A history needs no view of its own: the next tick shows it.
   const histories = parts.history && watchHistories(parts.history.read, clock, hosts.addHistory);
 
+  /** Hosts keep their labels while a plan or a change is open. */
+  const labelMode = (): 'frozen' | 'current' | undefined => {
+    if (!parts.hasLabels) return undefined;
+    return polling.isForChange() ? 'frozen' : 'current';
+  };
+
   const rebuild = (): void => {
     const now = clock.now();
     const previous = snapshot().view;
@@ -107,12 +113,12 @@ export const openSession = (parts: SessionParts): Session => {
       previous,
       change: change.current(previous),
       traffic,
-      labels: parts.hasLabels && (polling.isForChange() ? 'frozen' : 'current'),
+      labels: labelMode(),
     });
     store.publishView(view, now);
     // Spares that became members were polled slowly until now.
     polling.pollNow(view.peers.map(({ id }) => id).filter((id) => isSpare(previous, id)));
-    // The first dashboard and the first readings come first.
+    // Histories wait until the first readings are in, so that they don't delay the dashboard.
     if (store.isSettled() && parts.history?.isWanted()) histories?.update(view, lock.changes);
   };
 
@@ -173,7 +179,7 @@ export const openSession = (parts: SessionParts): Session => {
       const isNews = change.set(next);
       if (!isNews) return;
       if (next === null) polling.readNow();
-      // The screen that says "done" counts the peers, too.
+      // `isPeer` is set once a host was added or removed. The "done" screen must show the new count at once.
       if (next?.isPeer !== undefined) timer.rebuildNow();
       else timer.rebuildSoon();
     },

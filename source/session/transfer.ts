@@ -12,6 +12,7 @@ import {
   succeeded,
 } from '../remote/command.ts';
 
+/** The line before the payload, with its size in bytes. A login banner may come before it. */
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;
 
@@ -29,30 +30,32 @@ export const receiveBytes = async (
   take: (bytes: Uint8Array, total: number) => Promise<boolean> | boolean,
 ): Promise<string | null> => {
   let head = '';
+  /** The size of the payload; null until the header has arrived. */
   let total: number | null = null;
   let isWanted = true;
   const outcome = await shell.read(command, {
     into: async (bytes) => {
-      let start = 0;
+      let payloadStart = 0;
       if (total === null) {
-        const before = head.length;
+        const earlierLength = head.length;
         head += new TextDecoder('latin1').decode(bytes);
         const found = HEADER.exec(head);
         if (found === null) return head.length < LONGEST_BANNER;
         total = Number(found[1]);
-        start = found.index + found[0].length - before;
+        payloadStart = found.index + found[0].length - earlierLength;
       }
-      if (start < bytes.length) isWanted = await take(bytes.subarray(start), total);
+      if (payloadStart < bytes.length) isWanted = await take(bytes.subarray(payloadStart), total);
       return isWanted;
     },
   });
   if (!isWanted || succeeded(outcome)) return null;
-  return endSentence('why' in outcome ? outcome.why.text : lastLine(outcome.stderr) || 'it was ended');
+  if ('why' in outcome) return endSentence(outcome.why.text);
+  return endSentence(lastLine(outcome.stderr) || 'it was ended');
 };
 
 /**
- * Runs a changing command and reports its progress. If it has a `feed`, the output of a command on another host is piped
- * into it.
+ * Runs a changing command and reports its progress. If it has a `feed`, the output of a command on another host is
+ * piped into it.
  */
 export const changeWithProgress = async (
   shell: ChangingShell,

@@ -19,8 +19,10 @@ const STATE_WORD =
  */
 export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[]) => {
   const numberOf = createNumbering();
+  /** Replaces a container id by a serial number that looks like a short id. */
   const id: Alias = (word) => `c${numberOf(word.slice(0, 12)).toString(16).padStart(11, '0')}`;
   const state: Alias = (word) => (STATE_WORD.test(word) ? word : '?');
+  /** Applies a replacer to a comma-separated list. The probe prints `-` for an empty list, and `?` if it is unknown. */
   const forEachInList =
     (replace: Alias): Alias =>
     (list) =>
@@ -33,9 +35,16 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
   );
   const dnsNames = forEachInList((word) => word.replace(/^.*?(?=(?:\.weave\.local)?$)/s, alias));
   /** Anonymises each word by the replacer at its position. Further words are dropped. */
-  const columns = (words: readonly string[], replacers: readonly Alias[]): string =>
-    replacers.flatMap((replace, at) => (words[at] === undefined ? [] : replace(words[at]))).join(' ');
+  const columns = (words: readonly string[], replacers: readonly Alias[]): string => {
+    const replaced: string[] = [];
+    for (const [index, replace] of replacers.entries()) {
+      const word = words[index];
+      if (word !== undefined) replaced.push(replace(word));
+    }
+    return replaced.join(' ');
+  };
 
+  /** Anonymises the chain in a firewall verdict of the form `rule CHAIN NUMBER TARGET`. */
   const verdict = (words: readonly string[]): string =>
     words
       .map((word, at) => (words[at - 1] === 'rule' && !USUAL_CHAIN.test(word) ? alias(word) : word))
@@ -44,6 +53,7 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
   return (field: string, words: readonly string[]): string | null => {
     switch (field) {
       case 'attached-container':
+        // Id, name, attach method, link state, restart policy, addresses, DNS names, removed DNS names.
         return columns(words, [id, alias, state, state, state, addresses, dnsNames, dnsNames]);
       case 'unlinked-container':
         return columns(words, [id, alias, addresses]);
@@ -60,12 +70,13 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
       case 'stopped-containers':
         return words.map(id).join(' ');
       case 'firewall':
-
       case 'firewall-drops-link':
         return verdict(words);
       case 'firewall-drops-dns':
+        // The first word is the name of Docker's bridge.
         return verdict(words.map((word, at) => (at === 0 && word !== 'docker0' ? alias(word) : word)));
       case 'firewall-unjudged':
+        // `KIND FAMILY TABLE`: only the table's name may identify a site.
         return words.map((word, at) => (at === 2 ? alias(word) : word)).join(' ');
       case 'foreign-name':
         return columns(words, [

@@ -113,17 +113,17 @@ const anonymizeArguments = (alias: Alias, list: string): string =>
     })
     .join(' ');
 
-/** Anonymises a line of an environment file. `holders` are the variables with arguments of `weave launch`. */
+/** Anonymises a line of an environment file. `argumentVariables` are the variables with arguments of `weave launch`. */
 const anonymizeAssignment = (
   alias: Alias,
   line: string,
-  holders: readonly string[],
+  argumentVariables: readonly string[],
   ranges: readonly string[],
 ): string | null => {
   const [, name, , value = ''] = /^((?:export )?\w+)\s*=\s*(["']?)(.*?)\2\s*$/.exec(line) ?? [];
   if (name === undefined) return null;
   if (ranges.includes(value)) return `${name}="${value}"`;
-  const anonymous = holders.includes(name)
+  const anonymous = argumentVariables.includes(name)
     ? anonymizeArguments(alias, value)
     : aliasUnlessPlain(alias, value);
   return `${name}="${anonymous}"`;
@@ -134,6 +134,7 @@ const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[
   const [, key, value = ''] = /^(\d+ \w+=)(.*)$/s.exec(text) ?? [];
   if (key === undefined) return text;
   const anonymizeWord = (word: string): string => {
+    // `kept` is a prefix that stays: `--option`, `--option=`, `NAME=`, or systemd's flags before a path.
     const [, kept = '', rest = ''] = /^(--?[\w-]+(?:=|$)|[A-Za-z_]\w*=|[-@+!]+(?=\/))?(.*)$/.exec(word) ?? [];
     const isOption = /^--?\w/.test(kept) && !UNIT_WORD.test(word);
     if (isOption && mayHoldPassword(kept) && !/^--password/.test(kept)) return `--option=${REDACTED}`;
@@ -150,7 +151,7 @@ const createFactAnonymizer =
   (
     alias: Alias,
     ranges: readonly string[],
-    holders: readonly string[],
+    argumentVariables: readonly string[],
     anonymizeContainers: ReturnType<typeof createContainerAnonymizer>,
   ) =>
   (field: string, text: string, isKnown: boolean): string | null => {
@@ -164,11 +165,12 @@ const createFactAnonymizer =
       case 'unresolved':
         return words.map(alias).join(' ');
       case 'reclaimed':
+        // A tombstone: peer name, address and nickname come first. Its time and state stay.
         return words
           .map((word, at) => (at > 2 && /^(?:\d+|marked|begun)$/.test(word) ? word : alias(word)))
           .join(' ');
       case 'environment':
-        return anonymizeAssignment(alias, text, holders, ranges) ?? '#';
+        return anonymizeAssignment(alias, text, argumentVariables, ranges) ?? '#';
       case 'unit-line':
         return anonymizeDirective(alias, text, ranges);
       case 'running-arguments':
@@ -185,8 +187,9 @@ const createFactAnonymizer =
         if (/^EnvironmentFiles?=\//.test(text)) return text.replace(/\/.*(?= \()/, alias);
         return text.includes('/') ? null : text;
       case 'route': {
+        // Keep only the destination of a route that collides with weave's range.
         const overlaps = (word: string) =>
-          word.includes('/') && ranges.some((one) => rangesOverlap(word, one));
+          word.includes('/') && ranges.some((range) => rangesOverlap(word, range));
         return words.includes('weave') ? null : (words.slice(0, 2).find(overlaps) ?? null);
       }
       default:
@@ -232,17 +235,17 @@ const anonymizeHost = (
 
   const anonymousFacts = (): SnapshotHost['facts'] => {
     if ('problem' in facts) return withoutText(facts.problem);
-    const holders = ['PEERS'];
+    const argumentVariables = ['PEERS'];
     const keptRanges = [...ranges];
     const reading = restoreReading(host);
     if (reading.kind === 'facts') {
-      holders.push(...analyzeStartup(reading.facts).holders);
+      argumentVariables.push(...analyzeStartup(reading.facts).holders);
       keptRanges.push(...configuredRanges(reading.facts));
     }
     const anonymizeFact = createFactAnonymizer(
       keepScriptDefaults(alias),
       keptRanges,
-      holders,
+      argumentVariables,
       anonymizeContainers,
     );
     return {
@@ -268,7 +271,9 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   const named = new Set<string>();
   const alias = createAlias(named);
   const polls = snapshot.hosts.map(restorePoll);
-  const ranges = polls.flatMap((poll) => (poll.kind === 'report' && poll.report.ipam?.range) || []);
+  const ranges: string[] = [];
+  for (const poll of polls)
+    if (poll.kind === 'report' && poll.report.ipam?.range) ranges.push(poll.report.ipam.range);
   const containers = createContainerAnonymizer(alias, ranges);
   // Numbered first, so that hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));

@@ -77,9 +77,13 @@ export const restoreLockOutcome = ({ lock }: SnapshotHost): Outcome => {
 export const rewriteFacts = (
   lines: readonly string[],
   rewrite: (field: string, text: string, isKnown: boolean) => string | null,
-): readonly string[] =>
-  lines.flatMap((line) => {
+): readonly string[] => {
+  const rewritten: string[] = [];
+  for (const line of lines) {
     const [, sign, field, text = ''] = FIELD_LINE.exec(line) ?? [];
-    const next = field === undefined ? null : rewrite(field, text, sign === '=');
-    return next === null ? [] : `${sign} ${field} ${next}`;
-  });
+    if (field === undefined) continue;
+    const newText = rewrite(field, text, sign === '=');
+    if (newText !== null) rewritten.push(`${sign} ${field} ${newText}`);
+  }
+  return rewritten;
+};

@@ -25,7 +25,7 @@ const HARMLESS =
 
 const USUAL_FILE = '/etc/sysconfig/weave';
 /** Matches a path for the environment file that can't collide with the other files and folders of a simulated host. */
-const OWN_FILE = /^(?=.*weave)\/etc(?!\/systemd|\/machine-id)(?:\/\w[\w.-]{0,99}){1,4}$/;
+const SAFE_PATH = /^(?=.*weave)\/etc(?!\/systemd|\/machine-id)(?:\/\w[\w.-]{0,99}){1,4}$/;
 const SCRIPT = '/usr/local/bin/weave';
 
 /** The unit and the environment file of a simulated host. */
@@ -54,31 +54,35 @@ type Substitutes = {
   readonly range: string;
 };
 
-/** Returns the launch options that are safe to copy, with `password` in place of the real one. */
-const optionWords = (options: readonly Argument[], password: string): readonly string[] =>
-  options.flatMap(({ option, value }) => {
-    if (option === 'password') return value === '' ? [] : `--password=${password}`;
-    if (/^no-[a-z-]+$/.test(option ?? '')) return `--${option}`;
-    const isKept = /^ipalloc-(?:range|default-subnet)$/.test(option ?? '')
-      ? isCidrRange(value)
-      : /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option ?? '') && isSafeWord(value);
-    return isKept ? `--${option}=${value}` : [];
-  });
+/** Formats a launch option for the copy, with `password` in place of the real one; null if it isn't safe to copy. */
+const copyOption = ({ option, value }: Argument, password: string): string | null => {
+  if (option === null) return null;
+  if (option === 'password') return value === '' ? null : `--password=${password}`;
+  if (/^no-[a-z-]+$/.test(option)) return `--${option}`;
+  const isSafeRange = /^ipalloc-(?:range|default-subnet)$/.test(option) && isCidrRange(value);
+  const isSafeSetting = /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option) && isSafeWord(value);
+  return isSafeRange || isSafeSetting ? `--${option}=${value}` : null;
+};
 
+const optionWords = (options: readonly Argument[], password: string): readonly string[] =>
+  options.map((option) => copyOption(option, password)).filter((word) => word !== null);
+
+/** Returns the name of the variable that lists the peers in the copy: the real one if it is safe, or else PEERS. */
 const listVariable = ({ file }: HostFacts): string =>
   /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
 
 /** Writes the environment file of a simulated host. Values that are not known to be harmless get substitutes. */
 const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
-  const { variables, holders, options, list, peers, password } = analyzeStartup(facts);
+  const { variables, holders: argumentVariables, options, list, peers, password } = analyzeStartup(facts);
   const lines = [...variables].flatMap(([name, { value, digest }]) => {
     if (!/^\w+$/.test(name)) return [];
     if (name === facts.file.variable && list.kind === 'file') {
-      const held = options.filter(({ holder }) => holder);
-      const words = optionWords(held, serial(password?.digest ?? ''));
+      // An option's `holder` is the variable that it comes from. Without one, it is written in the unit.
+      const fromVariables = options.filter(({ holder }) => holder);
+      const words = optionWords(fromVariables, serial(password?.digest ?? ''));
       return `${listVariable(facts)}="${[...words, ...safeEntries(peers ?? [])].join(' ')}"\n`;
     }
-    if (holders.includes(name)) return [];
+    if (argumentVariables.includes(name)) return [];
     if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
     const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
     const standIn = value === '' ? '' : serial(digest ?? value);
@@ -107,7 +111,7 @@ const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Su
   if (mode === 'remains') lines.push('Type=oneshot', 'RemainAfterExit=yes');
   lines.push(`EnvironmentFile=-${path}`);
   if (resets) lines.push(`ExecStartPre=${SCRIPT} reset --force`);
-  // A simulated host runs no script. This list is as little understood as the real one.
+  // If the console can't work out the real list of peers, `$(true)` makes that of the copy unclear to it, too.
   if (list.kind === 'unclear') lines.push(`ExecStartPre=/bin/sh -c '${launch} $(true)'`, attach);
   else if (mode === 'attached') lines.push(`ExecStartPre=${launch}`, attach);
   else lines.push(`ExecStart=${launch}`);
@@ -119,13 +123,13 @@ const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Su
 };
 
 /** Generates a unit and an environment file with which a simulated host starts weave as the real host does. */
-export const startupBlueprint = (facts: HostFacts, numbers: Substitutes): StartupBlueprint => {
+export const startupBlueprint = (facts: HostFacts, substitutes: Substitutes): StartupBlueprint => {
   const { unit, setup, file } = facts;
-  const environmentPath = OWN_FILE.exec(displayPath(file.name))?.[0] ?? USUAL_FILE;
-  const text = environmentText(facts, numbers);
+  const environmentPath = SAFE_PATH.exec(displayPath(file.name))?.[0] ?? USUAL_FILE;
+  const text = environmentText(facts, substitutes);
   return {
     unitName: /^\w[\w.-]*\.service$/.exec(setup?.unit ?? '')?.[0] ?? noStartup.unitName,
-    unit: unit.known && unit.value.load === 'loaded' ? unitText(facts, environmentPath, numbers) : null,
+    unit: unit.known && unit.value.load === 'loaded' ? unitText(facts, environmentPath, substitutes) : null,
     environmentPath,
     environmentFile: file.state === 'there' || text !== '' ? text : null,
   };

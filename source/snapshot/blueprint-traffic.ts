@@ -10,14 +10,14 @@ export type ContainerBlueprint = Pick<
 > & {
   /** `?` if the real one is not known. The console then doesn't know that of the copy either. */
   readonly restartPolicy: string;
+  /** The state of its link to weave's bridge; null if it has lost the link. */
   readonly link: 'ok' | 'down' | 'off-bridge' | null;
-
   readonly dnsNames: readonly string[];
 };
 
 /**
  * Describes the bridge, the firewall and the connection tracking of a host.
- * What the host didn't tell, as in an older snapshot, works in the copy.
+ * Facts that are missing, as in an older snapshot, get healthy defaults.
  */
 export const pathBlueprint = (facts: HostFacts | null) => {
   const path = facts?.path;
@@ -37,14 +37,14 @@ export const pathBlueprint = (facts: HostFacts | null) => {
 export const containerBlueprints = (facts: HostFacts | null): readonly ContainerBlueprint[] => {
   if (!facts?.containers?.known) return [];
   const { attached, detached } = facts.containers.value;
-  const linked = attached.map(({ brokenLink, ...one }) => ({
-    ...one,
-    restartPolicy: one.restartPolicy ?? '?',
+  const linked = attached.map(({ brokenLink, ...container }) => ({
+    ...container,
+    restartPolicy: container.restartPolicy ?? '?',
     link: brokenLink?.fault ?? ('ok' as const),
-    dnsNames: (one.dnsNames ?? []).filter(isSafeWord),
-    removedDnsNames: one.removedDnsNames.filter(isSafeWord),
+    dnsNames: (container.dnsNames ?? []).filter(isSafeWord),
+    removedDnsNames: container.removedDnsNames.filter(isSafeWord),
   }));
-  const lost = {
+  const detachedDefaults = {
     method: 'attach',
     restartPolicy: '?',
     link: null,
@@ -52,5 +52,5 @@ export const containerBlueprints = (facts: HostFacts | null): readonly Container
     removedDnsNames: [],
   } as const;
   // Docker lists the newest first.
-  return [...linked, ...detached.map((one) => ({ ...one, ...lost }))].toReversed();
+  return [...linked, ...detached.map((container) => ({ ...container, ...detachedDefaults }))].toReversed();
 };

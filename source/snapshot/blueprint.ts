@@ -87,8 +87,12 @@ const lacksLink = (from: Host, to: Host): boolean =>
 
 const simulatedState = ({ report, facts, unit }: Host, peer?: PeerView): HostBlueprint['state'] => {
   if (peer?.state === 'hung') return 'hung';
-  if (report !== null || (peer?.state !== 'stopped' && peer?.seenBy.length)) return 'running';
-  if (facts === null && peer?.state !== 'stopped') return 'off';
+  if (report !== null) return 'running';
+  if (peer?.state !== 'stopped') {
+    const isSeenByOtherPeers = peer !== undefined && peer.seenBy.length > 0;
+    if (isSeenByOtherPeers) return 'running';
+    if (facts === null) return 'off';
+  }
   return unit?.active === 'failed' ? 'failed' : 'stopped';
 };
 
@@ -108,11 +112,12 @@ const surveyCluster = (view: ClusterView) => {
   const serial = (value: string) => `value-${numberOf(value)}`;
   const variantOf = createNumbering();
   const hosts = allHosts(view).map(currentHost);
+  // The typical peer is the one with the least config drift among those that were read.
   const typicalPeer = view.peers
     .toSorted((a, b) => a.drift.length - b.drift.length)
     .map(({ host }) => currentHost(host))
     .find(({ facts }) => facts !== null);
-  // The unit of the typical peer is variant 1.
+  // Number its unit first, so that it becomes variant 1.
   variantOf(typicalPeer?.unit?.digest ?? '');
   const { environmentPath } = typicalPeer?.facts
     ? startupBlueprint(typicalPeer.facts, { serial, range: '', variant: 1 })
@@ -139,50 +144,50 @@ type Original = {
   /** Undefined if the host is no member. */
   readonly peer: PeerView | undefined;
   /** The host whose files the copy gets: itself, or the typical peer for a member that was not read. */
-  readonly model: Host;
+  readonly fileSource: Host;
   readonly range: string;
   readonly scriptVersion: string;
 };
 
 /** Returns the blueprint of how a host starts weave. */
 const copyStartup = (
-  { peer, model, range }: Original,
+  { peer, fileSource, range }: Original,
   { serial, variantOf, environmentPath }: Cluster,
 ): StartupBlueprint => {
-  if (!model.facts) return { ...noStartup, environmentPath };
-  const startup = startupBlueprint(model.facts, {
+  if (!fileSource.facts) return { ...noStartup, environmentPath };
+  const startup = startupBlueprint(fileSource.facts, {
     serial,
     range,
-    variant: variantOf(model.unit?.digest ?? ''),
+    variant: variantOf(fileSource.unit?.digest ?? ''),
   });
   // A new host gets its file where the peers have theirs.
   return peer ? startup : { ...startup, environmentPath };
 };
 
-const copyUnitState = ({ host, model }: Original): HostBlueprint['unit'] => {
-  if (model.unit?.load !== 'loaded') return null;
+const copyUnitState = ({ host, fileSource }: Original): HostBlueprint['unit'] => {
+  if (fileSource.unit?.load !== 'loaded') return null;
   return {
-    isEnabled: startsAtBoot(model.unit.enabled) !== false,
+    isEnabled: startsAtBoot(fileSource.unit.enabled) !== false,
     isActive: host.unit === null || host.unit.active === 'active',
   };
 };
 
 /** Returns the blueprint of a host's weave: its identity, its peers and its address data. */
 const copyWeave = (
-  { host, peer, model, range, scriptVersion }: Original,
+  { host, peer, fileSource, range, scriptVersion }: Original,
   { view, hosts, typicalPeer, serial }: Cluster,
 ): HostBlueprint['weave'] => {
   const { report, container } = host;
   const name = report?.name ?? peer?.name ?? '';
-  const password = model.facts && analyzeStartup(model.facts).password;
-  const passwordDigest = model.facts?.file.runningPasswordDigest ?? password?.digest ?? '';
+  const password = fileSource.facts && analyzeStartup(fileSource.facts).password;
+  const passwordDigest = fileSource.facts?.file.runningPasswordDigest ?? password?.digest ?? '';
   const isEncrypted = (report ?? typicalPeer?.report)?.encryption ?? Boolean(password?.value);
   const ring = report?.ipam?.entries ?? view.space.rings[0]?.entries ?? [];
   return {
     name: isPeerName(name) ? name : null,
     nickname: [report?.nickname, peer?.nickname].find(isSafeWord) ?? null,
     version: report?.version ?? scriptVersion,
-    peers: safeEntries(report?.targets ?? launchPeers(model.facts) ?? []),
+    peers: safeEntries(report?.targets ?? launchPeers(fileSource.facts) ?? []),
     password: isEncrypted ? serial(passwordDigest) : null,
     range,
     restarts: (container?.restartPolicy || 'no') !== 'no',
@@ -190,7 +195,7 @@ const copyWeave = (
       .filter(({ token, owner }) => isIpv4(token) && isPeerName(owner))
       .map((entry) => ({ ...entry, nickname: isSafeWord(entry.nickname) ? entry.nickname : '' })),
     isPriming: report?.ipam?.paxos?.elector ?? false,
-    isSeededApart: hosts.some((one) => hasFault(one, 'seeded-apart')),
+    isSeededApart: hosts.some((other) => hasFault(other, 'seeded-apart')),
   };
 };
 
@@ -208,20 +213,23 @@ const madeUpAddress = (index: number): string => `198.19.${Math.floor(index / 12
 const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint => {
   const { view, hosts, typicalPeer, resolved, numberOf } = cluster;
   const { id, report, facts } = host;
-  const peer = view.peers.find((one) => one.id === id);
+  const peer = view.peers.find((other) => other.id === id);
   const installation = facts ?? typicalPeer?.facts;
   const docker = installation?.start.docker ?? null;
+  const isUnreadMember = facts === null && peer !== undefined;
   const original: Original = {
     host,
     peer,
-    model: facts === null && peer ? (typicalPeer ?? host) : host,
+    fileSource: isUnreadMember && typicalPeer ? typicalPeer : host,
     range: [report?.ipam?.range, view.space.range].find(isCidrRange) ?? DEFAULT_RANGE,
     scriptVersion: installation?.scriptVersion.known ? installation.scriptVersion.value : '',
   };
   const ip = isIpv4(id) ? id : (resolved.get(id) ?? madeUpAddress(index));
   const aliases = [...resolved.keys()].filter((name) => resolved.get(name) === ip);
   const fallbackName = isIpv4(id) ? `host-${index + 1}` : id;
-  const hadWeave = report !== null || (facts ? facts.leftovers.volume !== false : peer !== undefined);
+  // A host that could not be read is assumed to have weave's data if it is a member.
+  const mayHaveWeaveData = facts ? facts.leftovers.volume !== false : peer !== undefined;
+  const hadWeave = report !== null || mayHaveWeaveData;
   return {
     address: id,
     ip,

@@ -22,6 +22,7 @@ export const configuredRanges = (facts: HostFacts): readonly string[] =>
     .map((name) => launchOption(facts, name) ?? '')
     .filter(isIpv4Range);
 
+/** Returns the settings in which a host's files differ from its running container, by these lines of the probe. */
 const pendingKeys = (lines: readonly string[]): readonly string[] => {
   const read = readHostFacts([HOST_BEGIN, ...lines, HOST_END].join('\n'));
   return read.kind === 'facts' ? pendingSettings(read.facts).map(({ key }) => key) : [];

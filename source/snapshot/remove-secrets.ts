@@ -19,8 +19,8 @@ const safeText = (text: string): string => redactLabelledSecrets(text).replace(D
  */
 const safeRecord = (raw: string | null): string | null => {
   const read = parseLockRecord(raw);
-  if (read.kind === 'absent') return null;
-  if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw ?? ''), ['schema']) : '{}';
+  if (raw === null || read.kind === 'absent') return null;
+  if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw), ['schema']) : '{}';
   return JSON.stringify(JSON.parse(serializeRecord(read.record)), (key, value) => {
     if (key === 'notes') return undefined;
     return typeof value === 'string' ? safeText(value) : value;
@@ -53,13 +53,13 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
   const safeFact = (field: string, text: string): string => {
     // machine-id(5) calls it confidential.
     if (field === 'machine-id') return text.replace(/^[0-9a-f]{32}$/, serial);
-    // A whole id would pass for a digest.
+    // Shorten the container id: its 64 hex digits would look like the digest of a secret.
     if (field === 'unlinked-confirmed') return text.slice(0, 12);
-    // These have only names, and one such as `auth-token` is no label of a secret.
+    // These fields hold only names. Redaction would mistake a name such as `auth-token` for the label of a secret.
     if (/^(?:attached-container|unlinked-container|foreign-name|firewall[a-z-]*)$/.test(field)) return text;
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
     if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
-    // The host has cut these already, and more would cut the list of peers short.
+    // The probe has redacted these already. A second pass would also remove peers from the list.
     const isRedacted = /^(?:environment|unit-line|(?:running|container)-arguments|\w+-secret)$/.test(field);
     return (isRedacted ? text : redactLabelledSecrets(text))
       .replace(DIGEST, serial)

@@ -145,7 +145,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
    * `cancelled`: the person did not answer, and the login is about to end.
    * `again`: meanwhile somebody wants to be asked again.
    */
-  let asking: 'open' | 'cancelled' | 'again' = 'open';
+  let questionState: 'open' | 'cancelled' | 'again' = 'open';
 
   const problem = (why: ConnectionProblem): LoginResult => ({ kind: 'problem', why });
   const cancelled = problem(cancelledProblem(where));
@@ -160,11 +160,11 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
   const tryToLogIn = (given: Pick<LoginParts, 'ask' | 'fallbackReason'> = {}): Promise<LoginResult> => {
     const controller = new AbortController();
     cancelLogin = () => controller.abort();
-    return (parts.logIn ?? logIn)(peer, { ...parts, ...given }, controller.signal).then((login) =>
-      peer.refusedAs && login.kind === 'problem' && login.why.kind === 'refused'
-        ? problem(peer.refusedAs)
-        : login,
-    );
+    return (parts.logIn ?? logIn)(peer, { ...parts, ...given }, controller.signal).then((login) => {
+      const isRefused = login.kind === 'problem' && login.why.kind === 'refused';
+      // Only a simulated host has `refusedAs`: the failure to report while it is switched off.
+      return isRefused && peer.refusedAs ? problem(peer.refusedAs) : login;
+    });
   };
 
   const adoptClient = (client: SshClient): void => {
@@ -180,8 +180,9 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
 
   /** Counts a failed login, and returns how long to wait before the next one. */
   const countFailure = (why: ConnectionProblem): Millis => {
+    // The backoff doesn't grow while the login only waits for something.
     failures = why.waitsFor ? 1 : failures + 1;
-    // A jump host has waits of its own.
+    // `unasked`: the host itself was never reached. A jump host that refuses the login has its own backoff.
     const isRefusedByJump = why.unasked && why.kind === 'auth';
     if (isRefusedLogin(why) && !isRefusedByJump) {
       refusals += 1;
@@ -214,7 +215,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
         const ask: Ask = (question) => {
           pendingReply = askPerson(question)
             .then((given) => {
-              if (given === null) asking = 'cancelled';
+              if (given === null) questionState = 'cancelled';
               return given;
             })
             .finally(() => {
@@ -230,16 +231,16 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       return cancelled;
     });
     settle(login, { wasInteractive: true });
-    if (asking === 'again' && state.kind === 'waiting') state = { kind: 'idle' };
+    if (questionState === 'again' && state.kind === 'waiting') state = { kind: 'idle' };
   };
 
   const start = async (): Promise<LoginResult> => {
-    // Behind a jump host there may be another host with the same address. All commands may lead through one host.
+    // There is one queue for each sshd, by address and jump host. ProxyCommands share one: they may all use one host.
     const queueKey = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : formatDestination({ ...peer, user: '' });
     const login = await parts.logins(queueKey)(() => (isClosed() ? cancelled : tryToLogIn()));
     if (login.kind === 'problem' && login.needsPerson && questions !== undefined && !isClosed()) {
       state = { kind: 'asking' };
-      asking = 'open';
+      questionState = 'open';
       void logInInteractively(questions, login.fallbackReason);
       return problem(awaitingAnswerProblem(where));
     }
@@ -280,7 +281,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       failures = 0;
       refusals = 0;
       if (state.kind === 'waiting') state = { kind: 'idle' };
-      if (asking === 'cancelled') asking = 'again';
+      if (questionState === 'cancelled') questionState = 'again';
     },
     close: async () => {
       const before = state;

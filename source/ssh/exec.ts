@@ -115,7 +115,10 @@ export const createExec = (
   });
   let sudoMode = sudoModeFor(peer);
 
-  /** Whether to ask for the password that `sudo -n` has missed. Only a command that reads is sent again. */
+  /**
+   * Whether to ask for the password after `sudo -n` has failed for lack of one. Only a command that reads is sent
+   * again.
+   */
   const shouldAskForPassword = ({ effect, privileged }: Command, outcome: Outcome): boolean => {
     if (sudoMode === false || !questions?.isSudoAllowed()) return false;
     if (effect !== 'reads' || privileged !== true) return false;
@@ -132,7 +135,7 @@ export const createExec = (
     const outcome = await send(command, { ...options, onStart }, { sudo: 'password' });
     if (outcome.kind !== 'exited') return outcome;
     if (hasStarted()) return { ...outcome, stderr: outcome.stderr.split(sudoMarks.started).at(-1) ?? '' };
-    // An account that may run only some commands has the right password.
+    // If sudo refused for another reason, such as a rule in sudoers, the password is not to blame.
     if (explainAccountError(outcome.stderr) !== null) return outcome;
 
     sudo.refused(password);
@@ -147,6 +150,7 @@ export const createExec = (
       sudoMode = 'password';
     }
     const access = await sudo.access();
+    // `free`: sudo needs no password.
     if (access === 'free') return send(command, options, { sudo: true });
     if (access instanceof Secret) return sendWithPassword(command, options, access);
     if (command.privileged === 'if-possible') return send(command, options, { sudo: false });

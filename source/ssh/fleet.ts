@@ -74,7 +74,7 @@ export const createFleet = (
   const connectDirectly = (peer: HostConfig): HostAccess => {
     const jump = jumpTo(peer);
     const connection = createConnection(peer, { ...parts, questions, jump });
-    // Nobody is asked again because a host allows few sessions.
+    // A second connection, for a host that limits its sessions (MaxSessions). It never prompts the user.
     const spare = createConnection(peer, { ...parts, jump });
     const limits = createTimeLimits(peer, clock);
     const exec = createExec(connection, peer, { ...parts, questions, spare, limits });
@@ -123,10 +123,12 @@ export const createFleet = (
         hosts.set(peer.address, connectTo(peer));
       }
       users.set(peer.address, peer.user);
-      // A host that is found under another address keeps its connection.
-      const sameDestination = () =>
-        initialHosts.find(({ access }) => access.where === formatDestination(peer));
-      const host = hosts.get(peer.address) ?? sameDestination()?.access ?? connectTo(peer);
+      let host = hosts.get(peer.address);
+      if (host === undefined) {
+        // A host that is found under another address keeps its connection.
+        const sameDestination = initialHosts.find(({ access }) => access.where === formatDestination(peer));
+        host = sameDestination ? sameDestination.access : connectTo(peer);
+      }
       hosts.set(peer.address, host);
       return host.link;
     },
@@ -136,7 +138,7 @@ export const createFleet = (
     },
     close: async () => {
       await Promise.all([...hosts.values()].map((host) => host.close()));
-      // The farthest first: its goodbye goes through those before it.
+      // Close the farthest jump host first, since its disconnect message travels through the nearer ones.
       for (const jump of [...jumps.values()].reverse()) await jump.close();
     },
   };

@@ -8,8 +8,12 @@ export const newUniqueId = (): string => {
 };
 
 /** Returns the time in an id of `newUniqueId`, in ISO form; empty for any other id. */
-export const timeInUniqueId = (name: string): string =>
-  /-\d{8}-\d{6}-/.exec(name)?.[0].replace(/-(....)(..)(..)-(..)(..)(..)-/, '$1-$2-$3T$4:$5:$6.000Z') ?? '';
+export const timeInUniqueId = (name: string): string => {
+  const match = /-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)-/.exec(name);
+  if (match === null) return '';
+  const [, year, month, day, hour, minute, second] = match;
+  return `${year}-${month}-${day}T${hour}:${minute}:${second}.000Z`;
+};
 
 /** The cached user name: each host needs it, and a lookup may ask a directory server. */
 let account: string | undefined;

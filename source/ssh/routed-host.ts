@@ -47,6 +47,7 @@ export const connectByRoutes = (
 ): HostAccess => {
   const candidates = routes.map((route) => ({ route, access: connectTo(route.login) }));
   const rejections = new Map<Route, { readonly why: ConnectionProblem; readonly until: Millis }>();
+  /** Returns an access that never connects, and fails every request with this problem. */
   const failingWith = (why: ConnectionProblem) => connectTo({ ...peer, jump: [], unresolved: why });
   const untried: ConnectionProblem = {
     kind: 'unreachable',
@@ -58,6 +59,7 @@ export const connectByRoutes = (
   let chosen: Route | undefined;
   let searching: Promise<HostAccess> | null = null;
 
+  /** Returns why the host behind a route is not the expected peer; null if it is, or needs no proof. */
   const findRejection = async (route: Route, { link }: HostAccess): Promise<ConnectionProblem | null> => {
     if (route.expected === undefined) return null;
     const earlier = rejections.get(route);
@@ -79,16 +81,21 @@ export const connectByRoutes = (
           return access;
         }
         rejected.push(rejection);
-      } else if (!isOutOfReach(why)) {
+        continue;
+      }
+      if (!isOutOfReach(why)) {
         failure = why;
         break;
-      } else if (!route.isUnlikely) failure ??= why;
+      }
+      // Report the first unreachable route that was expected to work.
+      if (failure === undefined && !route.isUnlikely) failure = why;
     }
     const problems = failure ? [...rejected, failure] : rejected;
     const text = problems.map((problem) => problem.text).join(' ');
     return failingWith({ ...(failure ?? untried), text });
   };
 
+  /** Returns the access by the chosen route, and searches for one if necessary. Concurrent callers share a search. */
   const find = async (): Promise<HostAccess> => {
     if (searching === null && chosen !== undefined) return current;
     searching ??= search().then((access) => {

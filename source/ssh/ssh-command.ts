@@ -5,12 +5,14 @@ import { hasTokens } from './ssh-settings.ts';
 const formatJump = ({ user, host, port, ssh }: Jump): string =>
   `${user}@${formatHostPort({ host: ssh?.name ?? host, port })}`;
 
-const asOptions = (options: readonly string[]): readonly string[] => options.flatMap((one) => ['-o', one]);
+const asOptions = (options: readonly string[]): readonly string[] =>
+  options.flatMap((option) => ['-o', option]);
 const pathOption = (path: string): string => (/\s/.test(path) ? `"${path}"` : path);
 
 /** Returns the `ssh` command that reaches this host, with the settings of our own config. ssh_config adds the rest. */
 export const sshCommand = (peer: HostConfig): readonly string[] => {
   const { host, port, user, jump, ssh } = peer;
+  // `given` has only the files that our own config names. `ssh` finds those of ssh_config by itself.
   const { identity = [], knownHosts } = ssh?.given ?? peer;
   const words = ['ssh'];
   if (jump.length > 0) words.push('-J', jump.map(formatJump).join(','));

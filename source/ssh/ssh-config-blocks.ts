@@ -21,6 +21,8 @@ const PLAIN_PATTERN = /^!?[a-z0-9*?._:/%-]+$/;
 /** Whether ssh leaves this name as it is. It lowers capitals, and rewrites addresses such as `127.1`. */
 const isPlainName = (name: string): boolean => isIPv4(name) || /^[a-z]([a-z0-9._-]*[a-z0-9])?$/.test(name);
 
+const hasTokenOrVariable = (value: string): boolean => /[%$]/.test(value);
+
 const toPattern = (word: string): Block['patterns'][number] => {
   const text = word.replace(/^!/, '');
   const isNegated = text !== word;
@@ -32,21 +34,23 @@ const toPattern = (word: string): Block['patterns'][number] => {
 /** Splits a file into its blocks. Returns null if more than its `Host` patterns may decide what applies to a host. */
 const parseBlocks = (text: string): readonly Block[] | null => {
   let block: Block = { patterns: [toPattern('*')], directives: [] };
-  let isForAll = true;
+  let appliesToAllHosts = true;
   const blocks = [block];
-  for (const line of text.split('\n').filter((one) => !/^[ \t\r]*(#|$)/.test(one))) {
+  for (const line of text.split('\n')) {
+    const isBlankOrComment = /^[ \t\r]*(#|$)/.test(line);
+    if (isBlankOrComment) continue;
     const [, word, value = ''] = DIRECTIVE.exec(line) ?? [];
     const keyword = word?.toLowerCase();
     if (keyword === undefined || keyword === 'match' || keyword.startsWith('canonical')) return null;
-    if (keyword === 'include' && (!isForAll || /[%$]/.test(value))) return null;
+    if (keyword === 'include' && (!appliesToAllHosts || hasTokenOrVariable(value))) return null;
     if (keyword !== 'host') {
       block.directives.push({ keyword, value });
       continue;
     }
     const words = value.split(/[ \t]+/);
-    if (!words.every((one) => PLAIN_PATTERN.test(one))) return null;
+    if (!words.every((pattern) => PLAIN_PATTERN.test(pattern))) return null;
     block = { patterns: words.map(toPattern), directives: [] };
-    isForAll = value === '*';
+    appliesToAllHosts = value === '*';
     blocks.push(block);
   }
   return blocks;
@@ -67,14 +71,16 @@ export const createProfileFinder = (texts: readonly string[]): ((name: string) =
   if (files.length === 0 || files.includes(null)) return () => null;
   const blocks = files.flatMap((file) => file ?? []);
   return (name) => {
-    const directives = blocks.flatMap((block, at) =>
-      appliesTo(block, name) ? block.directives.map((one) => ({ ...one, at })) : [],
-    );
+    const directives: (Directive & { at: number })[] = [];
+    for (const [at, block] of blocks.entries()) {
+      if (!appliesTo(block, name)) continue;
+      for (const directive of block.directives) directives.push({ ...directive, at });
+    }
     const names = directives.filter(({ keyword }) => keyword === 'hostname');
     const others = directives.filter(({ keyword }) => keyword !== 'hostname');
     const hostName = (names[0]?.value ?? name).replaceAll('%h', name);
     if (names.length > 1 || !isPlainName(name) || !isPlainName(hostName)) return null;
-    if (others.some(({ value }) => /[%$]/.test(value))) return null;
+    if (others.some(({ value }) => hasTokenOrVariable(value))) return null;
     // The first value of an option wins, so equal lines must also stand in the same blocks.
     return { hostName, key: JSON.stringify(others) };
   };

@@ -91,7 +91,7 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
       );
     const localUser = localUserName();
     // For a jump host from our own config, our `user` is the default; ssh_config wins.
-    const defaultUser = (target.jump && target.user) || localUser;
+    const defaultUser = target.jump && target.user ? target.user : localUser;
     const withSettings = (jump: SshTarget): Jump => {
       const { host, port = 22, user = defaultUser } = jump;
       const found = settingsOf(jump);

@@ -241,10 +241,8 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   const message = sshMessages.find(({ pattern }) => pattern.test(lastLines));
 
   // What a ProxyCommand says may be about another host.
-  if (
-    peer.ssh?.hasProxyCommand &&
-    (!message?.isAnswer || /closed by UNKNOWN|banner exchange/.test(lastLines))
-  ) {
+  const isFromHost = message?.isAnswer && !/closed by UNKNOWN|banner exchange/.test(lastLines);
+  if (peer.ssh?.hasProxyCommand && !isFromHost) {
     const verb = bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed';
     const why = problem('unreachable', `${where} was not asked: its ProxyCommand ${verb}: ${detail}`);
     return { ...why, unasked: true, help: 'Fix the ProxyCommand of your ssh_config.' };

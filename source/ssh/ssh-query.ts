@@ -33,9 +33,9 @@ export const createSshRunner =
     new Promise((resolve, reject) => {
       execFile('ssh', [...options, '-G', ...args], { timeout }, (error, output, stderr) => {
         const lines = stderr.split(/\r?\n/);
-        const files = lines.flatMap(
-          (line) => /^debug1: Reading configuration data (.+)/.exec(line)?.[1] ?? [],
-        );
+        const files = lines
+          .map((line) => /^debug1: Reading configuration data (.+)/.exec(line)?.[1])
+          .filter((file) => file !== undefined);
         if (error === null) return resolve({ output, files });
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return resolve(null);
         const complaints = lines.filter(
@@ -54,9 +54,13 @@ export const createSshRunner =
 
 const HOSTNAME_LINE = /^hostname (.+)$/m;
 
-/** The hosts that are looked up together. `answers` has those of the first host with each profile. */
+/**
+ * The hosts that are looked up together. Hosts have the same profile if ssh_config gives them the same lines, apart
+ * from HostName.
+ */
 type Batch = {
   readonly profileOf: Promise<(name: string) => HostProfile | null>;
+  /** The output of `ssh -G` for the first host with each profile; null if other hosts can't reuse it. */
   readonly answers: Map<string, Promise<string | null>>;
   readonly first: { readonly args: readonly string[]; readonly answer: ReturnType<RunSsh> };
 };
@@ -66,6 +70,7 @@ const startBatch = (run: RunSsh, args: readonly string[], patience: number): Bat
   const answer = run(['-v', ...args]);
   const profileOf = Promise.race([answer, pause(patience, null, { ref: false })])
     .then((found) => createProfileFinder((found?.files ?? []).map((file) => readFileSync(file, 'utf8'))))
+    // After a failure no host has a profile, so each gets its own `ssh -G`.
     .catch(() => () => null);
   return { profileOf, answers: new Map(), first: { args, answer } };
 };
@@ -81,18 +86,21 @@ const askInBatch = async (run: RunSsh, { profileOf, answers, first }: Batch, arg
   if (profile === null) return askSsh();
   const key = JSON.stringify([args.slice(0, -1), profile.key]);
   const shared = answers.get(key);
-  if (shared !== undefined)
-    return (await shared)?.replace(HOSTNAME_LINE, `hostname ${profile.hostName}`) ?? askSsh();
-  const own = askSsh();
+  if (shared !== undefined) {
+    const sharedOutput = await shared;
+    if (sharedOutput === null) return askSsh();
+    return sharedOutput.replace(HOSTNAME_LINE, `hostname ${profile.hostName}`);
+  }
+  const freshOutput = askSsh();
   // An answer stands for other hosts only if ssh agrees on the address of its own host.
-  const confirmed = own.then((output) =>
+  const confirmed = freshOutput.then((output) =>
     HOSTNAME_LINE.exec(output ?? '')?.[1] === profile.hostName ? output : null,
   );
   answers.set(
     key,
     confirmed.catch(() => null),
   );
-  return own;
+  return freshOutput;
 };
 
 /**

@@ -35,7 +35,7 @@ const harmless = `addkeystoagent clearallforwardings compression controlmaster c
   streamlocalbindunlink tcpkeepalive updatehostkeys visualhostkey xauthlocation`.split(/\s+/);
 
 /** Options that the built-in SSH follows, or for which it hands over to `ssh` when a host needs them. */
-const followed =
+const supported =
   `host hostname port user proxyjump identitiesonly connecttimeout hashknownhosts requiredrsasize controlpath
   casignaturealgorithms hostbasedacceptedalgorithms gssapiauthentication gssapidelegatecredentials
   gssapikexalgorithms`.split(/\s+/);
@@ -43,7 +43,7 @@ const followed =
 /** Splits a list of files, which `ssh -G` prints without quotes. */
 const splitFileList = (list: string): readonly string[] =>
   list === 'none' ? ['/dev/null'] : list.split(/ (?=[/~])/);
-const arePlain = (list: string): boolean =>
+const arePlainPaths = (list: string): boolean =>
   !splitFileList(list).some((file) => file.includes(' ') || hasTokens(file));
 const allows =
   (...needed: readonly string[]) =>
@@ -51,10 +51,10 @@ const allows =
     needed.every((name) => list.split(',').includes(name));
 
 /** Options that the built-in SSH follows only with some values. */
-const followedIf: Readonly<Record<string, (value: string) => boolean>> = {
+const supportedIf: Readonly<Record<string, (value: string) => boolean>> = {
   identityfile: (files) => !files.split('\n').some(hasTokens),
-  userknownhostsfile: arePlain,
-  globalknownhostsfile: arePlain,
+  userknownhostsfile: arePlainPaths,
+  globalknownhostsfile: arePlainPaths,
   stricthostkeychecking: (value) => value === 'true',
   kexalgorithms: allows('curve25519-sha256'),
   ciphers: allows('aes256-gcm@openssh.com'),
@@ -96,8 +96,8 @@ export const readSshSettings = (name: string, output: string, defaults: string):
     (key) =>
       settings[key] !== defaultSettings[key] &&
       !harmless.includes(key) &&
-      !followed.includes(key) &&
-      !followedIf[key]?.(settings[key] ?? ''),
+      !supported.includes(key) &&
+      !supportedIf[key]?.(settings[key] ?? ''),
   );
   const { port = '22', user = '', userknownhostsfile = 'none', stricthostkeychecking: checking } = settings;
   const host = (settings.hostname ?? name).replace(/^\[(.*)\]$/, '$1');
@@ -130,7 +130,7 @@ export const readSshSettings = (name: string, output: string, defaults: string):
       kerberos: settings.gssapiauthentication === 'yes',
       hashKnownHosts: settings.hashknownhosts === 'yes',
       refusesNewHostKeys: checking === 'true' || undefined,
-      // The mark came with OpenSSH 8.5, this option with 8.7.
+      // Since 8.5, OpenSSH puts `(user@host)` before a host's prompts. The option SessionType proves 8.7 or later.
       marksQuestions: 'sessiontype' in settings,
       replaced: overridesFor(settings),
     },

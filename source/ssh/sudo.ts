@@ -40,7 +40,8 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
     ...problem('wants a password and waits for your answer.'),
     waitsForSudo: true,
   };
-  let known: SudoAccess | null = null;
+  /** Null while sudo has yet to be tried, or must be tried again. */
+  let cachedAccess: SudoAccess | null = null;
   let detection: Promise<SudoAccess> | null = null;
 
   const askPerson = ({ turn }: Questions): Promise<SudoAccess> =>
@@ -50,7 +51,7 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
         const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
         if (secret === null)
           return problem('wants a password, and the question was cancelled. r asks again.');
-        // With -k a password that sudo remembers proves nothing.
+        // -k makes sudo ignore its cached credentials, so that it really checks this password.
         const outcome = await run("env LC_ALL=C sudo -k -S -p '' true", `${secret.reveal()}\n`);
         if (succeeded(outcome)) {
           passwords.accepted(where);
@@ -66,34 +67,36 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   const detectAccess = async (): Promise<SudoAccess> => {
     const outcome = await run('env LC_ALL=C sudo -k -n true', '');
     if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
-    if (succeeded(outcome)) known = 'free';
-    else if (explainAccountError(outcome.stderr)) known = unusable(outcome.stderr);
-    else if (questions === undefined) known = problem('wants a password, which only the console asks for.');
+    if (succeeded(outcome)) cachedAccess = 'free';
+    else if (explainAccountError(outcome.stderr)) cachedAccess = unusable(outcome.stderr);
+    else if (questions === undefined)
+      cachedAccess = problem('wants a password, which only the console asks for.');
     else {
-      known = awaitingPassword;
+      cachedAccess = awaitingPassword;
       void askPerson(questions).then((access) => {
-        known = access;
+        cachedAccess = access;
       });
     }
-    return known;
+    return cachedAccess;
   };
 
   return {
     access: async () => {
-      if (known !== null) return known;
+      if (cachedAccess !== null) return cachedAccess;
       detection ??= detectAccess().finally(() => {
         detection = null;
       });
       return detection;
     },
     refused: (secret) => {
-      if (known !== secret) return;
+      if (cachedAccess !== secret) return;
       passwords.refused(where, secret);
-      known = null;
+      cachedAccess = null;
     },
     retry: () => {
-      const isFailure = known !== awaitingPassword && known !== 'free' && !(known instanceof Secret);
-      if (isFailure) known = null;
+      const isFailure =
+        cachedAccess !== awaitingPassword && cachedAccess !== 'free' && !(cachedAccess instanceof Secret);
+      if (isFailure) cachedAccess = null;
     },
   };
 };

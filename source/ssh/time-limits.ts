@@ -8,11 +8,18 @@ const memoryTime: Millis = 120_000;
 /** The time limits of one host. They follow what the host is seen to need. */
 export type TimeLimits = ReturnType<typeof createTimeLimits>;
 
-/** Creates the time limits of a host. Every probe measures the host; until the first one has, its login stands in. */
+/**
+ * Creates the time limits of a host. Every probe measures the host; until the first one has, the duration of the login
+ * is used.
+ */
 export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
   let measured: { readonly at: Millis; readonly slowness: Slowness | undefined } | null = null;
   let loginFactor = 1;
-  const neededFactor = () => (measured ? (measured.slowness?.factor ?? 1) : loginFactor);
+  const neededFactor = (): number => {
+    if (measured === null) return loginFactor;
+    // A host of normal speed has no `slowness`.
+    return measured.slowness?.factor ?? 1;
+  };
   const factor = () => limitFactor(peer, neededFactor());
   return {
     factor,
@@ -23,14 +30,16 @@ export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
     noteLogin: (took: Millis): void => {
       loginFactor = Math.min(MAX_SLOWNESS, Math.max(loginFactor, Math.floor(took / 1_000)));
     },
-    /** Notes the output that a probe has printed within `delay`. Returns whether that had its first line. */
+    /** Measures the host by the probe's first line, which took `delay`. Returns false if `output` lacks it so far. */
     noteProbe: (output: string, delay: Millis): boolean => {
       const line = PACE_LINE.exec(output);
       if (line === null) return false;
       const at = clock.now();
       const slowness = measureSlowness(line, delay);
       const wasSlower = (measured?.slowness?.factor ?? 1) > (slowness?.factor ?? 1);
-      if (!measured || !wasSlower || at - measured.at > memoryTime) measured = { at, slowness };
+      const isRecent = measured !== null && at - measured.at <= memoryTime;
+      const keepsEarlier = wasSlower && isRecent;
+      if (!keepsEarlier) measured = { at, slowness };
       return true;
     },
     /** Like `Clock.after`, for `limit` times the factor. A factor that rises meanwhile still counts. */

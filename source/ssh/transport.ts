@@ -41,7 +41,9 @@ export const connectByTcp = (
       cancelTimer = clock.after(time, () => settle(timeoutProblem(where, 'connect', time / 1000)));
     };
     signal.addEventListener('abort', cancel);
-    restartTimer(isIP(host) === 0 ? timeouts.handshake : timeouts.connect);
+    // A name gets the longer limit for its DNS lookup. The limit for connecting starts after that.
+    const needsLookup = isIP(host) === 0;
+    restartTimer(needsLookup ? timeouts.handshake : timeouts.connect);
     socket.once('lookup', () => restartTimer(timeouts.connect));
     socket.once('error', (error) => settle(problemFromError(error, where, 'connect')));
     socket.once('connect', () => settle(socket.setNoDelay(true)));
@@ -78,16 +80,16 @@ export const connectThroughJump = async (
     );
     signal.addEventListener('abort', () => resolve(cancelledProblem(where)));
   });
-  const found = await Promise.race([opened, late]);
+  const streamOrProblem = await Promise.race([opened, late]);
   cancel();
-  if ('kind' in found) {
+  if ('kind' in streamOrProblem) {
     // The channel may still open, when nobody needs it any more.
     channel.then(
       (stream) => stream.destroy(),
       () => {},
     );
   }
-  return found;
+  return streamOrProblem;
 };
 
 /**

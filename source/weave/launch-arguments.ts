@@ -27,12 +27,13 @@ export const parseArguments = <Word extends { readonly text: string }>(all: read
   // An option takes its value from the same iterator, so that word is no argument of its own.
   const words = all.values();
   return Array.from(words, (word): Omit<LaunchArgument, 'written'> & { readonly words: readonly Word[] } => {
-    const [, name, attached] = /^--?([^=]*)(?:=(.*))?$/s.exec(word.text) ?? [];
+    const [, name, inlineValue] = /^--?([^=]*)(?:=(.*))?$/s.exec(word.text) ?? [];
     if (name === undefined) return { option: null, value: word.text, words: [word] };
-    const next = attached === undefined && OPTIONS_WITH_VALUE.has(name) ? words.next().value : undefined;
+    const takesNextWord = inlineValue === undefined && OPTIONS_WITH_VALUE.has(name);
+    const next = takesNextWord ? words.next().value : undefined;
     return {
       option: name === 'iprange' ? 'ipalloc-range' : name,
-      value: attached ?? next?.text ?? '',
+      value: inlineValue ?? next?.text ?? '',
       words: next === undefined ? [word] : [word, next],
     };
   });
@@ -51,7 +52,9 @@ export const joinArguments = (all: readonly LaunchArgument[]): string =>
 
 /** Returns the peers in the value of a variable such as PEERS, without the options. */
 export const parsePeers = (list: string): readonly string[] =>
-  parseLaunchArguments(list).flatMap(({ option, value }) => (option === null ? [value] : []));
+  parseLaunchArguments(list)
+    .filter(({ option }) => option === null)
+    .map(({ value }) => value);
 
 /** Returns the options in the value of a variable such as PEERS, without the peers. */
 export const parseLaunchOptions = (list: string): readonly LaunchArgument[] =>

@@ -219,15 +219,15 @@ export const ringEntries = (report: PeerReport): readonly RingEntry[] => report.
  */
 export const differOnlyInVersions = (a: readonly RingEntry[], b: readonly RingEntry[]): boolean =>
   a.length === b.length &&
-  a.every((one, at) => {
+  a.every((entry, at) => {
     const other = b[at];
     return (
-      one === other ||
-      (one.token === other?.token &&
-        one.size === other.size &&
-        one.owner === other.owner &&
-        one.nickname === other.nickname &&
-        one.known === other.known)
+      entry === other ||
+      (entry.token === other?.token &&
+        entry.size === other.size &&
+        entry.owner === other.owner &&
+        entry.nickname === other.nickname &&
+        entry.known === other.known)
     );
   });
 

@@ -17,7 +17,10 @@ import {
 import { createReportSchema, type WeaveIpam, type WeavePeer, type WeaveReport } from './report-schema.ts';
 import { type ReportSummary, summarizeReport } from './report-summary.ts';
 
-/** A parsed report, or why the answer is none. With `summary`, later summaries can stand in for the report. */
+/**
+ * A parsed report, or why the answer is not a valid report. With `summary`, later summaries can stand in for the
+ * report.
+ */
 type ReadReport =
   | { readonly kind: 'report'; readonly report: PeerReport; readonly summary: ReportSummary | null }
   | { readonly kind: 'garbled'; readonly why: string };
@@ -76,9 +79,10 @@ export const sortReportRows = (bytes: string): string => {
   const parts: string[] = [];
   let done = 0;
   for (const { begin, between, end } of UNORDERED) {
-    const from = bytes.indexOf(begin, done) + begin.length;
+    const listStart = bytes.indexOf(begin, done);
+    const from = listStart + begin.length;
     const to = bytes.indexOf(end, from);
-    if (from < begin.length || to < 0) continue;
+    if (listStart < 0 || to < 0) continue;
     const rows = bytes.slice(from, to).split(between, MAX_PEER_ROWS + 1);
     if (rows.length > MAX_PEER_ROWS) return bytes;
     parts.push(bytes.slice(done, from), rows.sort().join(between));
@@ -126,13 +130,13 @@ const classifyError = (error: string): Connection['fault'] => {
 
 /** Parses the State and Info of a connection into its peer, its kind of error and its next retry. */
 export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
-  const known = CONNECTION_STATES.find((one) => one === state) ?? 'unknown';
+  const parsedState = CONNECTION_STATES.find((name) => name === state) ?? 'unknown';
   if (state === 'established' || state === 'pending')
-    return { state: known, info, peer: matchedPeer(LIVE.exec(info)), fault: null, retry: null };
+    return { state: parsedState, info, peer: matchedPeer(LIVE.exec(info)), fault: null, retry: null };
   const at = info.lastIndexOf(RETRY);
   const error = at < 0 ? info : info.slice(0, at);
   return {
-    state: known,
+    state: parsedState,
     info,
     peer: matchedPeer(NAMED.exec(error)),
     fault: classifyError(error),
@@ -151,13 +155,17 @@ const readTransport = (info: string, mtu: number | null | undefined): Pick<Conne
  * Returns the flows that carry IPv4 or ARP to other peers.
  * Every link sends some multicast of IPv6, even that of an idle container.
  */
-const readFlows = ({ Router }: WeaveReport): readonly Flow[] =>
-  (Router?.OverlayDiagnostics?.fastdp?.Flows ?? []).flatMap(({ FlowKeys, Actions }) => {
+const readFlows = ({ Router }: WeaveReport): readonly Flow[] => {
+  const flows: Flow[] = [];
+  for (const { FlowKeys, Actions } of Router?.OverlayDiagnostics?.fastdp?.Flows ?? []) {
+    // The source MAC address, unless the destination is multicast: 33:33 for IPv6, 01:00:5e for IPv4.
     const [, mac] =
       /EthernetFlowKey\{src: ([0-9a-f:]{17}), dst: (?!33:33|01:00:5e)/.exec(`${FlowKeys}`) ?? [];
     const tunnels = `${Actions}`.match(/(?<=ipv4dst: )[\d.]{7,15}/g);
-    return mac && tunnels && mac !== '00:00:00:00:00:00' ? { mac, tunnels } : [];
-  });
+    if (mac && tunnels && mac !== '00:00:00:00:00:00') flows.push({ mac, tunnels });
+  }
+  return flows;
+};
 
 /** Converts weave's JSON into our own type, with cleaned texts and defaults for missing fields. */
 const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
@@ -183,6 +191,7 @@ const knownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer =
   name: cleanName(Name),
   nickname: cleanName(NickName),
   uid: UID == null ? null : cleanName(String(UID)),
+  // The short report omits the field. In a full report, null is Go's empty list.
   links:
     Connections === undefined
       ? null

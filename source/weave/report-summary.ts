@@ -46,11 +46,11 @@ export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): st
   );
   const counts = [TerminationCount, count(Connections), count(Peers)];
   const heading = [Ready, Version, Name, NickName, Encryption, ...counts, 's'.repeat(sleeves.length)];
-  const lines = [heading.join(' '), ...(Targets ?? [])];
+  const summaryLines = [heading.join(' '), ...(Targets ?? [])];
   for (const { Address, State, Info } of Connections ?? [])
-    if (State !== 'established') lines.push(`${Address} ${State} ${Info}`);
-  if (IPAM) lines.push(...ipamLines(IPAM));
-  return lines.join('\n');
+    if (State !== 'established') summaryLines.push(`${Address} ${State} ${Info}`);
+  if (IPAM) summaryLines.push(...ipamLines(IPAM));
+  return summaryLines.join('\n');
 };
 
 /** The summary of a report, by which later summaries can stand in for the report. */
@@ -67,6 +67,7 @@ export type ReportSummary = {
 /** Returns a report with the numbers of a usage line; null if they don't fit its ring. */
 const withUsage = (report: PeerReport, usage: string): PeerReport | null => {
   const { ipam } = report;
+  // The count of active addresses, then a version for each entry. One word more is enough to notice a longer line.
   const words = usage.split(' ', count(ipam?.entries) + 2);
   if (ipam === null || words.length !== ipam.entries.length + 1) return null;
   if (!words.every((word) => /^\d{1,10}$/.test(word))) return null;
@@ -102,23 +103,27 @@ export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSum
   const linked = linkedPeerNames(report);
   const isLinkedToAll =
     linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
-  if (!isLinkedToAll || usesSleeveAnyway(report) || (ipam !== null && ipam.activeIps === undefined))
-    return null;
+  const lacksActiveIps = ipam !== null && ipam.activeIps === undefined;
+  if (!isLinkedToAll || usesSleeveAnyway(report) || lacksActiveIps) return null;
+  /** Splits off the last line, which has the usage. A weave without IPAM prints no such line. */
   const split = (summary: string) => {
     const end = ipam === null ? summary.length : summary.lastIndexOf('\n');
     return { state: summary.slice(0, end), usage: summary.slice(end + 1) };
   };
   const text = renderSummary(raw);
-  const own = split(text);
-  let lines: ReadonlySet<string> | undefined;
-  let latest: { readonly usage: string; readonly report: PeerReport } = { usage: own.usage, report };
+  const original = split(text);
+  let summaryLines: ReadonlySet<string> | undefined;
+  let latest: { readonly usage: string; readonly report: PeerReport } = { usage: original.usage, report };
   return {
     repeats: (earlier) => earlier.reportAt(text) !== null,
     reportAt: (later) => {
       const { state, usage } = split(later);
-      lines ??= new Set(own.state.split('\n'));
+      summaryLines ??= new Set(original.state.split('\n'));
       // The lines come in any order, and each only once.
-      if (state.length !== own.state.length || !state.split('\n').every((line) => lines?.has(line)))
+      if (
+        state.length !== original.state.length ||
+        !state.split('\n').every((line) => summaryLines?.has(line))
+      )
         return null;
       const current = usage === latest.usage ? latest.report : withUsage(latest.report, usage);
       if (current !== null) latest = { usage, report: current };

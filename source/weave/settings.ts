@@ -79,9 +79,9 @@ export const refusedSettings: readonly (readonly [name: RegExp, why: Message])[]
 /** Returns the known setting whose name is nearest to `name`, if any is near. */
 export const nearestSetting = (name: string): string | undefined => {
   const wanted = name.toUpperCase();
-  const known = [...weaveSettings.keys()];
+  const names = [...weaveSettings.keys()];
   return (
-    known.find((one) => one === `WEAVE_${wanted}`) ??
-    closestMatch(wanted, known, { maxDistance: Math.ceil(name.length / 3) })
+    names.find((candidate) => candidate === `WEAVE_${wanted}`) ??
+    closestMatch(wanted, names, { maxDistance: Math.ceil(name.length / 3) })
   );
 };

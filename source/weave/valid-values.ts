@@ -22,6 +22,7 @@ const ANY_RANGE = String.raw`(?:${RANGE}|[\da-fA-F]*:[\da-fA-F:.]*/\d+)`;
 const PEER_NAME = String.raw`[\da-fA-F]{0,2}(?::[\da-fA-F]{0,2}){2,5}`;
 
 const NUMBER = form(String.raw`\d+`, 'a whole number');
+// A pattern that ends with `|` also allows the empty value.
 const LISTENER = form(`${HOST}?:${PORT}|/.+|`, 'an address and a port, as in 127.0.0.1:6782');
 const SWITCH = form('[01tfTF]|true|false|True|False|TRUE|FALSE|', 'true or false, or have no value');
 
@@ -149,7 +150,8 @@ const whyWordsInvalid = (
 };
 
 /**
- * Returns why weave would take a word of WEAVE_DOCKER_ARGS for the name of its image, as text that follows that name.
+ * Returns why weave would take a word of WEAVE_DOCKER_ARGS for the name of its image, as a clause to follow the
+ * variable's name.
  */
 export const whyContainerArgsFail = (value: string): string | undefined =>
   whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS, { checksValues: false });
@@ -171,10 +173,10 @@ const whyRunArgsInvalid = (value: string): string | undefined => {
   if (harmful) return `can't have ${harmful}, with which the weave script doesn't work`;
   if (words.some((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('-')))
     return 'has a word that belongs to no option, which Docker takes for the name of the image';
-  const known = words.flatMap((word, at) =>
+  const variablesAndLabels = words.flatMap((word, at) =>
     /^(?:-[el]|--(?:env|label))$/.test(word) ? words.slice(at, at + 2) : [],
   );
-  return whyWordsInvalid(known, CONTAINER_OPTIONS);
+  return whyWordsInvalid(variablesAndLabels, CONTAINER_OPTIONS);
 };
 
 const API_VERSION = form(String.raw`1\.(?:1[89]|[2-9]\d)`, '1.18 or later, as in 1.44');

@@ -11,11 +11,11 @@ import { Secret } from '../../base/text/secret.ts';
  */
 export type LockFolders = { readonly runtimeDir: string; readonly stateDir: string };
 
-/** The folder of our lease, and the lease files that released consoles use instead of it. */
+/** The folder of our lease, and the lease files that other releases of the console use instead of it. */
 type LeasePlaces = { readonly folder: string; readonly others: readonly string[] };
 
 /**
- * Returns the folder for our lease. We close it to other users, so it can't be one that other programs share:
+ * Returns the folder for our lease. It gets mode 700, so it can't be one that other programs share:
  * /run/lock and /var/lock become /run/weave-console, and /run, /tmp and /dev/shm get a subfolder.
  */
 const privateFolder = (runtimeDir: string): string =>

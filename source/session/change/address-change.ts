@@ -9,7 +9,7 @@ import {
   withNewAddress,
 } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
-import { waitUntil } from '../emitter.ts';
+import { waitForCondition } from '../emitter.ts';
 import { untilLoggedIn } from '../logins.ts';
 import type { ChangeServiceParts } from './model.ts';
 
@@ -36,8 +36,8 @@ export const withAddressChange = async (
 };
 
 /**
- * Lets a session watch a host at its new address while a move is planned or runs. The login there is like any first one, so
- * a person is asked about an unknown host key.
+ * Lets a session watch a host at its new address while a move is planned or runs. The login there is like any first
+ * one, so a person is asked about an unknown host key.
  */
 export const createAddressFollower = ({
   session,
@@ -46,11 +46,13 @@ export const createAddressFollower = ({
 }: Pick<ChangeServiceParts, 'session' | 'movedHost' | 'resolveParams'>) => {
   /** The move that is only planned, with the hosts from before it. */
   let planned: {
+    /** The kind and arguments as JSON, to recognise the same request again. */
     readonly request: string;
     readonly params: StoredParams;
     readonly hosts: Inventory['hosts'];
   } | null = null;
 
+  /** Switches the session to the new address, and waits until the host was read there. */
   const follow = async (change: AddressChange | undefined): Promise<void> => {
     if (change === undefined) return;
     const { inventory } = session.snapshot();
@@ -59,16 +61,17 @@ export const createAddressFollower = ({
     session.setInventory(next);
     // Until it has answered, the host is a spare, and these are polled rarely.
     const endPolling = session.pollForChange([change.to]);
-    const isRead = () => {
+    const isReadAtNewAddress = () => {
       const hosts = allHosts(session.snapshot().view);
       const host = hosts.find(({ peer }) => peer.address === change.to);
-      return (
-        (host?.poll && wasRead({ host }) && hosts.every(({ peer }) => peer.address !== change.from)) || null
-      );
+      if (!host?.poll || !wasRead({ host })) return false;
+      const hasOldAddress = hosts.some(({ peer }) => peer.address === change.from);
+      return !hasOldAddress;
     };
-    await waitUntil(session, isRead);
+    await waitForCondition(session, isReadAtNewAddress);
+    // The first answer may only say that the login waits for a person.
     await untilLoggedIn(session);
-    await waitUntil(session, isRead);
+    await waitForCondition(session, isReadAtNewAddress);
     endPolling();
   };
 

@@ -11,7 +11,7 @@ export type PolledSession = Pick<Session, 'snapshot' | 'subscribe' | 'pollNow'>;
 const viewInterval: Millis = 500;
 /** Answers that arrive within this time are checked together. */
 export const groupTime: Millis = 20;
-/** How often all peers are polled while readings are only renewed. */
+/** How often all peers are polled if the polls are only periodic refreshes. */
 const renewalInterval: Millis = 5_000;
 
 /** Whether a host has answered a poll that began at `since` or later. */
@@ -41,8 +41,11 @@ export const startChangePolls = (session: PolledSession, clock: Clock, onNewView
     });
   };
 
+  const haveAllAnswered = () =>
+    hostsOfChange(session.snapshot().view).every((host) => isPolledSince(host, polledAt));
+
   const unsubscribe = session.subscribe(() => {
-    if (awaitsPoll && hostsOfChange(session.snapshot().view).every((host) => isPolledSince(host, polledAt))) {
+    if (awaitsPoll && haveAllAnswered()) {
       // Waiting longer would bring no newer report.
       awaitsPoll = false;
       notifyIn(groupTime);
@@ -50,7 +53,10 @@ export const startChangePolls = (session: PolledSession, clock: Clock, onNewView
   });
 
   return {
-    /** Polls the hosts. Polling logs in again, so those that refused the login are left out unless a person retries. */
+    /**
+     * Polls the hosts. `renews`: it is only a periodic refresh, which is skipped if the last poll is recent. Polling
+     * logs in again, so hosts that refused the login are left out unless a person retries.
+     */
     poll: ({ renews = false, isRetry = false } = {}): void => {
       if (renews && clock.now() - polledAt < renewalInterval) return;
       polledAt = clock.now();

@@ -46,7 +46,7 @@ const toLockState = ({ kind, why, result }: LockReport): LockState => {
   return { kind: 'lost', why: 'it is gone from the peers' };
 };
 
-/** Returns which commands may have reached a host when the run is at this step. */
+/** Returns which commands may have reached a host: that of `this` step, only `earlier` ones, or `nothing`. */
 const sentSoFar = (run: Run, step: string): LockStep['sent'] => {
   if (run.sent.has(step)) return 'this';
   return hasChangedNothing(run) ? 'nothing' : 'earlier';
@@ -134,8 +134,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         return;
       case 'journal':
         log.writeEffect(effect);
+        // `said` is a person's answer to a manual step. What they did by hand counts as a command.
         if (effect.entry.kind !== 'said') return;
-        // What a person did by hand counts as a command.
         inspector.invalidateTraffic();
         void announcer.announce(effect.entry.step, 'this');
         return;

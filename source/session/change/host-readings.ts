@@ -2,8 +2,8 @@ import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
 /**
- * Creates an empty cache of the facts that were last read from each host of a change. The change's checks work on these. It
- * calls `onReading` whenever a host has answered, unless the change has ended.
+ * Creates an empty cache of the facts that were last read from each host of a change. The change's checks work on
+ * these. It calls `onReading` whenever a host has answered, unless the change has ended.
  */
 export const createHostReadings = (
   readHost: (host: HostAddress) => Promise<HostReading>,

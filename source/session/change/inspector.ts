@@ -22,22 +22,26 @@ export type InspectorParts = {
   readonly changing: { readonly lock: HeldLock; readonly testTraffic: TrafficTester } | null;
 };
 
-/** How long to wait for the readings that could spare a traffic test. */
+/** How long to wait for the readings that tell whether the last traffic test can be reused. */
 const maxReadWait: Millis = 8_000;
 
-const isKnownSince = (context: CheckContext, id: HostAddress, since: Millis): boolean => {
+/** Whether both weave's report and the facts of a host are from `since` or later. */
+const isPolledAndReadSince = (context: CheckContext, id: HostAddress, since: Millis): boolean => {
   const { state } = lookUpHost(context, id);
   const reading = context.readings.get(id);
   return state !== null && isPolledSince(state, since) && reading !== undefined && reading.at >= since;
 };
 
-/** Gathers what the checks of a change look at: polls, host readings and traffic tests. It calls `onContext` whenever there is news. */
+/**
+ * Gathers what the checks of a change look at: polls, host readings and traffic tests. It calls `onContext` whenever
+ * there is news.
+ */
 export const startInspector = (
   { session, clock, readHost, changing }: InspectorParts,
   currentRun: () => Run,
   onContext: (context: CheckContext) => void,
 ) => {
-  const news = createEmitter();
+  const reports = createEmitter();
   const hasEnded = () => currentRun().ended !== null;
   let cancelPoll = () => {};
   let cancelReport: (() => void) | null = null;
@@ -54,7 +58,7 @@ export const startInspector = (
   const report = (): void => {
     if (hasEnded()) return;
     onContext(context());
-    news.emit();
+    reports.emit();
   };
 
   const reportSoon = (): void => {
@@ -69,11 +73,13 @@ export const startInspector = (
     return readHost(host, { at, saved, view: session.snapshot().view });
   };
 
+  /** Resolves with true once these hosts were polled and read at `since` or later, and with false on timeout. */
   const untilKnown = (hosts: readonly HostAddress[], since: Millis): Promise<boolean> =>
-    waitUntil(news, () => {
+    waitUntil(reports, () => {
       const current = context();
-      if (hosts.every((id) => isKnownSince(current, id, since))) return true;
-      return current.now - since > maxReadWait ? false : null;
+      if (hosts.every((id) => isPolledAndReadSince(current, id, since))) return true;
+      if (current.now - since > maxReadWait) return false;
+      return null; // Keep waiting.
     });
 
   const readings = createHostReadings(readForCurrentStep, hasEnded, reportSoon);
@@ -94,7 +100,10 @@ export const startInspector = (
       cancelPoll = clock.after(delay, () => polls.poll());
     },
     invalidateTraffic: traffic.invalidate,
-    /** `isRetry`: a person has asked for it, and gets a new test and a new login. */
+    /**
+     * Reads `hosts`, polls the cluster, and runs the traffic test of the step `testsFor`. `renews`: it is only a
+     * periodic refresh. `isRetry`: a person has asked for it, and gets a new test and a new login.
+     */
     inspect: ({ hosts, testsFor, renews }: EffectOf<'inspect'>, isRetry: boolean): void => {
       if (isRetry) traffic.invalidate();
       // The test comes first, so that the readings and the poll below are new enough for it.

@@ -132,7 +132,7 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
   return {
     state: documentState(view),
     who: record?.who ?? null,
-    own: record === null || !('whose' in view) ? null : view.whose !== 'other',
+    own: hasKnownOwner(view) ? view.whose !== 'other' : null,
     procedure: record?.procedure ?? null,
     target: record?.target ?? null,
     step: record?.step ? { ...stepPosition(record.step), id: record.step.id } : null,
@@ -152,7 +152,8 @@ export const describeLockedChange = (
   const work = isChangeKind(procedure)
     ? describeChangeKind(procedure, host, newHosts?.map(nameOf))
     : `${procedure} ${host ?? ''}`.trim();
-  const place = (step !== null && formatStepPosition(stepPosition(step))) || 'nothing was changed yet';
+  const position = step === null ? '' : formatStepPosition(stepPosition(step));
+  const place = position === '' ? 'nothing was changed yet' : position;
   return reason === '' ? `${work}: ${place}` : `${work}: ${place} (${reason})`;
 };
 
@@ -200,33 +201,41 @@ type LockAdvice = { readonly see: Message; readonly resume: Message };
 /** The commands to see the lock, and to resume its change. */
 export const lockCommands: LockAdvice = { see: consoleCommand('lock'), resume: consoleCommand('resume') };
 
+/** Whether a finding is about a host of the change or, in a change of the whole cluster, about its current peer. */
+const isAboutChangedHost = (
+  record: LockRecord,
+  { peers, aliases = peers, suggestedChange }: Finding,
+): boolean => {
+  const { target, step } = record;
+  if (target !== null) return aliases.some((name) => changedHosts(record).includes(name));
+  if (step === null || suggestedChange?.kind !== restartPeer.kind) return false;
+  return peers.some((peer) => isPerPeerStepId(step.id, peer));
+};
+
+/** Whether a finding may be a passing side effect of the change, on any host. */
+const mayBeSideEffect = (record: LockRecord, { id, suggestedChange }: Finding): boolean => {
+  // Most changes write PEERS on all peers.
+  if (suggestedChange?.kind === syncConfig.kind) return true;
+  // A change of all peers leaves them with different settings for a while.
+  const changesAllPeers = record.target === null;
+  if (changesAllPeers && suggestedChange && procedures[suggestedChange.kind].scope === 'cluster') return true;
+  // Healing a split stops all peers of one side, and none of them may start in between.
+  if (record.procedure === healSplit.kind) return suggestedChange !== undefined || id === 'seeded-apart';
+  return false;
+};
+
 /**
- * Returns the advice for a finding. While a change is unfinished, that begins with resuming it. If a running or unfinished
- * change may have caused the finding, its own remedy is left out: a manual repair would undo half of the change.
+ * Returns the advice for a finding. While a change is unfinished, that begins with resuming it. If a running or
+ * unfinished change may have caused the finding, its own remedy is left out: a manual repair would undo half of the
+ * change.
  */
-export const adviceGivenLock = (
-  lock: LockView | null,
-  { id, severity, peers, aliases = peers, remedy, suggestedChange }: Finding,
-  how: LockAdvice,
-): Message => {
+export const adviceGivenLock = (lock: LockView | null, finding: Finding, how: LockAdvice): Message => {
+  const { severity, remedy, suggestedChange } = finding;
   const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
   if (record === null) return remedy;
-  const { target, who, step } = record;
-  const isAboutItsHost =
-    target === null
-      ? suggestedChange?.kind === restartPeer.kind &&
-        peers.some((peer) => step !== null && isPerPeerStepId(step.id, peer))
-      : aliases.some((name) => changedHosts(record).includes(name));
-  // Most changes write PEERS on all peers.
-  const isAffected =
-    suggestedChange?.kind === syncConfig.kind ||
-    isAboutItsHost ||
-    // A change of all peers leaves them with different settings for a while.
-    (target === null &&
-      suggestedChange !== undefined &&
-      procedures[suggestedChange.kind].scope === 'cluster') ||
-    // A heal stops a whole side, and none of it may start in between.
-    (record.procedure === healSplit.kind && (suggestedChange !== undefined || id === 'seeded-apart'));
+  const { target, who } = record;
+  const isAboutItsHost = isAboutChangedHost(record, finding);
+  const isAffected = isAboutItsHost || mayBeSideEffect(record, finding);
   if (lock?.kind === 'held') {
     if (!isAffected) return remedy;
     const subject = target === null ? 'the cluster' : hostRef(target);
@@ -239,7 +248,10 @@ export const adviceGivenLock = (
   return severity === 'info' && !suggestedChange ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };
 
-/** Returns a finding for JSON. While a change is unfinished, its advice is to resume that, and it has no change as its fix. */
+/**
+ * Returns a finding for JSON. While a change is unfinished, its advice is to resume that, and it has no change as its
+ * fix.
+ */
 export const findingGivenLock =
   (lock: LockView) =>
   (finding: Finding): Finding =>

@@ -85,7 +85,10 @@ export type StartResult = { readonly ok: true; readonly maintenance: ActiveChang
 
 /** Plans, starts and resumes changes, and reads and breaks the cluster's lock. A read-only session has none. */
 export interface ChangeService {
-  /** Waits until it is known who is a peer. Also watches a target `[USER@]HOST` that isn't in the config. Rejects if that is no address. */
+  /**
+   * Waits until it is known who is a peer. Also watches a target `[USER@]HOST` that isn't in the config. Rejects if
+   * that is no address.
+   */
   prepare(target: HostAddress | null): Promise<void>;
   /** Stops watching a target that `prepare` added, if its change was not started. */
   forget(target: HostAddress): void;
@@ -103,8 +106,8 @@ export interface ChangeService {
   /** Continues an unfinished change, if it is still the one that was shown. */
   resume(shown: LockRecord, survivors?: TypedConsent): Promise<StartResult>;
   /**
-   * Removes the lock of an unfinished change, if it is still the one that was shown. `typed`: the first six characters of
-   * its lock id.
+   * Removes the lock of an unfinished change, if it is still the one that was shown. `typed`: the first six characters
+   * of its lock id.
    */
   breakLock(
     shown: LockView,

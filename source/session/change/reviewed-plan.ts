@@ -16,12 +16,16 @@ export const differencesFromReview = async (
   reviewed: PlanDocument,
 ): Promise<readonly string[]> => {
   const procedure = planChange(kind, target, parts.session.snapshot(), params, newHosts);
+  // A string says why the change has become impossible.
   if (typeof procedure === 'string') return [procedure];
   const plan = startPlan(parts, procedure);
   const context = await waitUntil(plan, () => {
     const { run } = plan.snapshot();
-    return run.phases[0]?.phase === 'checking' ? null : run.context;
+    const isFirstStepChecking = run.phases[0]?.phase === 'checking';
+    if (isFirstStepChecking) return null; // Keep waiting.
+    return run.context;
   });
+  // Pausing ends the plan, and with it its polling.
   plan.send({ kind: 'pause' });
   // A saved plan has the full names of hosts.
   const view = { ...context.view, labels: undefined };

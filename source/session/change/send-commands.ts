@@ -43,26 +43,26 @@ const fenceAll = (commands: readonly HostCommand[], lock: HeldLock) => {
 };
 
 /**
- * Sends commands all at once, and returns their outcomes in the same order. None is sent unless the step was announced and
- * logged, and the lock was confirmed by a majority and by each of their hosts. It is the only place that sends a step's command
- * to a host.
+ * Sends commands all at once, and returns their outcomes in the same order. None is sent unless the step was announced
+ * and logged, and the lock was confirmed by a majority and by each of their hosts. It is the only place that sends a
+ * step's command to a host.
  */
 export const sendCommands = async (
   commands: readonly HostCommand[],
   { lock, shellOf, read, isAnnounced, logIntents, onProgress }: SendParts,
 ): Promise<readonly HostOutcome[]> => {
-  const before = fenceAll(commands, lock);
-  if (!before.ok) return noneSent(commands, `${before.why}.`);
+  const firstCheck = fenceAll(commands, lock);
+  if (!firstCheck.ok) return noneSent(commands, `${firstCheck.why}.`);
   if (!isAnnounced) return noneSent(commands, 'the step was not written to a majority of the peers.');
   const problem = logIntents();
   if (problem !== null) return noneSent(commands, problem);
   const isProven = await lock.prove(commands.map(({ on }) => on));
   if (!isProven) return noneSent(commands, 'the lock did not answer on a majority of the peers.');
   // Logging and proving the lock may have taken long.
-  const now = fenceAll(commands, lock);
-  if (!now.ok) return noneSent(commands, `${now.why}.`);
+  const finalCheck = fenceAll(commands, lock);
+  if (!finalCheck.ok) return noneSent(commands, `${finalCheck.why}.`);
   return Promise.all(
-    now.fenced.map(async ({ on, command }) => ({
+    finalCheck.fenced.map(async ({ on, command }) => ({
       on,
       outcome: await changeWithProgress(shellOf(on), command, read, onProgress),
     })),

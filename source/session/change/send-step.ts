@@ -28,10 +28,15 @@ const throttleProgress = ({ clock, onProgress }: SendStepParts) => {
   };
 };
 
+/**
+ * Writes the step to the lock records, and sends all commands of the effect. The outcomes are in this order: the step's
+ * main command, its further commands (`alongside`), then one for each later step that is sent with it (`batch`).
+ */
 const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) => {
   const { access, log, announcer } = parts;
   const { alongside = [], batch = [] } = effect;
-  const others = [...alongside, ...batch].map((one) => ({ ...effect, ...one, confirmed: undefined }));
+  // A person's confirmation is logged only once, with the first command.
+  const others = [...alongside, ...batch].map((other) => ({ ...effect, ...other, confirmed: undefined }));
   const commands = [effect, ...others];
   if (access === null) return noneSent(commands, 'this is only a plan.');
   const intents = commands.map(log.entryFor);
@@ -49,10 +54,14 @@ export const sendStep = async (
   parts: SendStepParts,
 ): Promise<EventOf<'outcome'>> => {
   const { step, attempt, alongside = [], batch: laterSteps = [] } = effect;
-  const outcomes = [...(await announceAndSend(effect, parts))];
-  const takeOutcome = (commandCount: number) => mergeOutcomes(outcomes.splice(0, commandCount));
-  const outcome = takeOutcome(1 + alongside.length);
-  const batch = laterSteps.map((later) => ({ step: later.step, outcome: takeOutcome(1) }));
-  for (const one of [{ step, outcome }, ...batch]) parts.log.writeOutcome(one.step, attempt, one.outcome);
+  const outcomes = await announceAndSend(effect, parts);
+  const stepCommandCount = 1 + alongside.length;
+  const outcome = mergeOutcomes(outcomes.slice(0, stepCommandCount));
+  const batch = laterSteps.map((later, index) => {
+    const position = stepCommandCount + index;
+    return { step: later.step, outcome: mergeOutcomes(outcomes.slice(position, position + 1)) };
+  });
+  parts.log.writeOutcome(step, attempt, outcome);
+  for (const later of batch) parts.log.writeOutcome(later.step, attempt, later.outcome);
   return { kind: 'outcome', attempt, outcome, batch };
 };

@@ -39,27 +39,43 @@ const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => 
   const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
   let cancel = clock.after(filesReadTimeout, () => {
     // By now it is known whether a host is slow.
-    const more = filesReadTimeout * (waitFactor(session.snapshot().view) - 1);
-    if (more > 0) cancel = clock.after(more, () => resolve(false));
+    const extraTime = filesReadTimeout * (waitFactor(session.snapshot().view) - 1);
+    if (extraTime > 0) cancel = clock.after(extraTime, () => resolve(false));
     else resolve(false);
   });
   await waitUntil(session, () => session.filesRead() || null, tooLate);
   cancel();
 };
 
-/** Says that a change needs a majority of the peers; null if it can run without. `instead`: what to do if there is none. */
+/**
+ * Says that a change needs a majority of the peers; null if it can run without. `instead`: what to do if there is none.
+ */
 const majorityRequirement = (kind: ChangeKind, instead: string): string | null =>
   procedures[kind].runsWithoutMajority
     ? null
     : `To ${describeChangeKind(kind, null)}, a majority of the peers must answer. ${instead}`;
 
-/** Returns the hosts that a change names. An old peer name is no host. */
+/** Returns the hosts that a change names. A target that is only a weave peer name is left out. */
 const targetHosts = (named: NamedHosts): readonly HostAddress[] =>
   changedHosts(named).filter((id) => !isPeerName(id));
 
+/** Whether this release's procedure takes such a target and this many new hosts. */
+const acceptsHosts = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  newHosts: readonly HostAddress[],
+): boolean => {
+  const needsTarget = procedures[kind].scope !== 'cluster';
+  const hasTarget = target !== null;
+  return hasTarget === needsTarget && takesNewHosts(procedures[kind], newHosts.length);
+};
+
 const shownLockRecord = (view: LockView) => ('record' in view ? view.record : null);
 
-/** Returns the parameters of an unfinished change, with what its lock record can't hold. */
+/**
+ * Returns the parameters of an unfinished change, and resolves again those that are not in its lock record: a secret,
+ * and the host to copy from.
+ */
 const resumedParams = async (
   { resolveParams }: ChangeServiceParts,
   kind: ChangeKind,
@@ -97,6 +113,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
 
   const addresses = createAddressFollower(parts);
 
+  /** The session name in the lock that this console took last; null before the first. */
   let ownSession: string | null = null;
   const toLockView = (status: LockStatus) => buildLockView(status, { who: me, session: ownSession });
   const readLock = async (named: NamedHosts = { target: null }) => {
@@ -145,15 +162,18 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     await untilFilesRead(session, clock);
   };
 
-  /** Returns a new host with the user by which the same person has named it. A colleague has a user of their own. */
+  /**
+   * Returns `USER@HOST` for a target outside the config that this same person named with a special SSH user, and
+   * otherwise `id` unchanged. A colleague who resumes the change logs in with their own user.
+   */
   const withRecordedUser = (
     id: HostAddress | null,
     { who: owner, user, target }: LockRecord,
   ): string | null => {
     const isOwnNewHost =
       id !== null && id === target && owner === me && !isPeerName(id) && findHostConfig(id) === null;
-    const isUsual = session.snapshot().inventory.hosts.some((one) => one.user === user);
-    return isOwnNewHost && user !== '' && !isUsual ? `${user}@${id}` : id;
+    const isUserInConfig = session.snapshot().inventory.hosts.some((config) => config.user === user);
+    return isOwnNewHost && user !== '' && !isUserInConfig ? `${user}@${id}` : id;
   };
 
   return {
@@ -178,8 +198,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     begin: async (change, consent, decided) => {
       const { kind, target, newHosts, reviewed } = change;
       await untilFilesRead(session, clock);
-      const wrong = impossibleReason(kind, target, session.snapshot(), newHosts);
-      if (wrong !== null) return refuse(wrong);
+      const problem = impossibleReason(kind, target, session.snapshot(), newHosts);
+      if (problem !== null) return refuse(problem);
       const hosts = participatingHosts(kind);
       const forbidden = majorityRequirement(kind, 'Remove the dead peers first.');
       const taken = await take(buildLockRequest(kind, hosts, change), { forbidden, consent });
@@ -207,11 +227,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const cannotResume = (why: string) => refuse(`${why} Force unlock, then start the change again.`, view);
       const minorityWarning = minorityRecordWarning(record, status.evidence);
       if (minorityWarning !== null) return cannotResume(`${minorityWarning} So it can't be resumed.`);
-      if (
-        !isChangeKind(kind) ||
-        (target === null) !== (procedures[kind].scope === 'cluster') ||
-        !takesNewHosts(procedures[kind], newHosts.length)
-      )
+      if (!isChangeKind(kind) || !acceptsHosts(kind, target, newHosts))
         return cannotResume(
           `${record.who} began this with another version, and this one can't resume it. Nothing was changed now.`,
         );
@@ -227,7 +243,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       for (const peer of isCreation ? record.peers : [target, ...newHosts])
         await prepare(withRecordedUser(peer, record));
       const hosts = isCreation
-        ? record.peers.flatMap((peer) => findHostConfig(peer) ?? [])
+        ? record.peers.map(findHostConfig).filter((config) => config !== null)
         : participatingHosts(kind);
       const added = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
       const unknown = record.peers.filter((peer) => findHostConfig(peer) === null);
@@ -242,8 +258,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
         );
       const request = buildLockRequest(kind, hosts, record);
       const forbidden = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
-      // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for one
-      // host only: majorities of two lists that differ by one host always overlap.
+      // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for
+      // one host only: majorities of two lists that differ by one host always overlap.
       const isRemoval = procedures[kind].effect === 'removes' && newHosts.length === 0;
       const leaving = record.peers.filter((peer) => isRemoval && peer === target);
       const peers = [...request.peers, ...record.peers];
@@ -266,8 +282,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       const now = shownLockRecord(view);
       if (before?.id !== now?.id || before?.epoch !== now?.epoch) return refuse(lockChangedMessage, view);
       const { cluster } = session.snapshot().view;
-      const wrong = validateTakeover(takeover, { typed, reason, cluster });
-      if (wrong !== null) return refuse(wrong, view);
+      const problem = validateTakeover(takeover, { typed, reason, cluster });
+      if (problem !== null) return refuse(problem, view);
       const request = buildLockRequest(FORCE_UNLOCK, [], { target: null, reason });
       const taken = await take(
         { ...request, takeover: { consent: takeover, step: null } },

@@ -43,7 +43,7 @@ export const startPlan = (
 /** How long after a start or stop of weave its links are likely to change at any moment. */
 const linkingTime: Millis = 5_000;
 
-/** Whether the current step shows what it waits for, which a person then watches, or its result is about to come. */
+/** Whether the current step shows live progress, or has just started or stopped weave and waits for the result. */
 const needsFastPolling = ({ run, steps, now }: ChangeState): boolean => {
   const step = steps[run.at];
   const phase = run.phases[run.at];
@@ -60,8 +60,8 @@ const isRestarting = ({ run, steps }: ChangeState): boolean =>
   run.phases[run.at]?.phase === 'running';
 
 /**
- * Returns a function that turns a mode, such as fast polling, on or off. `begin` turns the mode on and returns the function
- * that turns it off. Asking for the state that the mode already has does nothing.
+ * Returns a function that turns a mode, such as fast polling, on or off. `begin` turns the mode on and returns the
+ * function that turns it off. Asking for the state that the mode already has does nothing.
  */
 const createSwitch = (begin: () => () => void) => {
   let end: (() => void) | null = null;
@@ -74,7 +74,10 @@ const createSwitch = (begin: () => () => void) => {
   };
 };
 
-/** Tells of the hosts that a finished change has `added`, and of those of a new cluster that it has listed at another address than SSH goes to. */
+/**
+ * Calls `onAdded` for each host that a finished change has `added`, with its address in PEERS if SSH uses another. In a
+ * new cluster it does so for every host whose two addresses differ.
+ */
 const reportNewPeers = (
   { onAdded, session }: ChangeServiceParts,
   { procedure, saved }: Run,
@@ -86,7 +89,7 @@ const reportNewPeers = (
   for (const host of procedure.hosts) {
     const id = host.address;
     if (!isCreation && !added.includes(id)) continue;
-    const entry = isCreation ? peerList.find((one) => hostOf(one) === id) : savedEntry(saved, id);
+    const entry = isCreation ? peerList.find((peer) => hostOf(peer) === id) : savedEntry(saved, id);
     if (entry && !isLoginAddress(host, entry)) onAdded(id, hostPart(entry));
     else if (added.includes(id)) onAdded(id);
   }
@@ -94,26 +97,26 @@ const reportNewPeers = (
 
 /**
  * Opens the log and starts a change whose lock is already held. If the log can't be written, ends the lock session,
- * leaves the lock record on the peers, and returns a `Refusal`. `left`: the lock record of the unfinished change to
- * resume.
+ * leaves the lock record on the peers, and returns a `Refusal`. `resumedRecord`: the lock record of the unfinished
+ * change to resume.
  */
 export const startLockedChange = async (
   parts: ChangeServiceParts,
   lock: HeldLock,
-  first: RunUpdate,
-  left?: LockRecord,
+  firstUpdate: RunUpdate,
+  resumedRecord?: LockRecord,
 ) => {
   const { session, clock, who, host, version } = parts;
   const { view } = session.snapshot();
   const { record } = lock.report();
-  const [{ id, procedure, saved }] = first;
+  const [{ id, procedure, saved }] = firstUpdate;
   const { kind, target, newHosts } = procedure;
   const missing = excludedPeers(record);
   const opened: OpenedEntry = {
     kind: 'opened',
     at: new Date(clock.wall()).toISOString(),
     run: id,
-    how: left === undefined ? 'new' : 'resumed',
+    how: resumedRecord === undefined ? 'new' : 'resumed',
     cluster: view.cluster,
     ...(view.naming && { clusterOptions: view.naming }),
     procedure: kind,
@@ -128,7 +131,7 @@ export const startLockedChange = async (
     plan: changeState.read(saved).reviewedPlan ?? undefined,
     epoch: record.epoch,
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
-    handover: left && handoverFromLock(left),
+    handover: resumedRecord && handoverFromLock(resumedRecord),
   };
   let journal: Journal | undefined;
   try {
@@ -145,7 +148,7 @@ export const startLockedChange = async (
   const endPolling = session.pollForChange(procedure.hosts.map(({ address }) => address));
   const setFastPolling = createSwitch(() => session.pollFast());
   const setReadingsPostponed = createSwitch(() => session.postponeReadings());
-  const maintenance: ActiveChange = runEffects(first, {
+  const maintenance: ActiveChange = runEffects(firstUpdate, {
     session,
     clock,
     reason: record.reason,

@@ -8,12 +8,15 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
 import { ANNOUNCE_TIMEOUT, type HeldLock } from '../lock/held-lock.ts';
 
-/** How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway. */
+/**
+ * How long writing a new step to the lock records is put off. Most steps send a command sooner, which writes it anyway.
+ */
 const announceDelay: Millis = 1_000;
 
 /**
- * The writer of a change's current step to the lock records on the peers, so that another console can resume the change.
- * `sent` says whether commands may already have reached a host: none, those of earlier steps, or that of this step.
+ * The writer of a change's current step to the lock records on the peers, so that another console can resume the
+ * change. `sent` says whether commands may already have reached a host: none, those of earlier steps, or that of this
+ * step.
  */
 export type StepAnnouncer = {
   /** Writes the step at once. Resolves with true once a majority of the peers has stored it. */
@@ -23,8 +26,8 @@ export type StepAnnouncer = {
   /** Cancels a delayed write. */
   readonly cancel: () => void;
   /**
-   * Writes the current step once more when the change pauses, so that whoever resumes it sees the latest progress. It does
-   * nothing if the lock is not held and no write is waiting.
+   * Writes the current step once more when the change pauses, so that whoever resumes it sees the latest progress. It
+   * does nothing if the lock is not held and no write is waiting.
    */
   readonly flush: () => Promise<unknown>;
 };
@@ -36,12 +39,12 @@ export const createStepAnnouncer = (
   current: () => { readonly run: Run; readonly entries: readonly JournalEntry[] },
 ): StepAnnouncer => {
   let cancelDelayed: (() => void) | null = null;
-  let last: Parameters<StepAnnouncer['announce']> | null = null;
+  let latestStep: Parameters<StepAnnouncer['announce']> | null = null;
 
   const announce: StepAnnouncer['announce'] = async (step, sent) => {
     cancelDelayed?.();
     cancelDelayed = null;
-    last = [step, sent];
+    latestStep = [step, sent];
     if (lock === undefined) return false;
     const { run, entries } = current();
     return lock.announce(
@@ -62,14 +65,18 @@ export const createStepAnnouncer = (
     announce,
     announceLater: (step, sent) => {
       cancelDelayed?.();
-      last = [step, sent];
+      latestStep = [step, sent];
       cancelDelayed = clock.after(
         current().run.at === 0 ? 0 : announceDelay,
         () => void announce(step, sent),
       );
     },
     cancel: () => cancelDelayed?.(),
-    flush: async () =>
-      last && (cancelDelayed !== null || current().run.lock.kind === 'held') && announce(...last),
+    flush: async () => {
+      if (latestStep === null) return null;
+      const isWriteWaiting = cancelDelayed !== null;
+      if (isWriteWaiting || current().run.lock.kind === 'held') return announce(...latestStep);
+      return false;
+    },
   };
 };

@@ -19,11 +19,14 @@ type StepTrafficParts = {
   readonly clock: Clock;
   readonly context: () => CheckContext;
   readonly read: (hosts: readonly HostAddress[]) => void;
-  /** Waits until these hosts have been read and polled at `since` or later. Resolves with false if that takes too long. */
+  /**
+   * Waits until these hosts have been read and polled at `since` or later. Resolves with false if that takes too long.
+   */
   readonly untilKnown: (hosts: readonly HostAddress[], since: Millis) => Promise<boolean>;
   readonly onResult: () => void;
 };
 
+/** The hosts of a test. With `only`, just the pairs that include that host are tested. */
 type Request = { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
 
 /** A test that found no fault, with what was known when it began. */
@@ -55,50 +58,58 @@ export const createStepTraffic = ({
   onResult,
 }: StepTrafficParts) => {
   let last: CheckContext['traffic'];
-  let passed: PassedTest | null = null;
-  let disturbedAt = Number.NEGATIVE_INFINITY;
+  let lastPassed: PassedTest | null = null;
+  let invalidatedAt = Number.NEGATIVE_INFINITY;
   let isRunning = false;
-  let next: { readonly step: Step; readonly askedAt: Millis } | null = null;
+  let queued: { readonly step: Step; readonly askedAt: Millis } | null = null;
 
   /** Returns the last test if its result still holds for this step, and otherwise null. */
-  const testThatHolds = async (
+  const findReusableTest = async (
     step: Step,
     traffic: StepTraffic,
     askedAt: Millis,
   ): Promise<TrafficTest | null> => {
-    if (passed === null) return null;
-    const { request, test, context: tested } = passed;
-    const fits = () => isSameRequest(request, requestFor(traffic, context()));
-    if (tested.now <= disturbedAt || clock.now() - tested.now > maxTestAge || !fits()) return null;
+    if (lastPassed === null) return null;
+    const { request, test, context: tested } = lastPassed;
+    const coversSameHosts = () => isSameRequest(request, requestFor(traffic, context()));
+    if (tested.now <= invalidatedAt) return null;
+    const isTooOld = clock.now() - tested.now > maxTestAge;
+    if (isTooOld || !coversSameHosts()) return null;
+
+    // Compare new readings with those from the time of the test. The step reads its own hosts anyway.
     const hosts = traffic.only === undefined ? request.hosts : [traffic.only];
     read(hosts.filter((id) => !hostsToRead(step).includes(id)));
     const isRead = await untilKnown(hosts, askedAt);
-    return isRead && fits() && isPathAsTested(tested, context(), request.hosts) ? test : null;
+    if (!isRead || !coversSameHosts()) return null;
+    return isPathAsTested(tested, context(), request.hosts) ? test : null;
   };
 
   const sendPackets = async (traffic: StepTraffic, send: TrafficTester): Promise<TrafficTest> => {
     const before = context();
     const request = requestFor(traffic, before);
     const test = await send(request);
-    passed = trafficVerdict(test) === 'ok' ? { request, test, context: before } : null;
+    lastPassed = trafficVerdict(test) === 'ok' ? { request, test, context: before } : null;
     return test;
   };
 
-  /** Gets a result for the test of a step. With `renews`, a test that runs already is enough, and an earlier one is not. */
+  /**
+   * Gets a result for the test of a step. If another test is running, this one is queued. With `renews`, the call is a
+   * periodic refresh: it is never queued, and never reuses an earlier result.
+   */
   const test = async (step: Step, renews = false, askedAt = clock.now()): Promise<void> => {
     const traffic = trafficOf(step);
     if (tester === undefined || traffic === undefined) return;
     if (isRunning) {
-      if (!renews) next = { step, askedAt };
+      if (!renews) queued = { step, askedAt };
       return;
     }
     isRunning = true;
     const at = clock.now();
-    const earlier = traffic.mayReuse && !renews ? await testThatHolds(step, traffic, askedAt) : null;
+    const earlier = traffic.mayReuse && !renews ? await findReusableTest(step, traffic, askedAt) : null;
     last = { step: step.id, at, test: earlier ?? (await sendPackets(traffic, tester)) };
     isRunning = false;
-    const waiting = next;
-    next = null;
+    const waiting = queued;
+    queued = null;
     if (waiting !== null) void test(waiting.step, false, waiting.askedAt);
     onResult();
   };
@@ -108,7 +119,7 @@ export const createStepTraffic = ({
     last: () => last,
     /** Notes that traffic may have changed, so that no test that has begun until now is used again. */
     invalidate: () => {
-      disturbedAt = clock.now();
+      invalidatedAt = clock.now();
     },
   };
 };

@@ -19,6 +19,13 @@ const sentence = (clause: string): string => endSentence(upperFirst(clause));
 /** The refusal for a lock that is no longer the one that was shown. */
 export const lockChangedMessage = 'The lock has changed in the meantime: check it again.';
 
+/** Says how many peers can be locked and how many are needed. `ofMembers` is set if current members are lacking. */
+const describeShortage = ({ have, need, ofMembers }: TooFewDecision, { peers }: LockRequest): string => {
+  if (ofMembers)
+    return `${ofMembers.have} of its ${ofMembers.count} current peers can be locked, ${ofMembers.need} are needed`;
+  return `${have} of ${mergeVoters(peers).length} can be locked, ${need} are needed`;
+};
+
 const retryTime = 15_000;
 
 /**
@@ -42,9 +49,9 @@ export const takeLock = async (
   if (consent !== undefined) {
     const { seen, typed } = consent;
     if (forbidden !== null) return refuseNow(sentence(forbidden), seen);
-    const agreed = consentToSurvivors(seen, typed, request.cluster);
-    if (typeof agreed === 'string') return refuseNow(sentence(agreed), seen);
-    wanted = { ...request, survivors: agreed };
+    const consentOrProblem = consentToSurvivors(seen, typed, request.cluster);
+    if (typeof consentOrProblem === 'string') return refuseNow(sentence(consentOrProblem), seen);
+    wanted = { ...request, survivors: consentOrProblem };
   }
   const started = clock.now();
   for (;;) {
@@ -52,17 +59,15 @@ export const takeLock = async (
     const taken = await lockClient.acquire({ ...wanted, silentFor: clock.now() - started });
     if (taken.ok) return taken;
     const why = taken.result.kind === 'refused' ? taken.result.why : null;
-    const isTemporary = why?.kind === 'too-soon' || (why?.kind === 'held' && why.by === null);
+    const isBeingTaken = why?.kind === 'held' && why.by === null;
+    const isTemporary = why?.kind === 'too-soon' || isBeingTaken;
     if (!isTemporary || clock.now() > started + retryTime) {
       const failed = 'The cluster could not be locked';
-      if (why?.kind === 'too-few') {
-        const { have, need, count } = why.ofMembers ?? { ...why, count: mergeVoters(request.peers).length };
-        const counted = why.ofMembers ? `${have} of its ${count} current peers` : `${have} of ${count}`;
-        return refuseNow(`${failed}: ${counted} can be locked, ${need} are needed.`, why);
-      }
+      if (why?.kind === 'too-few') return refuseNow(`${failed}: ${describeShortage(why, request)}.`, why);
       const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
       return refuseNow(isOutdated ? lockChangedMessage : `${failed}.`);
     }
+    // A random wait keeps two consoles from colliding again.
     const wait = why?.kind === 'too-soon' ? why.wait : 300 + 700 * clock.random();
     await new Promise<void>((resolve) => clock.after(Math.min(wait, 2000), resolve));
   }

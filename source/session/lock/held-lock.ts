@@ -34,8 +34,8 @@ export interface HeldLock {
   /** Writes the step to the peers. True once a majority has it; false on timeout or if the lock isn't held. */
   announce(step: LockStep, limit?: Millis): Promise<boolean>;
   /**
-   * Sends a heartbeat. True once these peers and a majority answered it, false on timeout. Call right before each command: a
-   * VM that was paused doesn't notice the lost time, and may have lost the lock.
+   * Sends a heartbeat. True once these peers and a majority answered it, false on timeout. Call right before each
+   * command: a VM that was paused doesn't notice the lost time, and may have lost the lock.
    */
   prove(peers: readonly HostAddress[], limit?: Millis): Promise<boolean>;
   /**
@@ -65,11 +65,11 @@ export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Mi
   let monotonic = clock.now();
   let wall = clock.wall();
   return () => {
-    const now = clock.now();
-    const then = clock.wall();
-    elapsed += Math.max(0, now - monotonic, then - wall);
-    monotonic = now;
-    wall = then;
+    const nextMonotonic = clock.now();
+    const nextWall = clock.wall();
+    elapsed += Math.max(0, nextMonotonic - monotonic, nextWall - wall);
+    monotonic = nextMonotonic;
+    wall = nextWall;
     return elapsed;
   };
 };
@@ -118,22 +118,25 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     report: () => buildLockReport(state, now()),
     subscribe: reports.subscribe,
     announce: (step, limit = ANNOUNCE_TIMEOUT) => {
-      const ends = now() + limit;
+      const deadline = now() + limit;
       dispatch({ kind: 'step', step });
-      const wanted = state.revision;
+      const stepRevision = state.revision;
       return waitUntil(events, () => {
-        if (state.revision !== wanted || now() >= ends || buildLockReport(state, now()).kind !== 'held')
-          return false;
-        return isStepWritten(state, now()) ? true : null;
+        const isSuperseded = state.revision !== stepRevision;
+        if (isSuperseded || now() >= deadline) return false;
+        if (buildLockReport(state, now()).kind !== 'held') return false;
+        if (isStepWritten(state, now())) return true;
+        return null; // Keep waiting.
       });
     },
     prove: (peers, limit = 5_000) => {
-      const ends = now() + limit;
+      const deadline = now() + limit;
       dispatch({ kind: 'prove' });
       const { beat } = state;
       return waitUntil(events, () => {
         if (peers.every((peer) => hasAnsweredHeartbeat(state, peer, beat))) return true;
-        return state.phase.kind !== 'held' || now() >= ends ? false : null;
+        if (state.phase.kind !== 'held' || now() >= deadline) return false;
+        return null; // Keep waiting.
       });
     },
     fenceOf: (peer) => {

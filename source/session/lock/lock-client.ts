@@ -27,7 +27,7 @@ export type LockRequest = Pick<
   LockRecord,
   'cluster' | 'who' | 'user' | 'version' | 'procedure' | 'target' | 'newHosts' | 'reason'
 > & {
-  /** The peers that vote: old list ∪ new list. */
+  /** The peers that vote: those from before the change, and those after it. */
   readonly peers: readonly HostAddress[];
   /** The voters that are members now, so without a host that is being added. Default: all `peers`. */
   readonly members?: readonly HostAddress[];
@@ -52,19 +52,21 @@ export interface LockClient {
 }
 
 const buildLockOptions = (
-  { peers: asked, members = asked, silentFor = 0, takeover, survivors = null, ...about }: LockRequest,
+  { peers: asked, members = asked, silentFor = 0, takeover, survivors = null, ...description }: LockRequest,
   newName: () => string,
   timing: LockTiming,
 ): LockOptions => {
-  const over = takeover?.consent.locks[0];
+  // A takeover continues the first of the unfinished changes: it keeps that lock's id, and raises its epoch.
+  const continuedLock = takeover?.consent.locks[0];
   const peers = mergeVoters(asked);
   return {
     record: {
-      ...about,
-      id: over?.id ?? newName(),
-      epoch: (over?.epoch ?? 0) + 1,
+      ...description,
+      id: continuedLock?.id ?? newName(),
+      epoch: (continuedLock?.epoch ?? 0) + 1,
       session: newName(),
       step: takeover?.step ?? null,
+      // Filled in from a peer's clock once the peers were read.
       startedAt: '',
       beat: 0,
       peers,
@@ -115,8 +117,8 @@ export const createLockClient = (
 ): LockClient => ({
   status: (peers, members = peers) =>
     readLockStatus(peers, members, (peer) => {
-      const at = ports.get(peer);
-      return at ? readPeerLock(at) : notInConfig;
+      const peerPorts = ports.get(peer);
+      return peerPorts ? readPeerLock(peerPorts) : notInConfig;
     }),
   acquire: async (request) => {
     const lock = startLock(buildLockOptions(request, newName, timing), ports, clock);

@@ -63,24 +63,24 @@ export const runLockEffect = (
   formatLogNote: NoteFormatter,
 ): void => {
   const { peer } = effect;
-  const at = ports.get(peer);
-  if (at === undefined) {
+  const peerPorts = ports.get(peer);
+  if (peerPorts === undefined) {
     if (effect.kind !== 'ask') throw new Error(`the lock has no way to reach ${peer}`);
     queueMicrotask(() => dispatch({ kind: 'seen', peer, peerLock: notInConfig }));
     return;
   }
   const swap = (command: Command<'changes'>, event: (result: SwapResult) => LockEvent): void =>
-    void at.change.change(command).then((outcome) => dispatch(event(parseSwapResult(outcome))));
+    void peerPorts.change.change(command).then((outcome) => dispatch(event(parseSwapResult(outcome))));
   switch (effect.kind) {
     case 'ask':
-      void readPeerLock(at, leaseToken(record)).then((peerLock) =>
+      void readPeerLock(peerPorts, leaseToken(record)).then((peerLock) =>
         dispatch({ kind: 'seen', peer, peerLock }),
       );
       return;
     case 'open': {
       const { channel, token } = effect;
-      const command = leaseCommand(at.folders.runtimeDir, { ...options.timing, token });
-      const live = at.change.open(command, (raw) => {
+      const command = leaseCommand(peerPorts.folders.runtimeDir, { ...options.timing, token });
+      const live = peerPorts.change.open(command, (raw) => {
         const line = parseLeaseLine(raw);
         if (line !== null) dispatch({ kind: 'line', peer, channel, line });
       });
@@ -99,19 +99,21 @@ export const runLockEffect = (
       return;
     case 'write': {
       const { revision, expected } = effect;
-      const isFirst = expected.kind !== 'own';
-      const write = swapRecord(at.folders, {
+      const isFirstWrite = expected.kind !== 'own';
+      const action = options.takeover === null ? 'taken' : 'taken over';
+      const write = swapRecord(peerPorts.folders, {
         token: leaseToken(effect.record),
         expected,
         record: serializeRecord(effect.record),
-        note: isFirst ? formatLogNote(options.takeover === null ? 'taken' : 'taken over', effect.record) : '',
+        // Only the first write adds a line to the audit log.
+        note: isFirstWrite ? formatLogNote(action, effect.record) : '',
       });
       swap(write, (result) => ({ kind: 'wrote', peer, revision, result }));
       return;
     }
     case 'remove': {
       const expected = { kind: 'own', prefix: recordPrefix(record) } as const;
-      const removal = removeRecord(at.folders, { expected, note: formatLogNote('released', record) });
+      const removal = removeRecord(peerPorts.folders, { expected, note: formatLogNote('released', record) });
       swap(removal, (result) => ({ kind: 'removed', peer, result }));
     }
   }

@@ -45,11 +45,16 @@ export interface Overview {
 const maxLockAge = ({ peers }: ClusterView): Millis =>
   Math.min(Math.max(5_000, peers.length * 1_000), 30_000);
 
-/** Whether no login has ended yet, well or badly. */
+/** Whether every peer's login is still under way, and needs no answer from a person. */
 const isLoggingIn = ({ peers }: ClusterView): boolean =>
-  peers.every(({ host }) => (loginWaitsFor(host.poll) ?? 'person') !== 'person');
+  peers.every(({ host }) => {
+    const waitsFor = loginWaitsFor(host.poll);
+    return waitsFor !== undefined && waitsFor !== 'person';
+  });
 
-/** A read-only console asks for a sudo password only on its lock screen, and the overview must not make it ask earlier. */
+/**
+ * A read-only console asks for a sudo password only on its lock screen, and the overview must not make it ask earlier.
+ */
 const mayReadLock = ({ inventory }: Model): boolean =>
   !inventory.readOnly || inventory.hosts.every((host) => sudoModeFor(host) !== 'password');
 
@@ -60,9 +65,12 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
   let lock: { readonly view: LockView; readonly at: Millis } | null = null;
   let isReadingLock = false;
   let isLockDue = false;
-  const isRead = ({ view, now }: Model): boolean =>
-    (wasRead ||= isFirstRead(view, now) && !isLoggingIn(view));
-  const lockAge = ({ now }: Model): Millis => now - (lock?.at ?? Number.NEGATIVE_INFINITY);
+  /** Whether the first view of the cluster is complete. Once true, it stays true. */
+  const isRead = ({ view, now }: Model): boolean => {
+    if (!wasRead) wasRead = isFirstRead(view, now) && !isLoggingIn(view);
+    return wasRead;
+  };
+  const lockAge = ({ now }: Model): Millis => (lock === null ? Number.POSITIVE_INFINITY : now - lock.at);
   const readLockIfDue = (): void => {
     const model = session.snapshot();
     if (isReadingLock || !isRead(model) || !mayReadLock(model)) return;
@@ -84,9 +92,10 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
     },
     row: (): OverviewRow => {
       const model = session.snapshot();
-      // Nobody reads the lock while a console is open. What is that old must not pass for the present.
-      const known = (lockAge(model) < 3 * maxLockAge(model.view) && lock?.view) || null;
-      const facts = { view: model.view, lock: known, isAsking: isAsking() };
+      // The overview reads no locks while a cluster's console is open, so the last reading may be outdated.
+      const isLockRecent = lockAge(model) < 3 * maxLockAge(model.view);
+      const recentLock = lock !== null && isLockRecent ? lock.view : null;
+      const facts = { view: model.view, lock: recentLock, isAsking: isAsking() };
       const summary = isRead(model) ? summarizeCluster(facts) : summarizePending(name);
       return {
         ...summary,
@@ -100,22 +109,22 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
 };
 
 /**
- * Creates the overview of these clusters, by their names in the order of the config. Each promise gives the cluster, or the
- * message that says why it can't be used. The overview has no timers, so it ends when their sessions are stopped.
+ * Creates the overview of these clusters, by their names in the order of the config. Each promise gives the cluster, or
+ * the message that says why it can't be used. The overview has no timers, so it ends when their sessions are stopped.
  */
 export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSource | string>>): Overview => {
   const { subscribe, emit } = createEmitter();
   const clusters = new Map<string, ReturnType<typeof followCluster>>();
   const problems = new Map<string, string>();
-  let listeners = 0;
-  for (const [name, coming] of sources)
-    void coming.then((source) => {
+  let listenerCount = 0;
+  for (const [name, pendingSource] of sources)
+    void pendingSource.then((source) => {
       if (typeof source === 'string') problems.set(name, source);
       else {
         const cluster = followCluster(name, source, emit);
         clusters.set(name, cluster);
         source.session.subscribe(() => {
-          if (listeners > 0) cluster.readLockIfDue();
+          if (listenerCount > 0) cluster.readLockIfDue();
           emit();
         });
       }
@@ -123,9 +132,11 @@ export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSour
     });
 
   const rowOf = (name: string): OverviewRow => {
+    const cluster = clusters.get(name);
+    if (cluster !== undefined) return cluster.row();
     const problem = problems.get(name);
-    const closed = () => (problem === undefined ? summarizePending(name) : summarizeProblem(name, problem));
-    return clusters.get(name)?.row() ?? { ...closed(), canOpen: false, isReadOnly: false, color: null };
+    const summary = problem === undefined ? summarizePending(name) : summarizeProblem(name, problem);
+    return { ...summary, canOpen: false, isReadOnly: false, color: null };
   };
   let last = { rows: [] as readonly OverviewRow[], text: '' };
   return {
@@ -137,13 +148,13 @@ export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSour
     },
     subscribe: (listener) => {
       const unsubscribe = subscribe(listener);
-      listeners += 1;
+      listenerCount += 1;
       for (const cluster of clusters.values()) {
         cluster.expireLock();
         cluster.readLockIfDue();
       }
       return () => {
-        listeners -= 1;
+        listenerCount -= 1;
         unsubscribe();
       };
     },

@@ -77,7 +77,8 @@ export const summarizeTimeout = (name: string, seconds: number): ClusterSummary 
   ]);
 
 const describeLock = (lock: LockView | null): SummaryText | null => {
-  const by = hasKnownOwner(lock) ? ` by ${lock.whose === 'other' ? lock.record.who : 'you'}` : '';
+  let by = '';
+  if (hasKnownOwner(lock)) by = lock.whose === 'other' ? ` by ${lock.record.who}` : ' by you';
   switch (lock?.kind) {
     case 'free':
       return plain('free');
@@ -96,11 +97,15 @@ const describeLock = (lock: LockView | null): SummaryText | null => {
 const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict): ClusterSummary => {
   if (peers.some(({ host }) => loginWaitsFor(host.poll) === 'person'))
     return summarizeUnknown(name, 'no-login', 'not checked: the login needs you', [openToAnswer.text]);
-  const errors = peers.flatMap(({ host: { poll } }) => (poll?.kind === 'silent' ? poll.why.text : []));
+  const errors = peers
+    .map(({ host }) => host.poll)
+    .filter((poll) => poll?.kind === 'silent')
+    .map(({ why }) => why.text);
   const headline = verdict === 'no-login' ? 'not checked: the login failed' : 'no peer answers';
   return summarizeUnknown(name, verdict, headline, errors.slice(0, 1));
 };
 
+/** Returns the headline: the worst finding, or else a problem with the lock, or else the cluster's health. */
 const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryText => {
   const health = describeHealth(view);
   const quorum = describeQuorum(view);
@@ -123,6 +128,20 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
   return health;
 };
 
+const listDetails = (
+  { view, lock, isAsking }: ClusterFacts,
+  lockTone: SummaryText['tone'],
+): SummaryText[] => {
+  const details: SummaryText[] = [];
+  if (isAsking) details.push(openToAnswer);
+  for (const { severity, title, because, peers } of collectFindings(view))
+    details.push({ tone: shownSeverity(view, severity, peers), text: title }, plain(because));
+  if (lock !== null && lock.kind !== 'free')
+    details.push({ tone: lockTone, text: lockLine(lock, viewNames(view)) });
+  details.push(describeQuorum(view));
+  return details;
+};
+
 /** Summarizes a cluster whose peers were all asked. */
 export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
   const { view, lock } = facts;
@@ -141,17 +160,7 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
     ready: `${view.peers.filter(({ state }) => state === 'ready').length} of ${view.peers.length}`,
     lock: shownLock,
     peers,
-    details: [
-      ...(facts.isAsking ? [openToAnswer] : []),
-      ...collectFindings(view).flatMap(({ severity, title, because, peers: ids }) => [
-        { tone: shownSeverity(view, severity, ids), text: title },
-        plain(because),
-      ]),
-      ...(lock === null || lock.kind === 'free'
-        ? []
-        : [{ tone: lockTone, text: lockLine(lock, viewNames(view)) }]),
-      describeQuorum(view),
-    ],
+    details: listDetails(facts, lockTone),
   };
 };
 

@@ -48,10 +48,11 @@ export const askStatusPort = async (
   path = full ? FULL_PATH : projectionPath,
 ): Promise<ReportAnswer> => {
   const via = 'status-port';
-  const got = await tunnel.get(statusAddress, { path, ...(full && { headers: ACCEPT_JSON }), timeout });
-  if (got.kind === 'answered') return httpAnswer(via, got.status, got.body, formatHostPort(statusAddress));
-  const { why } = got;
-  if (got.kind === 'closed-port') return { kind: got.prohibited ? 'barred' : 'refused', via, why };
+  const response = await tunnel.get(statusAddress, { path, ...(full && { headers: ACCEPT_JSON }), timeout });
+  if (response.kind === 'answered')
+    return httpAnswer(via, response.status, response.body, formatHostPort(statusAddress));
+  const { why } = response;
+  if (response.kind === 'closed-port') return { kind: response.prohibited ? 'barred' : 'refused', via, why };
   // Something other than HTTP answers there.
   return why.layer === 'weave' && why.kind === 'protocol'
     ? { kind: 'answer', via, body: '', problem: why.text }
@@ -59,7 +60,9 @@ export const askStatusPort = async (
 };
 
 /** Exit codes of curl(1): 7 couldn't connect, 28 timeout, 52 empty answer, 56 connection lost. */
-const CURL: Readonly<Record<number, readonly ['refused' | 'failed', ConnectionProblem['kind'], string]>> = {
+const CURL_FAILURES: Readonly<
+  Record<number, readonly ['refused' | 'failed', ConnectionProblem['kind'], string]>
+> = {
   7: ['refused', 'refused', 'refused the connection: weave does not listen there.'],
   28: ['failed', 'timeout', 'gave no answer in time: it hangs or is overloaded.'],
   52: ['failed', 'closed', 'hung up without an answer.'],
@@ -78,18 +81,21 @@ export const askByCurl = async (
     const { why } = outcome;
     return { kind: why.kind === 'no-shell' ? 'barred' : 'failed', via, why };
   }
+  // The output is the body, then a line `HTTP-STATUS ADDRESS`. `status` is undefined if that line is missing.
   const [, body = '', status, from = ''] = /^([\s\S]*)\n(\d{3}) (.+)\n$/.exec(outcome.stdout) ?? [];
   const code = outcome.kind === 'exited' ? outcome.code : null;
-  // A login shell may print a banner before the JSON.
-  if (code === 0 && status !== undefined)
-    return httpAnswer(via, Number(status), body.slice(Math.max(0, body.search(/^\{/m))), clean(from, 100));
-  const known = status === undefined || code === null ? undefined : CURL[code];
-  if (known !== undefined) {
-    const [kind, problem, words] = known;
+  if (code === 0 && status !== undefined) {
+    // A login shell may print a banner before the JSON.
+    const jsonStart = Math.max(0, body.search(/^\{/m));
+    return httpAnswer(via, Number(status), body.slice(jsonStart), clean(from, 100));
+  }
+  const curlFailure = status === undefined || code === null ? undefined : CURL_FAILURES[code];
+  if (curlFailure !== undefined) {
+    const [kind, problem, words] = curlFailure;
     return { kind, via, why: weaveProblem(problem, clean(from, 100), peer.host, words) };
   }
-  const output =
-    describeOutputLine(clean((outcome.stderr || outcome.stdout).slice(0, 400), 160)) || 'nothing';
+  const rawOutput = outcome.stderr || outcome.stdout;
+  const output = describeOutputLine(clean(rawOutput.slice(0, 400), 160)) || 'nothing';
   const ended = outcome.kind === 'exited' ? `exit code ${code}` : `killed by ${clean(outcome.signal, 40)}`;
   const text = `This account can't ask weave on ${peer.host} (${ended}; it said: ${output}).`;
   return {

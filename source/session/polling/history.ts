@@ -37,15 +37,20 @@ const hostsAtOnce = 3;
 const minGap: Millis = 2000;
 const retryGap: Millis = 30_000;
 /** How many hosts are asked for their audit log when the lock changes. All that held the lock have the same notes. */
-const auditedHosts = 5;
+const maxAuditedHosts = 5;
 /** How often one host is asked for its audit log. A short change may begin and end between two looks at the lock. */
 const auditInterval: Millis = 60_000;
 
 /** For each part of a history, a text that changes when the part must be read again. */
 type PartKeys = Readonly<Record<HistoryPart, string>>;
 
-/** What a host was last asked for, null if all must be read again, and when it may be asked next. */
-type Asked = { keys: PartKeys | null; notBefore: Millis };
+/** The last request for a host's history. */
+type LastRequest = {
+  /** The keys at that time; null if all parts must be read again. */
+  keys: PartKeys | null;
+  /** The earliest time of the next request; infinite while this one is under way. */
+  notBefore: Millis;
+};
 
 const partKeys = ({ since }: HostState, { facts }: FactsReading, lock = ''): PartKeys => {
   const access = `${facts.root} ${facts.sudo}`;
@@ -67,19 +72,19 @@ export const watchHistories = (
   emit: (id: HostAddress, history: HostHistory) => void,
 ) => {
   const queue = createQueue(hostsAtOnce);
-  const asked = new Map<HostAddress, Asked>();
-  /** For each host, the state of the lock when it was last one of the audited hosts. */
-  const auditedAt = new Map<HostAddress, string>();
+  const lastRequests = new Map<HostAddress, LastRequest>();
+  /** For each host, a text that changes when its audit log must be read again. */
+  const auditKeys = new Map<HostAddress, string>();
   const startedAt = clock.now();
   let isStopped = false;
 
   const refresh = (host: HostState, reading: FactsReading, keys: PartKeys): void => {
     const id = host.peer.address;
-    const before = asked.get(id);
+    const before = lastRequests.get(id);
     const parts = historyParts.filter((part) => keys[part] !== before?.keys?.[part]);
     if (parts.length === 0 || clock.now() < (before?.notBefore ?? 0)) return;
-    const state: Asked = { keys, notBefore: Number.POSITIVE_INFINITY };
-    asked.set(id, state);
+    const state: LastRequest = { keys, notBefore: Number.POSITIVE_INFINITY };
+    lastRequests.set(id, state);
     void queue(async () => {
       if (isStopped) return;
       const history = await read(host.peer, reading, parts);
@@ -91,17 +96,23 @@ export const watchHistories = (
 
   return {
     update: ({ peers }: ClusterView, lockChanges: number): void => {
-      let audited = 0;
+      let hostsWithLog = 0;
       for (const { id, host } of peers) {
         const reading = currentReading(host);
-        const state = asked.get(id);
+        const state = lastRequests.get(id);
         // Anything may happen while a host can't be reached.
         if (reading?.kind === 'none' && state) state.keys = null;
         if (reading?.kind !== 'facts') continue;
-        const rank = host.history?.changes?.known === false ? auditedHosts : audited++;
-        const round = rank === 0 ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
-        if (rank < auditedHosts || !auditedAt.has(id)) auditedAt.set(id, `${lockChanges} ${round}`);
-        refresh(host, reading, partKeys(host, reading, auditedAt.get(id)));
+
+        // The first few hosts with a readable audit log are read when the lock changes, the very first also
+        // periodically.
+        const isLogUnreadable = host.history?.changes?.known === false;
+        const isAudited = !isLogUnreadable && hostsWithLog < maxAuditedHosts;
+        const isAuditedPeriodically = isAudited && hostsWithLog === 0;
+        if (!isLogUnreadable) hostsWithLog += 1;
+        const period = isAuditedPeriodically ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
+        if (isAudited || !auditKeys.has(id)) auditKeys.set(id, `${lockChanges} ${period}`);
+        refresh(host, reading, partKeys(host, reading, auditKeys.get(id)));
       }
     },
     stop: (): void => {

@@ -14,7 +14,7 @@ import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
 import type { HostPoller } from './polling.ts';
 
 const timeout = USUAL_TIMEOUT;
-/** How long an answer of a command on the host is reused, if another one would be costly or say the same. */
+/** How long a failure of curl is cached, since running it again would be costly and say the same. */
 const reuseTime: Millis = 30_000;
 /** With fewer peers, a summary saves too little. */
 const peersForSummary = 8;
@@ -22,8 +22,8 @@ const peersForSummary = 8;
 const summaryTime: Millis = 60_000;
 
 /**
- * A report that came twice in a row, apart from the usage of addresses. A cheaper summary may stand in for it until `until`.
- * If reports keep changing, a summary would only be one more request.
+ * A report that came twice in a row, apart from the usage of addresses. A cheaper summary may stand in for it until
+ * `until`. If reports keep changing, a summary would only be one more request.
  */
 type SteadyReport = { readonly summary: ReportSummary; readonly until: Millis };
 
@@ -32,7 +32,7 @@ type PollAttempt =
   | Extract<PollResult, { kind: 'report' | 'garbled' }>
   | Exclude<ReportAnswer, { kind: 'answer' }>;
 
-/** A holder into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
+/** An object into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
 export type RawAnswers = { report: string; facts: string };
 
 /**
@@ -48,8 +48,8 @@ export const createHostPoller = (
 ): HostPoller => {
   /** Whether this weave can only send its whole report. */
   let needsFull = false;
-  let reused: { readonly until: Millis; readonly asked: PollAttempt } | null = null;
-  let last = { text: '', read: readReport('') };
+  let cachedCurl: { readonly until: Millis; readonly attempt: PollAttempt } | null = null;
+  let lastParsed = { text: '', read: readReport('') };
   let steady: SteadyReport | null = null;
   /** The host with the unit and script of its last reading. The next one need not search for them. */
   let detected = peer;
@@ -58,14 +58,15 @@ export const createHostPoller = (
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
   const parseCached = (body: string) => {
     const text = sortReportRows(body);
-    if (text !== last.text) last = { text, read: readReport(body) };
-    return last.read;
+    if (text !== lastParsed.text) lastParsed = { text, read: readReport(body) };
+    return lastParsed.read;
   };
 
-  const ask = async (by: typeof askStatusPort): Promise<PollAttempt> => {
+  /** Asks for the short report, and for the full one if the answer to that is unreadable. */
+  const ask = async (transport: typeof askStatusPort): Promise<PollAttempt> => {
     const started = clock.now();
     const request = async (full: boolean) => {
-      const answer = await by(link, detected, { full, timeout });
+      const answer = await transport(link, detected, { full, timeout });
       const isReadable = answer.kind === 'answer' && answer.problem === null;
       return { answer, read: isReadable ? parseCached(answer.body) : null };
     };
@@ -93,41 +94,43 @@ export const createHostPoller = (
     return answer.kind === 'answer' ? null : answer;
   };
 
-  const lastSummary = () => (last.read.kind === 'report' ? last.read.summary : null);
+  const lastSummary = () => (lastParsed.read.kind === 'report' ? lastParsed.read.summary : null);
 
-  const watchPort = async (): Promise<PollAttempt> => {
+  /** Asks the status port for a summary while the report is steady, and otherwise for the report. */
+  const askSummaryOrReport = async (): Promise<PollAttempt> => {
     const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
     if (bySummary !== null) return bySummary;
     const before = lastSummary();
-    const asked = await ask(askStatusPort);
+    const attempt = await ask(askStatusPort);
     const summary = lastSummary();
     const mayUseSummary =
-      asked.kind === 'report' && !needsFull && asked.report.peers.length >= peersForSummary;
-    // Not all peers send their report at the same time.
-    const until = () => clock.now() + summaryTime * (1 - clock.random() / 2);
-    steady = mayUseSummary && before && summary?.repeats(before) ? { summary, until: until() } : null;
-    return asked;
+      attempt.kind === 'report' && !needsFull && attempt.report.peers.length >= peersForSummary;
+    if (mayUseSummary && before && summary?.repeats(before)) {
+      // The jitter keeps the peers from all sending their next report at the same time.
+      steady = { summary, until: clock.now() + summaryTime * (1 - clock.random() / 2) };
+    } else steady = null;
+    return attempt;
   };
 
   const poll = async (onlyWatching: boolean): Promise<PollResult> => {
     if (!onlyWatching) steady = null;
-    const port = await (onlyWatching ? watchPort() : ask(askStatusPort));
-    if (port.kind === 'report' || port.kind === 'garbled') return port;
-    if (port.kind === 'failed') return { kind: 'silent', at: clock.now(), why: port.why };
-    let host = reused !== null && clock.now() < reused.until ? reused.asked : null;
-    if (host === null) {
-      host = await ask(askByCurl);
-      // The port answers as soon as weave is back.
-      const isReused = host.kind === 'barred' || (host.kind === 'refused' && port.kind === 'refused');
-      reused = isReused ? { until: clock.now() + reuseTime, asked: host } : null;
+    const byPort = await (onlyWatching ? askSummaryOrReport() : ask(askStatusPort));
+    if (byPort.kind === 'report' || byPort.kind === 'garbled') return byPort;
+    if (byPort.kind === 'failed') return { kind: 'silent', at: clock.now(), why: byPort.why };
+    let byCurl = cachedCurl !== null && clock.now() < cachedCurl.until ? cachedCurl.attempt : null;
+    if (byCurl === null) {
+      byCurl = await ask(askByCurl);
+      // `barred`: this account can't use curl. If both were refused, the port will tell when weave is back.
+      const mayCache = byCurl.kind === 'barred' || (byCurl.kind === 'refused' && byPort.kind === 'refused');
+      cachedCurl = mayCache ? { until: clock.now() + reuseTime, attempt: byCurl } : null;
     }
-    if (host.kind === 'report' || host.kind === 'garbled') return host;
-    if (host.kind !== 'barred') return { kind: 'silent', at: clock.now(), why: host.why };
+    if (byCurl.kind === 'report' || byCurl.kind === 'garbled') return byCurl;
+    if (byCurl.kind !== 'barred') return { kind: 'silent', at: clock.now(), why: byCurl.why };
     // If forwarding is prohibited, too, the state of weave is unknown. It must not look like a stopped weave.
     const why =
-      port.kind === 'refused'
-        ? port.why
-        : { ...host.why, layer: 'ssh' as const, text: `${port.why.text} ${host.why.text}` };
+      byPort.kind === 'refused'
+        ? byPort.why
+        : { ...byCurl.why, layer: 'ssh' as const, text: `${byPort.why.text} ${byCurl.why.text}` };
     return { kind: 'silent', at: clock.now(), why };
   };
 

@@ -10,26 +10,32 @@ import type { ExpectedPeer, HostConfig, Inventory } from '../../host/inventory.t
 import { wrongHostProblem } from '../../host/routes.ts';
 import type { HostPoller } from './polling.ts';
 
-/** Fetches weave's report and the facts of one host, once and in parallel. `onPolled` gets the state before the facts. */
+/**
+ * Fetches weave's report and the facts of one host, once and in parallel. `onPolled` gets the state before the facts.
+ */
 export const pollHostOnce = async (
   host: HostConfig,
   poller: HostPoller,
   onPolled?: (state: HostState) => void,
 ): Promise<HostState> => {
   const id = host.address;
-  const after = (result: PollResult) => updateHost(newHostState(host), { kind: 'polled', id, result });
+  const stateAfter = (result: PollResult) => updateHost(newHostState(host), { kind: 'polled', id, result });
   const polling = poller.poll();
   const readings = poller.read();
   let result = await polling;
-  onPolled?.(after(result));
+  onPolled?.(stateAfter(result));
   const reading = await readings;
   // The report had too little time if the host has only now turned out to be slow.
-  if (result.kind === 'silent' && result.why.kind === 'timeout' && reading.slowness && !result.slowness)
+  const hasTimedOut = result.kind === 'silent' && result.why.kind === 'timeout';
+  if (hasTimedOut && reading.slowness && !result.slowness)
     result = { ...(await poller.poll()), at: reading.at };
-  return updateHost(after(result), { kind: 'read', id, reading });
+  return updateHost(stateAfter(result), { kind: 'read', id, reading });
 };
 
-/** Returns why a host is not the expected peer; null if it proves to be. The report is enough for a peer whose name is known. */
+/**
+ * Returns why a host is not the expected peer; null if it proves to be. The report is enough for a peer whose name is
+ * known.
+ */
 export const verifyPeer = async (
   host: HostConfig,
   poller: HostPoller,
@@ -43,14 +49,17 @@ export const verifyPeer = async (
   );
 };
 
-/** How often to check whether only spares are missing. Nobody waits for a spare that is switched off. */
+/**
+ * How often to check whether only spares (hosts that are not members) have yet to answer. Nobody waits for a spare that
+ * is switched off.
+ */
 const spareCheckInterval: Millis = 1_500;
 
 /**
- * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is linked
- * with one, until its own timeout. It waits for a spare only if it may be one of `wanted`, which are addresses or names. A
- * name that no host has reported yet may be that of any spare. `onReports` gets the view of the reports alone, at each check
- * that finds all peers polled and some not read yet.
+ * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is
+ * linked with one, until its own timeout. It waits for a spare only if it may be one of `wanted`, which are addresses
+ * or names. A name that no host has reported yet may be that of any spare. `onReports` gets the view of the reports
+ * alone, at each check that finds all peers polled and some not read yet.
  */
 export const pollOnce = async (
   { cluster, hosts, naming }: Inventory,
@@ -61,32 +70,40 @@ export const pollOnce = async (
 ): Promise<ClusterView> => {
   const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
   const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
-  const polled = new Map(states);
-  let cancel = () => {};
-  const enough = new Promise<void>((resolve) => {
-    const wait = (): void => {
-      cancel = clock.after(spareCheckInterval, () => {
-        const found = wanted.map(createEntryResolver([...states.values()]));
-        const hasUnknownName = wanted.some((word, at) => found[at] === null && !isIp(word));
-        const linked = hostsForChange('linked', { hosts }, view()).map(({ address }) => address);
-        const needed = [...states].filter(
-          ([id]) => hasUnknownName || found.includes(id) || linked.includes(id),
-        );
-        if (needed.every(([, { reading }]) => reading !== null)) return resolve();
-        wait();
-        const early = onReports && buildView(cluster, [...polled.values()], { now: clock.now(), naming });
-        if (early?.peers.every(({ host }) => host.poll !== null)) onReports?.(early);
-      });
-    };
-    wait();
+  const statesWithoutFacts = new Map(states);
+
+  const areNeededHostsRead = (): boolean => {
+    const wantedHosts = wanted.map(createEntryResolver([...states.values()]));
+    const hasUnknownName = wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
+    const linked = hostsForChange('linked', { hosts }, view()).map(({ address }) => address);
+    const needed = [...states].filter(
+      ([id]) => hasUnknownName || wantedHosts.includes(id) || linked.includes(id),
+    );
+    return needed.every(([, { reading }]) => reading !== null);
+  };
+
+  const passOnReports = (): void => {
+    if (onReports === undefined) return;
+    const earlyView = buildView(cluster, [...statesWithoutFacts.values()], { now: clock.now(), naming });
+    if (earlyView.peers.every(({ host }) => host.poll !== null)) onReports(earlyView);
+  };
+
+  const neededHostsRead = Promise.withResolvers<void>();
+  let cancelCheck = () => {};
+  const scheduleCheck = (): void => {
+    cancelCheck = clock.after(spareCheckInterval, () => {
+      if (areNeededHostsRead()) return neededHostsRead.resolve();
+      scheduleCheck();
+      passOnReports();
+    });
+  };
+  scheduleCheck();
+
+  const polls = hosts.map(async (host) => {
+    const onPolled = (state: HostState) => statesWithoutFacts.set(host.address, state);
+    states.set(host.address, await pollHostOnce(host, pollerOf(host), onPolled));
   });
-  const all = hosts.map(async (host) =>
-    states.set(
-      host.address,
-      await pollHostOnce(host, pollerOf(host), (state) => polled.set(host.address, state)),
-    ),
-  );
-  await Promise.race([Promise.all(all), enough]);
-  cancel();
+  await Promise.race([Promise.all(polls), neededHostsRead.promise]);
+  cancelCheck();
   return view();
 };

@@ -6,7 +6,9 @@ import type { LogLines } from '../model.ts';
 
 /** Fetches weave's report, the facts and the log of one host. No method rejects: a failure is returned as a result. */
 export interface HostPoller {
-  /** Asks weave for its report. `onlyWatching`: no check of a change reads it, so a summary may confirm the last one. */
+  /**
+   * Asks weave for its report. `onlyWatching`: no check of a change reads it, so a summary may confirm the last one.
+   */
   poll(onlyWatching?: boolean): Promise<PollResult>;
   /** Reads the host's files, its unit and its container. */
   read(): Promise<HostReading>;
@@ -26,13 +28,18 @@ const fastInterval: Millis = 700;
 const readingsWait: Millis = 1500;
 /** What that wait is reset to after each host's first answer. Hosts that are later than this probably hang. */
 const stragglersWait: Millis = 500;
+/** The pause between the starts of two readings. */
 const readingsGap: Millis = 20;
-/** The time limit of `postponeReadings`. It lets the dashboard show the state of the unit if a restart of weave hangs. */
+/**
+ * The time limit of `postponeReadings`. It lets the dashboard show the state of the unit if a restart of weave hangs.
+ */
 const maxPostponement: Millis = 15_000;
 /** A host is read again soon while its unit starts or stops, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
-/** How many polls start together; the next ones start `pollsGap` later. Otherwise their answers would delay key presses. */
+/**
+ * How many polls start together; the next ones start `pollsGap` later. Otherwise their answers would delay key presses.
+ */
 const pollsAtOnce = 10;
 const pollsGap: Millis = 1;
 
@@ -42,7 +49,8 @@ const isInTransition = (reading: HostReading): boolean =>
   ['activating', 'deactivating', 'reloading'].includes(reading.facts.unit.value.active);
 
 /**
- * Returns a loop that calls `ask` again and again, one call at a time. `onAnswer` returns the delay until the next call.
+ * Returns a loop that calls `ask` again and again, one call at a time. `onAnswer` returns the delay until the next
+ * call. `start` makes a call at once, and `now` as soon as the queue allows.
  */
 const repeat = <T>(
   ask: () => Promise<T>,
@@ -51,13 +59,13 @@ const repeat = <T>(
   clock: Clock,
 ): Readonly<Record<'start' | 'now' | 'stop', () => void>> => {
   let isAsking = false;
-  let again = false;
+  let isRequestedAgain = false;
   let stopped = false;
   let cancel = () => {};
   const run = async (): Promise<void> => {
     if (stopped) return;
     if (isAsking) {
-      again = true;
+      isRequestedAgain = true;
       return;
     }
     isAsking = true;
@@ -66,8 +74,8 @@ const repeat = <T>(
     isAsking = false;
     if (stopped) return;
     const delay = onAnswer(answer);
-    cancel = clock.after(again ? 0 : delay, now);
-    again = false;
+    cancel = clock.after(isRequestedAgain ? 0 : delay, now);
+    isRequestedAgain = false;
   };
   const now = (): void => void queue(run);
   return {
@@ -105,7 +113,7 @@ const watchHost = (
     clock,
   );
   let started: Millis = 0;
-  let kind = '';
+  let lastAnswerKind: string | null = null;
   const polls = repeat(
     () => {
       started = clock.now();
@@ -115,8 +123,8 @@ const watchHost = (
     (result) => {
       emit({ kind: 'polled', id, result });
       const isReachable = result.kind !== 'silent' || result.why.layer === 'weave';
-      if (isReachable && kind !== answerKind(result)) readings.now();
-      kind = answerKind(result);
+      if (isReachable && lastAnswerKind !== answerKind(result)) readings.now();
+      lastAnswerKind = answerKind(result);
       return Math.max(0, started + pace().interval - clock.now());
     },
     queues.polls,
@@ -134,7 +142,10 @@ const watchHost = (
   };
 };
 
-/** Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. `Session` documents most methods. */
+/**
+ * Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. `Session` documents most
+ * methods.
+ */
 export const startPolling = (
   hosts: readonly HostConfig[],
   pollerOf: (peer: HostConfig) => HostPoller,
@@ -160,18 +171,25 @@ export const startPolling = (
     return spaced(task);
   };
 
-  const fast = new Set<symbol>();
-  const changes = new Set<readonly HostAddress[]>();
-  const isSlow = (id: HostAddress): boolean => isSpare(id) && ![...changes].some((ids) => ids.includes(id));
+  const fastPollRequests = new Set<symbol>();
+  const hostsOfOpenChanges = new Set<readonly HostAddress[]>();
+  const isPolledRarely = (id: HostAddress): boolean =>
+    isSpare(id) && ![...hostsOfOpenChanges].some((ids) => ids.includes(id));
   const paceOf = (id: HostAddress): HostPace => {
-    const usual = fast.size > 0 ? Math.min(interval, fastInterval) : interval;
-    const own = isSlow(id) ? Math.max(interval, slowInterval) : usual;
-    return { interval: own, readInterval: Math.max(readInterval, own), onlyWatching: changes.size === 0 };
+    const memberInterval = fastPollRequests.size > 0 ? Math.min(interval, fastInterval) : interval;
+    const hostInterval = isPolledRarely(id) ? Math.max(interval, slowInterval) : memberInterval;
+    return {
+      interval: hostInterval,
+      readInterval: Math.max(readInterval, hostInterval),
+      onlyWatching: hostsOfOpenChanges.size === 0,
+    };
   };
 
   const watched = new Map<HostAddress, ReturnType<typeof watchHost>>();
   /** Polls at once. Default: all members, and the spares of `pollForChange`. */
-  const pollNow = (ids: readonly HostAddress[] = [...watched.keys()].filter((id) => !isSlow(id))): void => {
+  const pollNow = (
+    ids: readonly HostAddress[] = [...watched.keys()].filter((id) => !isPolledRarely(id)),
+  ): void => {
     for (const id of ids) watched.get(id)?.poll();
   };
   const setHosts = (wanted: readonly HostConfig[]): void => {
@@ -201,9 +219,9 @@ export const startPolling = (
     },
     pollFast: () => {
       const watcher = Symbol();
-      fast.add(watcher);
+      fastPollRequests.add(watcher);
       pollNow();
-      return () => void fast.delete(watcher);
+      return () => void fastPollRequests.delete(watcher);
     },
     postponeReadings: () => {
       const { promise, resolve } = Promise.withResolvers<void>();
@@ -217,12 +235,12 @@ export const startPolling = (
       return end;
     },
     pollForChange: (ids: readonly HostAddress[]) => {
-      changes.add(ids);
+      hostsOfOpenChanges.add(ids);
       pollNow(ids);
-      return () => void changes.delete(ids);
+      return () => void hostsOfOpenChanges.delete(ids);
     },
     /** Whether a plan or a change is open. */
-    isForChange: () => changes.size > 0,
+    isForChange: () => hostsOfOpenChanges.size > 0,
     stop: () => {
       cancelWait();
       for (const host of watched.values()) host.stop();

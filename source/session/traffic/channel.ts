@@ -15,7 +15,7 @@ export type TrafficPorts = {
   readonly clock: Clock;
 };
 
-/** How the start of a script went. `taken`: another test has its number. `because` is a clause for people. */
+/** How the start of a script went. `taken`: its test number is in use on the host. `because` is a clause for people. */
 export type ChannelStart =
   | { readonly kind: 'up'; readonly lines: readonly string[] }
   | { readonly kind: 'taken' }
@@ -24,9 +24,12 @@ export type ChannelStart =
 /** A script on a host that answers each line of input with some lines and `done`. No method rejects. */
 export type Channel = {
   readonly started: Promise<ChannelStart>;
-  /** Sends a request, one at a time. Resolves with null if the script has ended or is too late; it is then asked no more. */
+  /**
+   * Sends a request, one at a time. Resolves with null if the script has ended or is too late; it is then asked no
+   * more.
+   */
   readonly ask: (request: string, limit?: Millis) => Promise<readonly string[] | null>;
-  /** Ends the script, and waits a moment for what it has added to go. */
+  /** Ends the script, and waits a moment for it to clean up. */
   readonly close: () => Promise<void>;
 };
 
@@ -54,10 +57,16 @@ const describeEarlyEnd = (outcome: Outcome, lines: readonly string[]): ChannelSt
   return failed(explainShellError(outcome.stderr) ?? `its end of the test did not start${detail}`);
 };
 
-/** Returns how long the scripts on this many hosts may take to start. All start at once, so a large cluster gets more time. */
+/**
+ * Returns how long the scripts on this many hosts may take to start. All start at once, so a large cluster gets more
+ * time.
+ */
 export const startTimeout = (hosts: number): Millis => 10_000 + hosts * 100;
 
-/** Starts a script by `command`. If it isn't up within `startLimit`, it counts as failed. All limits grow with the command's slowness. */
+/**
+ * Starts a script by `command`. If it isn't up within `startLimit`, it counts as failed. All limits grow with the
+ * command's slowness.
+ */
 export const openChannel = (
   shell: ChangingShell,
   command: Command<'changes'>,

@@ -14,14 +14,17 @@ import { type Channel, openChannel, startTimeout, type TrafficPorts } from './ch
 /** A host that takes part in a traffic test, with the report of its weave. */
 export type Participant = { readonly config: HostConfig; readonly report: PeerReport };
 
-/** One host's end of a traffic test, with its address on weave, and that on Docker's bridge if it has one. */
+/** One host's endpoint in a traffic test: a script that is attached to the bridges as a container is. */
 export type Endpoint = {
   readonly id: HostAddress;
   readonly channel: Channel;
+  /** Its address on the weave network. */
   readonly address: string;
+  /** Its address on Docker's bridge, from which it sends DNS queries. */
   readonly asker: string | undefined;
   readonly dnsPort: number;
   readonly dnsAddress: string | undefined;
+  /** Whether `address` is a link-local substitute, because weave's range had none to spare. */
   readonly isStandIn: boolean;
 };
 
@@ -40,7 +43,10 @@ export const BROKE_OFF = 'its end of the test broke off';
 const passwordTimeout: Millis = 60_000;
 const passwordInterval: Millis = 500;
 
-/** Makes the console ask for sudo's password, which it does only for a command that reads. Resolves with whether sudo works now. */
+/**
+ * Makes the console ask for sudo's password, which it does only for a command that reads. Resolves with whether sudo
+ * works now.
+ */
 const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promise<boolean> => {
   for (const began = clock.now(); clock.now() - began < passwordTimeout; ) {
     const outcome = await read(id).read(reads('sudo', 'true', [], 10_000));
@@ -50,7 +56,10 @@ const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promi
   return false;
 };
 
-/** Starts the script on every host. They all start again if another test has the number on any host, or once sudo has its password. */
+/**
+ * Starts the script on every host, under a random test number. All start again if that number is in use on any host, or
+ * once sudo has its password.
+ */
 const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, slowness: number) => {
   const { change, clock } = ports;
   for (let attempt = 1; ; attempt += 1) {
@@ -72,37 +81,43 @@ const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, 
   }
 };
 
-const bare = (cidr: string): string => cidr.replace(/\/.*/, '');
+const withoutPrefixLength = (cidr: string): string => cidr.replace(/\/.*/, '');
 
-/** Starts an end of a test on every host, and gives each its addresses. All get the same `slowness`, since they wait for each other. */
+/**
+ * Starts an end of a test on every host, and gives each its addresses. All get the same `slowness`, since they wait for
+ * each other.
+ */
 export const openEndpoints = async (
   hosts: readonly Participant[],
   ports: TrafficPorts,
   slowness: number,
 ): Promise<Endpoints> => {
   const { test, scripts, close } = await startScripts(hosts, ports, slowness);
-  const up = scripts.flatMap(({ start, ...script }) =>
-    start.kind === 'up' ? { ...script, ...parseEndpointFacts(start.lines) } : [],
-  );
+  const up = [];
+  const missing = new Map<HostAddress, string>();
+  for (const { start, ...script } of scripts) {
+    if (start.kind === 'up') up.push({ ...script, ...parseEndpointFacts(start.lines) });
+    else if (start.kind === 'failed') missing.set(script.id, start.because);
+    else missing.set(script.id, 'too many other tests run there');
+  }
   const withTcp = up.every(({ hasTcp }) => hasTcp);
   const addresses = chooseWeaveAddresses(
+    // Take no address from the range of a peer that has not told which ones are in use.
     up.map(({ report, isUseKnown }) => (isUseKnown ? report : { ...report, ipam: null })),
     up.flatMap(({ used }) => used),
     test,
   );
   const joining = up.map(async ({ id, channel, gateway, used, dnsPort, dnsAddress }, at) => {
     const address = addresses[at] ?? standInAddress(test, at);
-    const leg = (gateway && chooseDockerAddress(gateway, used, test)) || undefined;
-    const answer = await channel.ask(['join', withTcp ? 'tcp' : 'icmp', address, leg ?? []].flat().join(' '));
+    const dockerAddress = gateway ? chooseDockerAddress(gateway, used, test) : null;
+    const request = ['join', withTcp ? 'tcp' : 'icmp', address];
+    if (dockerAddress) request.push(dockerAddress);
+    const answer = await channel.ask(request.join(' '));
+    if (answer === null) return null;
     const isStandIn = addresses[at] === null;
-    return answer
-      ? { id, channel, dnsPort, dnsAddress, isStandIn, address: bare(address), asker: leg && bare(leg) }
-      : [];
+    const asker = dockerAddress ? withoutPrefixLength(dockerAddress) : undefined;
+    return { id, channel, dnsPort, dnsAddress, isStandIn, address: withoutPrefixLength(address), asker };
   });
-  const missing = scripts.flatMap(({ id, start }) =>
-    start.kind === 'up'
-      ? []
-      : [[id, start.kind === 'failed' ? start.because : 'too many other tests run there'] as const],
-  );
-  return { ready: (await Promise.all(joining)).flat(), missing: new Map(missing), withTcp, close };
+  const ready = (await Promise.all(joining)).filter((endpoint) => endpoint !== null);
+  return { ready, missing, withTcp, close };
 };

@@ -5,13 +5,13 @@ import { type DnsResult, isDnsFailure, isFailure } from '../../cluster/traffic/t
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseTestAnswer, type Reach } from '../../remote/traffic.ts';
 import type { TrafficPorts } from './channel.ts';
+import { type Direction, requestTimeout } from './direction.ts';
 import { BROKE_OFF, type Endpoint, openEndpoints, type Participant } from './endpoints.ts';
 import { searchFirewalls } from './search-firewalls.ts';
-import { requestTimeout, type Way } from './way.ts';
 
 type Pair = readonly [from: HostAddress, to: HostAddress];
 
-/** What the ends of one test have found, before it is judged. */
+/** What the endpoints of one test have found, before it is judged. */
 export type Exchange = {
   readonly withTcp: boolean;
   readonly hosts: readonly {
@@ -24,51 +24,59 @@ export type Exchange = {
   readonly pairs: readonly (Reach & { readonly from: HostAddress; readonly to: HostAddress })[];
 };
 
-/** How many other ends are tested at once. */
+/** How many other endpoints are tested at once. */
 const batchSize = 32;
 
 const UNKNOWN: Reach = { result: 'unknown', rttMs: null, isPingOnly: false };
 
-/** A test in progress: the ends that still answer, and the latest result of each way and of each end's lookup. */
+/**
+ * A test in progress: the endpoints that still answer, and the latest result of each direction and of each endpoint's
+ * lookup.
+ */
 type TestState = {
   readonly alive: Map<HostAddress, Endpoint>;
-  /** By pair. A pair has no way if one of its ends did not start. */
-  readonly ways: ReadonlyMap<Pair, Way>;
+  /** By pair. A pair has no direction if one of its endpoints did not start. */
+  readonly directions: ReadonlyMap<Pair, Direction>;
   readonly lookups: Map<Endpoint, DnsResult>;
 };
 
 const initialState = (ends: readonly Endpoint[], pairs: readonly Pair[]): TestState => {
   const alive = new Map(ends.map((end) => [end.id, end]));
-  const ways = new Map<Pair, Way>();
+  const directions = new Map<Pair, Direction>();
   for (const pair of pairs) {
     const [from, to] = pair.map((id) => alive.get(id));
-    if (from && to) ways.set(pair, { from, to, reach: UNKNOWN });
+    if (from && to) directions.set(pair, { from, to, reach: UNKNOWN });
   }
-  return { alive, ways, lookups: new Map() };
+  return { alive, directions, lookups: new Map() };
 };
 
-const hasBothEnds = ({ alive }: TestState, { from, to }: Way): boolean =>
+const hasBothEnds = ({ alive }: TestState, { from, to }: Direction): boolean =>
   alive.has(from.id) && alive.has(to.id);
 
-const failedWays = (state: TestState): readonly Way[] =>
-  [...state.ways.values()].filter((way) => hasBothEnds(state, way) && isFailure(way.reach.result));
+const failedDirections = (state: TestState): readonly Direction[] =>
+  [...state.directions.values()].filter(
+    (direction) => hasBothEnds(state, direction) && isFailure(direction.reach.result),
+  );
 
 const endsWithoutDns = ({ alive, lookups }: TestState): readonly Endpoint[] =>
   [...alive.values()].filter((end) => isDnsFailure(lookups.get(end) ?? 'unknown'));
 
 const hasFailure = (state: TestState): boolean =>
-  failedWays(state).length > 0 || endsWithoutDns(state).length > 0;
+  failedDirections(state).length > 0 || endsWithoutDns(state).length > 0;
 
-/** Has one end test these ways, and stores the results. An end that doesn't answer is no longer alive. */
+/**
+ * Has one endpoint test these directions, and stores the results. An endpoint that doesn't answer is no longer alive.
+ */
 const testFrom = async (
   state: TestState,
   end: Endpoint,
-  ways: readonly Way[],
+  directions: readonly Direction[],
   withLookup: boolean,
 ): Promise<void> => {
-  const batch = ways.slice(0, batchSize);
+  const batch = directions.slice(0, batchSize);
   const targets = batch.map(({ to }) => to.address);
   if (withLookup) targets.unshift('dns');
+  // A request without targets only checks that the endpoint is alive, within the default time limit.
   const limit = targets.length > 0 ? requestTimeout : undefined;
   const lines = await end.channel.ask(['test', ...targets].join(' '), limit);
   if (lines === null) {
@@ -76,49 +84,56 @@ const testFrom = async (
     return;
   }
   const { reach, dns } = parseTestAnswer(lines);
-  for (const way of batch) way.reach = reach.get(way.to.address) ?? UNKNOWN;
+  for (const direction of batch) direction.reach = reach.get(direction.to.address) ?? UNKNOWN;
   if (dns) state.lookups.set(end, dns);
-  if (ways.length > batchSize) await testFrom(state, end, ways.slice(batchSize), false);
+  if (directions.length > batchSize) await testFrom(state, end, directions.slice(batchSize), false);
 };
 
-/** Tests these ways, and the lookups of the `askers`. Every end must answer, even if it has nothing to test. */
+/**
+ * Tests these directions, and the lookups of the `askers`. Every endpoint must answer, even if it has nothing to test.
+ */
 const testRound = async (
   state: TestState,
-  ways: readonly Way[],
+  directions: readonly Direction[],
   askers: readonly Endpoint[],
 ): Promise<void> => {
-  const waysFrom = Map.groupBy(ways, ({ from }) => from);
+  const directionsFrom = Map.groupBy(directions, ({ from }) => from);
   const ends = [...state.alive.values()];
-  await Promise.all(ends.map((end) => testFrom(state, end, waysFrom.get(end) ?? [], askers.includes(end))));
+  await Promise.all(
+    ends.map((end) => testFrom(state, end, directionsFrom.get(end) ?? [], askers.includes(end))),
+  );
 };
 
 const testEverything = (state: TestState) =>
-  testRound(state, [...state.ways.values()], [...state.alive.values()]);
+  testRound(state, [...state.directions.values()], [...state.alive.values()]);
 
-/** Tests again what has failed, since a busy moment can cost a few packets. Total silence has had three tries already. */
+/**
+ * Tests again what has failed, since a busy moment can cost a few packets. The result `none` (no reply at all) has had
+ * three tries already.
+ */
 const retestFailures = (state: TestState) => {
-  const doubtful = failedWays(state).filter(({ reach }) => reach.result !== 'none');
+  const doubtful = failedDirections(state).filter(({ reach }) => reach.result !== 'none');
   return testRound(state, doubtful, endsWithoutDns(state));
 };
 
 const findCauses = (state: TestState, view: ClusterView, ports: TrafficPorts) => {
-  const ways = failedWays(state).filter(({ from, to }) => !from.isStandIn && !to.isStandIn);
+  const directions = failedDirections(state).filter(({ from, to }) => !from.isStandIn && !to.isStandIn);
   const askers = endsWithoutDns(state).filter((end) => state.lookups.get(end) === 'silent');
-  return searchFirewalls(view, ways, askers, ports);
+  return searchFirewalls(view, directions, askers, ports);
 };
 
 const checkEndsAreAlive = (state: TestState) => testRound(state, [], []);
 
 const resultOfPair = (state: TestState, pair: Pair): Exchange['pairs'][number] => {
   const [from, to] = pair;
-  const way = state.ways.get(pair);
-  const reach = way && hasBothEnds(state, way) ? way.reach : UNKNOWN;
+  const direction = state.directions.get(pair);
+  const reach = direction && hasBothEnds(state, direction) ? direction.reach : UNKNOWN;
   return { from, to, ...reach };
 };
 
 /**
- * Sends test packets between these pairs of hosts. No packet is sent before all endpoints are up, and none ends before all have
- * finished. A failure counts only if both of its ends were still there afterwards.
+ * Sends test packets between these pairs of hosts. No packet is sent before all endpoints are up, and none ends before
+ * all have finished. A failure counts only if both of its endpoints were still there afterwards.
  */
 export const exchangePackets = async (
   view: ClusterView,

@@ -9,9 +9,11 @@ import { type CountedDrop, parseDrops, traceCommand } from '../../remote/trace.t
 import { describeFailedProgram, linesOfKind, TEST_PORT } from '../../remote/traffic.ts';
 import { type ChannelStart, openChannel, startTimeout, type TrafficPorts } from './channel.ts';
 
-/** The packets to look for: those between the containers `ends`, and on each host the lookups from an address on Docker's bridge. */
-type Sought = {
+/** The packets to look for. */
+type WatchedPackets = {
+  /** The addresses between which pings and TCP are watched. */
   readonly ends: readonly string[];
+  /** The DNS queries to watch on each host. `asker` is their source address on Docker's bridge. */
   readonly lookups: ReadonlyMap<HostAddress, { readonly asker: string; readonly server?: string }>;
   /** The host that may itself have one of `ends`, as by `weave expose`. */
   readonly targetHost?: HostAddress;
@@ -25,6 +27,7 @@ export type Trial = {
   readonly send: () => Promise<unknown>;
 };
 
+const packetsPerTrial = 10;
 /** How long the counters are watched without our packets: as long as a trial takes. */
 const quietTime: Millis = 1_000;
 /** How long a report may take. It lists rules, and may ask firewalld. */
@@ -34,8 +37,8 @@ const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
   `${tool} ${table} ${chain} ${rule}`;
 
 /**
- * Whether a drop has hit a packet that nobody needs: one of the copies of an ARP request that a bridge gives to each port and to its
- * host, or the answer that a host sends in the name of a container when a rule rejects a packet.
+ * Whether a drop has hit a packet that nobody needs: one of the copies of an ARP request that a bridge gives to each
+ * port and to its host, or the answer that a host sends in the name of a container when a rule rejects a packet.
  */
 const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean => {
   if (packets === 'link') return false;
@@ -43,31 +46,41 @@ const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean =>
   return hook === 'input' || hook === 'output';
 };
 
-/** Returns the drops of a report that are due to our packets. `noise` is what the counters have done without them. */
+/** Whether a rule's counter has risen clearly more than it does without our packets. */
+const exceedsNoise = (counted: CountedDrop, noise: readonly CountedDrop[]): boolean => {
+  const baseline = noise.find((other) => ruleKey(other) === ruleKey(counted))?.count ?? 0;
+  if (baseline === 0 && counted.drop.hook === 'forward') return counted.count >= 1;
+  // Port scanners raise the counters of a host's own chains now and then, so these always need a margin.
+  return counted.count >= 5 + 2 * baseline;
+};
+
+/** Returns the drops of a report that are due to our packets. `noise` is a report from a time without them. */
 const causedDrops = (
   report: readonly CountedDrop[],
   noise: readonly CountedDrop[],
   sent: Trial['packets'],
 ) => {
-  // A late packet of an earlier trial must not hide the counter that explains the lookups.
-  const traced = report.filter(
-    ({ drop }) => drop.seenBy === 'trace' && (sent !== 'lookup' || drop.packets === sent),
-  );
+  const isOfSentKind = ({ drop }: CountedDrop) => drop.packets === sent;
+  let traced = report.filter(({ drop }) => drop.seenBy === 'trace');
+  let counted = report.filter(({ drop }) => drop.seenBy !== 'trace');
+  if (sent === 'lookup') {
+    // A late packet of an earlier trial must not hide the counter that explains the lookups.
+    traced = traced.filter(isOfSentKind);
+    counted = counted.filter(({ drop }) => drop.hook !== 'forward');
+  }
+  // The kernel's trace is proof, while a counter is only evidence.
   if (traced.length > 0) return traced.map(({ drop }) => drop);
-  const possible = report.filter(
-    ({ drop }) => drop.seenBy !== 'trace' && (sent !== 'lookup' || drop.hook !== 'forward'),
-  );
-  const clear = possible.filter((one) => {
-    const usual = noise.find((other) => ruleKey(other) === ruleKey(one))?.count ?? 0;
-    // Scanners raise the counters of a host's own chains now and then.
-    return one.count >= (usual === 0 && one.drop.hook === 'forward' ? 1 : 5 + 2 * usual);
-  });
-  // What a host drops of its own beside our packets are the answers of a rule that rejects them.
-  const direct = clear.filter(({ drop }) => drop.packets === sent);
-  if (clear.length > 0) return (direct.length > 0 ? direct : clear).map(({ drop }) => drop);
-  // The rule that drops our packets may drop those of all containers, too.
-  const [only, other] = possible.filter(({ count, drop }) => count >= 10 && drop.packets === sent);
-  return only && !other ? [{ ...only.drop, seenBy: 'busy-counter' as const }] : [];
+
+  const significant = counted.filter((counter) => exceedsNoise(counter, noise));
+  // Prefer drops of our packets. Any others beside them are the replies of a rule that rejects ours.
+  const direct = significant.filter(isOfSentKind);
+  if (direct.length > 0) return direct.map(({ drop }) => drop);
+  if (significant.length > 0) return significant.map(({ drop }) => drop);
+
+  // A rule that drops the packets of all containers hides ours in its noise. Name it if it is the only candidate.
+  const [candidate, ...others] = counted.filter(isOfSentKind).filter(({ count }) => count >= packetsPerTrial);
+  if (candidate === undefined || others.length > 0) return [];
+  return [{ ...candidate.drop, seenBy: 'busy-counter' as const }];
 };
 
 const describeFailure = (start: ChannelStart): string | undefined => {
@@ -75,15 +88,20 @@ const describeFailure = (start: ChannelStart): string | undefined => {
   return start.kind === 'failed' ? start.because : undefined;
 };
 
-/** Watches the firewalls of these hosts during each trial, and returns for each host the rules that have dropped its packets. */
+/**
+ * Watches the firewalls of these hosts during each trial, and returns for each host the rules that have dropped its
+ * packets.
+ */
 export const findDrops = async (
   view: ClusterView,
   hosts: readonly HostAddress[],
-  { ends, lookups, targetHost, tcpPort = TEST_PORT, dnsPort = 53 }: Sought,
+  { ends, lookups, targetHost, tcpPort = TEST_PORT, dnsPort = 53 }: WatchedPackets,
   trials: readonly Trial[],
   { change, clock }: TrafficPorts,
 ): Promise<ReadonlyMap<HostAddress, DropSearch>> => {
-  const configs = allHosts(view).flatMap(({ peer }) => (hosts.includes(peer.address) ? peer : []));
+  const configs = allHosts(view)
+    .map(({ peer }) => peer)
+    .filter(({ address }) => hosts.includes(address));
   const watchers = await Promise.all(
     withDetectedSetups(view, configs).map(async (config) => {
       const id = config.address;
@@ -103,9 +121,10 @@ export const findDrops = async (
         startTimeout(hosts.length),
       );
       const start = await channel.started;
-      const said = (kind: string) => linesOfKind(start.kind === 'up' ? start.lines : [], kind)[0];
-      const method = (['trace', 'counters'] as const).find((one) => one === said('method')?.[0]) ?? null;
-      const [link, network] = said('resolver') ?? [];
+      const startupLine = (kind: string) => linesOfKind(start.kind === 'up' ? start.lines : [], kind)[0];
+      const method =
+        (['trace', 'counters'] as const).find((name) => name === startupLine('method')?.[0]) ?? null;
+      const [link, network] = startupLine('resolver') ?? [];
       const resolver = link ? { link, network, port: dnsPort, address: lookups.get(id)?.server } : undefined;
       return {
         id,
@@ -114,14 +133,15 @@ export const findDrops = async (
         failure: describeFailure(start),
         resolver,
         isTarget: id === targetHost,
-        counts: said('counts') !== undefined,
+        counts: startupLine('counts') !== undefined,
         drops: new Map<string, Drop>(),
       };
     }),
   );
-  const reports = (sent: Trial['packets']) =>
+  const collectReports = (sent: Trial['packets']) =>
     Promise.all(
       watchers.map(async (watcher) => {
+        // `method` is null for a host that can't watch, or has stopped answering. It is not asked again.
         const lines = watcher.method && (await watcher.channel.ask('report', reportTimeout));
         if (lines === null) watcher.method = null;
         watcher.failure ??= describeFailedProgram(lines ?? []);
@@ -132,19 +152,25 @@ export const findDrops = async (
   let noise: readonly (readonly CountedDrop[])[] = [];
   const usesCounters = watchers.some(({ counts }) => counts);
   if (usesCounters) {
-    await reports('ping');
+    // Each report counts from the one before, so this one only marks the start of the quiet time.
+    await collectReports('ping');
     await new Promise<void>((resolve) => clock.after(quietTime * waitFactor(view), resolve));
-    noise = await reports('ping');
+    noise = await collectReports('ping');
   }
-  const run = async ({ packets, send }: Trial): Promise<boolean> => {
+  const runTrial = async ({ packets, send }: Trial): Promise<boolean> => {
     await send();
-    const found = (await reports(packets)).map((report, at) => causedDrops(report, noise[at] ?? [], packets));
+    const found = (await collectReports(packets)).map((report, at) =>
+      causedDrops(report, noise[at] ?? [], packets),
+    );
     for (const [at, drops] of found.entries())
       for (const drop of drops) watchers[at]?.drops.set(JSON.stringify(drop), drop);
     return found.flat().length > 0;
   };
   // A counter proves a drop only if enough packets arrive, and a busy host may send too few in time.
-  for (const trial of trials) if (!(await run(trial)) && usesCounters) await run(trial);
+  for (const trial of trials) {
+    const hasFoundDrops = await runTrial(trial);
+    if (!hasFoundDrops && usesCounters) await runTrial(trial);
+  }
   await Promise.all(watchers.map(({ channel }) => channel.close()));
   return new Map(
     watchers.map(({ id, method, failure, drops }) => {

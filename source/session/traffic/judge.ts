@@ -14,60 +14,68 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { Exchange } from './exchange.ts';
 
 /**
- * Judges what the ends of a test have found, beside what their hosts show in `view`. Packets overrule a reading of rules, and
- * those of a stand-in neither fail a host nor overrule anything.
+ * Combines the raw results of a traffic test with the faults that the hosts' facts show in `view`. Packets that got
+ * through overrule a fault that was only inferred from firewall rules. A stand-in is an endpoint with a link-local
+ * address instead of one from weave's range: its packets neither fail a host nor overrule such a fault.
  */
 export const judgeExchange = (
   view: ClusterView,
-  found: Exchange,
+  exchange: Exchange,
 ): { readonly hosts: readonly TestedHost[]; readonly pairs: readonly TestedPair[] } => {
-  const ends = new Map(found.hosts.map((host) => [host.id, host]));
+  const endpoints = new Map(exchange.hosts.map((host) => [host.id, host]));
   const hasStandIn = ({ from, to }: Pick<TestedPair, 'from' | 'to'>) =>
-    [from, to].some((id) => ends.get(id)?.isStandIn);
+    [from, to].some((id) => endpoints.get(id)?.isStandIn);
   const dropsPings = (id: HostAddress) =>
-    ends.get(id)?.search?.drops.some(({ packets }) => packets === 'ping');
-  const pairs = found.pairs.map(({ isPingOnly, ...pair }): TestedPair => {
+    endpoints.get(id)?.search?.drops.some(({ packets }) => packets === 'ping');
+  const pairs = exchange.pairs.map(({ isPingOnly, ...pair }): TestedPair => {
     const { from, to, result } = pair;
     if (!isFailure(result)) return pair;
-    // TCP also gets past a smaller MTU, by smaller packets. That is a fault, unless a rule drops the large pings.
-    if (isPingOnly && (result !== 'no-large' || [from, to].some(dropsPings)))
-      return { ...pair, result: 'ok', isPingBlocked: true };
+    // If only pings failed and TCP passed, pings are merely blocked. But TCP also gets past too small an MTU, so lost
+    // large pings remain a fault unless a rule drops them.
+    const suggestsMtuFault = result === 'no-large' && ![from, to].some(dropsPings);
+    if (isPingOnly && !suggestsMtuFault) return { ...pair, result: 'ok', isPingBlocked: true };
     if (hasStandIn(pair)) return { ...pair, result: 'unknown', rttMs: null };
-    return result === 'none' && findMissingLink(view.missingLinks, from, to)
-      ? { ...pair, isUnlinked: true }
-      : pair;
+    const isTotalLoss = result === 'none';
+    if (isTotalLoss && findMissingLink(view.missingLinks, from, to)) return { ...pair, isUnlinked: true };
+    return pair;
   });
 
-  const read = { ...view, traffic: undefined };
-  const hosts = found.hosts.map(({ id, notTested, dns, isStandIn, search }): TestedHost => {
-    const own = pairs.filter(({ from, to }) => from === id || to === id);
-    const has = (...results: readonly TestedPair['result'][]) =>
-      own.some(({ result }) => results.includes(result));
+  const viewWithoutTest = { ...view, traffic: undefined };
+  const hosts = exchange.hosts.map(({ id, notTested, dns, isStandIn, search }): TestedHost => {
+    const hostPairs = pairs.filter(({ from, to }) => from === id || to === id);
+    const hasResult = (...results: readonly TestedPair['result'][]) =>
+      hostPairs.some(({ result }) => results.includes(result));
     const isOverruled: Partial<Record<PathFault, boolean>> = {
-      firewall: own.some((pair) => !hasStandIn(pair) && pair.result !== 'none' && pair.result !== 'unknown'),
+      firewall: hostPairs.some(
+        (pair) => !hasStandIn(pair) && pair.result !== 'none' && pair.result !== 'unknown',
+      ),
       lookups: dns === 'ok' || dns === 'wrong',
     };
-    const isFelt: Record<Drop['packets'], boolean> = {
-      ping: has('none', 'lossy', 'no-large') || own.some(({ isPingBlocked }) => isPingBlocked),
-      tcp: has('none', 'no-tcp'),
+    // A rule that drops packets is reported only if the test has missed packets of that kind.
+    const hasSymptom: Record<Drop['packets'], boolean> = {
+      ping: hasResult('none', 'lossy', 'no-large') || hostPairs.some(({ isPingBlocked }) => isPingBlocked),
+      tcp: hasResult('none', 'no-tcp'),
       lookup: dns === 'silent',
-      link: has('none', 'lossy', 'no-large'),
+      link: hasResult('none', 'lossy', 'no-large'),
     };
-    const hasLost = found.pairs.some(
-      (pair, at) =>
-        [pair.from, pair.to].includes(id) && pair.result !== 'unknown' && pairs[at]?.result === 'unknown',
-    );
+    const hasDiscardedFailure = exchange.pairs.some((raw, index) => {
+      const wasDiscarded = raw.result !== 'unknown' && pairs[index]?.result === 'unknown';
+      return wasDiscarded && [raw.from, raw.to].includes(id);
+    });
     const rules = trafficPaths(view).find((path) => path.id === id)?.rulesDigest;
     return {
       id,
-      notTested: isStandIn && hasLost ? NOT_TESTED.standIn : notTested,
+      notTested: isStandIn && hasDiscardedFailure ? NOT_TESTED.standIn : notTested,
       dns,
       faults: pathFaults.filter(
-        (fault) => !isOverruled[fault] && hostsWithFault(read, fault).some((path) => path.id === id),
+        (fault) =>
+          !isOverruled[fault] && hostsWithFault(viewWithoutTest, fault).some((path) => path.id === id),
       ),
       ...(isStandIn && { isStandIn }),
       ...(rules !== undefined && { rulesDigest: rules }),
-      ...(search && { search: { ...search, drops: search.drops.filter(({ packets }) => isFelt[packets]) } }),
+      ...(search && {
+        search: { ...search, drops: search.drops.filter(({ packets }) => hasSymptom[packets]) },
+      }),
     };
   });
   return { hosts, pairs };

@@ -2,11 +2,11 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Reach } from '../../remote/traffic.ts';
 import type { TrafficPorts } from './channel.ts';
+import { type Direction, requestTimeout } from './direction.ts';
 import type { Endpoint } from './endpoints.ts';
 import { findDrops, type Trial } from './find-drops.ts';
-import { requestTimeout, type Way } from './way.ts';
 
-/** A kind of packets that can be sent again: its word in a request to an end, and the results that say that it gets lost. */
+/** A kind of packet to resend. `word` names it in a `send` request, and `isLost` tells if a result shows its loss. */
 type Burst = {
   readonly word: string;
   readonly packets: Trial['packets'];
@@ -23,16 +23,16 @@ const bursts: readonly Burst[] = [
   },
 ];
 
-/** Returns as few of these ways as leave every host with one that it sends on, and one that it receives on. */
-const fewWays = (ways: readonly Way[]): readonly Way[] => {
-  const bySender = new Map(ways.map((way) => [way.from, way]));
-  const byReceiver = new Map(ways.map((way) => [way.to, way]));
+/** Returns a small sample of these directions that still includes every sender and every receiver. */
+const sampleDirections = (directions: readonly Direction[]): readonly Direction[] => {
+  const bySender = new Map(directions.map((direction) => [direction.from, direction]));
+  const byReceiver = new Map(directions.map((direction) => [direction.to, direction]));
   return [...new Set([...bySender.values(), ...byReceiver.values()])];
 };
 
-const sendBurst = (word: string, ways: readonly Way[]) => {
-  const requests = [...Map.groupBy(ways, ({ from }) => from)].map(([sender, own]) => {
-    const targets = own.map(({ to }) => to.address).join(' ');
+const sendBurst = (word: string, directions: readonly Direction[]) => {
+  const requests = [...Map.groupBy(directions, ({ from }) => from)].map(([sender, outgoing]) => {
+    const targets = outgoing.map(({ to }) => to.address).join(' ');
     return sender.channel.ask(`send ${word} ${targets}`, requestTimeout);
   });
   return Promise.all(requests);
@@ -41,19 +41,22 @@ const sendBurst = (word: string, ways: readonly Way[]) => {
 const sendLookups = (askers: readonly Endpoint[]) =>
   Promise.all(askers.map(({ channel }) => channel.ask('send lookup dns', requestTimeout)));
 
-/** Sends the packets of failed ways and the lookups of `askers` once more, while the hosts at their ends watch their firewalls. */
+/**
+ * Sends the packets of failed directions and the lookups of `askers` once more, while the hosts at their ends watch
+ * their firewalls.
+ */
 export const searchFirewalls = (
   view: ClusterView,
-  failed: readonly Way[],
+  failed: readonly Direction[],
   askers: readonly Endpoint[],
   ports: TrafficPorts,
 ) => {
   const trials: Trial[] = [];
   const ends = new Set<Endpoint>();
   for (const { word, packets, isLost } of bursts) {
-    const ways = fewWays(failed.filter(({ reach }) => isLost(reach)));
-    if (ways.length > 0) trials.push({ packets, send: () => sendBurst(word, ways) });
-    for (const { from, to } of ways) ends.add(from).add(to);
+    const directions = sampleDirections(failed.filter(({ reach }) => isLost(reach)));
+    if (directions.length > 0) trials.push({ packets, send: () => sendBurst(word, directions) });
+    for (const { from, to } of directions) ends.add(from).add(to);
   }
   if (askers.length > 0) trials.push({ packets: 'lookup', send: () => sendLookups(askers) });
 

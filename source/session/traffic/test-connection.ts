@@ -1,7 +1,12 @@
 import { errorMessage } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { type ConnectionTest, reachedTarget } from '../../cluster/connection/connection-test.ts';
+import {
+  type Attempt,
+  type ConnectionTest,
+  type Lookup,
+  reachedTarget,
+} from '../../cluster/connection/connection-test.ts';
 import {
   type ConnectionRequest,
   findFarAddresses,
@@ -37,6 +42,18 @@ const MAX_MEASURED = 4;
 /** The port that `inside.sh` tries when pings are lost. Hardly anything listens there. */
 const DISCARD_PORT = 9;
 
+/** The port argument of `inside.sh` in a test without a port, which pings instead. */
+const NO_PORT = '-';
+
+/** What all steps of one connection test need. */
+type TestContext = {
+  readonly view: ClusterView;
+  readonly request: ConnectionRequest;
+  readonly ports: TrafficPorts;
+  /** Runs a request of `remote/scripts/connection/inside.sh` in the network namespace of a container. */
+  readonly runIn: (container: ContainerMatch, ...words: readonly string[]) => Promise<Outcome>;
+};
+
 const outputOf = (outcome: Outcome): string => ('stdout' in outcome ? outcome.stdout : '');
 
 /** Says why a command gave no answer, as a clause. */
@@ -50,7 +67,127 @@ const whyNoAnswer = (outcome: Outcome, { host, container }: ContainerMatch): Mes
   return explainShellError(outcome.stderr) ?? msg`the test gave no result on ${hostRef(host)}${detail}`;
 };
 
-/** Looks the target up and tries to reach it, from inside a container. If that fails, it searches for the rule. It never rejects. */
+const createContext = (view: ClusterView, request: ConnectionRequest, ports: TrafficPorts): TestContext => {
+  const peers = withDetectedSetups(
+    view,
+    view.peers.map(({ host }) => host.peer),
+  );
+  const runIn: TestContext['runIn'] = ({ host, container }, ...words) => {
+    const peer = peers.find(({ address }) => address === host) as HostConfig;
+    return ports
+      .read(host)
+      .read({ ...connectionCommand(peer, container.id, words), slowness: waitFactor(view) });
+  };
+  return { view, request, ports, runIn };
+};
+
+/** Returns a trial in which the source container calls a function of `inside.sh` ten times at once. */
+const burstTrial = (
+  { request, runIn }: TestContext,
+  packets: Trial['packets'],
+  call: readonly string[],
+): Trial => ({
+  packets,
+  send: () => runIn(request.from, 'burst', ...call),
+});
+
+/** Searches the firewall of the source's host for the rule that drops DNS queries from `source` to `server`. */
+const findLookupDrops = (context: TestContext, source: string, server: string) => {
+  const { view, request, ports } = context;
+  const { host } = request.from;
+  // Docker's resolver on loopback forwards the query to a server that the container doesn't know.
+  const isFinalServer = isIpv4(server) && !server.startsWith('127.');
+  const lookups = new Map([[host, { asker: source, server: isFinalServer ? server : undefined }]]);
+  const nameWithoutFinalDot = request.name.replace(/\.$/, '');
+  const trial = burstTrial(context, 'lookup', ['query', server, nameWithoutFinalDot]);
+  return findDrops(view, [host], { ends: [], lookups }, [trial], ports);
+};
+
+/** Returns the addresses of the target: those that the lookup found, or else the one in the request. Null if none. */
+const targetAddresses = (
+  request: ConnectionRequest,
+  lookup: Lookup | undefined,
+): readonly string[] | null => {
+  if (lookup?.result === 'found') return lookup.addresses;
+  const address = request.address ?? request.fallbackAddress;
+  return address === undefined ? null : [address];
+};
+
+/** Measures the packet loss to the first few addresses, except those that refused or could not be tested. */
+const measureLosses = async ({ request, runIn }: TestContext, attempts: readonly Attempt[]) => {
+  const addresses = attempts
+    .filter(({ result }) => result !== 'unknown' && result !== 'refused')
+    .slice(0, MAX_MEASURED)
+    .map(({ address }) => address);
+  if (addresses.length === 0) return [];
+  const outcome = await runIn(request.from, 'loss', String(request.port ?? NO_PORT), ...addresses);
+  return parseLosses(outputOf(outcome));
+};
+
+/** Tries to reach the target at each address that the source container would use. */
+const tryAddresses = async (context: TestContext, candidates: readonly string[]) => {
+  const { from, port } = context.request;
+  // A client ignores addresses in other subnets if the target also has one in its own.
+  const inOtherSubnets = findFarAddresses(context.view, from, candidates);
+  const addresses = candidates.filter((address) => !inOtherSubnets.includes(address)).slice(0, MAX_ADDRESSES);
+
+  const outcome = await context.runIn(from, 'reach', String(port ?? NO_PORT), ...addresses);
+  const attempts = addresses.map((address) => parseAttempt(outputOf(outcome), address));
+  const isIncomplete = attempts.some(({ result }) => result === 'unknown');
+  const notTested = isIncomplete ? whyNoAnswer(outcome, from) : undefined;
+  const losses = await measureLosses(context, attempts);
+  return { attempts, farAddresses: inOtherSubnets, losses, notTested };
+};
+
+/** Returns the failed attempt to investigate, preferably one whose packets were lost; undefined if none failed. */
+const pickFailedAttempt = (attempts: readonly Attempt[], port: number | null): Attempt | undefined => {
+  const failed = attempts.filter(({ result }) => result !== 'unknown' && !reachedTarget(result, port));
+  return failed.find(({ result }) => result === 'lost') ?? failed[0];
+};
+
+/** Reads the TCP ports on which the target container listens; null without such a container or a port to test. */
+const readListeners = async ({ request, runIn }: TestContext, target: ContainerMatch | undefined) => {
+  if (target === undefined || request.port === null) return null;
+  return parseListeners(outputOf(await runIn(target, 'listeners')));
+};
+
+/** Repeats a failed attempt while the hosts at both ends watch their firewalls, and reads the target's open ports. */
+const investigateFailure = async (context: TestContext, attempt: Attempt) => {
+  const { view, request, ports } = context;
+  const { address, source } = attempt;
+  const sourceHost = request.from.host;
+
+  // The address belongs to a container, or to a host by `weave expose`. Any other may be one of the source's host.
+  const [targetContainer] = findContainers(view, address).matches;
+  const exposedBy = findExposingHost(view, address);
+  let destinationHost = sourceHost;
+  if (targetContainer !== undefined) destinationHost = targetContainer.host;
+  else if (exposedBy !== undefined) destinationHost = exposedBy;
+
+  const tcpPort = request.port ?? DISCARD_PORT;
+  const watchedPackets = {
+    ends: source === null ? [address] : [source, address],
+    lookups: new Map(),
+    // Set only if the packets are for the host itself.
+    targetHost: targetContainer ? undefined : destinationHost,
+    tcpPort,
+  };
+  const trials: Trial[] = [];
+  if (request.port === null) trials.push(burstTrial(context, 'ping', ['ping_once', address]));
+  trials.push(burstTrial(context, 'tcp', ['connect', address, String(tcpPort)]));
+
+  const watchingHosts = [...new Set([sourceHost, destinationHost])];
+  const [searches, listeners] = await Promise.all([
+    findDrops(view, watchingHosts, watchedPackets, trials, ports),
+    readListeners(context, targetContainer),
+  ]);
+  return { searches, suspect: { ...attempt, owner: targetContainer, exposedBy, listeners } };
+};
+
+/**
+ * Looks the target up and tries to reach it, from inside the source container. If either fails, it searches for the
+ * firewall rule that drops the packets. The result has only the fields of the steps that ran. It never rejects.
+ */
 export const testConnection = async (
   view: ClusterView,
   request: ConnectionRequest,
@@ -58,88 +195,36 @@ export const testConnection = async (
 ): Promise<ConnectionTest> => {
   const { from, name, port } = request;
   if (from.container.unstarted) return { request };
-  const peers = withDetectedSetups(
-    view,
-    view.peers.map(({ host }) => host.peer),
-  );
-  const ask = ({ host, container }: ContainerMatch, ...words: readonly string[]) =>
-    ports.read(host).read({
-      ...connectionCommand(peers.find(({ address }) => address === host) as HostConfig, container.id, words),
-      slowness: waitFactor(view),
-    });
-  const burst = (packets: Trial['packets'], ...words: readonly string[]) => ({
-    packets,
-    send: () => ask(from, 'burst', ...words),
-  });
+  const context = createContext(view, request, ports);
 
-  let lookup: ConnectionTest['lookup'];
-  if (request.address === null) {
-    const outcome = await ask(from, 'lookup', name);
+  let lookup: Lookup | undefined;
+  const needsLookup = request.address === null;
+  if (needsLookup) {
+    const outcome = await context.runIn(from, 'lookup', name);
     lookup = parseLookup(outputOf(outcome));
     if (lookup === undefined) return { request, notTested: whyNoAnswer(outcome, from) };
     const { result, server, source } = lookup;
-    if (result === 'silent' && server !== null && source !== null) {
-      // Docker's own resolver passes the lookup on to a server that the container doesn't know.
-      const known = isIpv4(server) && !server.startsWith('127.') ? server : undefined;
-      const watched = { ends: [], lookups: new Map([[from.host, { asker: source, server: known }]]) };
-      const trial = burst('lookup', 'query', server, name.replace(/\.$/, ''));
-      return { request, lookup, searches: await findDrops(view, [from.host], watched, [trial], ports) };
-    }
-    if (result !== 'found' && request.fallbackAddress === undefined) return { request, lookup };
+    if (result === 'silent' && server !== null && source !== null)
+      return { request, lookup, searches: await findLookupDrops(context, source, server) };
   }
 
-  const found =
-    lookup?.result === 'found' ? lookup.addresses : [request.address ?? request.fallbackAddress ?? ''];
-  const farAddresses = findFarAddresses(view, from, found);
-  const addresses = found.filter((one) => !farAddresses.includes(one)).slice(0, MAX_ADDRESSES);
-  const outcome = await ask(from, 'reach', String(port ?? '-'), ...addresses);
-  const attempts = addresses.map((address) => parseAttempt(outputOf(outcome), address));
-  const doubtful = attempts.filter(({ result }) => result !== 'unknown' && !reachedTarget(result, port));
-  const attempt = doubtful.find(({ result }) => result === 'lost') ?? doubtful[0];
-  const notTested = attempts.some(({ result }) => result === 'unknown')
-    ? whyNoAnswer(outcome, from)
-    : undefined;
-  const measured = attempts
-    .filter(({ result }) => result !== 'unknown' && result !== 'refused')
-    .slice(0, MAX_MEASURED)
-    .map((one) => one.address);
-  const losses =
-    measured.length === 0
-      ? []
-      : parseLosses(outputOf(await ask(from, 'loss', String(port ?? '-'), ...measured)));
-  const tried = { request, lookup, attempts, farAddresses, losses, notTested };
-  if (attempt === undefined) return tried;
+  const addresses = targetAddresses(request, lookup);
+  if (addresses === null) return { request, lookup };
+  const reachability = await tryAddresses(context, addresses);
 
-  const { address, source } = attempt;
-  const [owner] = findContainers(view, address).matches;
-  const exposedBy = findExposingHost(view, address);
-  // An address outside weave may be one of the container's own host.
-  const targetHost = owner ? undefined : (exposedBy ?? from.host);
-  const watched = {
-    ends: [source ?? [], address].flat(),
-    lookups: new Map(),
-    targetHost,
-    tcpPort: port ?? DISCARD_PORT,
-  };
-  const trials = [
-    ...(port === null ? [burst('ping', 'ping_once', address)] : []),
-    burst('tcp', 'connect', address, String(watched.tcpPort)),
-  ];
-  const [searches, listeners] = await Promise.all([
-    findDrops(view, [...new Set([from.host, owner?.host ?? exposedBy ?? from.host])], watched, trials, ports),
-    owner && port !== null ? ask(owner, 'listeners').then(outputOf).then(parseListeners) : null,
-  ]);
-  return {
-    ...tried,
-    searches,
-    suspect: { ...attempt, owner, exposedBy, listeners },
-  };
+  const failedAttempt = pickFailedAttempt(reachability.attempts, port);
+  if (failedAttempt === undefined) return { request, lookup, ...reachability };
+  const causes = await investigateFailure(context, failedAttempt);
+  return { request, lookup, ...reachability, ...causes };
 };
 
 /** Runs a connection test for the console. It never rejects. */
 export type ConnectionTester = (request: ConnectionRequest) => Promise<ConnectionReport>;
 
-/** Returns the tester of a session. It reads the hosts of both ends again first, since containers come and go between two readings. */
+/**
+ * Returns the tester of a session. It reads the hosts of both ends again first, since containers come and go between
+ * two readings.
+ */
 export const createConnectionTester =
   (session: Session, ports: TrafficPorts): ConnectionTester =>
   async (request) => {

@@ -17,7 +17,8 @@ import type { HostAddress } from '../../host/inventory.ts';
 
 import type { Session } from '../model.ts';
 import type { TrafficPorts } from './channel.ts';
-import { exchangePackets } from './exchange.ts';
+import type { Participant } from './endpoints.ts';
+import { type Exchange, exchangePackets } from './exchange.ts';
 import { judgeExchange } from './judge.ts';
 
 /** Which hosts a traffic test covers, by default all peers, and which pairs of them. */
@@ -42,9 +43,27 @@ const whyNotTestable = (id: HostAddress, view: ClusterView): string | null => {
   return kind === 'refused' ? NOT_TESTED.stopped : NOT_TESTED.silent;
 };
 
+/** Returns the hosts to read again: those with a failure in the test, and `involved` ones whose facts suggest one. */
+const findSuspects = (
+  view: ClusterView,
+  { hosts, pairs }: Exchange,
+  involved: ReadonlySet<HostAddress>,
+): HostAddress[] => {
+  const suspects = new Set<HostAddress>();
+  // A host without a partner sends no packet, so only its own facts can show a fault.
+  if (pairs.length === 0) for (const { id } of hosts) suspects.add(id);
+  for (const { from, to, result } of pairs) if (isFailure(result)) suspects.add(from).add(to);
+  for (const { id, notTested, dns } of hosts) if (notTested !== null || isDnsFailure(dns)) suspects.add(id);
+
+  const withFaults = pathFaults.flatMap((fault) => hostsWithFault({ ...view, traffic: undefined }, fault));
+  const withUnclearFirewall = trafficPaths(view).filter(({ unjudgedFilters }) => unjudgedFilters.length > 0);
+  for (const { id } of [...withFaults, ...withUnclearFirewall]) if (involved.has(id)) suspects.add(id);
+  return [...suspects];
+};
+
 /**
- * Tests the traffic between hosts, and adds the faults that the hosts themselves show. Hosts that are involved in anything
- * unusual are read again first, so that the cause is as recent as its effect.
+ * Tests the traffic between hosts, and adds the faults that the hosts themselves show. Hosts that are involved in
+ * anything unusual are read again first, so that the cause is as recent as its effect.
  */
 export const testTraffic = async (
   { view, readAgain }: Cluster,
@@ -56,29 +75,24 @@ export const testTraffic = async (
   const wall = clock.wall();
   const wanted = request.hosts ?? view.peers.map(({ id }) => id);
   const testable = wanted.filter((id) => whyNotTestable(id, view) === null);
-  const failed = (view.traffic?.pairs ?? []).flatMap(({ from, to, result }) =>
-    isFailure(result) ? [[from, to] as const] : [],
-  );
-  const pairs = choosePairs(testable, { ...request, also: failed }, () => clock.random());
+  const lastPairs = view.traffic?.pairs ?? [];
+  const failedLastTime = lastPairs
+    .filter(({ result }) => isFailure(result))
+    .map(({ from, to }) => [from, to] as const);
+  const pairs = choosePairs(testable, { ...request, also: failedLastTime }, () => clock.random());
   const involved = new Set(request.only === undefined ? wanted : [request.only, ...pairs.flat()]);
-  const participants = allHosts(view).flatMap((host) => {
-    const report =
-      involved.has(host.peer.address) && testable.includes(host.peer.address) && currentReport(host);
-    return report ? withDetectedSetups(view, [host.peer]).map((config) => ({ config, report })) : [];
-  });
+  const participants: Participant[] = [];
+  for (const host of allHosts(view)) {
+    if (!involved.has(host.peer.address) || !testable.includes(host.peer.address)) continue;
+    const report = currentReport(host);
+    if (report === null) continue;
+    for (const config of withDetectedSetups(view, [host.peer])) participants.push({ config, report });
+  }
   const found = await exchangePackets(view, participants, pairs, ports);
 
-  const suspects = new Set([
-    // A host without a partner sends no packet, so only its own facts can show a fault.
-    ...(pairs.length === 0 ? found.hosts.map(({ id }) => id) : []),
-    ...found.pairs.flatMap(({ from, to, result }) => (isFailure(result) ? [from, to] : [])),
-    ...found.hosts.flatMap(({ id, notTested, dns }) => (notTested !== null || isDnsFailure(dns) ? id : [])),
-    ...[
-      ...pathFaults.flatMap((fault) => hostsWithFault({ ...view, traffic: undefined }, fault)),
-      ...trafficPaths(view).filter(({ unjudgedFilters }) => unjudgedFilters.length > 0),
-    ].flatMap(({ id }) => (involved.has(id) ? id : [])),
-  ]);
-  const judged = judgeExchange(suspects.size > 0 ? await readAgain([...suspects]) : view, found);
+  const suspects = findSuspects(view, found, involved);
+  const currentView = suspects.length > 0 ? await readAgain(suspects) : view;
+  const judged = judgeExchange(currentView, found);
   const hosts = wanted
     .filter((id) => involved.has(id))
     .map(
@@ -90,6 +104,7 @@ export const testTraffic = async (
           faults: [],
         },
     );
+  // The hosts that failed the last test, and could not be tested this time.
   const failedBefore = failedHosts(view.traffic).filter((id) =>
     hosts.some((host) => host.id === id && host.notTested),
   );
@@ -105,8 +120,8 @@ export const testTraffic = async (
 };
 
 /**
- * Returns the tester of a session. A test of the whole cluster becomes the session's last test, and is passed to `onResult`.
- * A test of one host's pairs says too little for that.
+ * Returns the tester of a session. A test of the whole cluster becomes the session's last test, and is passed to
+ * `onResult`. A test of one host's pairs says too little for that.
  */
 export const createTrafficTester =
   (session: Session, ports: TrafficPorts, onResult?: (test: TrafficTest) => void): TrafficTester =>

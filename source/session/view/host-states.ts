@@ -7,8 +7,8 @@ export const createHostStates = (configs: readonly HostConfig[]) => {
   const beingPolled = new Set<HostAddress>();
 
   const stateFor = (config: HostConfig): HostState => {
-    const known = states.get(config.address);
-    return known && !isNewlyResolved(known.peer, config) ? known : newHostState(config);
+    const existing = states.get(config.address);
+    return existing && !isNewlyResolved(existing.peer, config) ? existing : newHostState(config);
   };
 
   return {

@@ -6,7 +6,9 @@ import type { HostStates } from './host-states.ts';
 
 /** The time within which answers are collected into one new view. */
 const groupTime: Millis = 50;
-/** How long the view waits after a host's first answer, since the other logins need the processor. A tick ends the wait. */
+/**
+ * How long the view waits after a host's first answer, since the other logins need the processor. A tick ends the wait.
+ */
 const loginPause: Millis = 150;
 /** How often a view is built in any case, since some rules depend on how long something lasts. */
 const tick: Millis = 1000;
@@ -63,10 +65,12 @@ export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, r
   };
   let cancelTick = clock.after(tick, onTick);
 
+  /** Whether even routine answers must be shown before the next tick. */
   const isAnyoneWaiting = (): boolean => {
     const { inventory, view } = model();
-    // Ticks can't keep such a pace, and `status --watch --json` prints a line for each interval.
-    if (inventory.interval % tick !== 0) return true;
+    // `status --watch --json` prints a line for each polling interval, also one that doesn't end on a tick.
+    const pollsBetweenTicks = inventory.interval % tick !== 0;
+    if (pollsBetweenTicks) return true;
     return view.change !== null || clock.now() - askedAt < tick;
   };
 

@@ -27,6 +27,7 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
     socket.write(encodeSshString(Buffer.of(listRequest)));
     socket.on('data', (piece: Buffer) => {
       answer = Buffer.concat([answer, piece]);
+      // A message begins with its length in 4 bytes. Wait until all of it has arrived.
       if (answer.length < 4 || answer.length < 4 + answer.readUInt32BE(0)) return;
       resolve(answer.subarray(4));
       socket.destroy();
@@ -40,6 +41,7 @@ const requestKeyList = (socketPath: string): Promise<Buffer> =>
 export const listAgentKeys = async (socketPath: string): Promise<readonly AgentKey[]> => {
   const answer = await requestKeyList(socketPath);
   if (answer[0] !== listAnswer) throw new Error('the agent refuses to list its keys (is it locked?)');
+  // After the type (1 byte) and the number of keys (4 bytes), each key has two strings.
   const next = sshStringReader(answer, 5);
   const keys: AgentKey[] = [];
   for (let left = answer.readUInt32BE(1); left > 0; left--)

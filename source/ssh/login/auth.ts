@@ -90,7 +90,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
       const hidden = prompt.echo !== true;
       let secret: Secret | null;
       if (hidden && /passw/i.test(text)) {
-        // The server asks again during one login.
+        // A second password prompt within one attempt means that the first password was wrong.
         if (pendingPassword !== null) passwords.refused(where, pendingPassword);
         secret = await passwords.askFor({ where, text, about }, ask);
         pendingPassword = secret;
@@ -136,7 +136,9 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     // The answer to `none` is what else the server accepts.
     allowed ??= yield { type: 'none', username };
     for (let round = 1; round <= maxPasswordPrompts; round++) {
-      const type = (['keyboard-interactive', 'password'] as const).find((one) => allowed?.includes(one));
+      const type = (['keyboard-interactive', 'password'] as const).find((method) =>
+        allowed?.includes(method),
+      );
       if (type === undefined) {
         if (!allowed?.includes('publickey')) note(`it accepts only ${allowed?.join(', ')}`);
         return false;

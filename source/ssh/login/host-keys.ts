@@ -148,12 +148,12 @@ export const createHostKeys = (): HostKeys => {
 
   return {
     algorithms: (host) => {
-      const types = linesFor(knownHostsName(host), host).flatMap(({ marker, type }) =>
-        marker ? [] : [type],
-      );
+      const types = linesFor(knownHostsName(host), host)
+        .filter(({ marker }) => marker === undefined)
+        .map(({ type }) => type);
       const isKnown = (algorithm: string) =>
         types.includes(algorithm) || (algorithm.startsWith('rsa-') && types.includes('ssh-rsa'));
-      return [...keyAlgorithms.filter(isKnown), ...keyAlgorithms.filter((one) => !isKnown(one))];
+      return [...keyAlgorithms.filter(isKnown), ...keyAlgorithms.filter((algorithm) => !isKnown(algorithm))];
     },
 
     accept: (host, key) => {
@@ -170,9 +170,9 @@ export const createHostKeys = (): HostKeys => {
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
       const known = lines.filter(({ marker }) => marker === undefined);
       const unsupported = known.filter(({ type }) => !isBuiltInType(type));
-      const fallbackReason = authority
-        ? 'its host key is a certificate'
-        : unsupported[0] && `its host key has the type ${unsupported[0].type}`;
+      let fallbackReason: string | undefined;
+      if (authority) fallbackReason = 'its host key is a certificate';
+      else if (unsupported[0]) fallbackReason = `its host key has the type ${unsupported[0].type}`;
       const problem = (text: string): HostKeyProblem => ({
         why: createProblem('host-key', text),
         question: null,
@@ -205,6 +205,7 @@ export const createHostKeys = (): HostKeys => {
             `${changedKeyAdvice(name, files)}`,
         );
       }
+      // No key is listed for this port, but this one may be for port 22.
       if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
 
       const notes = host.knownHosts.flatMap(describeUnreadable);

@@ -26,8 +26,8 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
     const kdf = next();
     const kdfOptions = next();
     // Each of these has a length of 4 bytes before it, and the number of keys follows in 4 bytes.
-    const keys = start + cipher.length + kdf.length + kdfOptions.length + 16;
-    return { cipher: cipher.toString('latin1'), publicKey: sshStringReader(bytes, keys)() };
+    const firstKeyOffset = start + cipher.length + kdf.length + kdfOptions.length + 16;
+    return { cipher: cipher.toString('latin1'), publicKey: sshStringReader(bytes, firstKeyOffset)() };
   } catch {
     return {};
   }
@@ -69,6 +69,7 @@ export const readKeyFile = (path: string): KeyFile => {
     return { key: null, why, publicKey, ...more };
   };
   let text: string;
+  // The permission bits. They stay 0 for another user's file, which is not checked.
   let mode = 0;
   try {
     text = readFileSync(path, 'utf8');
@@ -84,7 +85,8 @@ export const readKeyFile = (path: string): KeyFile => {
     return unusable('it is on a hardware token, which only ssh and an agent can use', head);
   if (type && !isBuiltInType(type)) return unusable(`it has the type ${type}, which only ssh can use`, head);
   const isLocked = cipher !== 'none' || /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(text);
-  const key = isLocked ? null : (parsedKeys.get(text) ?? parsePrivateKey(text));
+  let key: ParsedKey | null = null;
+  if (!isLocked) key = parsedKeys.get(text) ?? parsePrivateKey(text);
   parsedKeys.set(text, key);
   if (key === null && !isLocked)
     return unusable('it is not a private key in a format that this program reads');

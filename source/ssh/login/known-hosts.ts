@@ -20,6 +20,7 @@ export type KnownHosts = {
   readonly malformed: () => readonly string[];
 };
 
+/** Captures the fields of `[@MARKER] NAMES TYPE BASE64-KEY`. */
 const LINE = /^\s*(?:@(revoked|cert-authority)\s+)?([^@\s]\S*)\s+(\S+)\s+(\S+)/;
 
 /** Parses the text of a known_hosts file. `file` is its path, for messages. */
@@ -28,12 +29,12 @@ export const parseKnownHosts = (text: string, file: string): KnownHosts => {
   const entryIndexes = [...lines.keys()].filter((index) => !/^\s*(#|$)/.test(lines[index] ?? ''));
   const placeOf = (index: number): string => `${file}:${index + 1}`;
   const namesAt = (index: number): string => LINE.exec(lines[index] ?? '')?.[2] ?? '';
-  const decodeLine = (index: number): KnownHost[] => {
+  const decodeLine = (index: number): KnownHost | null => {
     const [, marker, names = '', type = '', encoded = ''] = LINE.exec(lines[index] ?? '') ?? [];
     const key = Buffer.from(encoded, 'base64');
-    return keyTypeOf(key) === type
-      ? [{ at: placeOf(index), marker: marker as KnownHost['marker'], names, type, key }]
-      : [];
+    const isMalformed = keyTypeOf(key) !== type;
+    if (isMalformed) return null;
+    return { at: placeOf(index), marker: marker as KnownHost['marker'], names, type, key };
   };
   // Lines with one plain name are indexed by it.
   // Patterns, lists and hashes are under null, and are tried for each host.
@@ -46,14 +47,20 @@ export const parseKnownHosts = (text: string, file: string): KnownHosts => {
   let malformed: readonly string[] | undefined;
   return {
     about: (name) => {
+      const cached = cache.get(name);
+      if (cached !== undefined) return cached;
       const candidates = [...(byName.get(name) ?? []), ...(byName.get(null) ?? [])];
-      const entries =
-        cache.get(name) ?? candidates.filter((index) => namesMatch(namesAt(index), name)).flatMap(decodeLine);
+      const entries = candidates
+        .filter((index) => namesMatch(namesAt(index), name))
+        .map(decodeLine)
+        .filter((entry) => entry !== null);
       cache.set(name, entries);
       return entries;
     },
-    malformed: () =>
-      (malformed ??= entryIndexes.filter((index) => decodeLine(index).length === 0).map(placeOf)),
+    malformed: () => {
+      malformed ??= entryIndexes.filter((index) => decodeLine(index) === null).map(placeOf);
+      return malformed;
+    },
   };
 };
 
@@ -76,11 +83,12 @@ const matches = (pattern: string, name: string): boolean => {
  * `knownHostsEntryName`. A negated pattern (`!host`) that matches overrules all others.
  */
 export const namesMatch = (names: string, name: string): boolean => {
+  // A hashed name is `|1|SALT|HASH`.
   if (names.startsWith('|'))
     return names === hashedName(name, Buffer.from(names.split('|')[2] ?? '', 'base64'));
   const patterns = names.split(',');
   return (
-    patterns.some((one) => matches(one, name)) &&
-    !patterns.some((one) => one.startsWith('!') && matches(one.slice(1), name))
+    patterns.some((pattern) => matches(pattern, name)) &&
+    !patterns.some((pattern) => pattern.startsWith('!') && matches(pattern.slice(1), name))
   );
 };

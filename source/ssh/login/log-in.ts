@@ -59,10 +59,11 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
   const { kind, text } = bySystemSsh.why;
   if (kind === 'closed')
     return { ...bySsh2, why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined } };
-  // The question of `ssh` may be about a key that ssh2 can't use, or follow such a key, as a one-time code does.
-  // Kerberos doesn't count: distributions turn it on, and logins by password must not cost a process for each host.
-  const onlySshCanAsk =
-    kind === 'auth' && bySystemSsh.needsPerson && (fallbackReason !== wantsKerberos || !bySsh2.needsPerson);
+  // `ssh` may prompt for a key that ssh2 can't use, or for a one-time code after such a key.
+  const sshHasPrompt = kind === 'auth' && bySystemSsh.needsPerson;
+  // Distributions turn Kerberos on by default. A password login then stays with ssh2, which needs no process per host.
+  const ssh2CanPrompt = fallbackReason === wantsKerberos && bySsh2.needsPerson;
+  const onlySshCanAsk = sshHasPrompt && !ssh2CanPrompt;
   // If both fail in the same way, ssh2's problem has the better text.
   return kind !== bySsh2.why.kind || onlySshCanAsk ? bySystemSsh : bySsh2;
 };
@@ -208,7 +209,7 @@ const logInOver = (
     });
     client.on('close', () => fail(closedProblem(where, phase)));
     client.on('error', (error: SshError) => {
-      // After a key that can't sign, ssh2 goes on with the next way.
+      // After a key that can't sign, ssh2 goes on with the next method.
       if (error.level === 'agent' || error.level === 'client-authentication') note(error.message);
       // ssh2 calls it a protocol error, or a reset, if the server hangs up at once.
       else if (phase === 'handshake' && isTurnedAway(greeting)) fail(closedProblem(where, phase));

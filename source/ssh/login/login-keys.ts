@@ -68,8 +68,8 @@ export const createKeyring = (agent?: string) => {
   /** Asks for the passphrase of a key file until it is right. Throws if the user cancels. */
   const unlock = async (path: string, locked: string, where: string, ask: Ask): Promise<ParsedKey> => {
     for (let about = ''; ; about = 'That was not the right passphrase.') {
-      const known = unlocked.get(path);
-      if (known !== undefined) return known;
+      const cachedKey = unlocked.get(path);
+      if (cachedKey !== undefined) return cachedKey;
       const text = `Passphrase for ${path}`;
       const reply = await ask({ kind: 'text', where, text, about, hidden: true, sharable: false });
       if (reply === null) throw new Error(`${path} was not opened`);
@@ -87,6 +87,7 @@ export const createKeyring = (agent?: string) => {
       return { path, file: key === undefined ? readKeyFile(path) : { key } };
     });
     const unusable = files.flatMap(({ path, file }) => (file.key === null ? [{ path, ...file }] : []));
+    // `locked` is the text of a file that needs a passphrase. Such a file is still tried if the user can be asked.
     const skipped = unusable.filter(({ locked }) => ask === undefined || locked === undefined);
     for (const text of describeSkipped(skipped)) note(text);
 
@@ -103,15 +104,17 @@ export const createKeyring = (agent?: string) => {
     const keysOfAgent = async (): Promise<LoginKey[]> => {
       if (!agent) return [];
       try {
-        return (await listAgentKeys(agent)).flatMap(({ publicKey, comment }) => {
+        const keys: LoginKey[] = [];
+        for (const { publicKey, comment } of await listAgentKeys(agent)) {
           const key = parsePublicKey(publicKey);
           if (key === null) {
             fallbackReason ??= fallbackReasonOfKey(publicKey);
-            return [];
+            continue;
           }
           const sign: Sign = (data, options) => signByAgent(agent, key, data, options).catch(onAgentRefusal);
-          return [{ name: `${clean(comment, 80)} of the agent`, key, sign }];
-        });
+          keys.push({ name: `${clean(comment, 80)} of the agent`, key, sign });
+        }
+        return keys;
       } catch (error) {
         note((error as Error).message);
         return [];
@@ -124,6 +127,7 @@ export const createKeyring = (agent?: string) => {
     // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first:
     // the agent's copies of identity files, the usable files, the agent's other keys, and last the locked files.
     async function* offers(): AsyncGenerator<LoginKey> {
+      // The agent is asked as late as possible. Null: it was not asked yet.
       const agentKeys = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
       if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
       for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };

@@ -30,14 +30,16 @@ export const createPasswords = (): Passwords => {
   let shared: Secret | null = null;
   const of = (where: string): Secret | null => {
     const secret = repliesByHost.get(where)?.secret ?? shared;
-    return secret !== null && refusedByHost.get(where)?.same(secret) ? null : secret;
+    if (secret === null) return null;
+    const wasRefused = refusedByHost.get(where)?.same(secret);
+    return wasRefused ? null : secret;
   };
   return {
     of,
     forSsh: new Map(),
     askFor: async (question, ask) => {
-      const known = of(question.where);
-      if (known !== null) return known;
+      const remembered = of(question.where);
+      if (remembered !== null) return remembered;
       const reply = await ask?.({ kind: 'text', hidden: true, sharable: true, ...question });
       if (!reply) return null;
       repliesByHost.set(question.where, reply);

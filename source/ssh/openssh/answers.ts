@@ -46,22 +46,26 @@ export const createPromptAnswerer = (peer: HostConfig, passwords: Passwords, ask
   let last: { readonly question: string; readonly secret: Secret } | null = null;
   return async (question: string): Promise<string | null> => {
     const hostKey = parseHostKeyPrompt(question);
+    // `ssh` repeats a prompt after a wrong answer.
     const wasWrong = last?.question === question;
+    // Without the leading `(user@host) ` and the final colon.
     const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
     const about = noteFor(question, { wasWrong });
     const isPassphrase = question.startsWith('Enter passphrase for ');
-    const isOwn = isAboutHost(question, peer);
+    const isForThisHost = isAboutHost(question, peer);
     let secret: Secret | null | undefined;
-    if (isOwn && !hostKey && !isPassphrase && /passw/i.test(text)) {
+    const isPasswordPrompt = !hostKey && !isPassphrase && /passw/i.test(text);
+    if (isForThisHost && isPasswordPrompt) {
       if (last !== null && wasWrong) passwords.refused(where, last.secret);
       secret = await passwords.askFor({ where, text, about }, ask);
     } else {
       if (wasWrong) passwords.forSsh.delete(question);
-      const shownText = isOwn ? text : clean(question, 200).replace(/:\s*$/, '');
+      const shownText = isForThisHost ? text : clean(question, 200).replace(/:\s*$/, '');
       const asked: Question = hostKey
         ? { kind: 'host-key', where, ...hostKey }
         : { kind: 'text', where, text: shownText, about, hidden: true, sharable: false };
       secret = passwords.forSsh.get(question) ?? (await ask?.(asked))?.secret;
+      // Remember a passphrase only if this `ssh` marks the prompts of hosts, so that no host can fake the prompt.
       const isReusable = hostKey !== null || (isPassphrase && peer.ssh?.marksQuestions);
       if (secret && isReusable) passwords.forSsh.set(question, secret);
     }

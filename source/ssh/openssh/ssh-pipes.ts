@@ -59,12 +59,16 @@ const openPipes = (path: string) => {
  */
 export const listenForQuestions = (folder: string, answer: (question: string) => Promise<string | null>) => {
   const { from, to, stop } = openPipes(`${folder}/ask`);
-  let text = '';
+  let buffered = '';
   from.setEncoding('utf8').on('data', async (piece: string) => {
     // A NUL ends each question.
-    const [question = '', rest] = `${text}${piece}`.split('\0');
-    text = rest ?? question;
-    if (rest === undefined) return;
+    const [question = '', rest] = `${buffered}${piece}`.split('\0');
+    const isIncomplete = rest === undefined;
+    if (isIncomplete) {
+      buffered = question;
+      return;
+    }
+    buffered = rest;
     const reply = await answer(question);
     if (reply !== null && to.writable) to.write(`${reply}\n`);
   });

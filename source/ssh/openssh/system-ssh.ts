@@ -104,7 +104,7 @@ export const logInBySystemSsh = async (
     stderr = `${stderr}${piece}`.slice(-4000);
   });
   child.once('error', crash).once('close', () => fail(problemFromSshStderr(peer, stderr)));
-  // Not before `ssh` has ended: it would send an empty password.
+  // Close the prompt pipes only after `ssh` has exited. Otherwise it would send an empty password.
   child.once('exit', stop).once('exit', () => channel?.destroy());
 
   // `ssh` makes the socket when it has logged in.
