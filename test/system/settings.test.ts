@@ -198,7 +198,8 @@ describe('set', () => {
 
   it('restarts one peer after the other, and the rest without asking once the first is done', async () => {
     const site = await openSite({ peers: 3 });
-    const anna = openConsole();
+    // Any block withdraws the confirmation of the rest. With the usual fast clock, a report that is 4 s late would be one.
+    const anna = openConsole('anna', { speed: 1 });
     const args = { settings: ['WEAVE_DEBUG=1', `NOTE=${ODD}`] };
     const change = await begin(anna, request('set', args));
     // At the first peer, the answer for the rest covers only that peer.

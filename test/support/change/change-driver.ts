@@ -83,6 +83,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
     let told = '';
     let over = false;
     let unsent = 0;
+    let lastBlock = 'none';
 
     const finish = (how: Driven['how']) => {
       over = true;
@@ -131,7 +132,8 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
         case 'ready':
           tell(human.onReady);
           if (human.waits?.(step.id)) {
-            if (stuck) fail('It was never confirmed.');
+            if (stuck)
+              fail(`It was never confirmed. The last block, which withdraws a confirmation: ${lastBlock}`);
             return;
           }
           if (optionalReason(step, run.context) !== null && human.skips?.test(step.id)) {
@@ -149,6 +151,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
         case 'blocked': {
           const all = unresolvedChecks(run, step, phase.checks);
           const [first] = all;
+          lastBlock = `${step.id}, lock ${run.lock.kind}. ${textOf(first?.because ?? '')}`;
           if (all.some(is(human.givesUpAt))) {
             fail('It is blocked.');
             return;
