@@ -12,7 +12,7 @@ import type { CheckRecord } from '../change/checks/check.ts';
 import { checkName } from '../change/checks/check.ts';
 import type { Procedure } from '../change/procedure.ts';
 import { createCluster } from '../change/procedures/create.ts';
-import { procedures } from '../change/procedures/index.ts';
+import { findProcedure, procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { fixCommand, irreversibleFixes } from './finding.ts';
@@ -57,12 +57,10 @@ const symptoms: readonly {
       'told',
       'runs',
       'electors',
-      'executor',
     ],
     canCause: explainsSilence,
   },
-  // A host that has moved looks dead at its old address, while the others see it.
-  { checks: ['unseen'], canCause: ({ suggestedChange }) => suggestedChange?.kind === movePeer.kind },
+
   { checks: ['no-partition', 'full-mesh', 'heir', 'owners-in-sight'], canCause: explainsLinks },
   {
     checks: ['same-ring', 'nothing-pending', 'tokens', 'others-agree', 'at-most-one-ring', 'quorum-fits'],
@@ -72,6 +70,8 @@ const symptoms: readonly {
     checks: ['same-lists', 'whole-list', 'own-list', 'strangers', 'come-back'],
     canCause: isOneOf('list-drift', 'not-uniform'),
   },
+  // A host that has moved is an unknown peer at its new address.
+  { checks: ['peers-known'], canCause: ({ suggestedChange }) => suggestedChange?.kind === movePeer.kind },
   { checks: ['same-range'], canCause: isOneOf('range-mismatch') },
   {
     checks: ['same-encryption', 'same-password', 'encrypts', 'copy-encrypts'],
@@ -88,6 +88,14 @@ const causes = (finding: Finding, block: CheckRecord): boolean => {
   return hosts.length === 0 || finding.peers.length === 0 || finding.peers.some((id) => hosts.includes(id));
 };
 
+/** Whether a finding causes a block of any check: there is no cluster to change, or the host is no longer at its address. */
+const causesAnyCheck = (finding: Finding, block: CheckRecord, plan: Plan): boolean => {
+  const fix = finding.suggestedChange?.kind;
+  if (fix === createCluster.kind) return findProcedure(plan.kind)?.command !== createCluster.command;
+  const hasLeftAddress = fix === movePeer.kind && isOneOf('unseen', 'not-in-config')(finding);
+  return hasLeftAddress && hostsIn(block.because).some((id) => finding.peers.includes(id));
+};
+
 /** Returns the worst finding that causes one of the `blocks` of a plan. One that this very plan is meant to fix doesn't count. */
 const findLikelyCause = (
   view: ClusterView,
@@ -96,7 +104,9 @@ const findLikelyCause = (
 ): Finding | undefined =>
   collectFindings(view)
     .filter(({ suggestedChange: own }) => own?.kind !== kind || (own.target ?? target) !== target)
-    .find((finding) => blocks.some((block) => causes(finding, block)));
+    .find((finding) =>
+      blocks.some((block) => causes(finding, block) || causesAnyCheck(finding, block, { kind, target })),
+    );
 
 /** Whether a finding advises a change that can't be undone. */
 const advisesIrreversible = ({ suggestedChange, remedy }: Finding): boolean => {
