@@ -35,7 +35,7 @@ const momentsIn = ({ lines }: RunResult): readonly string[] => {
       steps += 1;
       const sent = (text.match(/ \w+ sends /g) ?? []).map(() => ++commands);
       if (!text.startsWith(' anna')) return [];
-      if (sent.length === 0) return `seen:step#${steps}+0.05s`;
+      if (sent.length === 0) return `seen:step#${steps}+0.01s`;
       return sent.flatMap((nth) => ['logged', 'sent', 'ran'].map((at) => `${at}:change#${nth}`));
     });
 };
