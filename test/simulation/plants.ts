@@ -40,7 +40,7 @@ export const plants = {
       'nextPeerList(context, ids, added, leaving).filter((one) => !findSilentPeers(context, ids).includes(one))',
     unguard: {
       file: 'source/change/steps/look-ahead.ts',
-      right: 'if (found.length === 0) return null;',
+      right: 'if (refusals.length === 0) return null;',
       wrong: 'return null;',
     },
   },
