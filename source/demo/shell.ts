@@ -46,7 +46,7 @@ export const createHostShell = (folder: string, environment: Readonly<Record<str
         channel.end();
       });
       return {
-        signal: (name) => sendSignal(-group, `SIG${name}` as NodeJS.Signals),
+        signal: (name) => group > 0 && sendSignal(-group, `SIG${name}` as NodeJS.Signals),
         // Without a pty sshd doesn't kill the command. Its input ends, and its next output fails.
         abandon: () => {
           child.stdin.end();
