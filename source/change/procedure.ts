@@ -34,7 +34,7 @@ export type Checklist = {
   readonly title: Message;
   /** Another title, used if `step` has nothing to do: `Start h2` for a restart of a stopped peer. */
   readonly titleWithout?: { readonly step: string; readonly title: Message };
-  /** The steps may depend on the saved state, but their ids, number and order must not. The first is a `preCheck`. */
+  /** Returns the steps, of which the first is a `preCheck`. What a step saves may add steps, but only after it. */
   readonly steps: (saved: SavedState) => readonly Step[];
   /** Lines that the plan shows below the title. */
   readonly about?: readonly Message[];

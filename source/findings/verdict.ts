@@ -3,7 +3,7 @@ import { collectFindings } from './index.ts';
 import type { StatusDocument } from './json/status-schema.ts';
 
 /**
- * The state of a cluster in one word, worst first. A proven loss of quorum ranks above a cluster that doesn't answer.
+ * The state of a cluster in one word, worst first. A missing quorum ranks above a cluster that doesn't answer.
  * Login and config problems rank low, so that among several clusters they never hide a real fault.
  */
 export const verdicts = ['no-quorum', 'no-answer', 'degraded', 'no-login', 'bad-config', 'healthy'] as const;

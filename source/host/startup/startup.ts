@@ -2,6 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { REDACTED } from '../../base/text/secret.ts';
 import { SECRET_NAME } from '../../weave/harmless-patterns.ts';
 import { mayHoldPassword, parseArguments, parsePeers, splitArguments } from '../../weave/launch-arguments.ts';
+import { shortName } from '../address.ts';
 import { matchesFilePattern, parseEnvironmentPaths } from '../files/environment-paths.ts';
 import { type PassedVariables, referencedVariables } from '../files/redaction.ts';
 import {
@@ -346,7 +347,9 @@ export const launchPeers = (facts: Facts): readonly string[] | null =>
 export const launchOption = (facts: Facts, name: string): string | null => {
   if (!facts) return null;
   const given = analyzeStartup(facts).options.findLast(({ option }) => option === name);
-  return given ? given.value.replace(/%[Hl]/, facts.hostname) : null;
+  return given
+    ? given.value.replace(/%[Hl]/g, (mark) => (mark === '%l' ? shortName(facts.hostname) : facts.hostname))
+    : null;
 };
 
 /** Returns the value of an environment variable that weave gets on a host; null if it is not set, or empty. */

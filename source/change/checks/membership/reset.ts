@@ -62,7 +62,7 @@ export const notLargerSide = (stale: ResetTarget): Check =>
     if (answering === 0)
       return msg`No other peer answers: ${hostRef(stale.id)} may have the only data that is left.`;
     if (2 * answering < all)
-      return `Only ${answering} of ${all} other peers answer. Bring back the missing ones first.`;
+      return `Only ${answering} of ${all} peers answer and keep their data. Bring back the missing ones first.`;
     return null;
   });
 
