@@ -65,6 +65,8 @@ const record = z
     beat: count,
     /** The peers that vote: those from before the change, and those after it. */
     peers,
+    /** The order in which the change takes its hosts, as positions in `peers`. Missing up to 0.3.0. */
+    order: z.array(count).max(1000).readonly().optional(),
     /** Set if a person continued without a majority: the peers that hold the lock. */
     survivors: peers.nullable(),
   })
@@ -85,6 +87,19 @@ export const formatStepPosition = ({ index, of }: StepPosition): string => {
   if (index === 0) return '';
   if (index > of) return 'final check';
   return `step ${index} of ${of}`;
+};
+
+/**
+ * Sorts hosts as the console that began the change had them. The steps before the recorded one count as done, so with
+ * the order of another config, some hosts would be left out. A record without an order changes nothing.
+ */
+export const inRecordedOrder = <Host extends { readonly address: HostAddress }>(
+  hosts: readonly Host[],
+  { peers, order = [] }: LockRecord,
+): readonly Host[] => {
+  const ranks = new Map(order.map((position, rank) => [peers[position], rank]));
+  const rankOf = ({ address }: Host): number => ranks.get(address) ?? order.length;
+  return hosts.toSorted((a, b) => rankOf(a) - rankOf(b));
 };
 
 /** Returns the peers that were missing when a person continued without a majority. */

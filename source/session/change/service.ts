@@ -18,6 +18,7 @@ import { type HostAddress, type HostConfig, type Inventory, withHostConfig } fro
 import { minorityRecordWarning, validateTakeover } from '../../lock/consent.ts';
 import { FORCE_UNLOCK } from '../../lock/note.ts';
 import type { LockRecord } from '../../lock/record.ts';
+import { inRecordedOrder } from '../../lock/record.ts';
 import { mergeVoters } from '../../lock/votes.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import { waitUntil } from '../emitter.ts';
@@ -135,7 +136,8 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
     hosts: readonly HostConfig[],
     { target, newHosts, reason }: TargetAndReason,
   ): LockRequest => {
-    const voters = [...new Set([...members(), ...hosts.map(({ address }) => address)])];
+    const order = hosts.map(({ address }) => address);
+    const voters = [...new Set([...members(), ...order])];
     return {
       cluster: session.snapshot().view.cluster,
       who: me,
@@ -147,6 +149,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       reason,
       peers: [...voters, ...targetHosts({ target, newHosts })],
       members: voters,
+      order,
     };
   };
 
@@ -242,9 +245,10 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       await adoptRecordedNames(session, record);
       for (const peer of isCreation ? record.peers : [target, ...newHosts])
         await prepare(withRecordedUser(peer, record));
-      const hosts = isCreation
+      const participants = isCreation
         ? record.peers.map(findHostConfig).filter((config) => config !== null)
         : participatingHosts(kind);
+      const hosts = inRecordedOrder(participants, record);
       const added = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
       const unknown = record.peers.filter((peer) => findHostConfig(peer) === null);
       if (added.length > 0 && unknown.length > 0)

@@ -31,6 +31,8 @@ export type LockRequest = Pick<
   readonly peers: readonly HostAddress[];
   /** The voters that are members now, so without a host that is being added. Default: all `peers`. */
   readonly members?: readonly HostAddress[];
+  /** Those of `peers` that the change works on, in its order. */
+  readonly order?: readonly HostAddress[];
   /** How long this console has seen the old lease free. Used if a peer's clock is wrong. */
   readonly silentFor?: Millis;
   /** A person's consent to take over, and the step at which the change stopped. */
@@ -52,7 +54,15 @@ export interface LockClient {
 }
 
 const buildLockOptions = (
-  { peers: asked, members = asked, silentFor = 0, takeover, survivors = null, ...description }: LockRequest,
+  {
+    peers: asked,
+    members = asked,
+    order,
+    silentFor = 0,
+    takeover,
+    survivors = null,
+    ...description
+  }: LockRequest,
   newName: () => string,
   timing: LockTiming,
 ): LockOptions => {
@@ -70,6 +80,7 @@ const buildLockOptions = (
       startedAt: '',
       beat: 0,
       peers,
+      ...(order && { order: order.map((peer) => peers.indexOf(peer)) }),
       survivors: survivors && peers.filter((peer) => !survivors.missing.includes(peer)),
     },
     members: mergeVoters(members),

@@ -1,10 +1,11 @@
+import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import { type Driven, drive, type Human } from '../../support/change/change-driver.ts';
 import { dropWhileRunning, quickPace, type Site } from '../../support/change/change-site.ts';
 import { expectRestarted } from '../../support/change/change-state.ts';
-import { addresses, begin, changeTest, run } from '../../support/change/change-test.ts';
+import { addresses, begin, changeTest, resume, run } from '../../support/change/change-test.ts';
 
 const { openSite, openConsole } = changeTest();
 const three = addresses(3);
@@ -100,6 +101,22 @@ describe('restarting all peers', () => {
     });
     expect(site.done).toEqual(three.flatMap(stopAndStart));
     await expectRestarted(site, three);
+  });
+
+  it('leaves no peer out for a colleague whose config has another order', async () => {
+    const site = await openSite({ peers: 3 });
+    const change = await begin(openConsole('anna', { pace: quickPace }), restartAll);
+    const isSecondPeer = (step: string) => step === `stop:${h2}`;
+    const pause = (step: string) => isSecondPeer(step) && change.send({ kind: 'pause' });
+    expect((await drive(change, { ...human, waits: isSecondPeer, onReady: pause })).how).toBe('paused');
+
+    const stored = JSON.parse(readFileSync(site.demo.configFile, 'utf8'));
+    for (const name of Object.keys(stored.clusters)) stored.clusters[name].hosts.reverse();
+    const config = `${site.folder}/reversed.json`;
+    writeFileSync(config, JSON.stringify(stored), { mode: 0o600 });
+    const resumed = await resume(openConsole('ben', { config, pace: quickPace }));
+    expect((await drive(resumed, human)).how).toBe('finished');
+    expect(site.done).toEqual(three.flatMap(stopAndStart));
   });
 
   it('stops no further peer when another one is down', async () => {
