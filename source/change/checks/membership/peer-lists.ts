@@ -53,14 +53,11 @@ import {
 export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
   launchPeers(lookUpHost(context, id).lastFacts);
 
-/**
- * Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent. Without one,
- * returns `ids`.
- */
+/** Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent, or an empty list. */
 export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
   presentPeers(context, ids)
     .map((id) => hostPeerList(context, id))
-    .find((list) => list?.length) ?? ids;
+    .find((list) => list?.length) ?? [];
 
 /**
  * Returns the PEERS list for the remaining hosts `ids`: the current list without `removed`, plus any host

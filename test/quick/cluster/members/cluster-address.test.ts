@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { joinCluster } from '../../../../source/change/steps/join.ts';
 import { buildView } from '../../../../source/cluster/build-view.ts';
 import { findAddressIn, findClusterAddress } from '../../../../source/cluster/members/cluster-address.ts';
 import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
@@ -154,7 +155,14 @@ describe('a peer with two networks that no list has', () => {
       kind: 'several',
       ips: ['192.168.0.9', '10.0.0.9'],
     });
-    expect(listEntryFor(view, '192.168.0.1', ['10.0.0.9'])).toBe('10.0.0.1');
+    const joining = joinCluster({
+      run: 'run',
+      members: view.peers.map(({ host }) => host.peer),
+      newHosts: [spare.peer],
+      addressChoice: { addresses: ['10.0.0.9'] },
+    });
+    const saved = joining.saveState({ now: 1000, view, readings: new Map(), saved: {} });
+    expect(saved).toMatchObject({ list: ['10.0.0.1', '10.0.0.9'] });
   });
 });
 
