@@ -6,13 +6,17 @@ const ROUND: Millis = 30_000;
 const POLLING: Millis = 10_000;
 const NEGLIGIBLE = 1e-6;
 
+/** Matches the versions before 2.6, which gossip to half as many neighbours. */
+const SLOW_VERSION = /^(?:1|2\.[0-5])\./;
+
 /**
- * Returns how long new address data may take to reach all peers of a cluster of this size.
+ * Returns how long new address data may take to reach all peers of a cluster of this size, with these versions.
  * In each round, a peer sends its data to 2·log2(N) random neighbours (`randomNeighbours` in weave's mesh), which
  * pass it on in their own next round. With up to 6 peers, one round reaches all.
  */
-export const maxGossipTime = (peers: number): Millis => {
-  const chanceToBeLeftOut = Math.max(0, 1 - Math.floor(2 * Math.log2(peers)) / (peers - 1));
+export const maxGossipTime = (peers: number, versions: readonly string[] = []): Millis => {
+  const factor = versions.some((version) => SLOW_VERSION.test(version)) ? 1 : 2;
+  const chanceToBeLeftOut = Math.max(0, 1 - Math.floor(factor * Math.log2(peers)) / (peers - 1));
   let rounds = 0;
   // The expected number of peers that lack the data. One stays so only if every informed peer leaves it out.
   let uninformed = peers - 1;

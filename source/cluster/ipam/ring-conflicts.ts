@@ -66,7 +66,8 @@ export function findRingConflicts(
   };
   // Peers gossip whether the config here has them or not.
   const peerCounts = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
-  const lag = maxGossipTime(Math.max(given.hosts.length, ...peerCounts));
+  const versions = given.hosts.flatMap(({ lastReport }) => lastReport?.report.version ?? []);
+  const lag = maxGossipTime(Math.max(given.hosts.length, ...peerCounts), versions);
   const comparison = { ...given, lag, trackFirstSeen, isFirstView: before === undefined };
   const conflicts = clusters
     .filter(({ length }) => length > 1)

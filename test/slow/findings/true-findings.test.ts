@@ -224,3 +224,8 @@ it.each([
       .map(({ id }) => id),
   ).toEqual(['tcp-timeout', latent]);
 });
+
+it('waits longer for gossip before weave 2.6, where one of three peers is left out of each round', () => {
+  expect(maxGossipTime(3, ['2.6.0', '2.10.0'])).toBe(40_000);
+  expect(maxGossipTime(3, ['2.5.2', '2.8.1'])).toBeGreaterThan(4 * 60_000);
+});
