@@ -74,12 +74,14 @@ export const sshTargets = (cluster: ClusterConfig, overrides: Overrides = {}): r
 /** Completes the settings of a host from ssh_config and the defaults. */
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = toSshTarget(settings);
-  const fromSshConfig = isComplete(settings) ? null : sshConfig.way(target);
+  const fromSshConfig = isComplete(settings) ? null : sshConfig.settingsOf(target);
   const { unitFile, ...merged } = { ...hostDefaults, user: localUserName(), ...fromSshConfig, ...settings };
+  // The files that our own config names. The system's `ssh` must be told these, and finds all others by itself.
   const given = {
     identity: settings.identity?.map(expandHome),
     knownHosts: settings.knownHosts?.map(expandHome),
   };
+  /** Gives a jump host the keys of the target host, unless ssh_config names keys for it. */
   const withKeys = (jump: Jump): Jump => ({
     ...jump,
     identity: (jump.identity ?? [...new Set([...merged.identity, ...hostDefaults.identity])]).map(expandHome),
@@ -177,6 +179,7 @@ export const readInventory = async (
     unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
   );
   const errors: unknown[] = [];
+  // Each lookup replaces its own entry of `hosts` when it ends.
   const resolving = withoutSshConfig.hosts.map(async (provisionalHost, index) => {
     const singleHostConfig = { ...config, hosts: config.hosts.slice(index, index + 1) };
     try {

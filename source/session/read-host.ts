@@ -14,6 +14,12 @@ import { readLogCommand } from '../remote/read-host.ts';
 import { explainShellError, wantsPassword } from '../remote/shell-errors.ts';
 import type { LogLines } from './model.ts';
 
+type ReadOptions = {
+  /** Receives the script's output as it came, for a snapshot. */
+  readonly raw?: { facts: string };
+  readonly parse?: typeof readHostFacts;
+};
+
 /**
  * Runs the script that prints the facts of a host, and parses its output. The problem `no-shell` means that this
  * account can't run commands, because of a restricted key, a forced command or its login shell. That says nothing about
@@ -24,13 +30,10 @@ export const readHost = async (
   peer: HostConfig,
   command: Command<'reads'>,
   clock: Clock,
-  {
-    raw,
-    parse = readHostFacts,
-  }: { readonly raw?: { facts: string }; readonly parse?: typeof readHostFacts } = {},
+  { raw, parse = readHostFacts }: ReadOptions = {},
 ): Promise<HostReading> => {
   const outcome = await shell.read(command, { maxBytes: MAX_HOST_BYTES });
-  const ended = clock.wall();
+  const wallTimeAtEnd = clock.wall();
   const at = clock.now();
   const problem = (kind: ConnectionProblem['kind'], text: string): HostReading => ({
     kind: 'none',
@@ -42,13 +45,13 @@ export const readHost = async (
     return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
   if (raw) raw.facts = outcome.stdout;
   const read = parse(outcome.stdout, peer.environmentFile);
-  // Without sudo, most facts would seem to need root.
+  // The script went on without sudo, so its facts would wrongly say that this account lacks the rights.
   if (read.kind === 'facts' && read.facts.timedOut?.includes('sudo'))
     return problem('timeout', 'sudo ran out of time.');
   if (read.kind === 'facts') {
     const remote = readProbeClock(outcome.stdout);
     // The clock is the last thing that the host reads.
-    const skew = remote.known ? Math.round(remote.value - ended) : null;
+    const skew = remote.known ? Math.round(remote.value - wallTimeAtEnd) : null;
     return { kind: 'facts', at, facts: read.facts, skew };
   }
   if (read.began) return problem('protocol', `${read.why}.`);
@@ -63,7 +66,12 @@ export const readHost = async (
  * Reads the facts of a host like `readHost`. Only if sudo wanted a password there, runs the whole script again by sudo,
  * so that the console asks for the password. If that second run fails, returns the first reading.
  */
-export const readHostAsRoot: typeof readHost = async (shell, peer, command, clock) => {
+export const readHostAsRoot = async (
+  shell: RemoteShell,
+  peer: HostConfig,
+  command: Command<'reads'>,
+  clock: Clock,
+): Promise<HostReading> => {
   const first = await readHost(shell, peer, command, clock);
   if (first.kind !== 'facts' || !wantsPassword(first.facts.sudoRefusal ?? '')) return first;
   const second = await readHost(shell, peer, { ...command, privileged: true }, clock);
@@ -75,11 +83,13 @@ export const readHostAsRoot: typeof readHost = async (shell, peer, command, cloc
  * show what happened later.
  */
 export const createHostReader =
-  (procedure: Procedure, read: (host: HostAddress) => RemoteShell, clock: Clock) =>
+  (procedure: Procedure, shellOf: (host: HostAddress) => RemoteShell, clock: Clock) =>
   async (host: HostAddress, position?: ReadPosition): Promise<HostReading> => {
     const peer = requireHost(procedure.hosts, host);
-    const at = clock.now();
-    return { ...(await readHostAsRoot(read(host), peer, procedure.readHost(host, position), clock)), at };
+    const startedAt = clock.now();
+    const command = procedure.readHost(host, position);
+    const reading = await readHostAsRoot(shellOf(host), peer, command, clock);
+    return { ...reading, at: startedAt };
   };
 
 /** Reads the last lines that weave's unit logged. */

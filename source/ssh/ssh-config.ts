@@ -29,7 +29,7 @@ export interface SshConfig {
   /** Reads the settings of these hosts and their jump hosts. Throws UsageProblem if ssh reports an error. */
   learn(targets: readonly SshTarget[]): Promise<void>;
   /** Returns the settings of a host; null before `learn`, or without ssh. */
-  way(target: SshTarget): SshHostSettings | null;
+  settingsOf(target: SshTarget): SshHostSettings | null;
   /** Returns the jump hosts of a host, nearest first. Throws UsageProblem if they form a loop. */
   jumps(target: SshTarget): readonly Jump[];
 }
@@ -103,5 +103,5 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
     // Only the nearest can have jump hosts of its own: ssh reaches the others through it.
     return [...jumps(first, seen), ...hosts.map(withSettings)];
   };
-  return { learn, way: settingsOf, jumps: (target) => jumps(target) };
+  return { learn, settingsOf, jumps: (target) => jumps(target) };
 };

@@ -39,7 +39,7 @@ const resolveHere = (name: string): Promise<readonly string[]> =>
 
 /** Returns the questions that discovery asks of ssh_config. `given`: what the command line says about every host. */
 const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) => {
-  const resolvedLogin = (host: string) => sshConfig.way({ ...given, host });
+  const resolvedLogin = (host: string) => sshConfig.settingsOf({ ...given, host });
   const settingsOf = (host: string): Readonly<Record<string, unknown>> => {
     const { user, port, proxyJump, identity } = resolvedLogin(host) ?? {};
     return { user, port, jump: given.jump ?? proxyJump, identity };

@@ -68,7 +68,10 @@ const peerList: ValueOf = ({ facts }, view) => {
   return isFolded ? `${count}: ${range}` : count;
 };
 
-/** Lists the variables of the environment files and the launch options, without PEERS and the password. */
+/**
+ * Lists the variables of the environment files and the launch options, without the password
+ * and those variables that the launch command expands, such as PEERS.
+ */
 const settingsOf = memoize((facts: HostFacts): string => {
   const { variables, holders: launchVariables, options } = analyzeStartup(facts);
   const assignments: string[] = [];
@@ -158,6 +161,7 @@ export const configRows = memoize((view: ClusterView): readonly ConfigRow[] => {
   const ids = view.peers.map(({ id }) => id);
   const hosts = selectHosts(cluster, ids);
   return settings.map(({ label, rule, value, mayDiffer = false, showsPeerValue }) => {
+    // `values` and `results` have one entry for each peer, in the order of `ids`.
     const values = hosts.map((host) => (typeof value === 'string' ? value : value(host, view)) || null);
     const results = rule?.check(cluster, ids) ?? compareValues(hosts, values);
     const textOf = ({ host, reason }: RuleResult) => {

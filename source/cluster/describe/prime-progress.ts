@@ -16,9 +16,10 @@ const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, 
  * problem. A `short` form has no time in it.
  */
 export const describeElection = (view: ClusterView, election: Election): readonly StatusText[] => {
-  const { peer, allocated, missing, pending, stopped, split } = election;
-  if (split) return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
-  const udpWarnings = pending.map((id) =>
+  const { peer, allocated, missing, pending: withoutUdp, stopped, split: hasSeveralClusters } = election;
+  if (hasSeveralClusters)
+    return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
+  const udpWarnings = withoutUdp.map((id) =>
     styled(
       'warning',
       `UDP is blocked between ${displayName(view, peer)} and ${displayName(view, id)}: ` +
@@ -47,9 +48,9 @@ export const describePrimeStopped = (name: string): string =>
 const summary = (view: ClusterView, election: Election): StyledText => {
   const { peer, phase, answers, stopped } = election;
   const name = displayName(view, peer);
-  // `phase` is from the last report, so this asks whether prime was waiting before weave stopped.
-  if (stopped && isPrimeWaiting({ phase, stopped: false }))
-    return styled('critical', describePrimeStopped(name));
+  // `phase` is from the last report, when weave still ran.
+  const wasWaiting = isPrimeWaiting({ phase, stopped: false });
+  if (stopped && wasWaiting) return styled('critical', describePrimeStopped(name));
   if (stopped) return styled('critical', `Weave on ${name} is stopped. Start it, then prime.`);
   if (phase === 'unknown') return styled('warning', `${name} hasn't answered yet`);
   if (phase === 'absent')
@@ -60,6 +61,7 @@ const summary = (view: ClusterView, election: Election): StyledText => {
 
 const phaseLine = (name: string, { phase, quorum, up }: Election): StyledText => {
   if (phase === 'idle') return styled('info', `weave prime was not run on ${name} yet`);
+  // Weave says "priming" on a peer that only takes part in the election of another one.
   if (phase === 'priming') return styled('info', `weave prime waits on another peer, not on ${name}`);
   const more = (quorum ?? 0) - up;
   return more > 0
