@@ -36,9 +36,10 @@ const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): R
 
 /**
  * The warnings that the operator accepted and the checks that they overrode in a plan. They carry over to the
- * change.
+ * change, with the readings on which they were made.
  */
-export type CheckDecisions = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'>;
+export type CheckDecisions = Pick<Run, 'acknowledged' | 'accepted' | 'overridden'> &
+  Partial<Pick<Run, 'context'>>;
 
 /** Starts a run at its first step. It takes over the decisions that were made in the plan, and logs them. */
 export const openRun = (
@@ -49,8 +50,8 @@ export const openRun = (
 ): RunUpdate => {
   const fresh = newRun(id, procedure, procedure.initialState);
   // `decided` may be the whole run of the plan.
-  const { acknowledged, accepted, overridden } = decided ?? fresh;
-  const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden }, now);
+  const { acknowledged, accepted, overridden, context: planContext } = decided ?? fresh;
+  const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden, planContext }, now);
   const entry = (kind: 'acknowledged' | 'override', name: string, reason: Message): RunEffect => {
     const [step = '', ...check] = name.split('/');
     return journalEffect({
@@ -86,8 +87,10 @@ export const plannedState = (procedure: Procedure, context: CheckContext | null)
  */
 export const withPlannedState = (run: Run): Run => {
   if (run.at > 0) return run;
-  const saved = plannedState(run.procedure, run.context);
-  return { ...run, saved, context: run.context && { ...run.context, saved } };
+  const areAllRead = run.procedure.hosts.every(({ address }) => run.context?.readings.has(address));
+  const context = areAllRead ? run.context : (run.planContext ?? run.context);
+  const saved = plannedState(run.procedure, context);
+  return { ...run, saved, context: context && { ...context, saved } };
 };
 
 /**

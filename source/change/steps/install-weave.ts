@@ -217,7 +217,9 @@ const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] 
       `sha256: ${release.digest}`,
     );
   if (replaced.length > 0)
-    lines.push(msg`The other script on ${listHosts(replaced)} is kept, as weave.weave-console-ID.`);
+    lines.push(
+      msg`It replaces another weave script on ${listHosts(replaced)}, which stays beside it as a backup.`,
+    );
   if (needImages.length > 0)
     lines.push(msg`Images for ${listHosts(needImages)}: pulled, or else copied from a host that has them.`);
   return lines;

@@ -147,12 +147,17 @@ const findUnexplainedPeers = (context: FindingContext) => {
   const { directory, removed, outside, peers, missingInConfig, change } = context;
   const listed = missingInConfig.hosts;
   const unreadSpareOf = createEntryResolver(outside.filter(({ lastReading }) => lastReading === null));
+  const unpolledMemberOf = createEntryResolver(
+    peers.map(({ host }) => host).filter(({ poll }) => poll === null),
+  );
   return findUnknownPeers(
     peers.flatMap(({ report }) => report ?? []),
     new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
   ).filter(({ name, nickname, address }) => {
     if (addedHosts(change).some((id) => id === address || id === nickname)) return false;
     if (findMoves(context).some((move) => move.name === name)) return false;
+    // A member that is configured by name has no known address before its first answer.
+    if (unpolledMemberOf(nickname) !== null) return false;
     // Without an address, it may be a member whose name is not known or was another one.
     const isMember =
       address === null

@@ -31,7 +31,8 @@ function describeEncryption(reports: ClusterView['reports']): string {
 }
 
 /** Returns the versions, datapaths and encryption of the peers that answer: `2.8.1, sleeve, encrypted`. */
-function describeWeave({ reports }: ClusterView): string {
+function describeWeave({ reports, peers }: ClusterView): string {
+  if (reports.length === 0 && peers.some(({ host }) => host.poll === null)) return 'not known yet';
   const all = reports.map(({ report }) => report);
   const versions = listNames(distinctValues(all.map(({ version }) => version)));
   const datapaths = distinctValues(all.map(describeDatapath)).join(' and ');

@@ -997,3 +997,11 @@ it('builds a view from any reports, with findings about known peers only', () =>
     }),
   );
 });
+
+it('takes no member for an unknown peer while its first answer is on its way', () => {
+  const opening = view([
+    ...withUnknown({ file: file([...all(3), nickname(3)]) }),
+    hostState(nickname(3), null),
+  ]);
+  expect(collectFindings(opening).map(({ id }) => id)).not.toContain('not-in-config');
+});

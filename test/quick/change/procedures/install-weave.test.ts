@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { plannedState } from '../../../../source/change/engine/open-run.ts';
+import {
+  openPlan,
+  openRun,
+  plannedState,
+  withPlannedState,
+} from '../../../../source/change/engine/open-run.ts';
 import { stepCommands } from '../../../../source/change/steps/step.ts';
 import { imageOwner, releaseImages } from '../../../../source/demo/releases.ts';
 import type { StartFacts } from '../../../../source/host/host-facts.ts';
@@ -118,4 +123,11 @@ it('installs no script that only a lock record names', () => {
   const checked = { ...saved, ...add.steps(saved)[0]?.saveState?.({ ...contextOf({ h6: {} }), saved }) };
   const installs = (state: typeof saved) => add.steps(state).some(({ group }) => group?.id === 'install');
   expect([installs(saved), installs(checked)]).toEqual([true, false]);
+});
+
+it('keeps showing the approved steps while the hosts are read once more', () => {
+  const context = contextOf({ h6: bare });
+  const [started] = openRun('run', add, 0, { ...openPlan(add, 0)[0], context });
+  const { saved } = withPlannedState({ ...started, context: { ...context, readings: new Map() } });
+  expect(add.steps(saved).map(({ id }) => id)).toContain(`script:${host('h6')}`);
 });
