@@ -17,6 +17,7 @@ import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
 import { pathOnHost } from './host-layout.ts';
 
 // Plans the file edits after which a host launches weave with the complete list of peers from an environment file.
+// For example, `weave launch 10.0.0.1` in a unit becomes `weave launch $PEERS`, and the file gets `PEERS="…"`.
 // All facts here must come from `withSecretsRevealed`.
 
 /** The new contents of the files that `adopt` writes on one host. */
@@ -101,6 +102,7 @@ const adoptFromContainer = (facts: HostFacts, list: readonly string[]): Adoption
   return { environment: text, unit: 'guide' };
 };
 
+/** Returns the offsets in its file at which a directive starts, its value starts, and it ends. */
 const offsetsOf = ({ at }: Directive) => at ?? { start: 0, value: 0, end: 0 };
 const insertion = (start: number, text: string): TextEdit => ({ start, end: start, text });
 const removal = (directive: Directive): TextEdit => ({
@@ -129,6 +131,7 @@ const attachEdits = (
 
   const lastStart = starts.at(-1);
   if (lastStart === undefined) return edits;
+  // systemd allows prefixes such as `-` before a command.
   const script = launch.script.text.replace(/^[-@:+!]+/, '');
   let added = `\nExecStart=${docker} attach weave`;
   if (!stops) added += `\nExecStop=${script} stop`;
@@ -149,24 +152,28 @@ const launchEdits = (
     const value = variables.get(name)?.value ?? '';
     return value !== '' && parseArguments(splitUnitWords(value)).every(({ option }) => option === null);
   };
-  const peerWords = parseArguments(words).flatMap((argument) => {
-    if (argument.option !== null) return [];
-    const name = referencedVariable(argument.value);
-    if (name === undefined) return argument.words;
-    return name !== variable && holdsOnlyPeers(name) ? argument.words : [];
-  });
+  const isReplaced = (argument: string): boolean => {
+    const name = referencedVariable(argument);
+    const isLiteralPeer = name === undefined;
+    return isLiteralPeer || (name !== variable && holdsOnlyPeers(name));
+  };
+  const peerWords = parseArguments(words)
+    .filter(({ option, value }) => option === null && isReplaced(value))
+    .flatMap((argument) => argument.words);
+  // `attachEdits` rewrites `ExecStart` and `Type`, and only the file with the launch line is edited.
   const inOneFile = directives.every(
     ({ key, path }) => !/^(?:ExecStart|Type)$/.test(key) || path === directive.path,
   );
-  const attaches = mode === 'ended' && inOneFile;
+  const becomesAttached = mode === 'ended' && inOneFile;
   const isRestartedByDocker = options.every(({ option }) => option !== 'no-restart');
   const insertAfter = (word: Word, text: string) => insertion(offsetsOf(directive).value + word.end, text);
 
   const edits = peerWords.map((word) => withoutWord(directive, word));
-  if (isRestartedByDocker && (mode === 'attached' || attaches))
+  if (isRestartedByDocker && (mode === 'attached' || becomesAttached))
     edits.push(insertAfter(verb, ' --no-restart'));
   if (!launchVariables.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
-  if (attaches) edits.push(...attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker'));
+  if (becomesAttached)
+    edits.push(...attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker'));
   return edits;
 };
 
@@ -193,6 +200,8 @@ export const planAdoption = (
   const { file, setup } = facts;
   if (source.kind === 'no-unit') return adoptFromContainer(facts, list);
   if (source.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
+
+  // First the environment file gets the list. A value from the unit is copied there, so that its options are kept.
   const fallbackVariable =
     usualVariable && launchVariables.includes(usualVariable) ? usualVariable : DEFAULT_VARIABLE;
   const variable = source.variable ?? fallbackVariable;
@@ -208,6 +217,7 @@ export const planAdoption = (
   const isFileLoaded = files.includes(file);
   if (source.kind === 'file' && isFileLoaded) return { environment, unit: null };
 
+  // Then the unit is made to load that file, to stop setting the variable itself, and to pass it to weave.
   const assignment = directives.find(
     ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
   );

@@ -48,19 +48,26 @@ type Options = {
   readonly now: Millis;
   readonly previous?: ClusterView;
   readonly change?: RunningChange | null;
+  /** The command-line options that select the cluster, such as `--cluster prod`. */
   readonly naming?: string;
   readonly traffic?: TrafficTest;
   /** Gives the hosts labels. `frozen` keeps those of the previous view. */
   readonly labels?: 'current' | 'frozen';
 };
 
-/** How long events wait for reports that agree. */
+/** How long the timeline of events waits for both ends of a link to report the same state. */
 const SETTLING_TIME: Millis = 10_000;
 
 /** Rules that judge each host by itself, not by the majority. */
 const PER_HOST_RULES: readonly Rule[] = [startAtBootRule, passwordInUseRule];
 
-/** Sorts the hosts of the config into members and others. `ours` are all that belong to no other cluster. */
+/**
+ * Sorts the hosts of the config in two ways:
+ * - `members` are the peers of this cluster, and `outside` are all other hosts.
+ * - `elsewhere` belong to another cluster, and `ours` are all other hosts.
+ *
+ * `hostOf` finds the host that an entry of PEERS (the list of peers on each host) stands for.
+ */
 function classifyHosts(
   hosts: readonly HostState[],
   previous: ClusterView | undefined,
@@ -110,6 +117,23 @@ function checkRules(
   };
 }
 
+/**
+ * Returns the last view before the reports began to disagree about a link, as they do just after a peer came or went.
+ * Returns undefined if they agree, or after `SETTLING_TIME`.
+ */
+function viewBeforeDisagreement(
+  previous: ClusterView | undefined,
+  peers: readonly PeerView[],
+  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  now: Millis,
+): ClusterView | undefined {
+  const settled = previous?.memory.settled ?? previous;
+  if (settled === undefined) return undefined;
+  const isRecent = now - settled.at < SETTLING_TIME;
+  const lacksLinks = peers.some(({ links }) => links.established < links.expected);
+  return isRecent && lacksLinks && hasOneSidedLink(reported) ? settled : undefined;
+}
+
 /** Returns the last view before the running change began; undefined if none runs. */
 function viewBeforeChange(previous: ClusterView | undefined, change: RunningChange | null) {
   if (change === null) return undefined;
@@ -138,11 +162,12 @@ export function buildView(
     .filter((host) => stateWithoutReport(host) === 'stopped')
     .map(({ peer }) => peer.address);
   const groups = findConnectedGroups(directory.ids, reported, new Set(stopped));
-  // Failed links to hosts of another cluster are left out.
+  const isInOtherCluster = (address: string) => elsewhere.has(hostOf(address) ?? '');
   const faults = [...reported.values()]
     .flatMap((links) => links.faults)
-    .filter((fault) => fault.to !== null || !elsewhere.has(hostOf(fault.address) ?? ''));
+    .filter((fault) => fault.to !== null || !isInOtherCluster(fault.address));
 
+  // A ring is weave's table of which peer owns which addresses. Each peer reports its own copy.
   const space = readAddressSpace(reports);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
@@ -157,9 +182,7 @@ export function buildView(
   const steadyHosts = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
   );
-  const settled = memory?.settled ?? previous;
-  const lacksLinks = peers.some(({ links }) => links.established < links.expected);
-  const isSettling = settled && now - settled.at < SETTLING_TIME && lacksLinks && hasOneSidedLink(reported);
+  const settled = viewBeforeDisagreement(previous, peers, reported, now);
   return {
     cluster: name,
     naming,
@@ -193,7 +216,7 @@ export function buildView(
       pending: trackPendingLinks(members, reported, memory?.pending),
       linkedAt: trackNewLinks(peers, previous, now),
       differences: rings.differences,
-      settled: isSettling ? settled : undefined,
+      settled,
       beforeChange: viewBeforeChange(previous, change),
     },
   };
@@ -285,16 +308,18 @@ function buildPeerViews(
     const report = currentReport(host);
     const links = reported.get(id) ?? null;
     // For a peer without a report, the other ends of its links are counted.
-    const { length: established } =
+    const linkedPeers =
       links?.established ??
       directory.ids.filter((other) => reported.get(other)?.states.get(id) === 'established');
     const expected = members.length - 1 - (indirect.get(id)?.size ?? 0);
+    // A ref is weave's name and nickname for a peer.
     const ref = directory.refs.get(id);
     const refOrGuess = directory.likely?.id === id ? directory.likely.ref : ref;
     const ring = ringForPeer(id, refOrGuess?.name, clusters);
     const listedShare = ring?.shares.find(({ name }) => name === refOrGuess?.name);
     // A peer that the ring doesn't list owns nothing. Without a ring or a certain peer name, its share is not known.
     const share = listedShare ?? (ring && ref ? { size: 0, share: 0 } : undefined);
+    const driftKinds = differing.filter(({ hosts }) => hosts.includes(id)).map(({ kind }) => kind);
     return {
       id,
       host,
@@ -304,11 +329,11 @@ function buildPeerViews(
       nickname: refOrGuess?.nickname || null,
       name: ref?.name ?? null,
       version: (report ?? host.lastReport?.report)?.version || null,
-      links: { established, expected },
+      links: { established: linkedPeers.length, expected },
       indirect: indirect.get(id),
       reported: links,
       ipam: { ...ipamStatus(report), owned: share?.size ?? null, share: share?.share ?? null },
-      drift: [...new Set(differing.flatMap(({ kind, hosts }) => (hosts.includes(id) ? kind : [])))],
+      drift: [...new Set(driftKinds)],
       seenBy: observersByPeer(reported, directory).get(id) ?? [],
     };
   });

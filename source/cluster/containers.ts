@@ -49,14 +49,25 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
   // Weave's plugin doesn't say for whom it asks. Docker keeps such a container in the state `created`.
   const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
   const isRequesterCertain = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
-  return waits.flatMap(({ id, subnet }): Wait | [] => {
-    if (id === null) return { container: isRequesterCertain ? created[0] : undefined, subnet };
-    const container = unattached.find((one) => one.id === id);
-    const linked = attached.find((one) => one.id === id);
-    if (linked) return linked.isNew ? [] : { container: linked, subnet };
-    const hasRunForSomeTime = container ? container.state === 'running' : otherIds.includes(id);
-    return hasRunForSomeTime ? { container, subnet } : [];
-  });
+  const pluginRequester = isRequesterCertain ? created[0] : undefined;
+
+  const lasting: Wait[] = [];
+  for (const { id, subnet } of waits) {
+    const isFromPlugin = id === null;
+    if (isFromPlugin) {
+      lasting.push({ container: pluginRequester, subnet });
+      continue;
+    }
+    const onNetwork = attached.find((container) => container.id === id);
+    if (onNetwork) {
+      if (!onNetwork.isNew) lasting.push({ container: onNetwork, subnet });
+      continue;
+    }
+    const offNetwork = unattached.find((container) => container.id === id);
+    const hasRunForSomeTime = offNetwork ? offNetwork.state === 'running' : otherIds.includes(id);
+    if (hasRunForSomeTime) lasting.push({ container: offNetwork, subnet });
+  }
+  return lasting;
 };
 
 /** Whether all requests for an address on a host are those of containers that are just starting. */
@@ -100,8 +111,8 @@ export const listUnstarted = (host: HostState): readonly ListedContainer[] => {
 /** Returns the containers of a host that are on the weave network or have dropped off it, ordered by name. */
 export const listContainers = memoize(({ attached, detached }: HostContainers): readonly ListedContainer[] =>
   [
-    ...attached.map((one) => ({ ...one, isCutOff: one.brokenLink !== null })),
-    ...detached.map((one) => ({ ...one, method: null, dnsNames: null, isCutOff: true })),
+    ...attached.map((container) => ({ ...container, isCutOff: container.brokenLink !== null })),
+    ...detached.map((container) => ({ ...container, method: null, dnsNames: null, isCutOff: true })),
   ].sort((a, b) => compareNumerically(a.name, b.name)),
 );
 
@@ -153,7 +164,7 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
   return { exact, partial };
 };
 
-/** Returns the running containers of a host that match a normalised query, and why there may be more. */
+/** Returns the running containers of a host that match a normalised query. `because`: why some may be missed. */
 const matchOnHost = memoize((containers: HostContainers, word: string) => {
   const { exact, partial } = matchAmong(listContainers(containers), word);
   if (containers.unlisted) return { exact, partial, because: 'the host has too many to list them all' };
@@ -212,10 +223,11 @@ export const findExposed = (view: Pick<ClusterView, 'peers'>, query: string): re
  * Returns a DNS name without the domain of weaveDNS, which leaves the name that its container probably has in Docker.
  */
 export const withoutWeaveDomain = ({ peers }: Pick<ClusterView, 'peers'>, name: string): string => {
-  const [domain = 'weave.local'] = peers.flatMap(({ host }) => {
+  const reportedDomains = peers.map(({ host }) => {
     const listed = currentContainers(host);
-    return (listed.known && listed.value.dns?.domain) || [];
+    return listed.known ? listed.value.dns?.domain : undefined;
   });
+  const domain = reportedDomains.find(Boolean) ?? 'weave.local';
   const word = normalizeQuery(name);
   return word.endsWith(`.${domain}`) ? word.slice(0, -domain.length - 1) : word;
 };
@@ -258,7 +270,8 @@ export type ContainerSearch = {
 export const findContainers = memoize(
   ({ peers }: Pick<ClusterView, 'peers'>, query: string): ContainerSearch => {
     const word = normalizeQuery(query);
-    const hosts = (word === '' ? [] : peers).map(({ id, host }) => {
+    const peersToSearch = word === '' ? [] : peers;
+    const hosts = peersToSearch.map(({ id, host }) => {
       const containers = currentContainers(host);
       if (!containers.known) return { id, exact: [], partial: [], because: containers.because };
       const { exact, partial, because } = matchOnHost(containers.value, word);

@@ -78,31 +78,31 @@ function readLinks(
   directory: PeerDirectory,
 ): ReportedLinks {
   const faults: LinkFault[] = [];
-  const addFault = (to: HostAddress | null, row: Connection): void => {
-    const { address, info, retry } = row;
-    const fault = currentFault(row);
+  const addFault = (to: HostAddress | null, connection: Connection): void => {
+    const { address, info, retry } = connection;
+    const fault = currentFault(connection);
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
     if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };
   // After a broken link is back, its old failure stays listed for a while: the best state counts.
   const best = new Map<HostAddress, Connection>();
   const toNonMembers: Connection[] = [];
-  for (const row of connections) {
-    if (row.fault === 'ourself') continue;
-    const to = otherEnd(row, directory);
-    if (to === null) toNonMembers.push(row);
+  for (const connection of connections) {
+    if (connection.fault === 'ourself') continue;
+    const to = otherEnd(connection, directory);
+    if (to === null) toNonMembers.push(connection);
     if (to === null || to === from) continue;
     const before = best.get(to);
-    if (before === undefined || RANK[row.state] > RANK[before.state]) best.set(to, row);
+    if (before === undefined || RANK[connection.state] > RANK[before.state]) best.set(to, connection);
   }
   const states = new Map<HostAddress, LinkState>();
   for (const to of directory.ids) {
-    const row = best.get(to);
-    if (row === undefined) continue;
-    states.set(to, row.state === 'waiting' ? 'unknown' : row.state);
-    addFault(to, row);
+    const connection = best.get(to);
+    if (connection === undefined) continue;
+    states.set(to, connection.state === 'waiting' ? 'unknown' : connection.state);
+    addFault(to, connection);
   }
-  for (const row of toNonMembers) addFault(null, row);
+  for (const connection of toNonMembers) addFault(null, connection);
   const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
   const sees = new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]);
   return { states, established, pending, faults, sees };
@@ -112,15 +112,15 @@ function readLinks(
  * Returns the peer at the other end of a connection. For a live connection the peer name decides.
  * The address counts only for outbound connections, because inbound ones have ephemeral ports.
  */
-function otherEnd(row: Connection, directory: PeerDirectory): HostAddress | null {
-  const named = row.peer && directory.byRef(row.peer);
-  const dialled = row.outbound ? directory.byEndpoint(row.address) : null;
-  if (row.fault) return dialled ?? named;
-  if (named !== null) return named;
-  if (dialled === null || !row.peer) return dialled;
+function otherEnd(connection: Connection, directory: PeerDirectory): HostAddress | null {
+  const memberByName = connection.peer && directory.byRef(connection.peer);
+  const memberByAddress = connection.outbound ? directory.byEndpoint(connection.address) : null;
+  if (connection.fault) return memberByAddress ?? memberByName;
+  if (memberByName !== null) return memberByName;
+  if (memberByAddress === null || !connection.peer) return memberByAddress;
   // The name in the connection matches no member. The address decides, unless its member has another, unique name.
-  const memberName = directory.refs.get(dialled)?.name;
-  return memberName === undefined || directory.shared.has(memberName) ? dialled : null;
+  const memberName = directory.refs.get(memberByAddress)?.name;
+  return memberName === undefined || directory.shared.has(memberName) ? memberByAddress : null;
 }
 
 /** Whether two peers see each other. Both must say so. */
@@ -134,28 +134,28 @@ const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<Reporte
 
 /**
  * Returns the groups of peers that see each other, largest first. They show who can gossip, not whether containers
- * reach each other. A peer without a report joins the group that sees it, unless weave is stopped there.
+ * reach each other. A peer without a report joins a group in which most see it, unless its weave is stopped.
  */
 export function findConnectedGroups(
   ids: readonly HostAddress[],
   reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>,
   stopped: ReadonlySet<HostAddress>,
 ): readonly (readonly HostAddress[])[] {
-  const reporting = reportingGroups(reported);
-  const groups = reporting.map((group) => new Set(group));
+  const groups = reportingGroups(reported).map((reporting) => ({ reporting, members: new Set(reporting) }));
   for (const id of ids) {
     if (reported.has(id) || stopped.has(id)) continue;
-    const votes = reporting.map((group) => {
-      const count = group.filter((other) => reported.get(other)?.sees.has(id)).length;
-      const isSeenByMajority = count * 2 > group.length;
-      return isSeenByMajority ? count : 0;
-    });
-    const most = Math.max(...votes);
-    if (most > 0) groups[votes.indexOf(most)]?.add(id);
+    const candidates = groups
+      .map((group) => ({
+        group,
+        votes: group.reporting.filter((other) => reported.get(other)?.sees.has(id)).length,
+      }))
+      .filter(({ group, votes }) => votes > group.reporting.length / 2);
+    const [winner] = candidates.sort((a, b) => b.votes - a.votes);
+    winner?.group.members.add(id);
   }
-  const inOrder = groups.map((group) => ids.filter((id) => group.has(id)));
-  const place = ([first = '']: readonly HostAddress[]): number => ids.indexOf(first);
-  return inOrder.sort((a, b) => b.length - a.length || place(a) - place(b));
+  const inOrder = groups.map(({ members }) => ids.filter((id) => members.has(id)));
+  const indexOfFirstPeer = ([first = '']: readonly HostAddress[]): number => ids.indexOf(first);
+  return inOrder.sort((a, b) => b.length - a.length || indexOfFirstPeer(a) - indexOfFirstPeer(b));
 }
 
 /**
@@ -166,7 +166,7 @@ export const detectPartition = (reports: readonly HostReport[]) => {
   const linked: Linked<HostReport> = ({ report: a }, { report: b }) =>
     seesPeer(a, b.name) && seesPeer(b, a.name);
   const parts = splitIntoCliques(reports, linked)
-    .map((part) => reports.filter((one) => part.has(one)))
+    .map((part) => reports.filter((report) => part.has(report)))
     .sort(largestFirst);
   const [first = [], ...rest] = parts;
   if (rest.length === 0) return { state: 'whole', parts } as const;

@@ -8,6 +8,9 @@ import type { HostAddress } from '../host/inventory.ts';
 import { type Transport, usesSleeveAnyway } from '../weave/peer-report.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
 
+// Weave carries packets over a link in one of two ways: by fast datapath (`fastdp`, VXLAN in the kernel), or by the
+// slower `sleeve` in user space. A flow is a forwarding rule that fast datapath has cached in the kernel.
+
 type Peers = Pick<ClusterView, 'peers'>;
 
 /** One end of a link between two members, and how it sends. `address` is that of the other end. */
@@ -116,7 +119,7 @@ export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
     ({ from }) => from,
   ).flatMap((ends) => {
     const id = ends[0].from;
-    const peer = view.peers.find((one) => one.id === id);
+    const peer = view.peers.find((candidate) => candidate.id === id);
     const { report, facts } = peer ? currentHost(peer.host) : {};
     const containersByMac = facts?.path?.containerMacs;
     const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) => {

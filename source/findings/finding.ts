@@ -36,6 +36,9 @@ import { currentHost, type Host, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { unitName } from '../remote/unit.ts';
 
+// A finding is a problem that the console reports. A change is a maintenance procedure, such as restarting a peer.
+// This file has the types and helpers that the `report…` functions share.
+
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = [
   createCluster.kind,
@@ -104,7 +107,8 @@ export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
 /** Whether weave on this host made a cluster of its own: none of the owners in its ring is in a ring of the members. */
 const hasSeparateRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
-  const entries = (poll?.kind === 'report' && poll.report.ipam?.entries) || [];
+  if (poll?.kind !== 'report') return false;
+  const entries = poll.report.ipam?.entries ?? [];
   const owners = new Set(rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
   return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
 };
@@ -127,10 +131,12 @@ export type FindingContext = Omit<ClusterView, 'peers'> & {
 };
 
 /** Whether weave is ready, and the host was read since it last started or stopped. */
-const isAtRest = ({ state, host }: PeerView): boolean =>
-  state === 'ready' &&
-  (host.reading?.at ?? 0) >= (host.since ?? 0) &&
-  !['activating', 'deactivating'].includes(currentHost(host).unit?.active ?? '');
+const isAtRest = ({ state, host }: PeerView): boolean => {
+  const isReadingCurrent = (host.reading?.at ?? 0) >= (host.since ?? 0);
+  if (state !== 'ready' || !isReadingCurrent) return false;
+  const unitState = currentHost(host).unit?.active;
+  return unitState !== 'activating' && unitState !== 'deactivating';
+};
 
 /**
  * Prepares a view for the `report…` functions. It leaves out the passing states that a running change causes on its
@@ -141,22 +147,29 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
   const changing = changedHosts(change);
   const hasFailedToJoin = (host: HostState) =>
     addedHosts(change).includes(host.peer.address) && hasSeparateRing(host, space.rings);
-  return {
-    ...view,
-    changing,
-    directory: view.memory.directory,
-    peers: view.peers.map((peer) => {
-      const isInFlux = changing.includes(peer.id) && (changesMembers(change) || !isAtRest(peer));
-      const host = isInFlux ? { ...peer.host, reading: null } : peer.host;
-      return { ...peer, ...currentHost(host), host };
-    }),
-    spares: outside
-      .map((host) => ({ ...currentHost(host), host }))
-      .filter(({ id, host }) => !elsewhere.has(id) && (!changing.includes(id) || hasFailedToJoin(host))),
-    brokenLinks: faults.flatMap(({ to, ...fault }) =>
-      to === null || changing.includes(to) || changing.includes(fault.from) ? [] : { to, ...fault },
-    ),
+
+  const peers = view.peers.map((peer): Member => {
+    const isInFlux = changing.includes(peer.id) && (changesMembers(change) || !isAtRest(peer));
+    // Dropping the reading keeps half-changed files and units from being reported.
+    const host = isInFlux ? { ...peer.host, reading: null } : peer.host;
+    return { ...peer, ...currentHost(host), host };
+  });
+
+  const isReportable = ({ id, host }: Spare): boolean => {
+    const isInOtherCluster = elsewhere.has(id);
+    if (isInOtherCluster) return false;
+    return !changing.includes(id) || hasFailedToJoin(host);
   };
+  const spares = outside.map((host) => ({ ...currentHost(host), host })).filter(isReportable);
+
+  const brokenLinks: BrokenLink[] = [];
+  for (const { to, ...fault } of faults) {
+    const leadsToMember = to !== null;
+    if (!leadsToMember) continue;
+    const isAffectedByChange = changing.includes(to) || changing.includes(fault.from);
+    if (!isAffectedByChange) brokenLinks.push({ to, ...fault });
+  }
+  return { ...view, changing, directory: view.memory.directory, peers, spares, brokenLinks };
 };
 
 /** The `because` text of the findings that say that a peer made a second cluster instead of joining. */

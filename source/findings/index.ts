@@ -44,15 +44,18 @@ export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'titl
   readonly fix?: Fix;
   /** Why the checks don't allow that change now. */
   readonly blocked?: string;
-  /** The same with its commands as parts. */
+  /** `blocked` before it is rendered, so that the commands in it can be told from the text. */
   readonly blockReason?: Message;
   /** The title with its hosts counted instead of named, for where it doesn't fit. */
   readonly namelessTitle?: string;
 };
 
 /** Whether the change that runs now fixes this finding. */
-export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { suggestedChange: fix }: Finding) =>
-  fix !== undefined && fix.kind === change?.kind && (fix.target ?? change.target) === change.target;
+export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { suggestedChange: fix }: Finding) => {
+  if (fix === undefined || fix.kind !== change?.kind) return false;
+  const isForWholeCluster = fix.target === null;
+  return isForWholeCluster || fix.target === change.target;
+};
 
 /** Whether a finding means that addresses may be used twice. */
 export const isDanger = (finding: Finding): boolean =>
@@ -77,7 +80,7 @@ const runFinders = (
   selectedFinders: readonly Finder[],
 ): readonly RawFinding<FindingId>[] => {
   const all = selectedFinders.flatMap((find) => find(context));
-  const explained = new Set<HostAddress>();
+  const withCriticalFinding = new Set<HostAddress>();
   const down = new Set(findMoves(context).map(({ host }) => host));
   const kept: RawFinding<FindingId>[] = [];
   for (const finding of all) {
@@ -87,15 +90,15 @@ const runFinders = (
       culprits.length > 0 && culprits.every((peer) => set.has(peer));
     const isAboutTarget = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
     const applies: Record<Suppressor, boolean> = {
-      critical: areAllCulpritsIn(explained),
-      // A move is the reason why its host seems down.
+      critical: areAllCulpritsIn(withCriticalFinding),
+      // A host that has moved to a new address seems down. The finding about the move itself must stay.
       down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
       change: isAboutTarget,
       'member-change': isAboutTarget && changesMembers(context.change),
       'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
     };
     if (suppressedBy?.some((reason) => applies[reason])) continue;
-    if (severity === 'critical') for (const peer of culprits) explained.add(peer);
+    if (severity === 'critical') for (const peer of culprits) withCriticalFinding.add(peer);
     if (isUnreachable) for (const peer of culprits) down.add(peer);
     kept.push(finding);
   }
@@ -175,11 +178,15 @@ const MAX_HEADLINE = 40;
 /** The longest title in a narrow header. */
 const MAX_SHORT_HEADLINE = 18;
 
-/** Returns the title of a finding if it has at most this length, or if that is so without its long names. */
-const fittingTitle = ({ title, namelessTitle = title }: Finding, length: number): string | undefined => {
-  if (title.length <= length) return title;
-  // "a peer" is a little longer than the shortest names.
-  return namelessTitle.length < Math.min(title.length, length + 5) ? namelessTitle : undefined;
+/** The extra room for a title without host names, since "a peer" is a little longer than the shortest names. */
+const NAMELESS_ALLOWANCE = 5;
+
+/** Returns the title of a finding if it fits, else its title without host names if that fits, else undefined. */
+const fittingTitle = ({ title, namelessTitle = title }: Finding, maxLength: number): string | undefined => {
+  if (title.length <= maxLength) return title;
+  const isShorter = namelessTitle.length < title.length;
+  const fits = namelessTitle.length < maxLength + NAMELESS_ALLOWANCE;
+  return isShorter && fits ? namelessTitle : undefined;
 };
 
 /** Returns the headline for a cluster with nothing worse than notes. It says what is not known yet. */

@@ -19,6 +19,9 @@ import { fixCommand, irreversibleFixes } from './finding.ts';
 import { collectFindings, type Finding } from './index.ts';
 import { type FindingId, traitsOf } from './table.ts';
 
+// Before a planned change runs, checks may block it. A "block" is the record of such a check.
+// This file looks for the finding (a reported problem of the cluster) that is probably behind a block.
+
 type Plan = Pick<Procedure, 'kind' | 'target'>;
 
 const isOneOf =
@@ -41,7 +44,10 @@ const explainsAddresses = (finding: Finding): boolean => {
   return isElection === true || isDanger === true;
 };
 
-/** The checks that see only a symptom, by their ids without the host, and the findings that can cause it. Other checks say all there is. */
+/**
+ * The checks that see only a symptom, by their ids without the host, each with a test for the findings that can cause
+ * it. All other checks name the cause themselves.
+ */
 const symptoms: readonly {
   readonly checks: readonly string[];
   readonly canCause: (finding: Finding) => boolean;
@@ -88,7 +94,7 @@ const causes = (finding: Finding, block: CheckRecord): boolean => {
   return hosts.length === 0 || finding.peers.length === 0 || finding.peers.some((id) => hosts.includes(id));
 };
 
-/** Whether a finding causes a block of any check: there is no cluster to change, or the host is no longer at its address. */
+/** Whether a finding causes a block whatever its check: there is no cluster yet, or the host has left its address. */
 const causesAnyCheck = (finding: Finding, block: CheckRecord, plan: Plan): boolean => {
   const fix = finding.suggestedChange?.kind;
   if (fix === createCluster.kind) return findProcedure(plan.kind)?.command !== createCluster.command;
@@ -96,16 +102,22 @@ const causesAnyCheck = (finding: Finding, block: CheckRecord, plan: Plan): boole
   return hasLeftAddress && hostsIn(block.because).some((id) => finding.peers.includes(id));
 };
 
-/** Returns the worst finding that causes one of the `blocks` of a plan. One that this very plan is meant to fix doesn't count. */
+/** Whether a plan is the change that a finding suggests. A suggestion without a target matches any target. */
+const isFixedBy = ({ suggestedChange: fix }: Finding, plan: Plan): boolean => {
+  if (fix?.kind !== plan.kind) return false;
+  return fix.target === null || fix.target === plan.target;
+};
+
+/** Returns the worst finding that causes one of the `blocks` of a plan, other than those that the plan would fix. */
 const findLikelyCause = (
   view: ClusterView,
-  { kind, target }: Plan,
+  plan: Plan,
   blocks: readonly CheckRecord[],
 ): Finding | undefined =>
   collectFindings(view)
-    .filter(({ suggestedChange: own }) => own?.kind !== kind || (own.target ?? target) !== target)
+    .filter((finding) => !isFixedBy(finding, plan))
     .find((finding) =>
-      blocks.some((block) => causes(finding, block) || causesAnyCheck(finding, block, { kind, target })),
+      blocks.some((block) => causes(finding, block) || causesAnyCheck(finding, block, plan)),
     );
 
 /** Whether a finding advises a change that can't be undone. */
@@ -119,8 +131,8 @@ const advisesIrreversible = ({ suggestedChange, remedy }: Finding): boolean => {
 };
 
 /**
- * Returns the lines that name the likely cause of a blocked plan, and what to do about it. A check only sees that a link or
- * a peer is missing; the findings know why. What can't be undone is left to `status`, which shows the evidence with it.
+ * Returns the lines that name the likely cause of a blocked plan, and what to do about it.
+ * Advice that can't be undone is left to `status`, which shows the evidence with it.
  */
 export const describeLikelyCause = (
   view: ClusterView,
@@ -133,9 +145,8 @@ export const describeLikelyCause = (
   const heading = `The cause may be this finding: ${endSentence(title)}`;
   if (advisesIrreversible(finding))
     return [heading, msg`To see the evidence and what to do: ${consoleCommand('status')}`];
-  const command = fix && fixCommand(fix);
-  const isInRemedy = partsOf(remedy).some(
-    (part) => command && messageKey({ parts: [part] }) === messageKey(command),
-  );
-  return [heading, remedy, ...(command && !isInRemedy ? [commandLines([command])] : [])];
+  if (!fix) return [heading, remedy];
+  const command = fixCommand(fix);
+  const isInRemedy = partsOf(remedy).some((part) => messageKey({ parts: [part] }) === messageKey(command));
+  return isInRemedy ? [heading, remedy] : [heading, remedy, commandLines([command])];
 };

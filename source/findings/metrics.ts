@@ -45,8 +45,10 @@ const ifAnswered =
   ({ reading }) =>
     isAnswered(reading) ? samples(reading) : [];
 
+/** Makes a sampler with one sample for the cluster. A null value means not known, and is not printed. */
 const ofCluster = (value: (reading: Reading) => Value) => ifAnswered((reading) => [sample(value(reading))]);
 
+/** Makes a sampler with one sample for each peer. */
 const ofPeers = (value: (peer: PeerView) => Value, extraLabels: (peer: PeerView) => Labels = () => ({})) =>
   ifAnswered(({ view }) =>
     view.peers.map((peer) => sample(value(peer), { peer: peer.id, ...extraLabels(peer) })),

@@ -23,8 +23,12 @@ import { type FindingId, traitsOf } from './table.ts';
 
 type Found = RawFinding<FindingId>;
 
-const explainsLinks = (finding: Found): boolean =>
-  traitsOf(finding).explainsLinks ?? traitsOf(finding).isLinkFault ?? finding.severity === 'critical';
+/** Whether a finding explains missing links of its peers. Link faults and critical findings do, unless they opt out. */
+const explainsLinks = (finding: Found): boolean => {
+  const traits = traitsOf(finding);
+  if (traits.explainsLinks === false) return false;
+  return traits.isLinkFault === true || finding.severity === 'critical';
+};
 
 const reportUnexplainedLinks = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
   const causes = peersAtFault(context, links);
@@ -106,14 +110,16 @@ const isTooEarly = (peer: Member, now: Millis): boolean =>
 
 const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id) && !context.changing.includes(id));
-  return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((group) =>
-    findingAbout(group, {
-      ...(BY_STATE[group[0].state] ?? UNEXPLAINED),
-      ...(peerStatus(group[0], context) === 'down'
-        ? { symptom: 'down', title: msg`${hostsWithVerb(group, 'is', 'are')} down` }
-        : { title: msg`${listHosts(group)}: ${describePeer(group[0], context).text}` }),
-    }),
-  );
+  return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((group) => {
+    const [example] = group;
+    const explanation = BY_STATE[example.state] ?? UNEXPLAINED;
+    if (peerStatus(example, context) === 'down') {
+      const title = msg`${hostsWithVerb(group, 'is', 'are')} down`;
+      return findingAbout(group, { ...explanation, symptom: 'down', title });
+    }
+    const title = msg`${listHosts(group)}: ${describePeer(example, context).text}`;
+    return findingAbout(group, { ...explanation, title });
+  });
 };
 
 /** Groups the missing links by the finding that explains them, or undefined. Those of a running change are left out. */
@@ -143,22 +149,20 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   );
   if (unready.length === 0) return found;
   const causes = found.filter(explainsLinks);
-  const links = groupLinksByCause(context, causes);
-  const all = [
-    ...found,
-    ...reportUnexplainedLinks(context, links.get(undefined) ?? []),
-    ...reportNotReady(context),
-  ];
+  const linksByCause = groupLinksByCause(context, causes);
+  const unexplainedLinks = linksByCause.get(undefined) ?? [];
+  const all = [...found, ...reportUnexplainedLinks(context, unexplainedLinks), ...reportNotReady(context)];
 
-  const named = new Set(all.flatMap(({ severity, peers }) => (severity === 'info' ? [] : peers)));
-  const unnamed = unready.filter((id) => !named.has(id));
+  const problems = all.filter(({ severity }) => severity !== 'info');
+  const reportedPeers = new Set(problems.flatMap(({ peers }) => peers));
+  const unreportedPeers = unready.filter((id) => !reportedPeers.has(id));
   const election = all.find((finding) => traitsOf(finding).isElection);
   const explanationOf = (id: HostAddress): Found | undefined => {
     if (changing.includes(id)) return undefined;
     if (election && ['idle', 'waiting'].includes(findMember(context, id)?.state ?? '')) return election;
-    return causes.find((cause) => links.get(cause)?.some(({ atFault }) => atFault.includes(id)));
+    return causes.find((cause) => linksByCause.get(cause)?.some(({ atFault }) => atFault.includes(id)));
   };
-  const peersByExplanation = Map.groupBy(unnamed, explanationOf);
+  const peersByExplanation = Map.groupBy(unreportedPeers, explanationOf);
   const unexplained = peersByExplanation.get(undefined) ?? [];
   const beingChanged = unexplained.filter((id) => changing.includes(id));
   return [

@@ -45,16 +45,23 @@ import { reportPathFaults, reportPendingMtu } from './network/traffic-path.ts';
 import { reportTransports } from './network/transport.ts';
 import type { Absence } from './timeline/view-change.ts';
 
-/**
- * A reason to leave out a finding as a mere effect. `critical`: an earlier critical finding is about its peers. `down`: they
- * are unreachable. `change`: a change works on them. `member-change`: it adds or removes them. `no-cluster`: there is none yet.
- */
-export type Suppressor = 'critical' | 'down' | 'change' | 'member-change' | 'no-cluster';
+/** A reason to hide a finding (a reported problem), because it only follows from something else. */
+export type Suppressor =
+  /** An earlier critical finding is about the same peers. */
+  | 'critical'
+  /** Its peers are unreachable. */
+  | 'down'
+  /** A running change (a maintenance procedure) works on its peers. */
+  | 'change'
+  /** A running change adds, removes or resets its peers. */
+  | 'member-change'
+  /** The cluster has not been created yet. */
+  | 'no-cluster';
 
 /** How the findings of one id relate to other findings, to changes and to the timeline. Most need no trait. */
 type Traits = {
   readonly suppressedBy?: readonly Suppressor[];
-  /** If it is critical, addresses may be used twice. That does more harm the longer it lasts, so it is shown during a change. */
+  /** If it is critical, addresses may be used twice. That can't wait, so it is shown even during a change. */
   readonly isDanger?: true;
   /** It gives the cause of missing links, and its peers are those at fault. */
   readonly isLinkFault?: true;
@@ -64,13 +71,13 @@ type Traits = {
   readonly isAboutTraffic?: true;
   /** It explains why peers are idle or wait for a quorum. */
   readonly isElection?: true;
-  /** Its peers can't be reached. Their losses in the logs of other peers date it. */
+  /** Its peers can't be reached. The logs of the other peers tell when the links were lost. */
   readonly isUnreachable?: true;
-  /** Its peers' weave may be stopped. The journals of their hosts date it. */
+  /** Its peers' weave may be stopped. The journals of their hosts tell since when. */
   readonly isStop?: true;
   /** It only repeats the state of a peer or a link, and so makes no event. */
   readonly isSymptom?: true;
-  /** A name for ids that events treat as one. */
+  /** A group name. The timeline of events treats all ids of a group as the same problem. */
   readonly family?: string;
   /** What its event says about its peers, which their hosts may tell, too. */
   readonly absence?: Absence['kind'];
@@ -282,7 +289,7 @@ export type FindingId = keyof typeof findingTable;
 /** Returns the traits of a finding. */
 export const traitsOf = ({ id }: { readonly id: FindingId }): Traits => findingTable[id];
 
-/** A function that reports findings. Its file can't import the table, so the compiler checks its ids in the lists below. */
+/** A function that reports findings. Its file can't import the table, so its ids are type-checked in these lists. */
 export type Finder = (context: FindingContext) => RawFinding<FindingId> | readonly RawFinding<FindingId>[];
 
 /** The finders of problems that do harm now. Causes come before their effects. */

@@ -8,6 +8,9 @@ import type { Known } from './probe-fields.ts';
 import type { Tombstone } from './tombstone.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
 
+// The types of what the probe, a shell script run over SSH, reports about a host. It reads more for a "change" (a
+// maintenance procedure, such as adding a peer) than for monitoring. A snapshot is a saved reading of a cluster.
+
 /** The state of weave's systemd unit, from `systemctl show`. */
 export type UnitFacts = {
   /** `LoadState`; `not-found` on a host without the unit. */
@@ -250,7 +253,7 @@ export type HostFacts = {
    * bridge.
    */
   readonly sshPath?: { readonly ends: readonly string[]; readonly weaveRoutes: readonly string[] };
-  /** It is also read where the unit has failed. */
+  /** The sockets and network links in use. They are also read where the unit has failed. */
   readonly inUse?: InUse;
   readonly upgrade?: UpgradeFacts;
   /** The version of Docker that an update of the packages would install. */

@@ -87,6 +87,7 @@ function runsWithoutAnswering(state: HostState): boolean {
   const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
   const refusedSince = refused ? (since ?? 0) : 0;
   const isReadingOutdated = (reading?.at ?? 0) < Math.max(refusedSince, lastReport?.at ?? 0);
+  // The evidence, best first: the state of the container, that of the unit, and whether the port refuses.
   const isContainerStateStale = isReadingOutdated && refused;
   if (host.container && !isContainerStateStale) return isRunning(host);
   if (host.unit?.load === 'loaded' && !isReadingOutdated) return host.unit.active === 'active' && !refused;

@@ -34,6 +34,9 @@ import type { Tombstone } from './tombstone.ts';
 import { readTombstone } from './tombstone.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
+// Parses the output of the probe, a shell script that runs on each host and prints `= FIELD VALUE` lines.
+// `clean(text, n)` makes a text from the host safe to print, and cuts it to n characters.
+
 /** The facts of a host, or why the output has none. `began` is true if the probe ran, but its output was cut off. */
 export type ReadHostFacts =
   | { readonly kind: 'facts'; readonly facts: HostFacts }
@@ -77,26 +80,29 @@ const readContainer = (fields: ProbeFields): Known<ContainerFacts> => {
   });
 };
 
-/**
- * The clock of a host. A reading in whole seconds is half a second late on average.
- * In older snapshots, `clock-ms` of a host with uutils has the seconds and then up to 9 digits that mean nothing.
- */
+/** Reads the clock of a host, in ms since 1970. */
 const readClock = (fields: ProbeFields): Known<number> => {
-  const [, overlong] = /^(\d{10})\d{4,9}$/.exec(fields.first('clock-ms') ?? '') ?? [];
-  const time = parseInteger(fields.first('clock-ms'));
-  const seconds = parseInteger(overlong ?? fields.first('clock-s'));
-  if (time !== null && overlong === undefined) return knownFact(time);
-  return seconds === null ? unknownFact('date did not say a time') : knownFact(seconds * 1000 + 500);
+  const millisText = fields.first('clock-ms');
+  // In older snapshots, the `date` of uutils has printed the seconds and then up to 9 digits that mean nothing.
+  const [, uutilsSeconds] = /^(\d{10})\d{4,9}$/.exec(millisText ?? '') ?? [];
+  const millis = parseInteger(millisText);
+  if (millis !== null && uutilsSeconds === undefined) return knownFact(millis);
+
+  const seconds = parseInteger(uutilsSeconds ?? fields.first('clock-s'));
+  if (seconds === null) return unknownFact('date did not say a time');
+  // A time in whole seconds is half a second behind on average.
+  return knownFact(seconds * 1000 + 500);
 };
 
 /** Returns the fullest of the disks that Docker writes to; null if one of them is not known. */
 const readDisk = (fields: ProbeFields): StartFacts['disk'] => {
-  const lines = fields.all('disk').map(splitFirstWord);
-  const disks = lines.flatMap(([free, folder]) => {
+  let fullest: StartFacts['disk'] = null;
+  for (const [free, folder] of fields.all('disk').map(splitFirstWord)) {
     const freeKib = parseInteger(free);
-    return freeKib === null ? [] : { folder: clean(folder, 300), freeKib };
-  });
-  return disks.length < lines.length ? null : (disks.toSorted((a, b) => a.freeKib - b.freeKib)[0] ?? null);
+    if (freeKib === null) return null;
+    if (fullest === null || freeKib < fullest.freeKib) fullest = { folder: clean(folder, 300), freeKib };
+  }
+  return fullest;
 };
 
 /** Reads `iptables -V`. Versions before 1.8 are legacy, and don't say so. */
@@ -161,7 +167,10 @@ const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
   return ends ? { sshPath: { ends, weaveRoutes: routeDestinations(fields, { isOverWeave: true }) } } : {};
 };
 
-/** Reads the tombstones. One unreadable line makes all of them unknown: a missing one could let rmpeer run twice. */
+/**
+ * Reads the tombstones: the records of peers that were removed as dead. One unreadable line makes all of them unknown,
+ * since a missing record could let `weave rmpeer` run twice.
+ */
 const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
   if (fields.first('reclaimed-known') !== 'yes') return fields.unknown('reclaimed');
   const lines = fields.all('reclaimed').filter((line) => line.trim() !== '');
@@ -185,6 +194,12 @@ const probeLines = (stdout: string): readonly string[] => {
   return lines.slice(lines.indexOf(HOST_BEGIN) + 1, lines.lastIndexOf(HOST_END));
 };
 
+const withoutQuotes = (text: string): string => text.replace(/^(["'])(.*)\1$/, '$2');
+
+/** Returns the release in the version of a package: `27.3.1` for `5:27.3.1-1~debian`. */
+const releaseOfPackage = (version: string): string | undefined =>
+  /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(version)?.[1];
+
 /** Parses the lines between the first and the last line of the probe. */
 const parseFacts = (output: readonly string[], environmentFile: string): HostFacts => {
   const fields = new ProbeFields(output);
@@ -205,7 +220,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     clock: readClock(fields),
     unit: readUnit(fields),
     container: readContainer(fields),
-    scriptVersion: version.known ? knownFact(version.value.replace(/^(["'])(.*)\1$/, '$2')) : version,
+    scriptVersion: version.known ? knownFact(withoutQuotes(version.value)) : version,
     file: {
       ...file,
       unresolved: fields.all('unresolved').map((name) => clean(name, 300)),
@@ -237,7 +252,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     ...readSshPath(fields),
     inUse: readInUse(fields),
     upgrade: readUpgradeFacts(fields),
-    dockerUpdate: /^(?:\d+:)?(\d{1,3}(?:\.\d{1,3}){1,2})/.exec(fields.first('docker-update') ?? '')?.[1],
+    dockerUpdate: releaseOfPackage(fields.first('docker-update') ?? ''),
     running: parseYesNo(fields.first('running')),
   };
 };
@@ -272,12 +287,15 @@ const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|(?:un)?resolved)
  * Returns the probe's output without what differs at every reading: pace and clock, the order of some lines, and a
  * low conntrack count.
  */
-const steadyPart = (stdout: string): string =>
-  stdout
+const steadyPart = (stdout: string): string => {
+  const orderedPart = stdout
     .replace(PACE_LINE, '')
     .replace(CLOCK_LINES, '')
     .replace(/^= conntrack (\d+) (\d+)$/m, (line, count, max) => (count < max / 2 ? '' : line))
-    .replace(UNORDERED_LINES, '') + (stdout.match(UNORDERED_LINES) ?? []).sort().join('');
+    .replace(UNORDERED_LINES, '');
+  const unorderedLines = stdout.match(UNORDERED_LINES) ?? [];
+  return orderedPart + unorderedLines.sort().join('');
+};
 
 /** Returns the time of the host from the probe's output. */
 export const readProbeClock = (stdout: string): Known<number> =>
@@ -288,28 +306,31 @@ const CONTAINER_LINES =
   /^= (?:(?:attached|unattached|failed)-container|(?:other|new|unallocated)-containers|name-servers) .*\n/gm;
 
 /**
- * Returns a `readHostFacts` for one host that gives the same facts again while nothing but the time has changed there.
- * If only containers have started or stopped, all other fields stay the same objects.
- * What was memoized for them then stays valid.
- * Their `clock` is that of the first such reading.
+ * Returns a caching `readHostFacts` for one host. It reuses objects, so that results memoized for them stay valid:
+ * - If only the time has changed, it returns the previous facts.
+ * - If only containers have started or stopped, it replaces `containers` and keeps all other fields.
+ *
+ * In both cases `clock` keeps its old value. `readProbeClock` gives the current one.
  */
 export const createFactsReader = (): typeof readHostFacts => {
-  let last: {
-    readonly text: string;
-    readonly withoutContainers: string;
-    readonly read: ReadHostFacts;
+  let cached: {
+    readonly key: string;
+    readonly keyWithoutContainers: string;
+    readonly result: ReadHostFacts;
   } | null = null;
   return (stdout, environmentFile) => {
-    const text = steadyPart(stdout);
-    if (last?.text === text) return last.read;
-    const withoutContainers = text.replace(CONTAINER_LINES, '');
-    const earlier = last?.withoutContainers === withoutContainers ? last.read : null;
-    const containers = () => readContainers(new ProbeFields(probeLines(stdout)));
-    const read =
-      earlier?.kind === 'facts'
-        ? { ...earlier, facts: { ...earlier.facts, containers: containers() } }
-        : readHostFacts(stdout, environmentFile);
-    last = { text, withoutContainers, read };
-    return read;
+    const key = steadyPart(stdout);
+    if (cached?.key === key) return cached.result;
+
+    const keyWithoutContainers = key.replace(CONTAINER_LINES, '');
+    let result: ReadHostFacts;
+    if (cached?.keyWithoutContainers === keyWithoutContainers && cached.result.kind === 'facts') {
+      const containers = readContainers(new ProbeFields(probeLines(stdout)));
+      result = { kind: 'facts', facts: { ...cached.result.facts, containers } };
+    } else {
+      result = readHostFacts(stdout, environmentFile);
+    }
+    cached = { key, keyWithoutContainers, result };
+    return result;
   };
 };

@@ -56,10 +56,10 @@ export const fullName = (
   { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
   id: HostAddress,
 ): string => {
-  const spare = outside.find(({ peer }) => peer.address === id)?.lastReading?.facts.hostname;
-  return spare && !peers.some((peer) => nicknameOrHostname(peer) === spare)
-    ? spare
-    : displayName({ peers }, id);
+  const nonMember = outside.find(({ peer }) => peer.address === id);
+  const hostname = nonMember?.lastReading?.facts.hostname;
+  if (hostname && !peers.some((peer) => nicknameOrHostname(peer) === hostname)) return hostname;
+  return displayName({ peers }, id);
 };
 
 /** Returns the name to show for any host: its label, or its full name in a view without labels. */
@@ -168,7 +168,8 @@ export const stoppedPeers = (view: ClusterView): readonly HostAddress[] =>
  * missing, too.
  */
 const stoppedByChange = ({ change, peers, labels, quorum }: ClusterView): string | null => {
-  const [missing, ...more] = peers.filter(({ id }) => !quorum.mesh.cliques[0]?.includes(id));
+  const [largestGroup = []] = quorum.mesh.cliques;
+  const [missing, ...more] = peers.filter(({ id }) => !largestGroup.includes(id));
   if (missing === undefined || more.length > 0) return null;
   const isDueToChange = change?.target === missing.id || change?.effect === 'restarts-all';
   return isDueToChange ? displayName({ peers, labels }, missing.id) : null;
@@ -196,21 +197,20 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   const { majorityState, connected, configured, majority } = mesh;
   if (majorityState === 'unknown')
     return { tone: 'warning', text: `quorum not known: ${mesh.answering} of ${configured} answer` };
-  const linked = (tone: StyledText['tone'], before: string, cause?: string): QuorumText => {
-    const count = `${before}${connected} of ${configured}`;
-    const after = cause ?? `, ${majority} needed`;
-    return {
-      tone,
-      text: `${count} peers linked${after}`,
-      short: count + after,
-      shortest: count + (cause ?? ''),
-    };
-  };
-  if (majorityState === 'held') return linked(connected < configured ? 'warning' : 'good', 'quorum ok: ');
+
+  const count = `${connected} of ${configured}`;
+  const withVerdict = (tone: StyledText['tone'], verdict: string): QuorumText => ({
+    tone,
+    text: `${verdict}: ${count} peers linked, ${majority} needed`,
+    short: `${verdict}: ${count}, ${majority} needed`,
+    shortest: `${verdict}: ${count}`,
+  });
+  if (majorityState === 'held') return withVerdict(connected < configured ? 'warning' : 'good', 'quorum ok');
   const stopped = stoppedByChange(view);
-  return stopped === null
-    ? linked('critical', 'QUORUM LOST: ')
-    : linked('warning', '', `: a change stopped ${stopped}`);
+  if (stopped === null) return withVerdict('critical', 'QUORUM LOST');
+  const cause = `a change stopped ${stopped}`;
+  const short = `${count}: ${cause}`;
+  return { tone: 'warning', text: `${count} peers linked: ${cause}`, short, shortest: short };
 };
 
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */

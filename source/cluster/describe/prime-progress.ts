@@ -128,7 +128,7 @@ const whyMissing = (
 ): string => {
   const name = displayName(view, id);
   const from = displayName(view, elector);
-  const peer = view.peers.find((one) => one.id === id);
+  const peer = view.peers.find((candidate) => candidate.id === id);
   const poll = peer?.host.poll;
   switch (peer?.state) {
     case 'unseen':
@@ -143,7 +143,9 @@ const whyMissing = (
       return `${name} gives a bad reply`;
   }
   const fault = faults.find(({ to }) => to === id);
-  const twin = view.peers.find((one) => one.id !== id && one.name !== null && one.name === peer?.name);
+  const twin = view.peers.find(
+    (candidate) => candidate.id !== id && candidate.name !== null && candidate.name === peer?.name,
+  );
   if (twin !== undefined || fault?.fault === 'name-collision')
     return (
       `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: ` +
@@ -153,7 +155,7 @@ const whyMissing = (
   const hostOf = createEntryResolver(view.peers.map(({ host }) => host));
   const dials = (source: typeof poll, target: HostAddress) =>
     source?.kind === 'report' && source.report.targets.some((entry) => hostOf(entry) === target);
-  const electorPoll = view.peers.find((one) => one.id === elector)?.host.poll;
+  const electorPoll = view.peers.find((candidate) => candidate.id === elector)?.host.poll;
   const mayStillConnect = electorPoll?.kind !== 'report' || dials(electorPoll, id) || dials(poll, elector);
   return mayStillConnect
     ? `${name} runs, but is not connected to ${from} yet`

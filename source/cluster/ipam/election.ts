@@ -125,7 +125,7 @@ export const trackPrimeWaits = (
       if (before.has(id)) waits.set(id, null);
       continue;
     }
-    const earlier = previous.peers.find((one) => one.id === id);
+    const earlier = previous.peers.find((candidate) => candidate.id === id);
     const hasJustBegun = earlier?.host.lastReport && !isWaiting(earlier);
     waits.set(id, hasJustBegun ? now : (before.get(id) ?? null));
   }
@@ -174,6 +174,7 @@ export const findWrongQuorum = (
     connections.some(({ fault }) => fault === 'ourself');
   const listed = targets.length + (listsItself ? 0 : 1);
   const right = majorityOf(count);
+  // A peer on which prime runs (an elector) reports its quorum. For any other, the quorum is predicted.
   const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listed);
   const isConfigured = consensus !== null && quorum === majorityOf(consensus);
   const isDeliberateAndAttainable = isConfigured && quorum <= count;

@@ -92,10 +92,11 @@ export function meshMajority(
   cliques: readonly (readonly string[])[],
   notInConfig: number,
 ): MeshMajority {
-  const nonMemberCounts = cliques.map((group) =>
-    notInConfig === 0 ? 0 : Math.min(notInConfig, countLinkedNonMembers(group, peers)),
-  );
-  const connected = Math.max(0, ...cliques.map((group, at) => group.length + (nonMemberCounts[at] ?? 0)));
+  const groups = cliques.map((group) => {
+    const nonMembers = notInConfig === 0 ? 0 : Math.min(notInConfig, countLinkedNonMembers(group, peers));
+    return { nonMembers, size: group.length + nonMembers };
+  });
+  const connected = Math.max(0, ...groups.map(({ size }) => size));
   const configured = peers.length + notInConfig;
   const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
@@ -104,10 +105,10 @@ export function meshMajority(
     ({ id, reported, state }) => reported === null && state !== 'stopped' && !grouped.has(id),
   );
   // The ungrouped peers may belong to the largest group, or form a group of their own.
-  const largestPossibleGroup = Math.max(
-    connected + ungrouped.filter(({ seenBy }) => seenBy.length > 0).length,
-    ungrouped.length + notInConfig - Math.max(0, ...nonMemberCounts),
-  );
+  const sizeIfJoined = connected + ungrouped.filter(({ seenBy }) => seenBy.length > 0).length;
+  const otherNonMembers = notInConfig - Math.max(0, ...groups.map(({ nonMembers }) => nonMembers));
+  const sizeIfSeparate = ungrouped.length + otherNonMembers;
+  const largestPossibleGroup = Math.max(sizeIfJoined, sizeIfSeparate);
   let majorityState: MeshMajority['majorityState'] = 'unknown';
   if (connected >= majority) majorityState = 'held';
   else if (largestPossibleGroup < majority) majorityState = 'lost';

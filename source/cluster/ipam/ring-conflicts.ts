@@ -12,6 +12,9 @@ import {
 import type { PeerDirectory } from '../members/peer-directory.ts';
 import { entriesByToken, type PeerGroups, type RingVersion, TAKEOVER_VERSION_STEP } from './ring.ts';
 
+// A ring is weave's table of address ranges. Each entry has a token (its first address), an owner and a version, and
+// the highest version wins when peers gossip. A `RingVersion` is one copy of the table; its `observers` report it.
+
 /** A range of addresses on whose owner the peers disagree. */
 export type RingConflict = {
   /** First address of the range. */
@@ -98,8 +101,11 @@ function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparis
     for (const { token, owner, version } of ring.entries) {
       const key = `${token} ${version}`;
       const other = first.get(key);
-      if (other === undefined) first.set(key, { ring, owner });
-      if (other === undefined || other.owner === owner || found.has(token)) continue;
+      if (other === undefined) {
+        first.set(key, { ring, owner });
+        continue;
+      }
+      if (other.owner === owner || found.has(token)) continue;
       const owners = [other.owner, owner] as const;
       const ownerHosts = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
       const peers = ownerHosts.length > 0 ? ownerHosts : [...other.ring.observers, ...ring.observers];
@@ -116,22 +122,26 @@ function findClaimedRanges(
   rings: readonly RingVersion[],
   { hosts, directory, trackFirstSeen, isFirstView, now, lag }: Comparison,
 ): RingConflict[] {
-  const claimOn = (
+  const findRivalClaim = (
     { token, owner, version }: RingEntry,
     id: HostAddress,
     pollStart: Millis,
   ): RingConflict[] => {
     for (const other of rings) {
       const rivalEntry = entriesByToken(other).get(token);
-      if (rivalEntry === undefined || rivalEntry.owner === owner || rivalEntry.version <= version) continue;
+      if (rivalEntry === undefined) continue;
+      const hasNewerOwner = rivalEntry.owner !== owner && rivalEntry.version > version;
+      if (!hasNewerOwner) continue;
       const firstSeen = trackFirstSeen(`claimed ${token} ${owner}`);
       // If the owner still claims the range in a poll begun after the conflict was seen, its report isn't just older.
       const certain = pollStart > firstSeen;
       const newOwner = directory.byRef({ name: rivalEntry.owner, nickname: '' });
       // While a range changes hands, both owners report it as theirs for a few ms only.
       const bothOwn = newOwner !== null && other.observers.includes(newOwner);
-      const isLikely = rivalEntry.version - version >= TAKEOVER_VERSION_STEP - 1 || bothOwn;
-      if (!certain && !(isFirstView && isLikely)) continue;
+      const looksLikeTakeover = rivalEntry.version - version >= TAKEOVER_VERSION_STEP - 1;
+      // The first view has no later poll that could confirm the conflict, so strong signs are enough there.
+      const isLikely = isFirstView && (looksLikeTakeover || bothOwn);
+      if (!certain && !isLikely) continue;
       const peers = newOwner === null ? [id] : [id, newOwner];
       return [
         {
@@ -152,8 +162,17 @@ function findClaimedRanges(
     if (hostRing === undefined || poll?.kind !== 'report') return [];
     return hostRing.entries
       .filter(({ owner }) => owner === name)
-      .flatMap((entry) => claimOn(entry, id, poll.at - poll.took));
+      .flatMap((entry) => findRivalClaim(entry, id, poll.at - poll.took));
   });
+}
+
+/** Returns, for each range, the entry with the highest version in any of these rings. */
+function newestEntries(rings: readonly RingVersion[]): readonly RingEntry[] {
+  const newest = new Map<string, RingEntry>();
+  for (const { entries } of rings)
+    for (const entry of entries)
+      if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
+  return [...newest.values()];
 }
 
 const staleEntryKey = memoize(({ token, owner, version }: RingEntry) => `stuck ${token} ${owner} ${version}`);
@@ -168,19 +187,17 @@ function findStuckRanges(
   return groups.flatMap((group) => {
     const groupRings = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
     if (groupRings.length < 2) return [];
-    const newest = new Map<string, RingEntry>();
-    for (const { entries } of groupRings)
-      for (const entry of entries)
-        if (entry.version > (newest.get(entry.token)?.version ?? -1)) newest.set(entry.token, entry);
     const stuck: RingConflict[] = [];
-    const ranges = [...newest.values()];
+    const ranges = newestEntries(groupRings);
     for (const ring of groupRings) {
       for (let at = 0; at < ranges.length; at++) {
         const { token, owner, version } = ranges[at] as RingEntry;
-        // Mostly all rings have the same ranges, and so need no index.
+        // Fast path: usually all rings have the same ranges in the same order.
         const entry = ring.entries[at]?.token === token ? ring.entries[at] : entriesByToken(ring).get(token);
         if (entry?.owner === owner && entry.version === version) continue;
-        if (now - trackFirstSeen(entry ? staleEntryKey(entry) : `missing ${token}`) < lag) continue;
+        const firstSeen = trackFirstSeen(entry ? staleEntryKey(entry) : `missing ${token}`);
+        const mayStillCatchUp = now - firstSeen < lag;
+        if (mayStillCatchUp) continue;
         const peers = ring.observers.filter((id) => group.includes(id));
         const owners = [entry?.owner ?? '', owner] as const;
         stuck.push({ token, kind: 'stuck', certain: true, lasts: true, peers, owners });

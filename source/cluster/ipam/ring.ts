@@ -1,4 +1,4 @@
-import { groupsBy, mostCommon } from '../../base/majority.ts';
+import { type Group, groupsBy, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
@@ -10,6 +10,9 @@ import {
 } from '../../weave/peer-report.ts';
 import type { LinkFault } from '../link-states.ts';
 import type { HostReport } from './owners.ts';
+
+// Weave's ring divides the IP addresses into ranges. Each entry has the first address of a range (`token`), its
+// `owner`, a `version` that grows with each update, and whether the reporting peer can reach the owner (`known`).
 
 /** An owner of addresses, with how many it owns. */
 export type OwnerShare = PeerRef & {
@@ -43,33 +46,44 @@ const ringText = memoize(({ ipam }: PeerReport): string =>
     .join('\n'),
 );
 
+/** A peer's address data, with its ring as `ringText` gives it. */
+type RingReport = {
+  readonly id: HostAddress;
+  readonly ipam: NonNullable<PeerReport['ipam']>;
+  readonly text: string;
+};
+
+/** Builds a version of the ring from the reports that agree on it. `referenceEntries` only serve to save work. */
+function toRingVersion(agreeing: Group<RingReport>, referenceEntries: readonly RingEntry[]): RingVersion {
+  const { entries } = agreeing[0].ipam;
+  const observers = agreeing.map(({ id }) => id);
+  // While containers come and go, rings differ only in version numbers, so they can reuse the shares of one ring.
+  const canReuseShares =
+    differOnlyInVersions(entries, referenceEntries) && entries.every(({ known }) => known);
+  if (canReuseShares) return { observers, entries, shares: sharesIfAllReachable(referenceEntries) };
+  // Reports that agree have the same entries, in the same order.
+  const reachableEntries = entries.filter((_, at) => agreeing.some(({ ipam }) => ipam.entries[at]?.known));
+  return { observers, entries, shares: computeShares(entries, reachableEntries) };
+}
+
+const mostHeldThenNewest = (a: RingVersion, b: RingVersion): number =>
+  b.observers.length - a.observers.length || versionSum(b.entries) - versionSum(a.entries);
+
 /** Collects the versions of the ring that the peers report. */
 export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
-  const reports = all.flatMap(({ id, report }) =>
-    report.ipam ? { id, ipam: report.ipam, text: ringText(report) } : [],
-  );
+  const reports: RingReport[] = [];
+  for (const { id, report } of all)
+    if (report.ipam) reports.push({ id, ipam: report.ipam, text: ringText(report) });
   const range = mostCommon(reports.map(({ ipam }) => ipam.range || null));
-  const reportsByVersion = groupsBy(reports, ({ text }) => text).filter(([{ text }]) => text !== '');
-  // While containers come and go, rings differ only in version numbers, so they can reuse the shares of one ring.
-  const referenceEntries = reportsByVersion[0]?.[0].ipam.entries ?? [];
+  const withRing = reports.filter(({ ipam }) => ipam.entries.length > 0);
+  const referenceEntries = withRing[0]?.ipam.entries ?? [];
+  const rings = groupsBy(withRing, ({ text }) => text).map((agreeing) =>
+    toRingVersion(agreeing, referenceEntries),
+  );
   return {
     range,
     rangeSize: reports.find(({ ipam }) => ipam.range === range)?.ipam.rangeSize ?? null,
-    rings: reportsByVersion
-      .map((agreeing): RingVersion => {
-        const { entries } = agreeing[0].ipam;
-        const observers = agreeing.map(({ id }) => id);
-        if (differOnlyInVersions(entries, referenceEntries) && entries.every(({ known }) => known))
-          return { observers, entries, shares: sharesIfAllReachable(referenceEntries) };
-        // Peers with the same text have the same entries, in the same order.
-        const reachableEntries = entries.filter((_, at) =>
-          agreeing.some(({ ipam }) => ipam.entries[at]?.known),
-        );
-        return { observers, entries, shares: computeShares(entries, reachableEntries) };
-      })
-      .sort(
-        (a, b) => b.observers.length - a.observers.length || versionSum(b.entries) - versionSum(a.entries),
-      ),
+    rings: rings.sort(mostHeldThenNewest),
   };
 }
 

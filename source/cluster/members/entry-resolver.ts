@@ -80,6 +80,21 @@ const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
   return buildIndex(dialled);
 });
 
+/** The address to which an entry of PEERS resolves on the host `resolvedOn`. */
+type Resolution = { readonly entry: string; readonly ip: string; readonly resolvedOn: HostAddress };
+
+/** Collects the lookups of all hosts. Repeats are skipped, except for loopback, which means another host each time. */
+const collectResolutions = (hosts: readonly HostState[]): readonly Resolution[] => {
+  const resolutions: Resolution[] = [];
+  const recordIfChanged = createRepeatFilter();
+  for (const { peer, lastReading } of hosts)
+    for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {})) {
+      const isNew = recordIfChanged(entry, ip);
+      if (isNew || LOOPBACK.includes(ip)) resolutions.push({ entry, ip, resolvedOn: peer.address });
+    }
+  return resolutions;
+};
+
 /** Indexes the hosts by every address and name that an entry of PEERS may use for them. */
 const buildIndexes = memoize((hosts: readonly HostState[]) => {
   const configured = indexBy(hosts, ({ peer }) => [peer.address]);
@@ -93,34 +108,31 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
     ({ lastReading }) => lastReading?.facts.addresses?.map(({ ip }) => ip) ?? [],
   );
   const inferred = buildIndex(inferFromNumbering(hosts));
+  // The first index with an unambiguous match decides.
   const byAddress = (word: string) =>
     configured.get(word) ??
     loginOrSelfDialled.get(word) ??
     indexByDialledAddress(hosts).get(word) ??
     assigned.get(word) ??
     inferred.get(word);
-  const answers: { entry: string; ip: string; resolvedOn: HostAddress }[] = [];
-  const recordIfChanged = createRepeatFilter();
-  for (const { peer, lastReading } of hosts)
-    for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {}))
-      if (recordIfChanged(entry, ip) || LOOPBACK.includes(ip))
-        answers.push({ entry, ip, resolvedOn: peer.address });
+  const resolutions = collectResolutions(hosts);
   return {
+    // The port suffixes that an entry may have. The empty one stands for an entry without a port.
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
     // The hosts by the names that resolve to them. A name that resolves to loopback means the host that looked it up.
     resolved: buildIndex(
-      answers.map(({ entry, ip, resolvedOn }) => [
+      resolutions.map(({ entry, ip, resolvedOn }) => [
         entry,
         byAddress(ip) ?? (LOOPBACK.includes(ip) ? resolvedOn : null),
       ]),
     ),
     // The hosts by the addresses that their names resolve to.
     resolvedTo: buildIndex(
-      answers.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
+      resolutions.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
     // `db1.other.example` is not our db1 if it resolves to another address.
-    foreignNames: new Set(answers.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
+    foreignNames: new Set(resolutions.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
     names: indexBy(hosts, namesOf),
     shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
   };
@@ -136,15 +148,13 @@ export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver 
     const { ports, byAddress, resolved, resolvedTo, foreignNames, names, shortNames } = buildIndexes(hosts);
     if (!ports.has(portSuffix(entry))) return null;
     const word = hostPart(entry);
-    return (
-      byAddress(word) ??
-      resolved.get(word) ??
-      resolvedTo.get(word) ??
-      names.get(word) ??
-      shortNames.get(word) ??
-      (foreignNames.has(word) ? null : names.get(shortName(word))) ??
-      null
-    );
+    const matchByAddress = byAddress(word) ?? resolved.get(word) ?? resolvedTo.get(word);
+    if (matchByAddress) return matchByAddress;
+    const matchByName = names.get(word) ?? shortNames.get(word);
+    if (matchByName) return matchByName;
+    // As a last resort the entry's domain is ignored, unless the entry resolves to a machine outside the config.
+    if (foreignNames.has(word)) return null;
+    return names.get(shortName(word)) ?? null;
   };
   return (entry) => {
     if (!found.has(entry)) found.set(entry, find(entry));

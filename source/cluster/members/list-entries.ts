@@ -58,15 +58,26 @@ export const listEntryFor = (
 export const withListPort = (view: ClusterView, address: string): string =>
   address + (mostCommon(view.peers.map(({ id }) => portSuffix(listEntryFor(view, id)))) ?? '');
 
+/**
+ * Returns the most common domain of these entries: `.example.com`, or empty for names without one.
+ * Returns null if IP addresses are more common, or if there are no entries.
+ */
+const usualDomain = (entries: readonly string[]): string | null => {
+  const IP_ADDRESS = false;
+  const usual = mostCommon(
+    entries.map((entry) => (isIp(entry) ? IP_ADDRESS : hostPart(entry).replace(/^[^.]*/, ''))),
+  );
+  return usual === IP_ADDRESS ? null : usual;
+};
+
 /** Returns the names or addresses of a new host that have the style of the existing `entries`. */
 const entriesInListStyle = (
   view: ClusterView,
   { address, host }: HostConfig,
   entries: readonly string[],
 ): readonly string[] => {
-  // This is false if most entries are IP addresses, and empty if most are names without a domain.
-  const domain = mostCommon(entries.map((entry) => !isIp(entry) && hostPart(entry).replace(/^[^.]*/, '')));
-  if (typeof domain === 'string') {
+  const domain = usualDomain(entries);
+  if (domain !== null) {
     const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
     const names = [address, hostname ?? '', host].filter((name) => name !== '' && !isIp(name));
     return names.map((name) => shortName(hostPart(name)) + domain);
@@ -115,10 +126,10 @@ export const chooseNewEntry = (
   const isTargetAddress = (entry: string): boolean => targetAddresses.includes(hostPart(entry));
   const resolvesToTarget = (entry: string, { file: { resolved } }: HostFacts): boolean => {
     const ip = resolved[entry];
-    return (
-      ip !== undefined &&
-      (isTargetAddress(ip) || possible.some((other) => isTargetAddress(other) && resolved[other] === ip))
-    );
+    if (ip === undefined) return false;
+    if (isTargetAddress(ip)) return true;
+    // The config may have only a name for the target. Then both names must resolve to the same address.
+    return possible.some((other) => isTargetAddress(other) && resolved[other] === ip);
   };
   const works = (entry: string): boolean => {
     const failsToResolve = [targetFacts, ...members].some((facts) => facts?.resolves.get(entry) === false);

@@ -11,6 +11,9 @@ import { createEntryResolver, type EntryResolver, memoizeByList } from './entry-
 import { findFormerPeers } from './former-peers.ts';
 import type { RemovedPeer } from './removed-peers.ts';
 
+// Decides which hosts of the config are members of the cluster. The main evidence is PEERS, the list of peers with
+// which each host launches weave. `hostOf` maps an entry of such a list to a host of the config, or to null.
+
 /** Whether weave ever ran on this host. */
 const everRan = (host: HostState): boolean => {
   const { container } = currentHost(host);
@@ -43,14 +46,19 @@ export const linkedHosts = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
   members: ReadonlySet<HostAddress>,
-): ReadonlySet<HostAddress> =>
-  new Set(
-    hosts
-      .filter(({ peer }) => members.has(peer.address))
-      .flatMap((host) => currentReport(host)?.connections ?? [])
-      .filter(({ state }) => state === 'established')
-      .flatMap(({ address, peer }) => hostOf(hostPart(address)) ?? (peer && hostOf(peer.nickname)) ?? []),
-  );
+): ReadonlySet<HostAddress> => {
+  const connections = hosts
+    .filter(({ peer }) => members.has(peer.address))
+    .flatMap((host) => currentReport(host)?.connections ?? [])
+    .filter(({ state }) => state === 'established');
+  const linked = new Set<HostAddress>();
+  for (const { address, peer } of connections) {
+    let id = hostOf(hostPart(address));
+    if (id === null && peer) id = hostOf(peer.nickname);
+    if (id !== null) linked.add(id);
+  }
+  return linked;
+};
 
 /** Returns the linked hosts that have not answered over SSH yet, so that only their links show that they are peers. */
 const unreadLinkedHosts = (
@@ -58,7 +66,7 @@ const unreadLinkedHosts = (
   hostOf: EntryResolver,
   members: ReadonlySet<HostAddress>,
 ): readonly HostAddress[] => {
-  const unread = hosts.flatMap(({ peer, lastReading }) => (lastReading ? [] : peer.address));
+  const unread = hosts.filter(({ lastReading }) => !lastReading).map(({ peer }) => peer.address);
   if (unread.length === 0) return [];
   const linked = linkedHosts(hosts, hostOf, members);
   return unread.filter((id) => linked.has(id));
@@ -77,7 +85,8 @@ const haveUniformLists = (hosts: readonly HostState[], hostOf: EntryResolver): b
     const list = peerListOf(host);
     if (list === null) return [];
     const ids = hostsInList(list);
-    return textOf(ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address));
+    const idsWithItself = ids.has(host.peer.address) ? ids : new Set(ids).add(host.peer.address);
+    return textOf(idsWithItself);
   });
   const [commonest] = groupsBy(lists, (text) => text).sort(largestFirst);
   return commonest === undefined || commonest.length >= majorityOf(lists.length);
@@ -126,6 +135,36 @@ const resolveLists = (
   return hosts;
 };
 
+/** The list of peers that the host `id` has. */
+type HostList = { readonly id: HostAddress; readonly list: readonly string[]; readonly isRunning: boolean };
+
+/** Returns the non-empty lists of the `candidates`. If no host has one in a file, the dialled addresses are used. */
+const collectLists = (hosts: readonly HostState[], candidates: readonly HostState[]): readonly HostList[] => {
+  const hasListInAnyFile = hosts.some(({ lastReading }) => launchPeers(lastReading?.facts)?.length);
+  const lists: HostList[] = [];
+  for (const host of candidates) {
+    const list = hasListInAnyFile ? peerListOf(host) : targetsOf(host);
+    if (list?.length) lists.push({ id: host.peer.address, list, isRunning: runsWeave(host) });
+  }
+  return lists;
+};
+
+/** Returns the hosts that these lists name, without former peers; null if none is left, or an entry is ambiguous. */
+const hostsNamedBy = (
+  lists: readonly HostList[],
+  hosts: readonly HostState[],
+  hostOf: EntryResolver,
+): ReadonlySet<HostAddress> | null => {
+  // The file of a removed host still names the host itself, so only running hosts count for themselves.
+  const counted = lists.map(({ id, list, isRunning }) =>
+    isRunning ? list : list.filter((entry) => hostOf(entry) !== id),
+  );
+  const named = resolveLists(counted, hostOf);
+  if (named === null) return null;
+  for (const id of findFormerPeers(hosts, hostOf, counted)) named.delete(id);
+  return named.size === 0 ? null : named;
+};
+
 /** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
 const listedHosts = (
   hosts: readonly HostState[],
@@ -133,33 +172,23 @@ const listedHosts = (
   removed: readonly RemovedPeer[],
 ): ReadonlySet<HostAddress> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
-  const hasListInAnyFile = hosts.some(({ lastReading }) => launchPeers(lastReading?.facts)?.length);
-  const lists = hosts.flatMap((host) => {
-    const id = host.peer.address;
-    if (removed.some(({ address }) => address === id)) return [];
-    const list = hasListInAnyFile ? peerListOf(host) : targetsOf(host);
-    return list?.length ? [{ id, list, runs: runsWeave(host) }] : [];
-  });
-  const running = lists.filter(({ runs }) => runs);
-  const trusted = running.length >= majorityOf(lists.length) ? running : lists;
-  // The file of a removed host still names the host itself, so only running hosts count for themselves.
-  const counted = trusted.map(({ id, list, runs }) =>
-    runs ? list : list.filter((entry) => hostOf(entry) !== id),
-  );
-  const members = resolveLists(counted, hostOf);
-  if (members === null) return null;
-  for (const id of findFormerPeers(hosts, hostOf, counted)) members.delete(id);
-  if (members.size === 0) return null;
-
   const candidates = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
-  // All listed hosts may be down. Then only the hosts that list them can tell who else is a peer.
-  const witnesses = new Set([...members, ...running.map(({ id }) => id)]);
-  if (members.size < candidates.length && !haveUniformLists(candidates, hostOf))
-    return withMeshPeers(candidates, hostOf, witnesses);
-  if (lists.length >= majorityOf(hosts.length)) return members;
+  const lists = collectLists(hosts, candidates);
+  const runningLists = lists.filter(({ isRunning }) => isRunning);
+  const areMostRunning = runningLists.length >= majorityOf(lists.length);
+  const named = hostsNamedBy(areMostRunning ? runningLists : lists, hosts, hostOf);
+  if (named === null) return null;
+
+  // All named hosts may be down. Then only the hosts that list them can tell who else is a peer.
+  const namedOrRunning = new Set([...named, ...runningLists.map(({ id }) => id)]);
+  const mayRelyOnDiscovery = named.size < candidates.length && !haveUniformLists(candidates, hostOf);
+  if (mayRelyOnDiscovery) return withMeshPeers(candidates, hostOf, namedOrRunning);
+
+  const hasListsFromMostOf = (hostCount: number) => lists.length >= majorityOf(hostCount);
+  if (hasListsFromMostOf(hosts.length)) return named;
   // Without the linked hosts, a short list on the only host that answers would make that host the majority.
-  const all = new Set([...witnesses, ...unreadLinkedHosts(hosts, hostOf, witnesses)]);
-  return lists.length >= majorityOf(all.size) ? members : all;
+  const possibleMembers = new Set([...namedOrRunning, ...unreadLinkedHosts(hosts, hostOf, namedOrRunning)]);
+  return hasListsFromMostOf(possibleMembers.size) ? named : possibleMembers;
 };
 
 /**
@@ -176,7 +205,8 @@ export const findMembers = (
 ): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
   const listed = listedHosts(hosts, hostOf, removed) ?? before;
   if (listed === null) {
-    const likely = hosts.filter((host) => peerListOf(host)?.length !== 0 || everRan(host));
+    const hasEmptyList = (host: HostState) => peerListOf(host)?.length === 0;
+    const likely = hosts.filter((host) => !hasEmptyList(host) || everRan(host));
     return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
   }
   const members = new Set(listed);
@@ -219,7 +249,7 @@ export const hostsForChange = (
     candidates.length > members.size
       ? withMeshPeers(candidates, createEntryResolver(candidates), members)
       : members;
-  return candidates.flatMap(({ peer }) => (ids.has(peer.address) ? peer : []));
+  return candidates.map(({ peer }) => peer).filter(({ address }) => ids.has(address));
 };
 
 /**
@@ -269,13 +299,15 @@ export const listedMembers = (host: HostState): ListedMembers | null => {
   const hostOf = createEntryResolver([host]);
   const itself = list.find((entry) => hostOf(entry) === id) ?? null;
   // A peer may connect from another address than the listed one, so links count only if the list is too short.
-  const isShort = (lastReport?.report.peers.length ?? 0) > new Set(list).size + (itself === null ? 1 : 0);
+  const peersInMesh = lastReport?.report.peers.length ?? 0;
+  const listedWithItself = new Set(list).size + (itself === null ? 1 : 0);
+  const isShort = peersInMesh > listedWithItself;
   const members = [...new Set([...list, ...(isShort ? unlistedLinks(host, list) : [])])];
   if (members.length === 0) return null;
   const resolved = lastReading?.facts.file.resolved ?? {};
-  // A running weave meets itself if it is in its own list.
-  // Otherwise the list is without its own address, which weave allows.
-  return itself === null && lastReport !== null
+  // A running weave reports a connection to itself if its list names it, so `itself` would have been found.
+  const isMissingFromOwnList = itself === null && lastReport !== null;
+  return isMissingFromOwnList
     ? { members: [...members, id].sort(compareNumerically), itself: id, resolved }
     : { members: members.sort(compareNumerically), itself, resolved };
 };

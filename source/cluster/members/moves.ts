@@ -42,7 +42,12 @@ export const isListed = ({ peers }: ClusterView, ...addresses: readonly string[]
 
 const unansweredAddresses = memoize((connections: readonly Connection[]): readonly string[] =>
   connections
-    .filter((row) => !isLive(row) && row.state !== 'connecting' && NO_ANSWER.includes(currentFault(row)))
+    .filter(
+      (connection) =>
+        !isLive(connection) &&
+        connection.state !== 'connecting' &&
+        NO_ANSWER.includes(currentFault(connection)),
+    )
     .map(({ address }) => hostPart(address)),
 );
 
@@ -51,13 +56,16 @@ const deadAddresses = memoize((reports: readonly HostReport[]): readonly string[
   const dead = new Set(reports.flatMap(({ report }) => unansweredAddresses(report.connections)));
   if (dead.size === 0) return [];
   for (const { report } of reports)
-    for (const row of report.connections) if (isLive(row)) dead.delete(hostPart(row.address));
+    for (const connection of report.connections)
+      if (isLive(connection)) dead.delete(hostPart(connection.address));
   return [...dead].filter(isIp);
 });
 
-/** The peers that have a link with a member, each with the address of its end. */
+/** A peer that has a link with a member. `to` is its current address. */
+type LinkedPeer = PeerRef & { readonly to: string };
+
 const linkedPeers = ({ reports }: ClusterView) => {
-  const found = new Map<PeerName, PeerRef & { readonly to: string }>();
+  const found = new Map<PeerName, LinkedPeer>();
   for (const { report } of reports)
     for (const { state, peer, address } of report.connections)
       if (state === 'established' && peer && !found.has(peer.name))
@@ -68,7 +76,8 @@ const linkedPeers = ({ reports }: ClusterView) => {
 /** Whether the host of a member seems to have left the address `from`, at which no weave answers. */
 const hasLeftAddress = (member: PeerView, from: string, reports: readonly HostReport[]): boolean => {
   const answers = member.reported !== null;
-  if (member.id !== from) return answers;
+  const isConfiguredAtOldAddress = member.id === from;
+  if (!isConfiguredAtOldAddress) return answers;
   if (member.state === 'silent') return true;
   // SSH may take another way to the host. A firewall mostly causes a timeout, and an unused address has no route.
   const hasNoRoute = reports.some(({ report }) =>
@@ -77,44 +86,74 @@ const hasLeftAddress = (member: PeerView, from: string, reports: readonly HostRe
   return answers && hasNoRoute;
 };
 
+const findNonMember = ({ outside }: ClusterView, name: PeerName): HostState | undefined =>
+  outside.find((host) => currentReport(host)?.name === name);
+
+/** Whether a peer seems to be no newcomer: it owns addresses, or its own PEERS has one of the `dead` addresses. */
+const wasPeerBefore = (view: ClusterView, name: PeerName, dead: readonly string[]): boolean => {
+  const ownsAddresses = view.reports.some(({ report }) =>
+    ringEntries(report).some(({ owner }) => owner === name),
+  );
+  if (ownsAddresses) return true;
+  const nonMember = findNonMember(view, name);
+  return nonMember !== undefined && dead.some((address) => listedAddresses(nonMember).includes(address));
+};
+
+/**
+ * Guesses that the unidentified peer `moved` was at the dead address `from`; null if anything speaks against it.
+ * `member` is the member that PEERS lists at `from`, if there is one.
+ */
+const guessMove = (
+  view: ClusterView,
+  from: string,
+  moved: LinkedPeer,
+  member: PeerView | undefined,
+): Move | null => {
+  const hasUnreachableOwner = view.space.rings.some(({ shares }) =>
+    shares.some(({ known: isReachable }) => !isReachable),
+  );
+  if (hasUnreachableOwner) return null;
+  const isHostStillThere = view.faults.some(
+    ({ address, fault }) => fault === 'refused' && hostPart(address) === from,
+  );
+  if (isHostStillThere) return null;
+  // If PEERS has both addresses, the linked peer is just missing in the config.
+  if (isListed(view, from, moved.to)) return null;
+
+  if (member) return member.state === 'silent' ? { ...moved, host: member.id, from, isSure: false } : null;
+  const nonMember =
+    findNonMember(view, moved.name) ??
+    view.outside.find((host) => host.peer.address === moved.to && !currentReport(host));
+  return nonMember ? { ...moved, host: nonMember.peer.address, from, isSure: false } : null;
+};
+
 /**
  * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another.
  * It finds none while a change with a target host runs.
  */
 export const findMoves = memoize((view: ClusterView): readonly Move[] => {
-  const { peers, outside, reports, removed, change, faults } = view;
+  const { peers, reports, removed, change } = view;
   const { directory } = view.memory;
-  const dead = change?.target ? [] : deadAddresses(reports).filter((address) => isListed(view, address));
+  if (change?.target) return [];
+  const dead = deadAddresses(reports).filter((address) => isListed(view, address));
   if (dead.length === 0) return [];
   const linked = linkedPeers(view).filter(({ name }) => !removed.some((removal) => removal.name === name));
   const hostOf = createEntryResolver(allHosts(view));
-  const nonMemberNamed = (name: PeerName) => outside.find((host) => currentReport(host)?.name === name);
-  // A peer from the time before its move owns addresses or has its old address in its own PEERS.
-  // A newcomer mostly doesn't.
-  const wasPeerBefore = (name: PeerName, nonMember = nonMemberNamed(name)): boolean =>
-    reports.some(({ report }) => ringEntries(report).some(({ owner }) => owner === name)) ||
-    (nonMember !== undefined && dead.some((address) => listedAddresses(nonMember).includes(address)));
-  const unknownPeers = linked.filter((peer) => directory.byRef(peer) === null && wasPeerBefore(peer.name));
-  const hasUnreachableOwner = view.space.rings.some(({ shares }) => shares.some(({ known }) => !known));
-  return dead.flatMap((from): Move[] => {
+  const unidentified = linked.filter(
+    (peer) => directory.byRef(peer) === null && wasPeerBefore(view, peer.name, dead),
+  );
+
+  const findMoveFrom = (from: string): Move | null => {
     const member = peers.find(({ id }) => id === hostOf(from));
     if (member?.name) {
       const moved = linked.find(({ name }) => name === member.name && !directory.shared.has(name));
-      if (!moved || !hasLeftAddress(member, from, reports)) return [];
-      return [{ ...moved, host: member.id, from, isSure: true }];
+      if (!moved || !hasLeftAddress(member, from, reports)) return null;
+      return { ...moved, host: member.id, from, isSure: true };
     }
-
-    // Without the member's peer name, a move is a guess: one address is dead, and one unknown peer is linked.
-    const [moved, ...more] = unknownPeers;
-    if (moved === undefined || more.length > 0 || dead.length > 1 || hasUnreachableOwner) return [];
-    // It is not a move if the old address refuses connections, since a host is still there. Nor is it if PEERS has both
-    // addresses: the linked peer is then just missing in the config.
-    const refuses = faults.some(({ address, fault }) => fault === 'refused' && hostPart(address) === from);
-    if (refuses || isListed(view, from, moved.to)) return [];
-    if (member) return member.state === 'silent' ? [{ ...moved, host: member.id, from, isSure: false }] : [];
-    const nonMember =
-      nonMemberNamed(moved.name) ??
-      outside.find((host) => host.peer.address === moved.to && !currentReport(host));
-    return nonMember ? [{ ...moved, host: nonMember.peer.address, from, isSure: false }] : [];
-  });
+    // Without the member's peer name, only a single dead address and a single unidentified peer can be paired.
+    const [moved] = unidentified;
+    if (moved === undefined || unidentified.length > 1 || dead.length > 1) return null;
+    return guessMove(view, from, moved, member);
+  };
+  return dead.map(findMoveFrom).filter((move) => move !== null);
 });

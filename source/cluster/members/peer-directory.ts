@@ -70,25 +70,24 @@ function findPeerNames(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
 ): ReadonlyMap<HostAddress, PeerRef> {
-  const selfReported = hosts.map((host) => selfReportedRef(currentReport(host)));
-  const byOthers = selfReported.includes(null) ? namesByPeers(hosts, endpoints) : null;
-  const guesses = hosts.map((host, index) =>
-    selfReported[index]
-      ? null
-      : (byOthers?.(host.peer.address) ??
-        selfReportedRef(host.lastReport?.report) ??
-        refByHostname(host, hosts)),
-  );
-  const taken = [...selfReported, ...guesses].flatMap((ref) => ref?.name ?? []);
-  const isUnique = (name: PeerName): boolean => taken.indexOf(name) === taken.lastIndexOf(name);
-  const refs = new Map<HostAddress, PeerRef>();
-  for (const [index, { peer }] of hosts.entries()) {
-    const reported = selfReported[index];
-    const guess = guesses[index];
-    if (reported) refs.set(peer.address, reported);
-    else if (guess && isUnique(guess.name)) refs.set(peer.address, guess);
+  const currentRef = (host: HostState) => selfReportedRef(currentReport(host));
+  const needsGuesses = hosts.some((host) => currentRef(host) === null);
+  const refByOthers = needsGuesses ? namesByPeers(hosts, endpoints) : null;
+  const guessRef = (host: HostState) =>
+    refByOthers?.(host.peer.address) ??
+    selfReportedRef(host.lastReport?.report) ??
+    refByHostname(host, hosts);
+
+  const candidates: { id: HostAddress; ref: PeerRef; isGuess: boolean }[] = [];
+  for (const host of hosts) {
+    const reported = currentRef(host);
+    const ref = reported ?? guessRef(host);
+    if (ref) candidates.push({ id: host.peer.address, ref, isGuess: reported === null });
   }
-  return refs;
+  // A guess counts only if no other host has that name.
+  const isUnique = (name: PeerName) => candidates.filter(({ ref }) => ref.name === name).length === 1;
+  const accepted = candidates.filter(({ ref, isGuess }) => !isGuess || isUnique(ref.name));
+  return new Map(accepted.map(({ id, ref }) => [id, ref]));
 }
 
 /** Finds the owner of addresses that can only be the one peer without a name: it died before anybody polled it. */
@@ -117,11 +116,12 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
     }
   }
   // A host that is down can't say where it listens, and the config may have only a name for it.
-  const down = new Set(hosts.flatMap(({ peer, lastReport }) => (lastReport ? [] : peer.address)));
+  const down = new Set(hosts.filter(({ lastReport }) => !lastReport).map(({ peer }) => peer.address));
   if (down.size === 0) return endpoints;
   const hostOf = createEntryResolver(hosts);
   for (const { address, outbound } of hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
-    const id = outbound && !endpoints.has(address) ? hostOf(address) : null;
+    if (!outbound || endpoints.has(address)) continue;
+    const id = hostOf(address);
     if (id !== null && down.has(id)) endpoints.set(address, id);
   }
   return endpoints;
@@ -169,6 +169,7 @@ function namesByPeers(
   };
   const listening = collect(reports.flatMap((report) => report.listening));
   const inbound = collect(reports.flatMap((report) => report.inbound));
+  // The address that a peer dialled in from counts only if nobody dials that peer.
   return (id) => (listening.has(id) ? listening : inbound).get(id) ?? null;
 }
 

@@ -8,6 +8,9 @@ import { seesPeer } from '../../weave/peer-report.ts';
 import { currentReports, groupByOwnership, type HostReport } from '../ipam/owners.ts';
 import type { EntryResolver } from './entry-resolver.ts';
 
+// `weave rmpeer` takes the addresses of a dead peer away. The removal leaves a tombstone on the remaining hosts: a
+// record with the peer's name, the id of the removal (`run`), and the host that is to run rmpeer (`executor`).
+
 /**
  * The placeholder address in the tombstone of a peer name that no host has any more, as after a new installation.
  * With the real address, the host that is there now would count as a removed peer with stale data.

@@ -32,30 +32,60 @@ export const CLOCK_LIMIT: Millis = 900_000;
 const hostSpecificTestFor = (hosts: readonly Host[]) =>
   inferHostSpecificTest(hosts.flatMap(({ facts }) => facts ?? []));
 
-/**
- * Returns the variables in a host's environment files, as they are compared and as they are shown; null if one is
- * unreadable.
- */
+/** A variable of an environment file, prepared for comparing hosts. */
+type FileVariable = {
+  /** The text to compare, which includes the digest of a hidden value. */
+  readonly compared: string;
+  /** The text for messages. */
+  readonly shown: string;
+  /** Whether it is host-specific. */
+  readonly mayDiffer: boolean;
+};
+
+/** Returns the variables in a host's environment files, by their label in messages; null if a file can't be read. */
 const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
   if (facts === null || facts.file.state !== 'there') return null;
   const { files, variables: all, holders } = analyzeStartup(facts);
   if (files.some(({ state }) => state === 'unreadable')) return null;
-  const entries = new Map<string, { compared: string; shown: string; mayDiffer: boolean }>();
+  const entries = new Map<string, FileVariable>();
   for (const [name, { value, digest, file }] of all) {
     const isMainList = name === facts.file.variable;
-    const isList = isMainList || holders.includes(name);
-    const shared = isList ? sharedOptions(value, isHostSpecific) : value;
+    const holdsLaunchArguments = isMainList || holders.includes(name);
+    const shared = holdsLaunchArguments ? sharedOptions(value, isHostSpecific) : value;
     if (!file || shared === '' || name === PASSWORD) continue;
     let label = name;
     if (isMainList) label = 'launch options';
-    else if (isList) label = `launch options in ${name}`;
+    else if (holdsLaunchArguments) label = `launch options in ${name}`;
     entries.set(label, {
       compared: `${digest ?? ''} ${shared}`,
       shown: shared.includes(REDACTED) ? 'another value (hidden)' : clean(shared, 300),
-      mayDiffer: !isList && isHostSpecific({ name, value }),
+      mayDiffer: !holdsLaunchArguments && isHostSpecific({ name, value }),
     });
   }
   return entries;
+};
+
+/** A host with its variables (null if they can't be read), and the differences that were found so far. */
+type ComparedHost = {
+  readonly id: Host['id'];
+  readonly variables: ReadonlyMap<string, FileVariable> | null;
+  readonly differences: string[];
+};
+
+/** Adds a difference to each host on which a variable doesn't have its most common value. */
+const noteDifferences = (hosts: readonly ComparedHost[], name: string): void => {
+  const NOT_SET = '';
+  const comparedValue = ({ variables }: ComparedHost) =>
+    variables && (variables.get(name)?.compared ?? NOT_SET);
+  const shownValue = (host: ComparedHost | undefined) => host?.variables?.get(name)?.shown ?? 'not set';
+  const usualValue = mostCommon(hosts.map(comparedValue));
+  const usualHost = hosts.find((host) => comparedValue(host) === usualValue);
+  for (const host of hosts) {
+    if (host.variables === null || comparedValue(host) === usualValue) continue;
+    host.differences.push(
+      `${describeHiddenNames(name)} ${bothValues(shownValue(host), shownValue(usualHost))}`,
+    );
+  }
 };
 
 /**
@@ -72,25 +102,23 @@ export const settingsRule: Rule = unlessFileMissing({
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
     const isHostSpecific = hostSpecificTestFor(hosts);
-    const files = hosts.map((host) => fileVariables(host, isHostSpecific));
-    const reasons = files.map((): string[] => []);
-    const forDocker = dockerSpecificVariables(hosts.flatMap(({ facts }) => facts ?? []));
-    const names = new Set(files.flatMap((file) => [...(file?.keys() ?? [])]));
+    const compared = hosts.map(
+      (host): ComparedHost => ({
+        id: host.id,
+        variables: fileVariables(host, isHostSpecific),
+        differences: [],
+      }),
+    );
+    const dockerSpecific = dockerSpecificVariables(hosts.flatMap(({ facts }) => facts ?? []));
+    const names = new Set(compared.flatMap(({ variables }) => [...(variables?.keys() ?? [])]));
     for (const name of names) {
-      if (forDocker.includes(name) || files.some((file) => file?.get(name)?.mayDiffer)) continue;
-      // Null for a host whose files could not be read, and empty where the variable is not set.
-      const values = files.map((file) => file && (file.get(name)?.compared ?? ''));
-      const usual = mostCommon(values);
-      const shown = (index: number) => files[index]?.get(name)?.shown ?? 'not set';
-      for (const [index, value] of values.entries()) {
-        if (value === null || value === usual) continue;
-        const difference = bothValues(shown(index), shown(values.indexOf(usual)));
-        reasons[index]?.push(`${describeHiddenNames(name)} ${difference}`);
-      }
+      const mayDiffer =
+        dockerSpecific.includes(name) || compared.some(({ variables }) => variables?.get(name)?.mayDiffer);
+      if (!mayDiffer) noteDifferences(compared, name);
     }
-    return ids.map((id, index) => {
-      if (!files[index]) return unknownResult(id);
-      return reasons[index]?.length ? problemResult(id, reasons[index].join('; ')) : okResult(id);
+    return compared.map(({ id, variables, differences }) => {
+      if (variables === null) return unknownResult(id);
+      return differences.length > 0 ? problemResult(id, differences.join('; ')) : okResult(id);
     });
   },
 });
@@ -105,6 +133,7 @@ const settingsOfUnit = memoize((facts: HostFacts) =>
 const unitReader = memoize((all: readonly Host[]) => {
   const isHostSpecific = hostSpecificTestFor(all);
   const digests = all.flatMap(({ facts, unit }) => (facts?.setup ? [unit?.digest] : []));
+  // The digest covers the rest of the unit. If it differs on every host, that is taken to be intended.
   const differsOnEveryHost = areAllDistinct(digests);
   return ({ facts, unit }: Host): string | null => {
     if (unit?.load === 'not-found') return 'no unit';
@@ -142,8 +171,9 @@ export const startAtBootRule: Rule = {
   action: msg`Enable the unit (${changeRef('sync config')}), unless the peer is about to be removed.`,
   check: (cluster, ids) =>
     selectHosts(cluster, ids).map(({ id, unit }) => {
-      const starts = unit === null || unit.load === 'not-found' ? null : startsAtBoot(unit.enabled);
-      if (unit === null || starts === null) return unknownResult(id);
+      if (unit === null || unit.load === 'not-found') return unknownResult(id);
+      const starts = startsAtBoot(unit.enabled);
+      if (starts === null) return unknownResult(id);
       return starts ? okResult(id) : problemResult(id, unit.enabled);
     }),
 };
@@ -194,8 +224,9 @@ export const clockRule: Rule = {
     const hosts = selectHosts(cluster, ids);
     const sortedSkews = hosts.flatMap(({ skew }) => skew ?? []).sort((a, b) => a - b);
     const median = sortedSkews[Math.floor((sortedSkews.length - 1) / 2)] ?? 0;
+    const hasTooFewClocks = sortedSkews.length < 2 && ids.length > 1;
     return hosts.map(({ id, skew }) => {
-      if (skew === null || (sortedSkews.length < 2 && ids.length > 1)) return unknownResult(id);
+      if (skew === null || hasTooFewClocks) return unknownResult(id);
       if (Math.abs(skew - median) <= CLOCK_TOLERANCE) return okResult(id);
       const offsetSeconds = Math.round((skew - median) / 1000);
       const direction = offsetSeconds < 0 ? 'behind' : 'ahead';

@@ -37,33 +37,38 @@ const describeDifference = (list: readonly string[], expected: readonly string[]
  */
 const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
   const { hostOf, changing } = cluster;
-  const lists = selectHosts(cluster, ids).map(listOf);
   const members = new Set(ids);
+  // Lists are compared by a key such as "h1 h2 h3", without the hosts that a running change adds or removes.
   const keyOf = (peers: readonly string[]): string =>
     peers
       .filter((peer) => !changing.includes(peer))
       .sort()
       .join(' ');
-  const read = memoizeByList((list) => {
+  const resolveList = memoizeByList((list) => {
     const peers = [...new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)))];
     // Names that match no host can't be compared with an address.
     const isComparable = peers.length === 0 || peers.some((peer) => members.has(peer));
     return { peers: new Set(peers), isComparable, key: keyOf(peers) };
   });
-  const keys = lists.map((list, index) => {
-    if (list === null) return null;
-    const { peers, isComparable, key } = read(list);
-    const hostId = ids[index] ?? '';
-    return isComparable && !peers.has(hostId) ? keyOf([...peers, hostId]) : key;
+  const keyWithOwnAddress = (list: readonly string[], id: HostAddress): string => {
+    const { peers, isComparable, key } = resolveList(list);
+    return isComparable && !peers.has(id) ? keyOf([...peers, id]) : key;
+  };
+  const hosts = selectHosts(cluster, ids).map((host) => {
+    const list = listOf(host);
+    return { id: host.id, list, key: list && keyWithOwnAddress(list, host.id) };
   });
+
+  const keys = hosts.map(({ key }) => key);
   const completeKey = keyOf(ids);
   const expectedKey = keys.includes(completeKey) ? completeKey : mostCommon(keys);
   const expected = expectedKey === null ? null : expectedKey.split(' ').filter((peer) => peer !== '');
+
   // Lists that are all equal pass even if they are incomplete, as when all hosts name only the first one.
+  const lists = hosts.map(({ list }) => list).filter((list) => list !== null);
   const areAlike =
-    expectedKey !== completeKey && new Set(lists.flatMap((list) => (list ? read(list).key : []))).size === 1;
-  const results = ids.map((id, index) => {
-    const key = keys[index] ?? null;
+    expectedKey !== completeKey && new Set(lists.map((list) => resolveList(list).key)).size === 1;
+  const results = hosts.map(({ id, key }) => {
     if (key === null || expected === null) return unknownResult(id);
     if (key === expectedKey || areAlike) return okResult(id);
     return problemResult(id, describeDifference(key.split(' '), expected));
@@ -78,14 +83,15 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
 export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[]): boolean => {
   const hostsInList = memoizeByList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
   const hostsWithList = selectHosts(cluster, ids).filter((host) => fileList(host) !== null);
-  const running = selectHosts(cluster, ids).flatMap(({ id, report }) => (report ? id : []));
-  // An entry that matches no host may be any of them.
+  const running = selectHosts(cluster, ids)
+    .filter(({ report }) => report !== null)
+    .map(({ id }) => id);
   const isFull = (host: Host) => {
     const listedHosts = hostsInList(fileList(host) ?? []);
-    return (
-      listedHosts.has(null) ||
-      running.every((id) => id === host.id || cluster.changing.includes(id) || listedHosts.has(id))
-    );
+    // An entry that matches no host may be any of them.
+    const hasUnmatchedEntry = listedHosts.has(null);
+    if (hasUnmatchedEntry) return true;
+    return running.every((id) => id === host.id || cluster.changing.includes(id) || listedHosts.has(id));
   };
   return hostsWithList.length >= majorityOf(ids.length) && !hostsWithList.some(isFull);
 };

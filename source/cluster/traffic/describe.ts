@@ -55,7 +55,8 @@ export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, w
     unknown: `test incomplete, ${ago}`,
   };
   const result = verdict ? words[verdict] : 'not tested';
-  const tone = !verdict || (verdict === 'ok' && !isStale) ? 'plain' : 'warning';
+  const needsAttention = verdict === 'failed' || verdict === 'unknown' || isStale;
+  const tone = needsAttention ? 'warning' : 'plain';
   return { tone, result, isStale, text: `traffic ${result}` } as const;
 };
 
@@ -169,20 +170,25 @@ export type TrafficTable = {
 
 /**
  * Returns heading lines in which each name is written vertically, one character wide. Names are aligned at their ends,
- * and only the last positions that are needed to tell them apart are kept.
+ * and only the last positions that are needed to tell them apart are kept. For web1, web2 and app1:
+ *
+ *     bbp
+ *     121
  */
 const columnLabels = (names: readonly string[]): readonly string[] => {
-  const letters = names.map((name) => [...name].map((letter) => (width(letter) === 1 ? letter : '?')));
-  const height = Math.max(...letters.map(({ length }) => length));
-  const lines = Array.from({ length: height }, (_, at) => letters.map((name) => name.at(at - height) ?? ' '));
+  const columns = names.map((name) => [...name].map((letter) => (width(letter) === 1 ? letter : '?')));
+  const height = Math.max(...columns.map(({ length }) => length));
+  const lines: string[][] = [];
+  for (let fromEnd = height; fromEnd > 0; fromEnd -= 1)
+    lines.push(columns.map((letters) => letters.at(-fromEnd) ?? ' '));
   const differing = lines.filter((line) => new Set(line).size > 1);
   const tellsNamesApart = (shown: typeof lines) => {
     const labels = names.map((_, column) => shown.map((line) => line[column]).join());
     return new Set(labels).size === names.length;
   };
-  let count = 1;
-  while (count < differing.length && !tellsNamesApart(differing.slice(-count))) count += 1;
-  return differing.slice(-count).map((line) => line.join(''));
+  let lineCount = 1;
+  while (lineCount < differing.length && !tellsNamesApart(differing.slice(-lineCount))) lineCount += 1;
+  return differing.slice(-lineCount).map((line) => line.join(''));
 };
 
 /** The data of one row: a host, and the pairs that were tested from it. */
@@ -252,6 +258,12 @@ const compactMatrix = (test: TrafficTest, sources: readonly Source[]): TrafficTa
   };
 };
 
+/** Lists up to two names in a cell, and abbreviates more as `h1 and 4 more`. */
+const abbreviateNames = (names: readonly string[]): string => {
+  if (names.length > 2) return `${names[0]} and ${names.length - 1} more`;
+  return names.join(' ') || '-';
+};
+
 /** Builds the table that only counts the targets that work. */
 const summaryTable = (sources: readonly Source[], nameOf: (id: HostAddress) => string): TrafficTable => {
   const cellsOf = ({ pairs }: Source): readonly StyledText[] => {
@@ -261,7 +273,7 @@ const summaryTable = (sources: readonly Source[], nameOf: (id: HostAddress) => s
     return [
       { tone: worstTone(pairs), text: pairs.length > 0 ? `${working.length} of ${pairs.length}` : '?' },
       plain(times.length > 0 ? formatRtt(Math.max(...times)) : '-'),
-      plain(failing.length > 2 ? `${failing[0]} and ${failing.length - 1} more` : failing.join(' ') || '-'),
+      plain(abbreviateNames(failing)),
     ];
   };
   return {
@@ -270,8 +282,13 @@ const summaryTable = (sources: readonly Source[], nameOf: (id: HostAddress) => s
   };
 };
 
+const MIN_CELL_WIDTH = 6;
+const MIN_FROM_WIDTH = 7;
+const COLUMN_GAP = 2;
+const ROOM_FOR_DNS = 12;
+
 const widthOfColumns = (headings: readonly string[]): number =>
-  headings.reduce((sum, heading) => sum + Math.max(6, width(heading)) + 2, 0);
+  headings.reduce((sum, heading) => sum + Math.max(MIN_CELL_WIDTH, width(heading)) + COLUMN_GAP, 0);
 
 /** Returns the most detailed table of a test that fits into `columns` characters. */
 export const trafficTable = (
@@ -287,7 +304,7 @@ export const trafficTable = (
   }));
   const names = sources.map(({ name }) => name);
   // The width between the columns FROM and DNS.
-  const room = columns - Math.max(7, ...names.map(width)) - 12;
+  const room = columns - Math.max(MIN_FROM_WIDTH, ...names.map(width)) - ROOM_FOR_DNS;
   if (widthOfColumns(names) <= room) return fullMatrix(test, sources, names);
 
   const numbers = sources.map((_, at) => `#${at + 1}`);
@@ -299,22 +316,24 @@ export const trafficTable = (
   return summaryTable(sources, nameOf);
 };
 
-/** Says which filters a host has that only a test can judge, as the predicate for this many hosts: `runs firewalld`. */
+/**
+ * Names the packet filters whose effect only a traffic test can tell, as words to follow `hostCount` host names:
+ * `runs firewalld` for one, `run firewalld` for more.
+ */
 export const describeFilters = (
   { unjudgedFilters, runsUfw, hasFirewalldChains }: BridgeFacts,
-  hosts: number,
+  hostCount: number,
 ): string => {
-  const names = unjudgedFilters.flatMap((filter) => {
-    if (filter.kind === 'unread') return [];
-    if (filter.kind === 'iptables' && hasFirewalldChains) return 'firewalld';
-    if (filter.kind === 'iptables') return runsUfw ? 'ufw' : 'iptables with rules for some packets';
-    return filter.table ? `${filter.kind} with table ${filter.table}` : filter.kind;
-  });
-  const verb = hosts === 1 ? 'runs' : 'run';
+  const names: string[] = [];
+  const unread: string[] = [];
+  for (const filter of unjudgedFilters) {
+    if (filter.kind === 'unread') unread.push(`may have rules that ${filter.program} failed to list`);
+    else if (filter.kind === 'iptables' && hasFirewalldChains) names.push('firewalld');
+    else if (filter.kind === 'iptables') names.push(runsUfw ? 'ufw' : 'iptables with rules for some packets');
+    else names.push(filter.table ? `${filter.kind} with table ${filter.table}` : filter.kind);
+  }
+  const verb = hostCount === 1 ? 'runs' : 'run';
   const running = names.length > 0 ? [`${verb} ${names.join(' and ')}`] : [];
-  const unread = unjudgedFilters.flatMap((filter) =>
-    filter.kind === 'unread' ? `may have rules that ${filter.program} failed to list` : [],
-  );
   return [...running, ...unread].join(', and ');
 };
 

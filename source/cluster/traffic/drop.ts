@@ -62,11 +62,12 @@ export const iptablesOwner = (
   rule: Drop['rule'],
   programs: readonly string[],
 ): Drop['owner'] => {
-  if (chain.startsWith('ufw-') || (rule === null && programs.includes('ufw'))) return 'ufw';
+  const isChainPolicy = rule === null;
+  if (chain.startsWith('ufw-') || (isChainPolicy && programs.includes('ufw'))) return 'ufw';
   if (chain.startsWith('DOCKER')) return chain === 'DOCKER-USER' ? null : 'docker';
   // With its backend iptables, firewalld removes all rules but its own.
   if (programs.includes('firewalld')) return 'firewalld';
-  return rule === null && chain === 'FORWARD' && programs.includes('docker') ? 'docker' : null;
+  return isChainPolicy && chain === 'FORWARD' && programs.includes('docker') ? 'docker' : null;
 };
 
 /** Returns the drop that a reading of a host's rules predicts for these packets. */

@@ -2,6 +2,7 @@ import { rangesOverlap } from '../../host/address.ts';
 import type { Drop } from './drop.ts';
 
 // Decides which packets a repair accepts. The other files of a repair only put that into the words of a firewall.
+// A `Drop` is the firewall rule in the way, with its netfilter `hook`. `inLink` and `outLink` are network interfaces.
 
 /** The packets of one container that somebody has asked about. A connection without a port is a ping. */
 export type Flow =
@@ -124,7 +125,8 @@ const betweenContainers = (drop: Drop, { range, exposed }: WeaveNetwork): readon
 };
 
 const wantedPackets = (drop: Drop, weave: WeaveNetwork, flow: Flow | undefined): readonly Exception[] => {
-  if (drop.packets === 'link') return betweenRouters(drop, weave);
+  const isTrafficOfRouters = drop.packets === 'link';
+  if (isTrafficOfRouters) return betweenRouters(drop, weave);
   if (drop.packets === 'lookup') return toNameServer(drop, flow);
   return flow?.kind === 'connection' ? ofConnection(drop, flow) : betweenContainers(drop, weave);
 };

@@ -77,7 +77,7 @@ export const testOfRules = (view: Tested, { id, rulesDigest }: TrafficPath): Tes
 };
 
 /** Whether packets have got through the rules that seem to drop them. */
-const isOverruled = (view: Tested, path: TrafficPath, fault: PathFault): boolean =>
+const isDisprovedByTest = (view: Tested, path: TrafficPath, fault: PathFault): boolean =>
   testOfRules(view, path)?.faults.includes(fault) === false;
 
 /** The test for each kind of fault that a host shows without a traffic test. */
@@ -88,17 +88,16 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
     const isGone = bridge.value.state === 'missing' && isContainerRunning(facts);
     return isGone || bridge.value.state === 'down' || routerLinkFaults.length > 0;
   },
-  firewall: (path, view) => blockingVerdict(path) !== null && !isOverruled(view, path, 'firewall'),
+  firewall: (path, view) => blockingVerdict(path) !== null && !isDisprovedByTest(view, path, 'firewall'),
   containers: ({ facts }) => cutOffContainers(facts).length > 0,
-  lookups: (path, view) => path.droppedLookups !== undefined && !isOverruled(view, path, 'lookups'),
+  lookups: (path, view) => path.droppedLookups !== undefined && !isDisprovedByTest(view, path, 'lookups'),
   flows: ({ id }, view) => staleFlows(view).some((host) => host.id === id),
   names: ({ id }, view) => deadNames(view).some(({ host }) => host === id),
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
-  // Every group but the first differs from the most common MTU.
-  mtu: (path, view) =>
-    groupByMtu(view)
-      .slice(1)
-      .some((group) => group.includes(path)),
+  mtu: (path, view) => {
+    const [_mostCommon, ...otherGroups] = groupByMtu(view);
+    return otherGroups.some((group) => group.includes(path));
+  },
 };
 
 /** Returns the hosts that have this fault. */
@@ -114,7 +113,8 @@ const whyUnchecked = (host: HostState): string | null => {
 
   const { container, setup, timedOut, path } = reading.facts;
   const { bridge, firewall } = path ?? {};
-  if (firewall === null) {
+  const wasFirewallSkipped = firewall === null;
+  if (wasFirewallSkipped) {
     if (!container.known && timedOut?.includes('docker')) return container.because;
     if (!container.known || setup?.platform === 'kubernetes' || setup?.platform === 'plugin')
       return "weave's container was not found";

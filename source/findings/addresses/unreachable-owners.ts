@@ -26,7 +26,10 @@ import {
 import { peersWithSharedName } from '../membership/name-collisions.ts';
 import { isRefused } from '../network/broken-links.ts';
 
-type Found = RawFinding<'owner-unreachable'>;
+// Weave divides its address range among the peers, and only the owner of a part can hand out its addresses.
+// `quorum.mesh.cliques` are the groups of peers that see each other, largest first.
+
+type OwnerFinding = RawFinding<'owner-unreachable'>;
 
 const describeShare = ({ space }: FindingContext, owners: readonly UnreachableOwner[]): string => {
   const size = owners.reduce((sum, owner) => sum + owner.size, 0);
@@ -56,17 +59,14 @@ const isJoining = (
   // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
   if (hasLinkInState(outbound, ['retrying'])) return false;
   // A dial is refused while the other weave has not started. If that sees this peer by now, the error is old.
-  if (hasLinkInState(outbound, ['failed']))
-    return (
-      seesOtherEnd(inbound) &&
-      outbound.every(({ reported, end }) =>
-        reported.faults.every(({ to, fault }) => to !== end || fault === 'refused'),
-      )
-    );
-  return (
-    seesOtherEnd(inbound) ||
-    (hasLinkInState(outbound, ['connecting']) && !hasLinkInState(inbound, ['connecting']))
-  );
+  if (hasLinkInState(outbound, ['failed'])) {
+    const errors = outbound.flatMap(({ reported, end }) => reported.faults.filter(({ to }) => to === end));
+    return seesOtherEnd(inbound) && errors.every(({ fault }) => fault === 'refused');
+  }
+  if (seesOtherEnd(inbound)) return true;
+  const isOnlySideDialling =
+    hasLinkInState(outbound, ['connecting']) && !hasLinkInState(inbound, ['connecting']);
+  return isOnlySideDialling;
 };
 
 /** Reports that the network is cut between peers that run. */
@@ -79,14 +79,16 @@ const reportPartition = (context: FindingContext, cut: readonly UnreachableOwner
   );
   const isCut = (part: readonly HostAddress[]) =>
     !part.every((id) => clones.has(id)) && !isRefused(context, part, main) && !isJoining(context, part, main);
-  const parts = [main, ...rest.filter(isCut)];
+  const cutOffParts = rest.filter(isCut);
+  const cutOffPeers = cutOffParts.flat();
+  const parts = [main, ...cutOffParts];
   const ids = parts.flat();
   if (detectPartition(context.reports.filter(({ id }) => ids.includes(id))).state !== 'split') return [];
   const port = findWeavePort(context, ...ids);
-  return findingAbout(parts.slice(1).flat(), {
+  return findingAbout(cutOffPeers, {
     id: 'owner-unreachable',
     severity: 'critical',
-    subject: ['partition', ...parts.slice(1).flat()],
+    subject: ['partition', ...cutOffPeers],
     title: msg`SPLIT: ${formatSides(parts)}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
@@ -135,7 +137,10 @@ const adviseOnDownOwners = (
 };
 
 /** Reports owners of addresses that no peer can reach. */
-const reportDownOwners = (context: FindingContext, owners: readonly UnreachableOwner[]): Found | [] => {
+const reportDownOwners = (
+  context: FindingContext,
+  owners: readonly UnreachableOwner[],
+): OwnerFinding | [] => {
   const { directory } = context;
   const ownerHosts = inConfigOrder(context, owners.map(directory.byOwner));
   // `reportStoppedPeers` covers this already.
@@ -146,10 +151,11 @@ const reportDownOwners = (context: FindingContext, owners: readonly UnreachableO
     return [];
   // An unknown owner may be a member that never answered.
   const ownersWithoutHost = owners.filter((owner) => directory.byOwner(owner) === null);
-  const silent = membersWhere(
+  const neverAnswered = membersWhere(
     context,
-    ({ nickname, host }) => ownersWithoutHost.length > 0 && nickname === null && host.lastReading === null,
+    ({ nickname, host }) => nickname === null && host.lastReading === null,
   );
+  const silent = ownersWithoutHost.length > 0 ? neverAnswered : [];
   const nicknames = ownersWithoutHost.map(({ name, nickname }) => nickname || name);
   // With as many silent members as unknown owners, they are taken for the same hosts.
   const areSilentTheOwners = silent.length === ownersWithoutHost.length;
@@ -179,13 +185,14 @@ const reportDownOwners = (context: FindingContext, owners: readonly UnreachableO
 };
 
 /** Reports a peer name that still owns addresses, although no host has it any more. */
-const reportOldName = (context: FindingContext, old: OldName): Found => {
+const reportOldName = (context: FindingContext, old: OldName): OwnerFinding => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
   const removal = context.changing.includes(name)
     ? undefined
     : removed.find((removedPeer) => removedPeer.name === name);
-  const isWhole = quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
+  const areAllPeersLinked =
+    quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
   const why =
     successor === null
       ? 'No peer in PEERS has this name, and none sees it.'
@@ -205,7 +212,9 @@ const reportOldName = (context: FindingContext, old: OldName): Found => {
       : msg`If no machine uses this name any more: ${consoleCommand('remove-dead', name)}.`,
     // Without a successor it may be a peer outside PEERS that is only cut off.
     suggestedChange:
-      successor !== null && isWhole && !removal ? suggestChange(removeDeadPeer.kind, name) : undefined,
+      successor !== null && areAllPeersLinked && !removal
+        ? suggestChange(removeDeadPeer.kind, name)
+        : undefined,
   };
 };
 
@@ -237,12 +246,14 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   const { directory, reports } = context;
   const up = new Set(context.quorum.mesh.cliques.flat());
   const old = findOldNames(context).filter(({ isSure }) => isSure);
-  // An owner that is not a member, and that some peers still see, is not down.
-  const lost = findUnreachableOwners(reports).filter(
-    (owner) =>
-      !old.some(({ name }) => name === owner.name) &&
-      (directory.byOwner(owner) !== null || reportsSeeingPeer(reports, owner.name).length === 0),
-  );
+  const isLost = (owner: UnreachableOwner): boolean => {
+    const isOldName = old.some(({ name }) => name === owner.name);
+    if (isOldName) return false;
+    const isMember = directory.byOwner(owner) !== null;
+    // An owner that is not a member, and that some peers still see, is not down.
+    return isMember || reportsSeeingPeer(reports, owner.name).length === 0;
+  };
+  const lost = findUnreachableOwners(reports).filter(isLost);
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
   const cutOff = lost.filter(isUp);
   const dead = lost.filter((owner) => !isUp(owner));

@@ -47,6 +47,9 @@ import { lacksFullList } from './launch-setup.ts';
 import { adviseOnLockedOutPeers } from './password-advice.ts';
 import { adviseEditByHand, isMendedByChange, onlyFollowsFiles } from './peer-list-advice.ts';
 
+// Turns failed consistency rules into findings. Two rules are about the list of peers: `peerListRule` checks PEERS in
+// the hosts' files, and `activePeerListRule` the list that each running weave uses.
+
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {
   readonly rule: Rule;
@@ -58,12 +61,13 @@ type Alarm = {
 };
 
 /** Returns the severity of an old list in a running peer. It matters only if the next start doesn't fix it. */
-const targetSeverity = ({ results, quorum }: FindingContext): Severity => {
+const activeListSeverity = ({ results, quorum }: FindingContext): Severity => {
   const files = results.get(peerListRule.id) ?? [];
   const isAnyFileKnown = files.some(({ state }) => state !== 'unknown');
   const doFilesAgree = isAnyFileKnown && failedResults(files).length === 0;
   if (doFilesAgree) return 'info';
-  return !isAnyFileKnown && quorum.ipam.phase === 'ready' ? 'info' : 'warning';
+  if (isAnyFileKnown) return 'warning';
+  return quorum.ipam.phase === 'ready' ? 'info' : 'warning';
 };
 
 /**
@@ -95,14 +99,19 @@ const alarms = [
   },
   { rule: clockRule, id: 'clock-skew', severity: clockSeverity, refused: 'clock' },
   { rule: peerListRule, id: 'list-drift', severity: 'warning', suggestedChange: syncConfig.kind },
-  { rule: activePeerListRule, id: 'list-drift', severity: targetSeverity, suggestedChange: restartPeer.kind },
+  {
+    rule: activePeerListRule,
+    id: 'list-drift',
+    severity: activeListSeverity,
+    suggestedChange: restartPeer.kind,
+  },
   { rule: settingsRule, id: 'list-drift', severity: 'warning', suggestedChange: syncConfig.kind },
   { rule: unitRule, id: 'list-drift', severity: 'info', suggestedChange: syncConfig.kind },
   { rule: startAtBootRule, id: 'unit-not-enabled', severity: 'warning', suggestedChange: syncConfig.kind },
 ] as const satisfies readonly Alarm[];
 
 /** The peers at fault for links whose ends run with different passwords. */
-const lockedOut = (context: FindingContext): readonly HostAddress[] => {
+const findLockedOutPeers = (context: FindingContext): readonly HostAddress[] => {
   const links = context.missingLinks.filter(({ ends }) => differInPassword(context, ...ends));
   return peersAtFault(context, links);
 };
@@ -123,15 +132,15 @@ const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAd
   const wrongFiles = ids.filter((id) => ruleFailsOn(context, peerListRule, [id]));
   if (wrongFiles.length === 0) return null;
   const byHand = adviseEditByHand(context, wrongFiles);
-  if (rule === peerListRule) return byHand ? { remedy: byHand, suggestedChange: undefined } : null;
-  return {
-    remedy: msg`${byHand ?? 'Sync the config first.'} ${rule.action}`,
-    suggestedChange: byHand ? undefined : SUGGEST_SYNC,
-  };
+  const isAboutFiles = rule === peerListRule;
+  if (byHand)
+    return { remedy: isAboutFiles ? byHand : msg`${byHand} ${rule.action}`, suggestedChange: undefined };
+  if (isAboutFiles) return null;
+  return { remedy: msg`Sync the config first. ${rule.action}`, suggestedChange: SUGGEST_SYNC };
 };
 
 /** What replaces the severity and advice of a difference that is only a step of the running change. */
-const STILL_TO_COME = {
+const ABOUT_TO_BE_CORRECTED = {
   severity: 'info',
   remedy: 'The running change is about to correct this.',
   suggestedChange: undefined,
@@ -151,8 +160,8 @@ type Difference = {
   readonly severity: Severity;
   /** Whether the password keeps the peers from linking. */
   readonly isLockedOut: boolean;
-  /** Whether the hosts that differ are a majority that has not joined yet. A sync would go by them. */
-  readonly isOutvoted: boolean;
+  /** Whether the hosts that differ are a majority that has not joined yet. A sync would copy their settings. */
+  readonly isMajorityWrong: boolean;
   readonly isAboutLists: boolean;
 };
 
@@ -165,7 +174,7 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
   const results = context.results.get(rule.id) ?? [];
   const differing = hostsInState(results, 'problem');
   const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
-  const lockedOutPeers = refused === 'password' ? lockedOut(context) : [];
+  const lockedOutPeers = refused === 'password' ? findLockedOutPeers(context) : [];
   const unlinked = lockedOutPeers.length > 0 ? lockedOutPeers : peersAtFault(context, refusals);
   const peers = differing.length > 0 ? differing : unlinked;
   if (peers.length === 0) return null;
@@ -184,7 +193,7 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
     refusal: refusals[0],
     severity: cutsLinks ? 'critical' : usualSeverity(context, alarm),
     isLockedOut: cutsLinks && refused === 'password',
-    isOutvoted: areAllNew && conforming.length > 0 && differing.length > conforming.length,
+    isMajorityWrong: areAllNew && conforming.length > 0 && differing.length > conforming.length,
     isAboutLists: rule === peerListRule || rule === activePeerListRule,
   };
 };
@@ -192,11 +201,11 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
 /** Whether another finding covers a difference between lists: that about the files, or `reportUneditableLists`. */
 const isReportedElsewhere = (
   context: FindingContext,
-  { alarm, isAboutLists, isOutvoted }: Difference,
+  { alarm, isAboutLists, isMajorityWrong }: Difference,
 ): boolean => {
   if (!isAboutLists) return false;
   if (lacksFullList(context)) return true;
-  if (alarm.rule === activePeerListRule) return isOutvoted || onlyFollowsFiles(context);
+  if (alarm.rule === activePeerListRule) return isMajorityWrong || onlyFollowsFiles(context);
   const hasListToCopy = context.peers.some(({ facts }) => facts && !adoptionObstacle(facts));
   return !hasListToCopy;
 };
@@ -223,19 +232,20 @@ const usualFix = ({ alarm: { rule, suggestedChange }, severity, differing }: Dif
   if (suggestedChange === undefined) return undefined;
   // With an old list in use, a restart only helps if the file is right.
   if (rule === activePeerListRule && severity !== 'info') return undefined;
-  return suggestChange(suggestedChange, suggestedChange === restartPeer.kind ? differing[0] : null);
+  const isForOnePeer = suggestedChange === restartPeer.kind;
+  return suggestChange(suggestedChange, isForOnePeer ? differing[0] : null);
 };
 
 const adviseOnDifference = (context: FindingContext, difference: Difference): Advice => {
   const { alarm, peers, conforming } = difference;
-  const isTogether = alarm.id === 'password-mismatch' && needsRestartTogether(context);
-  const restartTogether = isTogether ? suggestChange(restartAllTogether.kind, null) : undefined;
-  if (difference.isOutvoted)
+  const mustRestartTogether = alarm.id === 'password-mismatch' && needsRestartTogether(context);
+  const restartTogether = mustRestartTogether ? suggestChange(restartAllTogether.kind, null) : undefined;
+  if (difference.isMajorityWrong)
     return {
       remedy: msg`Correct it on ${listHosts(peers)} to match ${listHosts(conforming)}, then restart weave there.`,
       suggestedChange: restartTogether,
     };
-  if (isTogether) return { remedy: passwordInUseRule.action, suggestedChange: restartTogether };
+  if (mustRestartTogether) return { remedy: passwordInUseRule.action, suggestedChange: restartTogether };
 
   const usualAdvice = { remedy: alarm.rule.action, suggestedChange: usualFix(difference) };
   if (difference.isLockedOut) return adviseOnLockedOutPeers(context, peers) ?? usualAdvice;
@@ -260,8 +270,8 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
       remedy: msg`Go on with ${consoleCommand('upgrade')}, or roll back with ${consoleCommand('upgrade', '--back')}.`,
     });
 
-  const isStillToCome = difference.isAboutLists && isMendedByChange(context, rule);
-  const advice = isStillToCome ? STILL_TO_COME : adviseOnDifference(context, difference);
+  const isAboutToBeCorrected = difference.isAboutLists && isMendedByChange(context, rule);
+  const advice = isAboutToBeCorrected ? ABOUT_TO_BE_CORRECTED : adviseOnDifference(context, difference);
   return findingAbout(peers, {
     id,
     severity,

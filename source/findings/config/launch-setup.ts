@@ -30,7 +30,8 @@ import {
   unitOn,
 } from '../finding.ts';
 
-// Findings about the way in which the peers start weave.
+// Findings about the way in which the peers start weave. To "adopt" a cluster is to move each host's list of peers
+// into an environment file, where the console's changes (maintenance procedures) can edit it.
 
 /** Reports peers that this program can only watch, such as those where Kubernetes runs weave. */
 export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
@@ -104,7 +105,9 @@ const wasLaunchedByHand = (peer: Member): boolean => {
   if (!isUnitOff || !isRunning(peer)) return false;
   if (restartsByDocker(peer) && allowsRestarts(peer)) return false;
   const startup = facts && analyzeStartup(facts);
-  return startup?.mode !== 'ended' && startup?.list.kind !== 'no-unit';
+  const doesUnitEndAfterLaunch = startup?.mode === 'ended';
+  const hasNoUnit = startup?.list.kind === 'no-unit';
+  return !doesUnitEndAfterLaunch && !hasNoUnit;
 };
 
 const reportLaunchByHand = (context: FindingContext) => {

@@ -17,6 +17,9 @@ import { diagnoseDuplicate, diagnoseLoss, diagnoseUnstarted } from './ends.ts';
 import { diagnoseLookup } from './lookup.ts';
 import { blameRule, describeSearches, sawAllRules } from './rule.ts';
 
+// Explains why one container can't reach another, from the results of a `ConnectionTest`. The `Suspect` is the target
+// address that failed, and its `owner` is the container that has that address. A test without a port uses pings.
+
 /** Diagnoses an address of weave's range that no known container has, and for which nothing answers. */
 const diagnoseUnusedAddress = (view: ClusterView, test: ConnectionTest, address: string): Diagnosis => {
   const search = findContainers(view, address);
@@ -109,7 +112,10 @@ const onlyPingsFail = (
   remedy: 'Nothing needs to be done, unless an application uses ping.',
 });
 
-const refusedBySomebody = ({ request: { from } }: ConnectionTest, { address }: Suspect): Diagnosis => ({
+const refusedByTargetOrFirewall = (
+  { request: { from } }: ConnectionTest,
+  { address }: Suspect,
+): Diagnosis => ({
   cause: 'rule',
   answer: 'unknown',
   title: `${address} doesn't answer the pings of ${from.container.name}`,
@@ -146,8 +152,10 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   const isAnswered = result === 'open' || (result === 'refused' && tcpRule === null);
   const isAnswerFromTarget = result === 'open' || sawAllRules(view, test);
   if (port === null && isAnswered)
-    return isAnswerFromTarget ? onlyPingsFail(test, suspect, pingRule) : refusedBySomebody(test, suspect);
-  // Without ARP nothing passes. The trace counts it among the pings.
+    return isAnswerFromTarget
+      ? onlyPingsFail(test, suspect, pingRule)
+      : refusedByTargetOrFirewall(test, suspect);
+  // If even ARP fails, a rule against any kind of packet may be the cause. Dropped ARP is recorded as `ping`.
   const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
   const loss = diagnoseLoss(test);
@@ -173,7 +181,7 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
  * Corrects the diagnosis that there is no path, if another address of the name answers.
  * Some clients get through then.
  */
-const givenOtherAddresses = (
+const softenIfAnotherAddressAnswers = (
   { request, attempts = [] }: ConnectionTest,
   { address }: Suspect,
   diagnosis: Diagnosis,
@@ -194,10 +202,11 @@ const SLEEVE_MTU = 65_535;
 const diagnoseStoppedSource = (view: ClusterView, test: ConnectionTest): Diagnosis | null => {
   const { from, named } = test.request;
   const peer = view.peers.find(({ id }) => id === from.host);
-  if (!test.notTested || peer?.state !== 'stopped' || !named[0]) return null;
+  const [target] = named;
+  if (!test.notTested || peer?.state !== 'stopped' || !target) return null;
   const path = currentFacts(peer.host)?.path;
   if (!path || bridgeMtu(path) !== SLEEVE_MTU) return null;
-  const apart = whyHostsAreApart(view, from, named[0]);
+  const apart = whyHostsAreApart(view, from, target);
   return apart ? noPath(test, apart) : null;
 };
 
@@ -207,7 +216,7 @@ export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Dia
   const endpointFault = diagnoseUnstarted(view, test) ?? diagnoseDuplicate(view, test);
   if (endpointFault) return endpointFault;
   if (suspect) {
-    const diagnosis = givenOtherAddresses(test, suspect, diagnoseSuspect(view, test, suspect));
+    const diagnosis = softenIfAnotherAddressAnswers(test, suspect, diagnoseSuspect(view, test, suspect));
     const onlyPingsAreAffected = diagnosis.answer !== undefined;
     const hasLookupFailed = lookup !== undefined && lookup.result !== 'found';
     // A failed lookup matters more than lost pings.

@@ -36,11 +36,10 @@ import {
  */
 export const reportStalePeers = (context: FindingContext) => {
   const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
-  return lastRemovalPerPeer(context.removed).flatMap((mark) => {
-    const back = context.returned.find(({ name }) => name === mark.name);
-    return back
-      ? reportReturnedPeer(back, (id) => hosts.has(id))
-      : reportStartAtBoot(mark, hosts.get(mark.address));
+  return lastRemovalPerPeer(context.removed).flatMap((removal) => {
+    const returned = context.returned.find(({ name }) => name === removal.name);
+    if (returned) return reportReturnedPeer(returned, (id) => hosts.has(id));
+    return reportStartAtBoot(removal, hosts.get(removal.address));
   });
 };
 
@@ -63,15 +62,16 @@ const nameReturnedPeer = ({ isMember, address, name, nickname }: ReturnedPeer) =
   return nickname || hostRef(address);
 };
 
+/** Reports a removed peer that runs again. That is critical unless its address data agrees with the other peers. */
 const reportReturnedPeer = (
-  back: ReturnedPeer,
-  isHost: (id: HostAddress) => boolean,
+  returned: ReturnedPeer,
+  isInConfig: (id: HostAddress) => boolean,
 ): RawFinding<'removed-came-back'> => {
-  const { name, address, at, run, marked, seenBy } = back;
-  const who = nameReturnedPeer(back);
-  const peers = [...new Set([address, ...seenBy])].filter(isHost);
+  const { name, address, at, run, marked, seenBy } = returned;
+  const who = nameReturnedPeer(returned);
+  const peers = [...new Set([address, ...seenBy])].filter(isInConfig);
   const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
-  if (!back.isStale)
+  if (!returned.isStale)
     return {
       ...finding,
       severity: 'warning',
@@ -89,24 +89,27 @@ const reportReturnedPeer = (
     severity: 'critical',
     title: msg`${who} is back with stale data`,
     because: `It was removed${day}, and its addresses belong to others now.`,
-    remedy: isHost(address)
+    remedy: isInConfig(address)
       ? msg`Reset ${hostRef(address)} before any other change.`
       : msg`Make no other change. ${byHand}`,
-    suggestedChange: suggestChange(resetPeer.kind, isHost(address) ? address : undefined),
+    suggestedChange: suggestChange(resetPeer.kind, isInConfig(address) ? address : undefined),
   };
 };
 
 /** Reports that a host that is being added made a cluster of its own instead of joining. */
 export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
-  changing.flatMap((host) =>
-    findingAbout(spares.some(({ id }) => id === host) ? [host] : [], {
-      id: 'not-in-peers',
-      severity: 'critical',
-      title: msg`${hostRef(host)} made a cluster of its own`,
-      because: STARTED_APART,
-      remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: weave reset --force.`,
-    }),
-  );
+  // `spares` (the non-members) includes a host of the running change only if it has failed to join.
+  changing
+    .filter((host) => spares.some(({ id }) => id === host))
+    .flatMap((host) =>
+      findingAbout([host], {
+        id: 'not-in-peers',
+        severity: 'critical',
+        title: msg`${hostRef(host)} made a cluster of its own`,
+        because: STARTED_APART,
+        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+      }),
+    );
 
 /** Reports hosts of the config on which weave runs although no PEERS names them. */
 export const reportUnlistedHosts = (context: FindingContext) => {
@@ -150,10 +153,12 @@ const findUnexplainedPeers = (context: FindingContext) => {
   const unpolledMemberOf = createEntryResolver(
     peers.map(({ host }) => host).filter(({ poll }) => poll === null),
   );
-  return findUnknownPeers(
-    peers.flatMap(({ report }) => report ?? []),
-    new Set([...peers.flatMap(({ name }) => name ?? []), ...removed.map(({ name }) => name)]),
-  ).filter(({ name, nickname, address }) => {
+  const reports = peers.flatMap(({ report }) => report ?? []);
+  const expectedNames = new Set([
+    ...peers.flatMap(({ name }) => name ?? []),
+    ...removed.map(({ name }) => name),
+  ]);
+  return findUnknownPeers(reports, expectedNames).filter(({ name, nickname, address }) => {
     if (addedHosts(change).some((id) => id === address || id === nickname)) return false;
     if (findMoves(context).some((move) => move.name === name)) return false;
     // A member that is configured by name has no known address before its first answer.
@@ -178,11 +183,11 @@ const findUnexplainedPeers = (context: FindingContext) => {
 
 /** Reports live peers in the mesh that the config of this console doesn't have. */
 export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
-  const { peers } = context;
-  const { hosts: listed, by } = context.missingInConfig;
+  const { peers, missingInConfig } = context;
   const found = findUnexplainedPeers(context);
   if (found.length === 0) return [];
-  // Hosts that have not joined may outvote the PEERS of the only real peer in the config.
+  // `missingInConfig` goes by the majority, which may be hosts that have not joined yet. So the lists of the peers
+  // that have address data (a ring) are checked, too.
   const listedByPrimedPeers = new Set(
     peers.flatMap(({ facts, report }) => {
       if (!report || !hasRing(report)) return [];
@@ -192,8 +197,8 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
   const areAllListed = found.every(
     ({ address, nickname }) => listedByPrimedPeers.has(address ?? '') || listedByPrimedPeers.has(nickname),
   );
-  const isSurelyUnlisted =
-    by === 'files' && listed.length === 0 && !hasNamelessMember(context) && !areAllListed;
+  const doFilesListOnlyConfiguredHosts = missingInConfig.by === 'files' && missingInConfig.hosts.length === 0;
+  const isSurelyUnlisted = doFilesListOnlyConfiguredHosts && !hasNamelessMember(context) && !areAllListed;
   return {
     id: 'not-in-config',
     severity: isSurelyUnlisted ? 'critical' : 'warning',

@@ -22,6 +22,7 @@ import {
   linkErrorText,
   type Member,
   peersAtFault,
+  type RawFinding,
   suspectEnd,
   toMissingLink,
 } from '../finding.ts';
@@ -32,6 +33,7 @@ const FINDING_BY_FAULT = {
   timeout: 'tcp-timeout',
   'no-route': 'tcp-no-route',
 } as const;
+type TcpFindingId = (typeof FINDING_BY_FAULT)[keyof typeof FINDING_BY_FAULT];
 
 /**
  * The errors with which weave itself refuses a link.
@@ -128,15 +130,16 @@ export const differInPassword = (context: FindingContext, a: HostAddress, b: Hos
 /** Returns the peers that lack a link and take no more, by weave's error or by the count of their links. */
 const peersAtLimit = memoize(
   ({ peers, brokenLinks, missingLinks }: FindingContext): readonly HostAddress[] => {
-    const reportingLimit = new Set(brokenLinks.flatMap(({ fault, from }) => (fault === 'limit' ? from : [])));
-    const lacking = new Set(missingLinks.flatMap(({ ends }) => ends));
+    const reportingLimit = new Set(
+      brokenLinks.filter(({ fault }) => fault === 'limit').map(({ from }) => from),
+    );
+    const withMissingLink = new Set(missingLinks.flatMap(({ ends }) => ends));
     const isFull = (peer: Member) => {
-      // A link that waits for UDP is missing, although the peer has taken it.
-      const lacksConnection =
-        peer.links.established + (peer.reported?.pending.length ?? 0) < peer.links.expected;
-      return (
-        reportingLimit.has(peer.id) || (lacking.has(peer.id) && lacksConnection && isAtConnectionLimit(peer))
-      );
+      if (reportingLimit.has(peer.id)) return true;
+      if (!withMissingLink.has(peer.id)) return false;
+      // A pending link (one that waits for UDP) counts as missing, although the peer has accepted its connection.
+      const connections = peer.links.established + (peer.reported?.pending.length ?? 0);
+      return connections < peer.links.expected && isAtConnectionLimit(peer);
     };
     return peers.filter(isFull).map(({ id }) => id);
   },
@@ -144,9 +147,9 @@ const peersAtLimit = memoize(
 
 /** Returns `critical` if both ends of one of these links run, and don't even reach each other through other peers. */
 const severityOf = (context: FindingContext, links: readonly MissingLink[]) => {
-  const isBlind = (from: HostAddress, to: HostAddress) =>
+  const cannotSee = (from: HostAddress, to: HostAddress) =>
     findMember(context, from)?.reported?.sees.has(to) === false;
-  return links.some(({ ends: [a, b] }) => isBlind(a, b) && isBlind(b, a)) ? 'critical' : 'warning';
+  return links.some(({ ends: [a, b] }) => cannotSee(a, b) && cannotSee(b, a)) ? 'critical' : 'warning';
 };
 
 /** Reports the links that are missing because of weave's connection limit. */
@@ -227,33 +230,39 @@ export const reportRefusedLinks = (context: FindingContext) => {
 export const reportTcpFailures = (context: FindingContext) => {
   const { peers, brokenLinks } = context;
   const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
-  const isNoise = (link: BrokenLink): boolean =>
-    link.fault === 'reset' &&
-    (isExplained(link) || [link.from, link.to].some((id) => peersAtLimit(context).includes(id)));
-  const isStopped = (id: HostAddress): boolean => findMember(context, id)?.state === 'stopped';
-  const reported = new Set<HostAddress>();
+  const hasEndAtLimit = ({ from, to }: BrokenLink) =>
+    [from, to].some((id) => peersAtLimit(context).includes(id));
+  const hasOtherCause = (link: BrokenLink): boolean => {
+    const isResetByWeave = link.fault === 'reset' && (isExplained(link) || hasEndAtLimit(link));
+    if (isResetByWeave) return true;
+    return findMember(context, suspectEnd(context, link))?.state === 'stopped';
+  };
+
   const idByFault = new Map(Object.entries(FINDING_BY_FAULT));
-  return [...new Set(idByFault.values())].flatMap((id) => {
-    const links = brokenLinks.filter(
-      (link) => idByFault.get(link.fault) === id && !isNoise(link) && !isStopped(suspectEnd(context, link)),
-    );
+  const findings: RawFinding<TcpFindingId>[] = [];
+  const reportedPeers = new Set<HostAddress>();
+  for (const id of new Set(idByFault.values())) {
+    const links = brokenLinks.filter((link) => idByFault.get(link.fault) === id && !hasOtherCause(link));
     const [example] = links;
-    if (example === undefined) return [];
+    if (example === undefined) continue;
     const culprits = peersAtFault(context, links);
-    // If weave answers us, the fault is between the hosts.
-    const isUp = peers.every((peer) => peer.report !== null || !culprits.includes(peer.id));
     // Peers may report different errors about the same host: one finding is enough.
-    if (culprits.every((peer) => reported.has(peer))) return [];
-    for (const peer of culprits) reported.add(peer);
+    if (culprits.every((peer) => reportedPeers.has(peer))) continue;
+    for (const peer of culprits) reportedPeers.add(peer);
+
+    // If their weave answers the console, the fault is between the hosts.
+    const areUp = peers.filter((peer) => culprits.includes(peer.id)).every(({ report }) => report !== null);
     const port = findWeavePort(context, example.from, example.to);
-    return findingAbout(culprits, {
+    const found = findingAbout(culprits, {
       id,
-      symptom: isUp ? 'no-link' : 'down',
-      title: isUp ? describeBrokenLinks(context, links) : msg`${hostsWithVerb(culprits, 'is', 'are')} down`,
+      symptom: areUp ? 'no-link' : 'down',
+      title: areUp ? describeBrokenLinks(context, links) : msg`${hostsWithVerb(culprits, 'is', 'are')} down`,
       because: msg`${linkErrorText(example)}.`,
-      remedy: isUp
+      remedy: areUp
         ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`
         : `Check that the host is up, and that ${port}/tcp is open.`,
     });
-  });
+    findings.push(...found);
+  }
+  return findings;
 };

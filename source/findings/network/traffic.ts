@@ -34,7 +34,7 @@ import { describeUdpPorts } from './blocked-udp.ts';
 
 const TEST_AGAIN = msg`Then test again: ${consoleCommand('traffic')}`;
 
-/** The id of the finding for each way in which traffic fails. */
+/** The id of the finding for each way in which traffic fails. `none` means that no packet came back. */
 const FAILURE_IDS = {
   none: 'traffic-blocked',
   lossy: 'traffic-lossy',
@@ -53,7 +53,7 @@ export const lacksLink = (
  * Groups the failures of a test. A failure between hosts that have no weave link now is marked as an effect of that,
  * even if weave noticed the dead link only after the test.
  */
-const groupsGivenLinks = (
+const groupAndMarkFailures = (
   context: FindingContext,
   test: TrafficTest,
 ): readonly (FailureGroup & { isEffect?: true })[] => {
@@ -75,7 +75,10 @@ const groupsGivenLinks = (
 };
 
 /** Returns those of the hosts that are peers, and whose firewall has not changed since the test. */
-const withSameRules = (context: FindingContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
+const withUnchangedFirewall = (
+  context: FindingContext,
+  ids: readonly HostAddress[],
+): readonly HostAddress[] =>
   inConfigOrder(context, ids).filter(
     (id) => !trafficPaths(context).some((path) => path.id === id && hasNewRules(context, path)),
   );
@@ -91,6 +94,7 @@ const adviseOnDrops = (context: FindingContext, hosts: readonly HostAddress[], d
     };
   });
 
+/** Says what the search for dropping firewall rules covered on these hosts, with a leading space; empty if none ran. */
 const describeSearchOn = ({ hosts }: TrafficTest, ids: readonly HostAddress[]): Message => {
   const searched = hosts.flatMap(({ id, search }) => (search && ids.includes(id) ? { id, ...search } : []));
   return searched.length > 0 ? msg` ${describeSearch(searched)}` : '';
@@ -122,46 +126,63 @@ const diagnose = (context: FindingContext, group: FailureGroup): [because: strin
   }
 };
 
+/** The cause of a failure on some hosts, and what to do about it. */
+type Explanation = {
+  readonly hosts: readonly HostAddress[];
+  readonly advice: Pick<RawFinding, 'because' | 'remedy' | 'repair' | 'isEffect'>;
+};
+
+/**
+ * Explains a group of failures by the firewall rules that drop its packets, else by a missing link, else in general
+ * terms. `partners` are the hosts with which the group fails; null if it fails with all.
+ */
+const explainFailures = (
+  context: FindingContext,
+  test: TrafficTest,
+  group: FailureGroup & { isEffect?: true },
+  partners: readonly HostAddress[] | null,
+): readonly Explanation[] => {
+  if (group.drops)
+    return adviseOnDrops(context, withUnchangedFirewall(context, group.hosts), group.drops).map(
+      ({ hostGroup, advice }) => {
+        const because = partners ? msg`On ${listHosts(hostGroup)}: ${advice.because}` : advice.because;
+        return { hosts: hostGroup, advice: { ...advice, because } };
+      },
+    );
+
+  const hosts = inConfigOrder(context, group.hosts);
+  if (group.isEffect) {
+    const because = 'No test packet came back, and weave has no working link between these hosts.';
+    const remedy = msg`Repair that link first. Another finding names the cause. ${TEST_AGAIN}`;
+    return [{ hosts, advice: { because, remedy, isEffect: true } }];
+  }
+  const [because, remedy] = diagnose(context, group);
+  const search = describeSearchOn(test, [...group.hosts, ...(partners ?? [])]);
+  return [{ hosts, advice: { because: msg`${because}${search}`, remedy: msg`${remedy} ${TEST_AGAIN}` } }];
+};
+
+/** Reports the hosts between which test traffic has failed. */
 const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
-  groupsGivenLinks(context, test).flatMap((found) => {
-    const { failure, drops } = found;
-    const partners = found.partners && inConfigOrder(context, found.partners);
-    const report = (
-      hosts: readonly HostAddress[],
-      advice: Pick<RawFinding, 'because' | 'remedy' | 'repair' | 'isEffect'>,
-    ) => {
+  groupAndMarkFailures(context, test).flatMap((group) => {
+    const { failure, drops } = group;
+    const partners = group.partners && inConfigOrder(context, group.partners);
+    const isTotalLoss = failure === 'none';
+    const isForwardingBlocked = isTotalLoss && drops?.some(({ packets }) => packets !== 'link');
+    return explainFailures(context, test, group, partners).flatMap(({ hosts, advice }) => {
+      // Hosts may have left the cluster since the test.
       if (hosts.length === 0 || partners?.length === 0) return [];
-      const isForwardingBlocked = failure === 'none' && drops?.some(({ packets }) => packets !== 'link');
       return findingAbout([...hosts, ...(partners ?? [])], {
         id: isForwardingBlocked ? 'forward-blocked' : FAILURE_IDS[failure],
         severity: 'critical',
         subject: [`${hosts} to ${partners ?? 'all'}`],
-        symptom: failure === 'none' && !partners ? 'cut-off' : undefined,
+        symptom: isTotalLoss && !partners ? 'cut-off' : undefined,
         title: failureTitle({ failure, hosts, partners }),
         ...advice,
       });
-    };
-    if (drops)
-      return adviseOnDrops(context, withSameRules(context, found.hosts), drops).flatMap(
-        ({ hostGroup, advice }) =>
-          report(hostGroup, {
-            ...advice,
-            because: partners ? msg`On ${listHosts(hostGroup)}: ${advice.because}` : advice.because,
-          }),
-      );
-    if (found.isEffect)
-      return report(inConfigOrder(context, found.hosts), {
-        because: 'No test packet came back, and weave has no working link between these hosts.',
-        remedy: msg`Repair that link first. Another finding names the cause. ${TEST_AGAIN}`,
-        isEffect: true,
-      });
-    const [because, remedy] = diagnose(context, found);
-    return report(inConfigOrder(context, found.hosts), {
-      because: msg`${because}${describeSearchOn(test, [...found.hosts, ...(partners ?? [])])}`,
-      remedy: msg`${remedy} ${TEST_AGAIN}`,
     });
   });
 
+/** Returns the firewall rules that were found to drop this kind of packets on a host. */
 const dropsOf = ({ search }: TestedHost, kind: Drop['packets']) =>
   search?.drops.filter(({ packets }) => packets === kind) ?? [];
 
@@ -190,8 +211,8 @@ const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
         ...advice,
       });
     if (drops.length > 0)
-      return adviseOnDrops(context, withSameRules(context, ids), drops).flatMap(({ hostGroup, advice }) =>
-        report(hostGroup, advice),
+      return adviseOnDrops(context, withUnchangedFirewall(context, ids), drops).flatMap(
+        ({ hostGroup, advice }) => report(hostGroup, advice),
       );
     return report(inConfigOrder(context, ids), {
       because:
@@ -208,7 +229,7 @@ const reportBlockedPings = (context: FindingContext, { hosts, pairs }: TrafficTe
   const ends = new Set(pairs.flatMap(({ from, to, isPingBlocked }) => (isPingBlocked ? [from, to] : [])));
   const filtering = hosts.filter((host) => ends.has(host.id) && dropsOf(host, 'ping').length > 0);
   const [first] = filtering;
-  const ids = withSameRules(context, first ? filtering.map(({ id }) => id) : [...ends]);
+  const ids = withUnchangedFirewall(context, first ? filtering.map(({ id }) => id) : [...ends]);
   return findingAbout(ids, {
     id: 'traffic-ping-blocked',
     severity: 'info',

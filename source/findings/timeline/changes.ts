@@ -14,6 +14,9 @@ import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseLockNote } from '../../
 import { formatStepPosition, stepPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
 
+// Makes a timeline entry of each change (a maintenance procedure). A change holds a cluster-wide lock, and a `LockNote`
+// records that somebody took or released it. The `epoch` of the lock rises when it is taken over.
+
 /** The sources of information about changes. The audit logs of the peers are in the view. */
 export type ChangeSources = {
   readonly view: ClusterView;
@@ -49,10 +52,11 @@ function localNotes(record: ChangeRecord): readonly LockNote[] {
   const who = `${opened.who}@${opened.host}`;
   const did = opened.how === 'new' ? 'taken' : 'taken over';
   const taken: LockNote = { ...about, did, epoch: opened.epoch ?? 1, who, at };
-  if (!['finished', 'untouched', 'resting', 'unwatched'].includes(end)) return [taken];
-  const last = epoch === taken.epoch ? who : (people.at(-1) ?? who);
+  const wasLockReleased = ['finished', 'untouched', 'resting', 'unwatched'].includes(end);
+  if (!wasLockReleased) return [taken];
+  const releasedBy = epoch === taken.epoch ? who : (people.at(-1) ?? who);
   const outcome = recordedOutcome(record);
-  return [taken, { ...about, did: 'released', epoch, who: last, at: endedAt, outcome }];
+  return [taken, { ...about, did: 'released', epoch, who: releasedBy, at: endedAt, outcome }];
 }
 
 /** Returns the skew of the clock that dates the lock: that of the first peer, or else the most common skew. */
@@ -97,6 +101,8 @@ function outcomeOf(
   if (text && outcome === 'finished') return { severity: 'good', text, isFinished: true };
   if (text) return { severity: HARMLESS.includes(outcome) ? 'info' : 'warning', text };
   if (releases.length > 0) return { severity: 'info', text: 'ended, result not recorded' };
+
+  // No release is recorded, so the current lock tells where the change stands.
   if (last.id === runningHere) return { severity: 'info', text: 'running' };
   const record = lock?.record;
   if (record?.id !== last.id) return { severity: 'info', text: 'result not known' };

@@ -23,6 +23,9 @@ import {
   type ViewChange,
 } from './view-change.ts';
 
+// Compares two successive views of the cluster, and makes an event (a `ViewChange`) of each difference.
+// `view.change` is something else: the maintenance procedure that is running.
+
 const peerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
   ...toViewChange(id, { tone, text: `${displayName(view, id)}: ${text}` }),
   what: text,
@@ -53,18 +56,19 @@ export function viewChanges(previous: ClusterView, next: ClusterView): readonly 
   ];
   const change = next.change ?? previous.change;
   if (!change) return events;
-  const before = next.change ? undefined : previous.memory.beforeChange;
-  const lasting = before ? [...stateChanges(before, next), ...problemChanges(before, next)] : [];
-  return [
-    ...events.filter((event) => !mayBeEffectOf(change, event)),
-    ...lasting.filter((event) => mayBeEffectOf(change, event)),
-  ];
+  const unrelated = events.filter((event) => !mayBeEffectOf(change, event));
+  const isStillRunning = Boolean(next.change);
+  const { beforeChange } = previous.memory;
+  if (isStillRunning || !beforeChange) return unrelated;
+  const lasting = [...stateChanges(beforeChange, next), ...problemChanges(beforeChange, next)];
+  return [...unrelated, ...lasting.filter((event) => mayBeEffectOf(change, event))];
 }
 
 /** Returns whether a majority is linked; null while that is not known, or no peer runs. */
 const knownMajority = ({ mesh: { majorityState, connected } }: ClusterView['quorum']) =>
   majorityState === 'unknown' || connected === 0 ? null : majorityState;
 
+/** Returns the event for a new phase of address allocation, for progress of prime, or for a majority won or lost. */
 function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
   const now = next.quorum;
   const isNewPhase = before.ipam.phase !== now.ipam.phase;
@@ -160,11 +164,12 @@ function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
   return linkState(a, b.id) === 'established' || linkState(b, a.id) === 'established';
 }
 
+/** Returns at most two events: one for all links that were lost, and one for all that came up. */
 function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   if (previous.reports === next.reports) return [];
   const old = new Map(previous.peers.map((peer) => [peer.id, peer]));
   const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
-  // Peers refuse one with stale data again and again. Its finding is enough.
+  // The links of a peer with stale data are refused again and again. Its finding is enough.
   const peers = next.peers
     .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
     .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));

@@ -42,8 +42,8 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   const solved =
     isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
   return [
-    ...news.flatMap((finding) => newFinding(finding, collectFindings(previous), ended, next)),
-    ...solved.map((finding) => findingChange(finding, 'good', `Solved: ${finding.title}`)),
+    ...news.flatMap((finding) => eventsForNewFinding(finding, collectFindings(previous), ended, next)),
+    ...solved.map((finding) => toEvent(finding, 'good', `Solved: ${finding.title}`)),
   ];
 }
 
@@ -53,7 +53,7 @@ function weightOf(finding: Finding, isAboutAbsence: boolean): ViewChange['weight
   return undefined;
 }
 
-function findingChange(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
+function toEvent(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
   const { peers } = finding;
   const kind = peers.length > 0 ? traitsOf(finding).absence : undefined;
   return {
@@ -64,37 +64,50 @@ function findingChange(finding: Finding, tone: StyledText['tone'], text: string)
   };
 }
 
+const isSameKindAndAsSevere = (other: Finding, finding: Finding): boolean =>
+  kindOf(other) === kindOf(finding) && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity];
+
+/** Whether an event for this finding would repeat that of a `previous` finding, or that of a peer's state. */
+function isAlreadyReported(finding: Finding, previous: readonly Finding[], view: ClusterView): boolean {
+  const { severity, peers } = finding;
+  const { noEventWhile, hasOneEventPerPeer } = traitsOf(finding);
+  if (previous.some((other) => isSameProblem(other, finding) && other.severity === severity)) return true;
+
+  const reportedByState = view.peers
+    .filter((peer) => noEventWhile?.includes(stateIgnoringLinks(peer, view)))
+    .map(({ id }) => id);
+  if (isNonEmptySubset(peers, reportedByState)) return true;
+
+  if (!hasOneEventPerPeer) return false;
+  const reportedByFindings = previous
+    .filter((other) => isSameKindAndAsSevere(other, finding))
+    .flatMap((other) => other.peers);
+  return isNonEmptySubset(peers, reportedByFindings);
+}
+
 /** Returns the event for a finding that the previous view didn't have; none if it only repeats what was reported. */
-function newFinding(
+function eventsForNewFinding(
   finding: Finding,
   previous: readonly Finding[],
   ended: readonly Finding[],
   next: ClusterView,
 ): readonly ViewChange[] {
+  if (isAlreadyReported(finding, previous, next)) return [];
   const { title, severity, peers, setting, key } = finding;
-  const { noEventWhile, hasOneEventPerPeer } = traitsOf(finding);
-  const kind = kindOf(finding);
-  const isSameKindAndAsSevere = (other: Finding) =>
-    kindOf(other) === kind && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[severity];
-  if (previous.some((other) => isSameProblem(other, finding) && other.severity === severity)) return [];
-  const reported = next.peers
-    .filter((peer) => noEventWhile?.includes(stateIgnoringLinks(peer, next)))
-    .map(({ id }) => id);
-  if (isNonEmptySubset(peers, reported)) return [];
-  const affected = previous.filter(isSameKindAndAsSevere).flatMap((other) => other.peers);
-  if (hasOneEventPerPeer && isNonEmptySubset(peers, affected)) return [];
   const wider = ended.find(
     (other) =>
-      isSameKindAndAsSevere(other) &&
+      isSameKindAndAsSevere(other, finding) &&
       other.peers.length > peers.length &&
       isNonEmptySubset(peers, other.peers),
   );
-  if (wider === undefined) return [{ ...findingChange(finding, severity, title), findingKey: key }];
+  if (wider === undefined) return [{ ...toEvent(finding, severity, title), findingKey: key }];
+
+  // The finding has only shrunk, say from h1 and h2 to h1. The news is then that h2 has recovered.
   const recovered = wider.peers.filter((id) => !peers.includes(id));
   if (!isSolved({ ...wider, peers: recovered }, next)) return [];
   const who = listNames(recovered.map((id) => hostDisplayName(next, id)));
   const text = setting ? `${setting} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
-  return [findingChange({ ...finding, peers: recovered }, setting ? 'good' : 'info', text)];
+  return [toEvent({ ...finding, peers: recovered }, setting ? 'good' : 'info', text)];
 }
 
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
@@ -103,7 +116,7 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   const findings = collectFindings(view);
   // Most findings leave out the target of a running change.
   if (finding.peers.some((id) => id === change?.target)) return false;
-  // Once the config has a moved host's new address, another finding reports the same move and suggests the same command.
+  // Once the config has a moved host's new address, another finding reports that move and suggests the same command.
   const { suggestedChange: fix } = finding;
   const commandKey = (suggested?: Fix) => suggested && messageKey(fixCommand(suggested));
   if (fix?.args && findings.some((other) => commandKey(other.suggestedChange) === commandKey(fix)))
@@ -130,8 +143,9 @@ function knowsLess(previous: ClusterView, next: ClusterView): boolean {
   const after = new Map(next.peers.map((peer) => [peer.id, peer]));
   return previous.peers.some((peer) => {
     const now = after.get(peer.id);
-    const wasRead = peer.host.reading?.kind === 'facts';
-    return now && (answerLevel(now) < answerLevel(peer) || (wasRead && now.host.reading?.kind !== 'facts'));
+    if (now === undefined) return false;
+    const hasLostFacts = peer.host.reading?.kind === 'facts' && now.host.reading?.kind !== 'facts';
+    return answerLevel(now) < answerLevel(peer) || hasLostFacts;
   });
 }
 
@@ -141,6 +155,7 @@ function answerLevel({ host: { poll } }: PeerView): 0 | 1 | 2 {
   return poll?.kind === 'silent' && poll.why.layer === 'weave' ? 1 : 0;
 }
 
+/** Whether any host was read for the first time between these views. */
 function isFirstReading(previous: ClusterView, next: ClusterView): boolean {
   const read = new Set(allHosts(next).flatMap(({ peer, reading }) => (reading ? peer.address : [])));
   return allHosts(previous).some(({ peer, reading }) => reading === null && read.has(peer.address));

@@ -104,8 +104,11 @@ export const withListChange = (text: string, change: ListChange, variable = 'PEE
   const added = (change.add ?? []).filter((entry) => !parsePeers(list).includes(entry));
   const lastPeer = all.findLastIndex(({ option }) => option === null);
   const end = lastPeer < 0 ? all.length : lastPeer + 1;
-  const stays = ({ option, value }: LaunchArgument) => option !== null || !change.remove?.includes(value);
-  return withArguments(text, all.toSpliced(end, 0, ...added.map(asPeer)).filter(stays), variable);
+  const withAdded = all.toSpliced(end, 0, ...added.map(asPeer));
+  const isRemovedPeer = ({ option, value }: LaunchArgument) =>
+    option === null && change.remove?.includes(value);
+  const remaining = withAdded.filter((argument) => !isRemovedPeer(argument));
+  return withArguments(text, remaining, variable);
 };
 
 /**
@@ -182,10 +185,9 @@ const withTargetOptions = (
     ...derived.flatMap(({ name, value }) => parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`)),
   ];
   if (joinArguments(all.filter(isHostOption)) === joinArguments(kept)) return text;
-  // Weaver reads options only before the first peer.
-  return hasSpecialCharacters(joinArguments(kept))
-    ? null
-    : withArguments(text, replaceMatching(all, isHostOption, kept, 0), variable);
+  if (hasSpecialCharacters(joinArguments(kept))) return null;
+  // New options go to the front, since weave reads options only before the first peer.
+  return withArguments(text, replaceMatching(all, isHostOption, kept, 0), variable);
 };
 
 /**

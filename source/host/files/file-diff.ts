@@ -3,6 +3,7 @@ import { REDACTED, Secret } from '../../base/text/secret.ts';
 import { type PeerListChange, peerListChange } from './peer-list-change.ts';
 import type { FilePart } from './redaction.ts';
 
+/** A part of a file (an assignment, directive or comment) that was removed, added or kept. */
 type Change = { readonly sign: '- ' | '+ ' | '  '; readonly part: FilePart | undefined };
 
 /** Compares two files part by part. It takes quadratic time, so it is only for files of some hundred lines. */
@@ -86,38 +87,56 @@ const detectManagingTool = (parts: readonly FilePart[]): string | null => {
   return isManaged ? (tool ?? 'configuration management') : null;
 };
 
-/** Computes the diff between the parts of an old file and those of a new one. */
-export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]): FileDiff => {
-  const changes = diffParts(before, after);
-  const removed = new Set(changes.flatMap(({ sign, part }) => (sign === '- ' && part ? [part.shown] : [])));
-  const added = changes.flatMap(({ sign, part }) => (sign === '+ ' && part?.sets != null ? [part] : []));
-  const hidden = added.filter((part) => !isShownInFull(part));
-  const runs = added.filter(runsOtherProgram);
-  const names = (parts: readonly FilePart[]) => [...new Set(parts.map(({ sets }) => clean(sets ?? '', 80)))];
-  const linesOfChanges = changes.map(({ sign, part }) => {
-    if (sign === '  ') return [];
-    const shown = part?.shown ?? '';
+const partsWithSign = (changes: readonly Change[], wanted: Change['sign']): readonly FilePart[] =>
+  changes.filter(({ sign }) => sign === wanted).flatMap(({ part }) => part ?? []);
+
+/** Returns the redacted diff lines of a change. `removedTexts` are the redacted texts of all removed parts. */
+const formatChange = ({ sign, part }: Change, removedTexts: ReadonlySet<string>): readonly string[] => {
+  if (sign === '  ') return [];
+  let text = part?.shown ?? '';
+  const isRedacted = text !== part?.text;
+  if (isRedacted) {
     // The same placeholder on both sides would look as if nothing had changed.
-    const marked = sign === '+ ' && removed.has(shown) ? shown.replace(REDACTED, '(hidden, another)') : shown;
-    // In a diff, "removed" would read as deleted.
-    const text = shown === part?.text ? shown : marked.replaceAll(REDACTED, '(hidden)');
-    return text.split('\n').map((line) => `${sign}${visible(line)}`);
-  });
-  const countLines = (from: number, to: number) => linesOfChanges.slice(from, to).flat().length;
-  /** Of several assignments to one variable, only the last has an effect. */
-  const takesEffect = (part: FilePart, file: readonly FilePart[]) =>
-    file.findLast(({ sets }) => sets === part.sets) === part;
-  const peerLists = changes.flatMap(({ sign, part }, at) => {
+    if (sign === '+ ' && removedTexts.has(text)) text = text.replace(REDACTED, '(hidden, another)');
+    // The usual placeholder is "(removed)", which in a diff would read as deleted.
+    text = text.replaceAll(REDACTED, '(hidden)');
+  }
+  return text.split('\n').map((line) => `${sign}${visible(line)}`);
+};
+
+/** Whether a part is the last assignment to its variable in a file. Only that one has an effect. */
+const takesEffect = (part: FilePart, file: readonly FilePart[]): boolean =>
+  file.findLast(({ sets }) => sets === part.sets) === part;
+
+/** Finds the changes that edit a list of peers, and their position among the lines of the diff. */
+const findPeerListEdits = (
+  changes: readonly (Change & { readonly lines: readonly string[] })[],
+  before: readonly FilePart[],
+  after: readonly FilePart[],
+): FileDiff['peerLists'] =>
+  changes.flatMap(({ sign, part, lines }, at) => {
     const next = changes[at + 1];
     // An edited assignment shows as a removed part that is directly followed by an added one.
     if (sign !== '- ' || next?.sign !== '+ ' || !part || !next.part) return [];
     if (!takesEffect(part, before) || !takesEffect(next.part, after)) return [];
-    const change = peerListChange(part, next.part);
-    return change ? { ...change, first: countLines(0, at), count: countLines(at, at + 2) } : [];
+    const edit = peerListChange(part, next.part);
+    if (!edit) return [];
+    const earlierLines = changes.slice(0, at).flatMap((change) => change.lines);
+    return { ...edit, first: earlierLines.length, count: lines.length + next.lines.length };
   });
+
+/** Computes the diff between the parts of an old file and those of a new one. */
+export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]): FileDiff => {
+  const changes = diffParts(before, after);
+  const removedTexts = new Set(partsWithSign(changes, '- ').map(({ shown }) => shown));
+  const addedSettings = partsWithSign(changes, '+ ').filter(({ sets }) => sets !== null);
+  const hidden = addedSettings.filter((part) => !isShownInFull(part));
+  const runs = addedSettings.filter(runsOtherProgram);
+  const names = (parts: readonly FilePart[]) => [...new Set(parts.map(({ sets }) => clean(sets ?? '', 80)))];
+  const formatted = changes.map((change) => ({ ...change, lines: formatChange(change, removedTexts) }));
   return {
-    lines: linesOfChanges.flat(),
-    peerLists,
+    lines: formatted.flatMap(({ lines }) => lines),
+    peerLists: findPeerListEdits(formatted, before, after),
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
     managedBy: detectManagingTool(before),
     hidden: names(hidden),

@@ -100,7 +100,6 @@ const PART_OF_UNIT =
 
 /**
  * Returns the name of a setting for a message, or a description if the name may be secret.
- * Checks read whole files, so they know such names.
  * If the environment file with the text `file` sets the variable, its line number is given instead.
  */
 export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
@@ -133,6 +132,13 @@ export const keepWhileHarmless = (
   return end < 0 ? { words, isCut: false } : cutAfter(words.slice(0, end));
 };
 
+/** Whether the value of an option may be shown. If the option may take a secret, only `$NAME` or nothing may. */
+const isHarmlessOptionValue = (option: string, value: string): boolean => {
+  if (!isShownOption(option)) return value === '' || referencedVariable(value) !== undefined;
+  const looksLikeOption = /^-./.test(value);
+  return hasExpectedFormat(option, value) && !looksLikeOption;
+};
+
 /** Redacts the arguments of `weave launch`. A password is exactly one word, so the words after it are still shown. */
 export const redactArguments = (all: readonly Word[]): ShownWords => {
   const words: string[] = [];
@@ -149,10 +155,7 @@ export const redactArguments = (all: readonly Word[]): ShownWords => {
     if (!takesValue && !isShownOption(option)) return cutAfter(words);
     const next = takesValue && inlineValue === undefined ? rest.next().value : undefined;
     const value = inlineValue ?? next?.text ?? '';
-    const isHarmless = isShownOption(option)
-      ? hasExpectedFormat(option, value) && !/^-./.test(value)
-      : value === '' || referencedVariable(value) !== undefined;
-    if (isHarmless) {
+    if (isHarmlessOptionValue(option, value)) {
       words.push(written);
       if (next) words.push(next.written);
       continue;
@@ -183,7 +186,8 @@ const assignmentPart = (text: string, line: number, passed: PassedVariables): Fi
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
   if (!isHarmlessName(name, passed)) return { text, shown: REDACTED + lineEnds, sets: variableInLine(line) };
   // A carriage return ends a line for systemd, too.
-  const shown = second || /\r(?!\n)/.test(text) ? REDACTED : redactValue(name, value, passed);
+  const mayHideAnotherLine = second !== undefined || /\r(?!\n)/.test(text);
+  const shown = mayHideAnotherLine ? REDACTED : redactValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
   const part = { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
   return passed.holders.includes(name) && !second ? { ...part, launchArguments: value } : part;

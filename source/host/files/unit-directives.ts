@@ -30,6 +30,9 @@ export const displayPath = (path: string): string => path.replace(/^\/.*\/hosts\
 const LINE =
   /^\ufeff?[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
 
+/** Matches a backslash at the end of a line, with the comment lines that follow it. */
+const CONTINUATION = /\\\r?\n(?:[ \t]*[#;].*\r?\n)*/g;
+
 /**
  * Whether systemd ignores a directive because it is in the wrong section. Only the keys that matter here are checked.
  */
@@ -45,16 +48,19 @@ const isMisplaced = (key: string, section: string): boolean => {
  */
 export const parseDirectives = (text: string, path: string): readonly Directive[] => {
   let section = '';
-  return [...text.matchAll(LINE)].flatMap((match) => {
-    const [whole, heading, key, raw = ''] = match;
-    const { index } = match;
-    section = heading ?? section;
-    if (key === undefined || isMisplaced(key, section)) return [];
-    const value = raw.replace(/\\\r?\n(?:[ \t]*[#;].*\r?\n)*/g, (gap) => ' '.repeat(gap.length)).trimEnd();
-    const start = index + whole.replace(/\r?\n$/, '').length - raw.length;
-    const line = text.slice(0, index).split('\n').length;
-    return { path, line, key, value, at: { start: index, value: start, end: index + whole.length } };
-  });
+  const directives: Directive[] = [];
+  for (const match of text.matchAll(LINE)) {
+    const [whole, heading, key, rawValue = ''] = match;
+    if (heading !== undefined) section = heading;
+    if (key === undefined || isMisplaced(key, section)) continue;
+    const value = rawValue.replace(CONTINUATION, (gap) => ' '.repeat(gap.length)).trimEnd();
+    const start = match.index;
+    const valueEnd = start + whole.replace(/\r?\n$/, '').length;
+    const line = text.slice(0, start).split('\n').length;
+    const at = { start, value: valueEnd - rawValue.length, end: start + whole.length };
+    directives.push({ path, line, key, value, at });
+  }
+  return directives;
 };
 
 /**
@@ -76,6 +82,7 @@ const SHELL_WORD = new RegExp(
 );
 const SHELL = /(?:^|[/-])(?:ba|da|a)?sh$/;
 
+/** Returns the matches of `pattern` as words without quotes and escapes. `offset` is added to their positions. */
 const split = (text: string, pattern: RegExp, offset: number): readonly Word[] =>
   [...text.matchAll(pattern)].map(({ 0: raw, index }) => ({
     text: raw.replace(/"((?:\\.|[^"\\])*)"|'([^']*)'/g, '$1$2').replace(/\\(.)/g, '$1'),
@@ -86,10 +93,14 @@ const split = (text: string, pattern: RegExp, offset: number): readonly Word[] =
 /** Splits the value of `Environment=` or of a command into words, as systemd does. */
 export const splitUnitWords = (value: string): readonly Word[] => split(value, UNIT_WORD, 0);
 
+/** Whether a word belongs to a redirection: `2>/dev/null`, `>`, or the file name after a lone `>`. */
+const isRedirection = (word: Word, previous: Word | undefined): boolean =>
+  /^\d*[<>]/.test(word.text) || /^\d*[<>]+$/.test(previous?.text ?? '');
+
 /** Splits a shell script into words, without redirections. `$$` becomes `$`, as systemd passes it to the shell. */
 const shellWords = (text: string, offset: number): readonly Word[] =>
   split(text, SHELL_WORD, offset)
-    .filter((word, at, all) => !/^\d*[<>]/.test(word.text) && !/^\d*[<>]+$/.test(all[at - 1]?.text ?? ''))
+    .filter((word, at, all) => !isRedirection(word, all[at - 1]))
     .map((word) => ({ ...word, text: word.text.replaceAll('$$', () => '$').replace(/^"(.*)"$/, '$1') }));
 
 /** Returns the commands that a directive runs, each as its words. For `sh -c` these are the commands of its script. */
@@ -123,13 +134,14 @@ export type WeaveCall = {
   readonly words: readonly Word[];
 };
 
+/** Matches a path whose file name contains "weave", but no `NAME=VALUE`. */
+const WEAVE_SCRIPT = /^[^=]*weave[^/=]*$/i;
+
 /** Finds the calls of the weave script with this subcommand, such as `launch`. */
 export const findWeaveCalls = (directives: readonly Directive[], verb: string): readonly WeaveCall[] =>
   directives.flatMap((directive) =>
     parseCommands(directive).flatMap((all) => {
-      const at = all.findIndex(
-        ({ text }, index) => /^[^=]*weave[^/=]*$/i.test(text) && all[index + 1]?.text === verb,
-      );
+      const at = all.findIndex(({ text }, index) => WEAVE_SCRIPT.test(text) && all[index + 1]?.text === verb);
       const script = all[at];
       const subcommand = all[at + 1];
       return script && subcommand
@@ -147,6 +159,7 @@ export type TextEdit = { readonly start: number; readonly end: number; readonly 
 
 /** Applies edits to a text. They must not overlap. Insertions at the same offset keep their order. */
 export const applyEdits = (text: string, edits: readonly TextEdit[]): string =>
+  // From the end of the text backwards, so that the offsets of the remaining edits stay valid.
   edits
     .toReversed()
     .toSorted((a, b) => b.start - a.start || b.end - a.end)

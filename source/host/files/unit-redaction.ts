@@ -29,7 +29,8 @@ import {
 } from './redaction.ts';
 import { findWeaveCalls, parseDirectives, referencedVariable, splitUnitWords } from './unit-directives.ts';
 
-// Redacts systemd units for display, by the same rule as environment files.
+// Redacts systemd units for display: each line is shown up to the first word that is not known to be harmless.
+// `passed` are the variables that the unit passes to weave, whose names are therefore safe to show.
 
 const isAddress = matcher(ADDRESS_WORD);
 const isExposed = matcher(EXPOSED_WORD);
@@ -81,8 +82,8 @@ const prepend = ({ written }: Word, { words, isCut }: ShownWords): ShownWords =>
 /** Redacts the script of `sh -c`, which stays one word. */
 const redactShellScript = (script: Word, passed: PassedVariables): ShownWords => {
   const { words, isCut } = redactCommands(unitWords(script.text.replace(/;(?=\s)/g, ' ;')), passed);
-  const isWhole = !words.some((word) => word.includes(REDACTED));
-  return { words: [isWhole ? script.written : `'${words.join(' ')}'`], isCut };
+  const hidesNothing = !words.some((word) => word.includes(REDACTED));
+  return { words: [hidesNothing ? script.written : `'${words.join(' ')}'`], isCut };
 };
 
 /** Redacts the arguments of `weave expose`: addresses, and a host name after `-h`. */
@@ -162,7 +163,8 @@ const isComment = (line: string): boolean => /^\s*[#;]/.test(line);
 const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart => {
   const text = lines.join('\n');
   if (isComment(text)) return { text, shown: redactComment(text), sets: null };
-  if (/^\ufeff?\s*(?:\[(?:Unit|Service|Install)\])?\s*$/.test(text)) return { text, shown: text, sets: null };
+  const isHeadingOrBlank = /^\ufeff?\s*(?:\[(?:Unit|Service|Install)\])?\s*$/.test(text);
+  if (isHeadingOrBlank) return { text, shown: text, sets: null };
   // Systemd joins continued lines without the comments between them.
   const code = lines.filter((line) => !isComment(line));
   const joined = code.map((line, at) => (at < code.length - 1 ? line.replace(/\\$/, ' ') : line)).join('');
@@ -170,8 +172,8 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
   if (key === undefined) return { text, ...UNPARSABLE };
   if (!isHarmlessText(key)) return { text, shown: REDACTED, sets: 'a directive with a hidden name' };
   const { words } = redactDirective(key, unitWords(value), passed);
-  const isWhole = !words.some((word) => word.includes(REDACTED));
-  const shown = isWhole
+  const hidesNothing = !words.some((word) => word.includes(REDACTED));
+  const shown = hidesNothing
     ? lines.map((line) => (isComment(line) ? redactComment(line) : line)).join('\n')
     : start + words.join(' ');
   return { text, shown, sets: key, isProse: PROSE.test(key) };
@@ -181,19 +183,22 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
 const findPassedVariables = (text: string): PassedVariables => {
   const directives = parseDirectives(text, '');
   const all = findWeaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
-  // The word after an unknown option may be its value.
-  const isSwitchUnknown = (at: number) =>
-    Boolean(all[at]?.option) && all[at]?.value === '' && !isShownOption(`--${all[at]?.option}`);
-  const variablesUsedAs = (isWanted: (option: string | null) => boolean) =>
-    all.flatMap(({ option, value }, at) => {
-      const name = referencedVariable(value);
-      if (!name || namesSecret(name)) return [];
-      if (isSwitchUnknown(at - 1)) return [];
-      return isWanted(option) ? name : [];
-    });
+  const holders = [...USUAL_VARIABLES.holders];
+  const values: string[] = [];
+  for (const [at, { option, value }] of all.entries()) {
+    const name = referencedVariable(value);
+    if (!name || namesSecret(name)) continue;
+    // The word after an unknown option may be its value, and so a secret.
+    const previous = all[at - 1];
+    const followsUnknownOption =
+      previous?.option && previous.value === '' && !isShownOption(`--${previous.option}`);
+    if (followsUnknownOption) continue;
+    if (option === null) holders.push(name);
+    if (isShownOption(`--${option}`)) values.push(name);
+  }
   return {
-    holders: [...USUAL_VARIABLES.holders, ...variablesUsedAs((option) => option === null)],
-    values: variablesUsedAs((option) => isShownOption(`--${option}`)),
+    holders,
+    values,
     names: referencedVariables(directives),
   };
 };

@@ -15,6 +15,7 @@ const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string 
   text.replace(/\d+(?:\.\d+){3}|[A-Za-z0-9][A-Za-z0-9-]*/g, (word) => {
     if (word === 'weave') return word;
     const at = from.names.indexOf(word);
+    if (at < 0) return word;
     return to.names[at] || word;
   });
 
@@ -48,7 +49,7 @@ export const settingsInUnit = (facts: HostFacts): readonly UnitSetting[] =>
     ? []
     : unitSettings(analyzeStartup(facts).directives).filter(({ directive }) => directive.at);
 
-/** Returns the edits that give the settings of one directive their new `values`. Null removes a setting. */
+/** Returns the edits that give a directive's settings their new `values`: null removes one, and no entry keeps it. */
 const directiveEdits = (
   { at }: UnitSetting['directive'],
   settings: readonly UnitSetting[],

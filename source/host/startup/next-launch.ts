@@ -53,6 +53,18 @@ const optionsWithUnsetVariables = (launch: WeaveCall, variables: Startup['variab
     return option !== null && names.some((name) => !variables.has(name)) ? option : [];
   });
 
+/** Returns the options that the weave script makes of variables, such as `--mtu` of WEAVE_MTU. */
+const optionsFromVariables = (facts: HostFacts): readonly GivenOption[] => {
+  const options: GivenOption[] = [];
+  for (const [option, variable] of Object.entries(FROM_VARIABLE)) {
+    const value = launchVariable(facts, variable);
+    if (value === null) continue;
+    const isSwitch = !OPTIONS_WITH_VALUE.has(option);
+    options.push({ option, value: isSwitch ? '' : literalValue(value) });
+  }
+  return options;
+};
+
 /** Works out what weave gets at its next start on a host; null if its unit is missing, unreadable or not understood. */
 export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
   const { launch, list, files, variables, holders, options, peers, directives } = analyzeStartup(facts);
@@ -66,18 +78,12 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
     isDirect(launch) &&
     !directives.some(({ key }) => /^(?:Pass|Unset)Environment$/.test(key));
   const unresolvedOptions = optionsWithUnsetVariables(launch, variables);
-  const fromVariables = Object.entries(getsUnitVariables ? FROM_VARIABLE : {}).flatMap(([option, name]) => {
-    const value = launchVariable(facts, name);
-    if (value === null) return [];
-    return { option, value: OPTIONS_WITH_VALUE.has(option) ? literalValue(value) : '' };
-  });
+  const fromVariables = getsUnitVariables ? optionsFromVariables(facts) : [];
   const fromLine = options.flatMap(({ option, value }) => {
     if (option === null) return [];
     const isEmptyRange = option === 'ipalloc-range' && value === '' && getsUnitVariables;
-    return {
-      option,
-      value: unresolvedOptions.includes(option) && !isEmptyRange ? null : literalValue(value),
-    };
+    const isValueUnknown = unresolvedOptions.includes(option) && !isEmptyRange;
+    return { option, value: isValueUnknown ? null : literalValue(value) };
   });
   const words = [...(peers ?? []), ...fromLine.map(({ option }) => option)];
   const hasComputedWord = words.some((word) => /[$`(]/.test(word));

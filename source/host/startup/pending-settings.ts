@@ -31,15 +31,21 @@ const NOT_COMPARED = /^(?:ipalloc-range|password|no-restart|no-detect-tls|tls.*|
 /** The addresses that the script gives to the proxy without `-H`. DOCKER_HOST decides which. */
 const PROXY_DEFAULTS = [BY_SCRIPT.H, 'tcp://0.0.0.0:12375'];
 
-/**
- * Returns the value of an option that counts: undefined if it is not given or switched off, null if it is not known.
- */
-const effectiveValue = (all: readonly GivenOption[], option: string): string | null | undefined => {
+/** The value of an option that is not given, or is switched off. */
+const ABSENT = undefined;
+/** The value of an option that is given, but hidden or computed at the start. */
+const UNKNOWN = null;
+type OptionValue = string | typeof ABSENT | typeof UNKNOWN;
+
+/** Returns the value of an option that takes effect: the last one, except for `-H`, whose values all count. */
+const effectiveValue = (all: readonly GivenOption[], option: string): OptionValue => {
   const values = all.filter((given) => given.option === option).map(({ value }) => value);
-  if (option === 'H' && values.length > 0) return values.includes(null) ? null : values.toSorted().join(' ');
-  const value = values.at(-1);
-  if (typeof value !== 'string' || OPTIONS_WITH_VALUE.has(option)) return value;
-  return /^(?:false|f|0)$/i.test(value) ? undefined : SET;
+  const last = values.at(-1);
+  if (last === undefined) return ABSENT;
+  if (option === 'H') return values.includes(UNKNOWN) ? UNKNOWN : values.toSorted().join(' ');
+  if (last === UNKNOWN || OPTIONS_WITH_VALUE.has(option)) return last;
+  const isSwitchedOff = /^(?:false|f|0)$/i.test(last);
+  return isSwitchedOff ? ABSENT : SET;
 };
 
 /** The options that the script always passes with the same value, unless it is told otherwise. */
@@ -51,8 +57,13 @@ const isGiven = ({ options }: NextLaunch, name: string): boolean =>
   options.some(({ option }) => option === name);
 
 /** Returns the container's options, without those that the script took from the host and that the files don't give. */
-const runningOptions = (words: string, next: NextLaunch, hostname: string): readonly GivenOption[] => {
-  const all = parseLaunchOptions(words);
+const runningOptions = (
+  containerArguments: string,
+  next: NextLaunch,
+  hostname: string,
+): readonly GivenOption[] => {
+  const all = parseLaunchOptions(containerArguments);
+  // The weave script puts its own options first, and `--resolv-conf` is taken as the last of them.
   const lastOfScript = all.findIndex(({ option }) => option === 'resolv-conf');
   const isFromHost = (option: string, value: string, at: number): boolean => {
     const isFromScript = at <= lastOfScript;
@@ -68,10 +79,10 @@ const runningOptions = (words: string, next: NextLaunch, hostname: string): read
 };
 
 /** Whether two results of `effectiveValue` are known to differ. */
-const differ = (a: string | null | undefined, b: string | null | undefined): boolean => {
+const differ = (a: OptionValue, b: OptionValue): boolean => {
   if (a === b) return false;
-  if (a === undefined || b === undefined) return true;
-  return a !== null && b !== null;
+  if (a === ABSENT || b === ABSENT) return true;
+  return a !== UNKNOWN && b !== UNKNOWN;
 };
 
 /** Whether the files tell enough about an option to compare it with the running weave. */
@@ -90,12 +101,15 @@ const settingName = (facts: HostFacts, next: NextLaunch, option: string): string
   return isGiven(next, option) ? variable : `${variable} (${flag})`;
 };
 
-const formatValue = (value: string | null | undefined): string =>
-  value === undefined ? UNSET : value || SET;
+const formatValue = (value: OptionValue): string => (value === ABSENT ? UNSET : value || SET);
 
-/** Returns the options that a restart would change. `words` are the arguments of the running weave. */
-const pendingOptions = (facts: HostFacts, next: NextLaunch, words: string): readonly PendingSetting[] => {
-  const running = runningOptions(words, next, facts.hostname);
+/** Returns the options that a restart would change. `containerArguments` are the arguments of the running weave. */
+const pendingOptions = (
+  facts: HostFacts,
+  next: NextLaunch,
+  containerArguments: string,
+): readonly PendingSetting[] => {
+  const running = runningOptions(containerArguments, next, facts.hostname);
   const later = [...SCRIPT_DEFAULTS, ...next.options];
   const options = new Set([...running, ...later].map(({ option }) => option));
   return [...options].flatMap((key) => {
@@ -128,8 +142,10 @@ const pendingDebug = (facts: HostFacts, next: NextLaunch): readonly PendingSetti
  */
 export const pendingSettings = memoize((facts: HostFacts): readonly PendingSetting[] => {
   const next = nextLaunch(facts);
-  const words = facts.setup?.containerArguments;
-  return next && words ? [...pendingOptions(facts, next, words), ...pendingDebug(facts, next)] : [];
+  const containerArguments = facts.setup?.containerArguments;
+  return next && containerArguments
+    ? [...pendingOptions(facts, next, containerArguments), ...pendingDebug(facts, next)]
+    : [];
 });
 
 /** Returns WEAVE_VERSION as a pending setting, if it names another release than the one that runs. */

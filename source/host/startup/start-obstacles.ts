@@ -33,11 +33,14 @@ type SharedObstacle = Omit<Obstacle, 'because'> & {
   readonly hosts: readonly HostAddress[];
 };
 
+/** Returns a key that is the same for equal obstacles on different hosts: the explanation without host names. */
+const obstacleKey = (obstacle: Obstacle | null) => messageKey(obstacle?.because(''));
+
 /** Groups equal obstacles, and returns each once with all hosts that have it. */
 export const groupObstacles = (
   found: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly SharedObstacle[] =>
-  groupsBy(found, ([, obstacle]) => messageKey(obstacle?.because(''))).flatMap((group) => {
+  groupsBy(found, ([, obstacle]) => obstacleKey(obstacle)).flatMap((group) => {
     const [, obstacle] = group[0];
     const hosts = group.map(([id]) => id);
     return obstacle ? { ...obstacle, hosts, because: obstacle.because(listHosts(hosts)) } : [];
@@ -59,6 +62,8 @@ export const nextVersion = (facts: HostFacts): string | null =>
 const API = 'DOCKER_API_VERSION';
 /** The API version that weave speaks since `NEWER_API_SINCE`, if nothing is set. */
 const DEFAULT_API = '1.24';
+/** The API version that weave speaks before `NEWER_API_SINCE`. */
+const OLD_WEAVE_API = '1.18';
 
 const dockerOf = ({ start: { docker } }: HostFacts): Docker | null => (docker === 'podman' ? null : docker);
 const isTooNew = (api: string, { newestApi }: Docker): boolean =>
@@ -69,14 +74,14 @@ const isTooNew = (api: string, { newestApi }: Docker): boolean =>
  * gets.
  */
 const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string => {
-  const dockers = [docker, (source && dockerOf(source)) ?? docker];
-  const api =
-    dockers
-      .map(({ oldestApi }) => oldestApi)
-      .toSorted(compareNumerically)
-      .at(-1) ?? DEFAULT_API;
+  const sourceDocker = source && dockerOf(source);
+  const dockers = sourceDocker ? [docker, sourceDocker] : [docker];
+  // Each Docker has a minimum version, so the highest minimum is the lowest version that can suit all.
+  const minimums = dockers.map(({ oldestApi }) => oldestApi).toSorted(compareNumerically);
+  const api = minimums.at(-1) ?? DEFAULT_API;
   const apiSetting = analyzeStartup(facts).variables.get(API);
-  const path = (apiSetting?.file ?? apiSetting?.place ?? facts.file).path;
+  const whereSet = apiSetting?.file ?? apiSetting?.place;
+  const { path } = whereSet ?? facts.file;
   const place = source ? `${path} on ${source.hostname}, which is copied` : path;
   if (source && dockers.some((candidate) => isTooNew(api, candidate)))
     return (
@@ -112,8 +117,7 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
       apiRemedy(facts, docker, source),
     );
   }
-  // The oldest releases of weave speak API 1.18.
-  if (accepts('1.18')) return null;
+  if (accepts(OLD_WEAVE_API)) return null;
   const weave = nextVersion(facts);
   const dependsOnUnreadableFile = (release: string) =>
     facts.file.state === 'unreadable' && !isOlderVersion(release, NEWER_API_SINCE) && !accepts(DEFAULT_API);
@@ -126,7 +130,7 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
     msg`Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
   if (isOlderVersion(weave, NEWER_API_SINCE))
     return fatalObstacle(
-      refuses('1.18'),
+      refuses(OLD_WEAVE_API),
       msg`Install weave ${NEWER_API_SINCE} or later first: ${consoleCommand('upgrade', '--download', NEWEST_VERSION)}.`,
     );
   // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
@@ -137,17 +141,18 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
   return null;
 };
 
-const apiSettingOf = (facts: HostFacts): string => `${launchVariable(facts, API)} ${facts.start.isApiPassed}`;
+/** Returns a key that is the same for hosts that set the Docker API version alike. */
+const apiSettingKey = (facts: HostFacts): string =>
+  `${launchVariable(facts, API)} ${facts.start.isApiPassed}`;
 
 /**
  * Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none.
  */
 export const copiedApiObstacle = (target: HostFacts, source: HostFacts): Obstacle | null => {
-  if (apiSettingOf(target) === apiSettingOf(source)) return null;
+  if (apiSettingKey(target) === apiSettingKey(source)) return null;
   const obstacle = dockerObstacle(withCopiedFiles(target, source), source);
   const existsAlready =
-    obstacle?.weight === 'fatal' &&
-    messageKey(obstacle.because('')) === messageKey(dockerObstacle(target)?.because(''));
+    obstacle?.weight === 'fatal' && obstacleKey(obstacle) === obstacleKey(dockerObstacle(target));
   return existsAlready ? null : obstacle;
 };
 
@@ -159,7 +164,7 @@ export const dockerSpecificVariables = (hosts: readonly HostFacts[]): readonly s
   const isNeeded = hosts.some((facts) =>
     isOlderVersion(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API),
   );
-  return isNeeded && new Set(hosts.map(apiSettingOf)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
+  return isNeeded && new Set(hosts.map(apiSettingKey)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
 };
 
 /** Returns the oldest API version that this version of Docker accepts by default. */
@@ -243,14 +248,15 @@ export const routeObstacle = memoize((facts: HostFacts, running: string | null):
   const { routes, file, start } = facts;
   const option = launchOption(facts, 'ipalloc-range');
   const range = option ?? running ?? DEFAULT_RANGE;
-  const taken = routes.known ? routes.value.filter((route) => rangesOverlap(route, range)) : [];
-  if (taken.length === 0) return null;
+  const overlapping = routes.known ? routes.value.filter((route) => rangesOverlap(route, range)) : [];
+  if (overlapping.length === 0) return null;
   const overlap = (on: Message) =>
-    msg`The route to ${listNames(taken)} on ${on} overlaps weave's range ${range}.`;
+    msg`The route to ${listNames(overlapping)} on ${on} overlaps weave's range ${range}.`;
   const remedy = 'Delete the route, or give all peers another --ipalloc-range.';
-  const mayBeGiven =
+  const mayHaveExplicitRange =
     option !== null || start.isRangeGiven || range !== DEFAULT_RANGE || file.state === 'unreadable';
-  if (mayBeGiven) return possibleObstacle((on) => msg`${overlap(on)} Traffic may go the wrong way.`, remedy);
+  if (mayHaveExplicitRange)
+    return possibleObstacle((on) => msg`${overlap(on)} Traffic may go the wrong way.`, remedy);
   return fatalObstacle((on) => msg`${overlap(on)} Weave can't start there.`, remedy);
 });
 
@@ -284,38 +290,49 @@ const FLAWS: Readonly<Record<FileFlaw['kind'], { readonly what: string; readonly
   'not-utf-8': { what: 'is not UTF-8, so systemd drops the whole file', remedy: 'Save it as UTF-8.' },
 };
 
+/** A flaw with the path of its file. `affected` names the variable that is misread, or is "its settings". */
+type LocatedFlaw = FileFlaw & { readonly path: string; readonly affected: string };
+
+/** Returns the flaws in a host's environment files that matter with its version of systemd. */
+const findFlaws = (facts: HostFacts): readonly LocatedFlaw[] => {
+  // A systemd of unknown version counts as old.
+  const continuesComments = (facts.start.systemd ?? 0) < COMMENTS_END_SINCE;
+  const flaws: LocatedFlaw[] = [];
+  for (const file of new Set([facts.file, ...analyzeStartup(facts).files])) {
+    // A flaw that names no variable affects the whole file.
+    const wholeFile = file === facts.file ? facts.file.variable : 'its settings';
+    for (const flaw of file.flaws) {
+      if (flaw.kind === 'continued-comment' && !continuesComments) continue;
+      flaws.push({ ...flaw, path: file.path, affected: describeHiddenNames(flaw.variable) || wholeFile });
+    }
+  }
+  return flaws;
+};
+
 /**
  * Returns an obstacle if systemd misreads an environment file of the host.
  * Flaws that would isolate the peer come first.
  */
 export const fileObstacle = (facts: HostFacts): Obstacle | null => {
   const listVariable = facts.file.variable;
-  const flaws = [...new Set([facts.file, ...analyzeStartup(facts).files])].flatMap((file) =>
-    file.flaws
-      .filter(({ kind }) => kind !== 'continued-comment' || (facts.start.systemd ?? 0) < COMMENTS_END_SINCE)
-      .map((flaw) => ({
-        ...flaw,
-        path: file.path,
-        lost: describeHiddenNames(flaw.variable) || (file === facts.file ? listVariable : 'its settings'),
-      })),
-  );
-  const isolatesPeer = ({ lost }: { readonly lost: string }) =>
-    [listVariable, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(lost);
+  const flaws = findFlaws(facts);
+  const isolatesPeer = ({ affected }: LocatedFlaw) =>
+    [listVariable, 'WEAVE_PASSWORD', 'WEAVE_PORT'].includes(affected);
   const flaw = flaws.find(isolatesPeer) ?? flaws[0];
   if (flaw === undefined) return null;
   const { what, remedy } = FLAWS[flaw.kind];
   const describe = (on: Message) => msg`Line ${flaw.line} of ${flaw.path} on ${on} ${what}`;
   if (flaw.kind === 'trailing-comment') {
-    const isPassword = flaw.lost === 'WEAVE_PASSWORD';
+    const isPassword = flaw.affected === 'WEAVE_PASSWORD';
     return {
-      because: (on) => msg`${describe(on)} of ${flaw.lost}.`,
+      because: (on) => msg`${describe(on)} of ${flaw.affected}.`,
       remedy: isPassword ? msg`${remedy} That changes the password, so do it on all hosts.` : remedy,
-      weight: flaw.lost === listVariable ? 'fatal' : 'doubt',
+      weight: flaw.affected === listVariable ? 'fatal' : 'doubt',
     };
   }
-  const result = flaw.lost === listVariable ? ', as a cluster of its own' : '';
+  const result = flaw.affected === listVariable ? ', as a cluster of its own' : '';
   return {
-    because: (on) => msg`${describe(on)}. Weave would start without ${flaw.lost}${result}.`,
+    because: (on) => msg`${describe(on)}. Weave would start without ${flaw.affected}${result}.`,
     remedy,
     weight: isolatesPeer(flaw) ? 'fatal' : 'doubt',
   };

@@ -31,6 +31,7 @@ export type UnitSetting = Setting & {
 /** The name of the setting for a directive that runs `weave expose` with an address. */
 export const EXPOSE = 'weave expose';
 
+/** Finds the last occurrence of `value` in `text` that ends no later than these words. */
 const findValueSpan = (words: readonly Word[], value: string, text: string): Span => {
   const end = words.at(-1)?.end ?? 0;
   const start = text.lastIndexOf(value, end - value.length);
@@ -89,7 +90,9 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
     if (key === 'Environment') return environmentSettings(directive);
 
     const [expose] = findWeaveCalls([directive], 'expose');
-    const kind = expose?.words.some((word) => /^(?:ip:)?\d+\.\d/.test(word.text)) ? EXPOSE : key;
+    const exposesAddress = expose?.words.some((word) => /^(?:ip:)?\d+\.\d/.test(word.text));
+    const kind = exposesAddress ? EXPOSE : key;
+    // Repeated directives are numbered: `ExecStartPre`, `ExecStartPre (2)`.
     const count = (counts.get(kind) ?? 0) + 1;
     counts.set(kind, count);
     const name = count > 1 ? `${kind} (${count})` : kind;
@@ -147,15 +150,21 @@ export const mentions = (text: string, names: readonly string[]): boolean =>
  * and those that differ on every host. An option whose value has a variable or a specifier is the same for all hosts.
  */
 export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecificTest => {
-  const all = hosts.map(settingsOfHost);
-  const verdicts = new Map<string, boolean>();
+  const settingsByHost = hosts.map((facts) => ({
+    hostname: facts.hostname,
+    settings: settingsOfHost(facts),
+  }));
+  const cachedByName = new Map<string, boolean>();
   const differsOnEveryHost = (name: string): boolean => {
-    const values = all.map((settings) => settings.get(name));
-    const namesItsHost = hosts.every(
-      ({ hostname }, at) => hostname !== 'weave' && mentions(values[at] ?? '', [hostname]),
+    const values = settingsByHost.map(({ settings }) => settings.get(name));
+    const namesItsHost = settingsByHost.every(
+      ({ hostname, settings }) => hostname !== 'weave' && mentions(settings.get(name) ?? '', [hostname]),
     );
-    if (namesItsHost) return areAllDistinct(values, 1);
-    return areAllDistinct(values, name === SUBNET ? 2 : 3);
+    // The more likely a difference is intended, the fewer hosts it takes to show it.
+    let minHosts = 3;
+    if (namesItsHost) minHosts = 1;
+    else if (name === SUBNET) minHosts = 2;
+    return areAllDistinct(values, minHosts);
   };
   const isSpecificToHost: HostSpecificTest = ({ name, value }) => {
     if (ALWAYS_SHARED.test(name)) return false;
@@ -167,8 +176,8 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
     const exposesSubnet = usedBy === EXPOSE && value.startsWith('net:');
     // A variable is judged like the option or command that uses it.
     if (usedBy !== undefined && !exposesSubnet) return isSpecificToHost({ name: usedBy, value });
-    if (!verdicts.has(name)) verdicts.set(name, differsOnEveryHost(name));
-    return verdicts.get(name) === true;
+    if (!cachedByName.has(name)) cachedByName.set(name, differsOnEveryHost(name));
+    return cachedByName.get(name) === true;
   };
   return isSpecificToHost;
 };

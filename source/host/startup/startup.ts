@@ -19,6 +19,13 @@ import {
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { reconstructLaunch } from './container-launch.ts';
 
+// Works out how a host starts weave, from its systemd unit and environment files. For example:
+//
+//   ExecStartPre=weave launch --port $PORT $PEERS      with PORT=7000 and PEERS="--no-dns 10.0.0.1"
+//
+// has three `Argument`s: the option `port`, whose `valueFrom` is PORT, and the option `no-dns` and the peer 10.0.0.1,
+// whose `holder` is PEERS. The entry point is `analyzeStartup`.
+
 /**
  * A variable that the unit gives to weave, with the environment `file` or the `place` in the unit that sets it.
  * `digest` is a salted digest of a value that is hidden.
@@ -111,10 +118,12 @@ const guideDirectives = ({ variable }: FileState): readonly Directive[] => {
  */
 const resolveUnit = (facts: HostFacts): Pick<Startup, 'directives' | 'files'> => {
   const { setup, file, unitFile, hostname } = facts;
-  const text = setup ? undefined : unitFile.content?.reveal();
-  const directives = setup?.directives ?? (text === undefined ? null : parseDirectives(text, unitFile.path));
+  // Older snapshots lack `setup`, so the text of the unit file is parsed instead.
+  const unitText = setup ? undefined : unitFile.content?.reveal();
+  let directives = setup?.directives ?? null;
+  if (unitText !== undefined) directives = parseDirectives(unitText, unitFile.path);
   if (directives === null) return { directives: guideDirectives(file), files: [file] };
-  const patterns = setup?.patterns ?? parseEnvironmentPaths(text ?? '', 'weave.service', hostname);
+  const patterns = setup?.patterns ?? parseEnvironmentPaths(unitText ?? '', 'weave.service', hostname);
   const all = environmentFiles(facts);
   return {
     directives: effectiveDirectives(directives),
@@ -163,15 +172,19 @@ const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => 
   const holders: string[] = [];
   const expand = (text: string) =>
     text.replace(/\$\{?([A-Za-z_]\w*)\}?/g, (_, name: string) => variables.get(name)?.value ?? '');
-  const words = parseArguments(launch.words).flatMap(
-    ({ option, value, words: written }): readonly ExpandedWord[] => {
-      const holder = option === null ? referencedVariable(value) : undefined;
-      const valueFrom = referencedVariable(value);
-      if (holder === undefined) return written.map(({ text }) => ({ text: expand(text), holder, valueFrom }));
-      holders.push(holder);
-      return splitArguments(expand(value)).map(({ text }) => ({ text, holder, valueFrom: undefined }));
-    },
-  );
+  const words: ExpandedWord[] = [];
+  for (const argument of parseArguments(launch.words)) {
+    const variable = referencedVariable(argument.value);
+    const standsAlone = argument.option === null && variable !== undefined;
+    if (standsAlone) {
+      // Such as `$PEERS`, which expands to any number of arguments.
+      holders.push(variable);
+      for (const { text } of splitArguments(expand(argument.value))) words.push({ text, holder: variable });
+    } else {
+      for (const { text } of argument.words) words.push({ text: expand(text), valueFrom: variable });
+    }
+  }
+  // The expanded words are parsed again, since a variable may have brought in options.
   const all = parseArguments(words).map(({ option, value, words: [first] }): Argument => {
     return { option, value, holder: first?.holder, valueFrom: first?.valueFrom };
   });
@@ -184,6 +197,7 @@ export const namesAfterPeers = (all: readonly Argument[]): readonly string[] => 
   return first < 0 ? [] : all.slice(first).flatMap(({ option }) => option ?? []);
 };
 
+/** Whether a peer argument is not literal: it still has `$` or a backtick after expansion, or was redacted. */
 const isComputed = ({ option, value }: Argument): boolean =>
   option === null && /[$`]|^\(removed\)$/.test(value);
 
@@ -212,12 +226,23 @@ const findListVariable = (
   { variables, holders }: Pick<Startup, 'variables' | 'holders'>,
   peers: readonly Argument[],
 ): string | undefined => {
-  const used = [...new Set(peers.map(({ holder }) => holder))];
-  if (used.length > 1) return undefined;
-  if (used.length === 1) return used[0];
-  return (
-    holders.findLast((name) => /PEER/i.test(name)) ?? holders.findLast((name) => !variables.get(name)?.value)
-  );
+  const peerHolders = [...new Set(peers.map(({ holder }) => holder))];
+  if (peerHolders.length > 1) return undefined;
+  if (peerHolders.length === 1) return peerHolders[0];
+  // There are no peers yet: prefer a variable that is named for them, then one that is empty.
+  const namedForPeers = holders.findLast((name) => /PEER/i.test(name));
+  return namedForPeers ?? holders.findLast((name) => !variables.get(name)?.value);
+};
+
+/** Chooses the environment file for a list variable that no readable file sets. `files` are those the unit reads. */
+const chooseListFile = (facts: HostFacts, files: readonly FileState[]): FileState | undefined => {
+  const isNamedByConfig = facts.setup?.isFileConfigured !== false;
+  if (isNamedByConfig) return facts.file;
+  // An unreadable file may set the variable.
+  const unreadable = files.findLast(({ state }) => state === 'unreadable');
+  if (unreadable) return unreadable;
+  const notHostSpecific = files.filter(({ name }) => !name.includes(`.${facts.hostname}`));
+  return notHostSpecific.find(({ name }) => name === facts.file.name) ?? notHostSpecific[0];
 };
 
 /** Finds the file or the place in the unit that the list of peers comes from. */
@@ -230,17 +255,10 @@ const findListSource = (
   const variable = findListVariable({ variables, holders }, peers);
   if (variable === undefined) return { kind: 'unit', variable: null, place };
   const definition = variables.get(variable);
-  const unreadable = files.findLast(({ state }) => state === 'unreadable');
-  if (definition?.place && peers.length > 0 && !unreadable)
+  const hasUnreadableFile = files.some(({ state }) => state === 'unreadable');
+  if (definition?.place && peers.length > 0 && !hasUnreadableFile)
     return { kind: 'unit', variable, place: definition.place };
-  const configured = facts.setup?.isFileConfigured === false ? undefined : facts.file;
-  const shared = files.filter(({ name }) => !name.includes(`.${facts.hostname}`));
-  const file =
-    definition?.file ??
-    configured ??
-    unreadable ??
-    shared.find(({ name }) => name === facts.file.name) ??
-    shared[0];
+  const file = definition?.file ?? chooseListFile(facts, files);
   return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place };
 };
 
@@ -273,11 +291,16 @@ const findPassword = (
   hidden: Readonly<Record<string, string>>,
 ): NonNullable<Startup['password']> => {
   const option = options.findLast((argument) => argument.option === 'password');
-  const name = option ? option.valueFrom : 'WEAVE_PASSWORD';
-  if (name !== undefined)
-    return { value: variables.get(name)?.value ?? '', digest: variables.get(name)?.digest ?? null };
-  const digests = variables.get(option?.holder ?? '')?.file?.hidden ?? hidden;
-  return { value: option?.value ?? '', digest: digests['--password'] ?? null };
+  const fromVariable = (name: string) => {
+    const variable = variables.get(name);
+    return { value: variable?.value ?? '', digest: variable?.digest ?? null };
+  };
+  if (option === undefined) return fromVariable('WEAVE_PASSWORD');
+  if (option.valueFrom !== undefined) return fromVariable(option.valueFrom);
+  // The option has a literal value. Its digest is kept with the file that has the option, or else with the unit.
+  const fileWithOption = variables.get(option.holder ?? '')?.file;
+  const digests = fileWithOption?.hidden ?? hidden;
+  return { value: option.value, digest: digests['--password'] ?? null };
 };
 
 /** Returns the peers in the file that has the list, even if the unit doesn't read it. A missing file lists none. */
@@ -310,17 +333,18 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
   };
   const hasNoUnit =
     unit.known && unit.value.load === 'not-found' && container.known && container.value.status !== 'absent';
+  // Null if the unit shows how weave is launched.
   const opaqueSource =
     setup && hasNoUnit ? ({ kind: 'no-unit' } as const) : whyUnclear(directives, all, facts.unitFile.path);
   if (opaqueSource === null && launch !== null) {
     const list = findListSource(facts, common, peerArguments, launch.directive);
-    const isRead = files.every(({ state }) => state !== 'unreadable');
-    const peersInUnit = isRead ? peerArguments.map(({ value }) => value) : null;
+    const areFilesReadable = files.every(({ state }) => state !== 'unreadable');
+    const peersInUnit = areFilesReadable ? peerArguments.map(({ value }) => value) : null;
     return {
       ...common,
       list,
       peers: list.kind === 'file' ? peersInFile(list) : peersInUnit,
-      password: isRead ? findPassword(common, hidden) : null,
+      password: areFilesReadable ? findPassword(common, hidden) : null,
     };
   }
   // Only the container tells what weave gets.
@@ -347,9 +371,11 @@ export const launchPeers = (facts: Facts): readonly string[] | null =>
 export const launchOption = (facts: Facts, name: string): string | null => {
   if (!facts) return null;
   const given = analyzeStartup(facts).options.findLast(({ option }) => option === name);
-  return given
-    ? given.value.replace(/%[Hl]/g, (mark) => (mark === '%l' ? shortName(facts.hostname) : facts.hostname))
-    : null;
+  if (!given) return null;
+  // systemd expands %H to the host name, and %l to the host name without its domain.
+  return given.value.replace(/%[Hl]/g, (specifier) =>
+    specifier === '%l' ? shortName(facts.hostname) : facts.hostname,
+  );
 };
 
 /** Returns the value of an environment variable that weave gets on a host; null if it is not set, or empty. */
