@@ -8,6 +8,11 @@ import type { Release } from '../host/release.ts';
 import type { Command } from '../remote/command.ts';
 import type { ProbeOptions } from '../remote/read-host.ts';
 import type { SavedState } from './saved-state.ts';
+
+// The parameters of a change have three forms: the `Arguments` that a person types, the `StoredParams` that
+// `resolve` makes of them, and the typed value that `restore` reads from those. The stored form goes into the record
+// of the cluster's maintenance lock, so that another console can resume the change.
+
 /** One positional argument or option of a procedure's command. */
 export type ArgumentSpec = {
   /**
@@ -43,7 +48,7 @@ type ValueOf<Syntax> = Syntax extends `${string}...${string}`
 
 /**
  * The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks
- * it, and may have a `substitute`.
+ * it, and may have a `substitute`: a newly generated password to use in its place.
  */
 export type StoredParams = {
   readonly saved: SavedState;
@@ -157,12 +162,17 @@ export const positionalSpecs = (specs: ArgumentSpecs = {}) =>
   Object.entries(specs).filter(([, spec]) => !isOption(spec));
 
 /** Assigns words to the positional arguments in their order, and returns the words that are left over. */
-export const assignWords = (specs: ArgumentSpecs | undefined, words: readonly string[]) => {
+export const assignWords = (
+  specs: ArgumentSpecs | undefined,
+  words: readonly string[],
+): { args: Arguments; rest: string[] } => {
   const rest = [...words];
-  const args: Arguments = Object.fromEntries(
-    positionalSpecs(specs).map(([key, spec]) => [key, isList(spec) ? rest.splice(0) : rest.shift()]),
-  );
-  return { args, rest };
+  const assigned: Record<string, Arguments[string]> = {};
+  for (const [key, spec] of positionalSpecs(specs)) {
+    // A list takes all remaining words.
+    assigned[key] = isList(spec) ? rest.splice(0) : rest.shift();
+  }
+  return { args: assigned, rest };
 };
 
 /** Returns the value of an argument as a list of texts. It is empty if the argument was not given. */
@@ -189,6 +199,9 @@ export const formatArguments = (specs: ArgumentSpecs | undefined, args: Argument
     return words.length === 0 ? [] : [...flag, ...words];
   });
 
+/** Returns the bare name in a syntax: `--from` for `--from <FILE>`, and `HOST` for `<HOST...>`. */
+const argumentName = (syntax: string): string => syntax.replace(/ .*|[<>[\].]/g, '');
+
 /** The longest value that a lock record keeps whole. */
 const MAX_LENGTH = 255;
 
@@ -203,7 +216,8 @@ function validateWords({ syntax }: ArgumentSpec, words: readonly string[]): void
       ? `more than ${MAX_LENGTH} characters`
       : 'a line break or another control character';
   // Only the name is shown: what follows `=` may be a secret that was given to the wrong command.
-  const name = /^(\w{1,64})=/.exec(wrong)?.[1] ?? syntax.replace(/ .*|[<>[\].]/g, '');
+  const variableName = /^(\w{1,64})=/.exec(wrong)?.[1];
+  const name = variableName ?? argumentName(syntax);
   throw new UsageProblem(`The value of ${name} has ${fault}. Nothing was changed.`);
 }
 

@@ -57,10 +57,10 @@ const newHostsReason = (ids: readonly HostAddress[], clusterState: KnownCluster)
   const isPeer = (id: HostAddress) => view.peers.some((peer) => peer.id === id);
   for (const [index, id] of ids.entries()) {
     if (ids.indexOf(id) < index) return `${nameWithAddress(view, id)} is named twice.`;
-    const twin = view.duplicates.find((same) => same.includes(id))?.find((other) => other !== id);
-    if (twin !== undefined && !isPeer(id)) {
-      const note = isPeer(twin) ? ', which is a peer already' : '';
-      return msg`${hostRef(id)} and ${hostRef(twin)} are the same machine${note}.`;
+    const sameMachine = view.duplicates.find((same) => same.includes(id))?.find((other) => other !== id);
+    if (sameMachine !== undefined && !isPeer(id)) {
+      const note = isPeer(sameMachine) ? ', which is a peer already' : '';
+      return msg`${hostRef(id)} and ${hostRef(sameMachine)} are the same machine${note}.`;
     }
     const foreign = foreignHostReason(id, clusterState);
     if (foreign !== null) return foreign;
@@ -87,6 +87,18 @@ const replacementReason = (
   return `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`;
 };
 
+/** Returns a reason if most peers run on an unsupported platform. A minority doesn't count, so it can be removed. */
+function unsupportedPlatformReason(view: ClusterView): Message | null {
+  const unsupported = view.peers.flatMap(({ id, host }) => {
+    // `platform` is set only for an unsupported one.
+    const platform = host.lastReading?.facts.setup?.platform;
+    return platform ? { id: hostDisplayName(view, id), platform } : [];
+  });
+  const [first] = unsupported;
+  if (!first || unsupported.length < majorityOf(view.peers.length)) return null;
+  return describeUnsupportedPlatform(first.platform, listHosts(unsupported));
+}
+
 /** Does the work of `impossibleReason`, and leaves its message to be rendered. */
 const findImpossibleReason = (
   kind: ChangeKind,
@@ -97,13 +109,8 @@ const findImpossibleReason = (
   const { view } = clusterState;
   const { cluster } = clusterState.inventory;
   const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
-  const unsupported = view.peers.flatMap(({ id, host }) => {
-    const platform = host.lastReading?.facts.setup?.platform;
-    return platform ? { id: hostDisplayName(view, id), platform } : [];
-  });
-  // One odd host may still be removed, and a prime needs no unit.
-  if (unsupported[0] && unsupported.length >= majorityOf(view.peers.length) && !worksOnAnyPlatform)
-    return describeUnsupportedPlatform(unsupported[0].platform, listHosts(unsupported));
+  const platformReason = worksOnAnyPlatform ? null : unsupportedPlatformReason(view);
+  if (platformReason !== null) return platformReason;
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
@@ -114,10 +121,12 @@ const findImpossibleReason = (
   if (!takesNewHosts(procedures[kind], newHosts.length))
     return `${command}: ${newHosts.length === 0 ? 'which new host?' : 'too many hosts.'}`;
 
-  if (scope === 'spare') return newHostsReason([target, ...newHosts], clusterState);
+  const isTargetNewHost = scope === 'spare';
+  if (isTargetNewHost) return newHostsReason([target, ...newHosts], clusterState);
   const foreignHost = foreignHostReason(target, clusterState);
   if (foreignHost !== null) return foreignHost;
-  if (newHosts[0] !== undefined) return replacementReason(target, newHosts[0], clusterState);
+  const [replacement] = newHosts;
+  if (replacement !== undefined) return replacementReason(target, replacement, clusterState);
 
   const isMember = view.peers.some(({ id }) => id === target);
   const name = nameWithAddress(view, target);
@@ -213,9 +222,9 @@ export const preCheckBlockReason = (
   const cluster = { inventory: { cluster: view.cluster, hosts }, view };
   const plan = planChange(kind, id, cluster, params);
   if (typeof plan === 'string') return findImpossibleReason(kind, id, cluster);
-  const [first] = plan.steps(plan.initialState);
+  const [preCheck] = plan.steps(plan.initialState);
   const results = runChecks(
-    first?.preconditions.filter((condition) => !condition.onlyInPlan) ?? [],
+    preCheck?.preconditions.filter((condition) => !condition.onlyInPlan) ?? [],
     polledContext(view),
   );
   const refusal = results.find(

@@ -42,7 +42,13 @@ type Values<Fields> = {
   readonly [Name in keyof Fields]?: Fields[Name] extends Field<infer Value> ? Value : never;
 };
 
-/** Declares typed fields of the saved state. With a `host`, `read` and `write` use that host's own copy of them. */
+/**
+ * Declares typed fields of the saved state. With a `host`, `read` and `write` use that host's own copy of them.
+ *
+ *     const state = defineState({ bootId: textField('boot') });
+ *     const saved = state.write({ bootId: 'abc' }, 'h1'); // { 'boot:h1': ['abc'] }
+ *     state.read(saved, 'h1'); // { bootId: 'abc' }
+ */
 export const defineState = <Fields extends Readonly<Record<string, Omit<Field<unknown>, 'encode'>>>>(
   fields: Fields,
 ) => {

@@ -41,8 +41,8 @@ export const containersOn = (context: CheckContext, id: HostAddress): HostContai
 const holdersByAddress = memoize(({ view, readings }: CheckContext) => {
   const holders = view.peers.flatMap(({ id, host: { lastReading: polled } }) => {
     const readForChange = readings.get(id);
-    const latest =
-      readForChange?.kind === 'facts' && readForChange.at >= (polled?.at ?? 0) ? readForChange : polled;
+    const isNewerThanPoll = readForChange?.kind === 'facts' && readForChange.at >= (polled?.at ?? 0);
+    const latest = isNewerThanPoll ? readForChange : polled;
     if (!latest?.facts.containers?.known) return [];
     return holdersOnHost(latest.facts.containers.value, id);
   });
@@ -112,6 +112,7 @@ export const findMissingAdditions = (
   before: Additions,
 ): MissingAdditions | null => {
   const now = containersOn(context, id);
+  // What the host has now need not be known if there is nothing to compare it with.
   const entries = before.names.length === 0 ? [] : now?.dnsEntries;
   const onBridge = before.exposed.length === 0 ? [] : now?.bridgeAddresses;
   if (!now || !entries || !onBridge) return null;

@@ -45,6 +45,8 @@ import {
 
 // "Additions" are the DNS names of `weave dns-add` and the addresses of `weave expose`. A restart of weave loses
 // the names, and a reboot or reset the addresses, too. `withRestoreSteps` makes a change save and restore them.
+// They are saved in the record of the cluster's maintenance lock, so that another console can resume the change. That
+// record has a size limit, and counts as "crowded" when it is more than half full.
 
 function stopsWeave(step: Step): boolean {
   const effect = commandOf(step)?.weave;
@@ -120,12 +122,14 @@ export const describeRestores = (steps: readonly Step[], context: CheckContext):
 const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
   const before = savedAdditions(context.saved, id);
   const now = findAdditions(context, id);
-  if (countAdditions(now) === 0 || before.dropped > 0) return {};
-  const names = new Map(
+  if (countAdditions(now) === 0) return {};
+  // Saving again would forget how many additions the lock record had no room for.
+  if (before.dropped > 0) return {};
+  const uniqueNames = new Map(
     [...before.names, ...now.names].map((entry) => [`${entry.owner} ${entry.address} ${entry.name}`, entry]),
   );
   return saveAdditions(
-    { names: [...names.values()], exposed: [...new Set([...before.exposed, ...now.exposed])] },
+    { names: [...uniqueNames.values()], exposed: [...new Set([...before.exposed, ...now.exposed])] },
     id,
   );
 };
@@ -213,8 +217,8 @@ const restoreStep = (
     const summary = singleHost ? summarizeCommands(context, host.address, shown) : null;
     return restoreAdditions(host, toRestore.exposed, toRestore.names, summary || GENERIC_SUMMARY);
   };
-  // A name for its container's address follows that container. Any other address is fixed, so the peers must be
-  // read to see whether it is still free.
+  // A name that is registered for the container (`owner`) that also had its address (`holder`) follows that
+  // container. Any other address is fixed, so the peers must be read to see whether it is still free.
   const hasFixedAddresses = ids.some((host) => {
     const { names, exposed } = savedAdditions(saved, host);
     return exposed.length > 0 || names.some(({ owner, holder }) => owner !== holder);
@@ -268,16 +272,16 @@ export const withRestoreSteps = (
   if (restarted.length === 0) return steps;
   const { absentPeers = [] } = changeState.read(saved);
   const peers = hostAddresses(hosts).filter((id) => !absentPeers.includes(id));
-  const restoring = hosts.filter(
+  const hostsToRestore = hosts.filter(
     ({ address }) => restarted.includes(address) && restoresAdditions(saved, address),
   );
-  const planRestores = (context: CheckContext) => {
+  const noteHostsToRestore = (context: CheckContext) => {
     const unplanned = [...findAtRisk(steps, context).keys()].filter(
       (id) => !restoresAdditions(context.saved, id),
     );
     return saveEach(unplanned, (id) => additionsState.write({ count: NOT_CAPTURED_YET }, id));
   };
-  const lateSteps = restoring
+  const lateRestoreSteps = hostsToRestore
     .filter(({ address }) => additionsState.read(saved, address).isWaiting)
     .map((host) => restoreStep(`names-late:${host.address}`, [host], peers, saved));
 
@@ -286,18 +290,18 @@ export const withRestoreSteps = (
   for (const [index, original] of steps.entries()) {
     const isPreCheck = index === 0;
     if (isPreCheck) {
-      result.push(alsoSaving(original, planRestores));
+      result.push(alsoSaving(original, noteHostsToRestore));
       continue;
     }
     if (original.id === FINAL_CHECK_ID) {
-      result.push(...lateSteps, withNameReads(original, hostAddresses(restoring)));
+      result.push(...lateRestoreSteps, withNameReads(original, hostAddresses(hostsToRestore)));
       continue;
     }
 
     let current = original;
     if (stopsWeave(original)) {
-      // Saved additions give a host restore steps. If it got them only at its second stop, one would appear among
-      // the steps that are done already.
+      // A later stop of the same host saves additions only if the host has restore steps already. Otherwise it
+      // would get one after its first start, too, in the middle of the steps that are done.
       const toCapture = stepHosts(original).filter(
         (id) => !stoppedBefore.has(id) || restoresAdditions(saved, id),
       );
@@ -306,7 +310,7 @@ export const withRestoreSteps = (
     }
 
     const started = startsWeave(current) ? stepHosts(current) : [];
-    const toRestore = restoring.filter(({ address }) => started.includes(address));
+    const toRestore = hostsToRestore.filter(({ address }) => started.includes(address));
     if (toRestore.length === 0) {
       result.push(current);
       continue;

@@ -26,7 +26,7 @@ export type CheckContext = {
   readonly traffic?: { readonly step: string; readonly at: Millis; readonly test: TrafficTest };
   /** What earlier steps of the change have saved. */
   readonly saved: SavedState;
-  /** The hosts where our lock is not held now, and why. See `isOnlyPlanned` for when it is missing. */
+  /** The hosts where our lock is not held now, and why. It is missing while a change is only planned. */
   readonly unlocked?: ReadonlyMap<HostAddress, string>;
   /**
    * When a person confirmed each manual step in this session, by step id. It is missing while a change is
@@ -55,8 +55,8 @@ type CheckResult = {
   /** A fixed key for a warning whose text may change. The warning stays accepted while the key is the same. */
   readonly fact?: string;
   /**
-   * Set for a warning that a reviewed plan can't foresee, such as which containers run. It is no difference
-   * from that plan.
+   * Set for a warning that may come and go, such as one about running containers. It is ignored when the current plan
+   * is compared with a reviewed one.
    */
   readonly varies?: true;
   /**
@@ -90,7 +90,10 @@ export type Check = {
   readonly title: Message;
   /** Set if nobody can override the check, because what it prevents can't be undone. */
   readonly mandatory?: true;
-  /** Set if polling doesn't read what the check needs. It then has no effect on which change a finding offers. */
+  /**
+   * Set if the check needs facts that only a plan reads. It is left out when polled data alone decides whether a
+   * change can be offered as the remedy for a problem (a "finding").
+   */
   readonly onlyInPlan?: true;
   /** Set if the check reads only files and settings, so a plan can run it on the predicted result of earlier steps. */
   readonly predictable?: true;
@@ -204,7 +207,10 @@ export const passesIf = (
 
 /**
  * Returns a function that creates checks of one kind of fact, such as a host's unit. `read` passes the fact to the
- * check, or returns an issue if the fact is not known. `hostsOf` names the hosts to read.
+ * check, or returns an issue if the fact is not known. `hostsOf` names the hosts to read. For example:
+ *
+ *     const unitCheck = checkFactory(checkUnitFacts, (host) => [host]);
+ *     unitCheck(host, 'loaded', 'The unit is loaded', (unit) => (unit.load === 'loaded' ? null : 'It is not.'));
  */
 export const checkFactory =
   <Subject, Fact>(
@@ -239,6 +245,13 @@ export const warningsAs = (level: 'pass' | 'block', original: Check): Check =>
 const MAX_SENTENCES = 5;
 const LEVELS_BY_SEVERITY: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
 
+/** Replaces the sentences beyond the limit with their count. A single one stays, since the count would save nothing. */
+function limitSentences(sentences: readonly Message[]): readonly Message[] {
+  const surplus = sentences.length - MAX_SENTENCES;
+  if (surplus <= 1) return sentences;
+  return [...sentences.slice(0, MAX_SENTENCES), `${surplus} more like this.`];
+}
+
 /**
  * Merges issues into one result with the worst level and their sentences, the worst first. Returns null if
  * all pass.
@@ -248,15 +261,9 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
   const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((result) => result.level === level));
   const [worst] = failures;
   if (!worst) return null;
-  const sentences = uniqueMessages(failures.map(({ because }) => because));
-  const shown =
-    sentences.length > MAX_SENTENCES + 1
-      ? [...sentences.slice(0, MAX_SENTENCES), `${sentences.length - MAX_SENTENCES} more like this.`]
-      : sentences;
-  const details = uniqueMessages(failures.flatMap((failure) => failure.details ?? [])).slice(
-    0,
-    MAX_SENTENCES,
-  );
+  const shown = limitSentences(uniqueMessages(failures.map(({ because }) => because)));
+  const allDetails = uniqueMessages(failures.flatMap((failure) => failure.details ?? []));
+  const details = allDetails.slice(0, MAX_SENTENCES);
 
   const merged = failures.flatMap((failure) => failure.merged ?? failure.because);
   return { ...worst, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };

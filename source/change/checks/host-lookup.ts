@@ -22,6 +22,9 @@ import {
   unreadResult,
 } from './check.ts';
 
+// Checks know a host from two sources. Its "report" is the status that weave itself gives, which is polled all the
+// time. Its "facts" (files, unit, container) come from a "reading" of the host over SSH.
+
 /** Stands for a host that is not chosen or not known. `lookUpHost` finds neither a report nor facts for it. */
 export const UNKNOWN_HOST: HostAddress = '';
 
@@ -72,7 +75,7 @@ const checkedHost = (
   context: CheckContext,
   id: HostAddress,
   state: HostState | null = null,
-  byOthers: Pick<PeerView, 'name' | 'nickname'> | null = null,
+  reportedByOthers: Pick<PeerView, 'name' | 'nickname'> | null = null,
 ): CheckedHost => {
   const reading = context.readings.get(id);
   const { facts, skew } = reading?.kind === 'facts' ? reading : { facts: null, skew: null };
@@ -82,8 +85,8 @@ const checkedHost = (
     silence: describeSilence(poll),
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
-    name: state?.lastReport?.report.name || (byOthers?.name ?? null),
-    nickname: state?.lastReport?.report.nickname || (byOthers?.nickname ?? ''),
+    name: state?.lastReport?.report.name || (reportedByOthers?.name ?? null),
+    nickname: state?.lastReport?.report.nickname || (reportedByOthers?.nickname ?? ''),
     state,
   };
 };
@@ -95,11 +98,14 @@ const indexHosts = memoize((context: CheckContext) => {
   for (const peer of peers) hosts.set(peer.id, checkedHost(context, peer.id, peer.host, peer));
   for (const state of outside) hosts.set(state.peer.address, checkedHost(context, state.peer.address, state));
   for (const id of context.readings.keys()) if (!hosts.has(id)) hosts.set(id, checkedHost(context, id));
-  const states = [...hosts.values()].flatMap(({ id, state }) => {
+
+  // Entries are resolved by the facts that were read for this change, where there are any.
+  const states: HostState[] = [];
+  for (const { id, state } of hosts.values()) {
+    if (state === null) continue;
     const reading = context.readings.get(id);
-    if (state === null) return [];
-    return reading?.kind === 'facts' ? { ...state, lastReading: reading } : state;
-  });
+    states.push(reading?.kind === 'facts' ? { ...state, lastReading: reading } : state);
+  }
   return { hosts, hostOf: createEntryResolver(states) };
 });
 
@@ -196,7 +202,8 @@ export const addressAndHostname = (context: CheckContext, id: HostAddress): read
  */
 export const confirmationName = (context: CheckContext, id: HostAddress, givenName?: string): string => {
   const host = lookUpHost(context, id);
-  const name = givenName ?? (host.nickname || (host.lastFacts?.hostname ?? ''));
+  const hostName = host.nickname || host.lastFacts?.hostname;
+  const name = givenName ?? hostName ?? '';
   const hasName = (peer: PeerView) =>
     peer.host.lastReport?.report.nickname === name ||
     lookUpHost(context, peer.id).lastFacts?.hostname === name;
@@ -221,8 +228,8 @@ export const acceptedAbsentPeers = (context: CheckContext): readonly HostAddress
  * accepted as absent, returns those whose weave answers now.
  */
 export const presentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {
-  const stayed = ids.filter((id) => !acceptedAbsentPeers(context).includes(id));
-  return stayed.length > 0 ? stayed : ids.filter((id) => lookUpHost(context, id).report !== null);
+  const notAbsent = ids.filter((id) => !acceptedAbsentPeers(context).includes(id));
+  return notAbsent.length > 0 ? notAbsent : ids.filter((id) => lookUpHost(context, id).report !== null);
 };
 
 /** Returns the hosts that count as present (see `presentPeers`), except those whose reading failed. */

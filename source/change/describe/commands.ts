@@ -25,16 +25,20 @@ type Section<Line = DraftLine> = { readonly title: string; readonly lines: reado
 const scriptLines = (text: string): readonly PanelLine[] =>
   text.split('\n').map((scriptLine) => verbatimLine(clean(scriptLine)));
 
+/** Returns the variables that a script line assigns arguments to, in their order: `id=$2 file=$1` gives file, id. */
+function assignedNames(scriptLine: string): readonly (string | undefined)[] {
+  const matches = [...scriptLine.matchAll(/(\w+)=\$(\d)(?![\w/])/g)];
+  const assignments = matches.map(([, name, position]) => ({ name, position: Number(position) }));
+  return assignments.sort((a, b) => a.position - b.position).map(({ name }) => name);
+}
+
 /**
  * Returns the name of each argument of a command, taken from script lines such as `file=$1 id=$2`. The name
  * is undefined for the remaining arguments, which the script takes as a list.
  */
 export const argumentNames = ({ script, args }: Command): readonly (string | undefined)[] => {
-  const names = (script.match(/^\w+=\$\d.*/gm) ?? []).flatMap((text) =>
-    [...text.matchAll(/(\w+)=\$(\d)(?![\w/])/g)]
-      .sort((a, b) => Number(a[2]) - Number(b[2]))
-      .map(([, name]) => name),
-  );
+  const assignmentLines = script.match(/^\w+=\$\d.*/gm) ?? [];
+  const names = assignmentLines.flatMap(assignedNames);
   return args.map((_, index) => names[index]);
 };
 

@@ -20,15 +20,26 @@ import { describeOutage, isIrreversible } from './risks.ts';
 import { fullTitle, renderForRun, runNames } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
+// Shows the plan of a change, as a panel on the screen or as the output of `plan`. A "stage" is one or more steps
+// that the operator sees and confirms as one.
+
 const IRREVERSIBLE = "can't be undone";
 
-/** Names the files or the command of a stage. The first file has its full path, the others only their names. */
+/** Lists the files that the steps write, the first with its full path and the others by name. Null if none. */
+function listFiles(run: Run, steps: readonly Step[]): string | null {
+  const [firstPath, ...otherPaths] = new Set(steps.flatMap((step) => shownPath(run, step) ?? []));
+  if (firstPath === undefined) return null;
+  const otherNames = otherPaths.map((path) => path.replace(/^.*\//, ''));
+  return [firstPath, ...otherNames].join(', ');
+}
+
+/** Returns the note beside a stage's title: that it is irreversible or optional, its files, its command, or nothing. */
 const stageSummary = (run: Run, { steps }: Stage): string => {
-  if (isIrreversible(run, steps)) return IRREVERSIBLE;
-  if (steps[0]?.group?.why) return 'optional';
-  const [file, ...more] = new Set(steps.flatMap((step) => shownPath(run, step) ?? []));
-  if (file !== undefined) return [file, ...more.map((path) => path.replace(/^.*\//, ''))].join(', ');
   const [first] = steps;
+  if (isIrreversible(run, steps)) return IRREVERSIBLE;
+  if (first?.group?.why) return 'optional';
+  const files = listFiles(run, steps);
+  if (files !== null) return files;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
   // Several commands on one host are too long for a line.
   const restarts =
@@ -38,21 +49,24 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
   return stepCommand(first, run.context)?.says ?? '';
 };
 
+const isTurn = ({ steps }: Stage): boolean => steps[0]?.group?.isTurn === true;
+
 /**
  * Returns the rows of a plan, one per stage. A rolling change ends with one stage ("turn") for each peer. These
- * share a row, so that the plan fits 24 lines.
+ * share a row, so that the plan fits 24 lines: `3-5  Restart weave on h1, then h2 h3`.
  */
 const planRows = (run: Run, stages: readonly Stage[]) => {
-  const firstTurn = stages.findLastIndex(({ steps }) => !steps[0]?.group?.isTurn) + 1;
+  // Without turns at the end, this index is past the last stage.
+  const firstTurn = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
   const laterHosts = stages.slice(firstTurn + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
   return stages.slice(0, firstTurn + 1).map((stage, index) => {
-    const isShared = index === firstTurn && laterHosts.length > 0;
-    const title = isShared ? msg`${stage.title}, then ${allHostRefs(laterHosts)}` : stage.title;
+    const isRowOfTurns = index === firstTurn && laterHosts.length > 0;
+    const title = isRowOfTurns ? msg`${stage.title}, then ${allHostRefs(laterHosts)}` : stage.title;
     return {
-      number: isShared ? `${index + 1}-${stages.length}` : `${index + 1}`,
+      number: isRowOfTurns ? `${index + 1}-${stages.length}` : `${index + 1}`,
       title: renderForRun(run, title),
-      work: stageSummary(run, stage),
-      mark: isIrreversible(run, stage.steps) ? ` (${IRREVERSIBLE})` : '',
+      summary: stageSummary(run, stage),
+      caution: isIrreversible(run, stage.steps) ? ` (${IRREVERSIBLE})` : '',
     };
   });
 };
@@ -66,21 +80,21 @@ export const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: R
 /** Returns the numbered steps of a plan, each with its file or command beside it if there is room. */
 function stepLines(run: Run, stages: readonly Stage[]) {
   const rows = planRows(run, stages);
-  const widest = Math.max(...rows.map(({ title }) => width(title)));
+  const titleWidth = Math.max(...rows.map(({ title }) => width(title)));
   // Two columns must fit a terminal of 80.
-  const isBeside = widest + Math.max(...rows.map(({ work }) => width(work))) <= 64;
+  const hasRoomForSummaries = titleWidth + Math.max(...rows.map(({ summary }) => width(summary))) <= 64;
   const numberWidth = rows.at(-1)?.number.length ?? 0;
-  return rows.map(({ number, title, work, mark }) => {
-    const padding = ' '.repeat(widest - width(title));
-    const suffix = isBeside ? `${padding}   ${work}` : mark;
+  return rows.map(({ number, title, summary, caution }) => {
+    const padding = ' '.repeat(titleWidth - width(title));
+    const suffix = hasRoomForSummaries ? `${padding}   ${summary}` : caution;
     return line(`${number.padStart(numberWidth)}  ${title}${suffix}`.trimEnd(), { indent: 2, keep: true });
   });
 }
 
 /** Counts the results of the pre-check: `40 checks passed, 1 warning accepted`. */
 function countResults(run: Run): string {
-  const phase = run.phases[0];
-  const checks = phase?.phase === 'ready' ? phase.checks : [];
+  const [preCheck] = run.phases;
+  const checks = preCheck?.phase === 'ready' ? preCheck.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
   const accepted = groupWarnings(checks).length;
   const overridden = checks.filter(isBlocking).length;
@@ -98,7 +112,7 @@ function describeConfirmations(run: Run, stages: readonly Stage[]): string {
   if (stages.length === 0)
     return changesLocalConfig(run) ? 'No peer needs a change.' : 'No change is needed.';
   if (stages.length === 1) return 'You confirm this step.';
-  const turns = stages.filter(({ steps }) => steps[0]?.group?.isTurn).length;
+  const turns = stages.filter(isTurn).length;
   const rest = turns > 1 ? ', or all the rest at once after the first peer' : '';
   return `You confirm each of the ${stages.length} steps${rest}.`;
 }
@@ -201,9 +215,9 @@ function stageLines(run: Run, stages: readonly Stage[], stage: Stage, toLines: P
   const note = stage.note === '' ? '' : ` (${stage.note})`;
   const lines = [...toLines(msg`${number}  ${stage.title}${note}`)];
   const knownSteps = stage.steps.filter((step) => hasKnownEffect(run, step));
-  for (const { text, keep } of effectLines(run, knownSteps)) {
+  for (const { text, keep: isVerbatim } of effectLines(run, knownSteps)) {
     if (text === '') continue;
-    if (keep) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
+    if (isVerbatim) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
     else lines.push(...toLines(text, '     '));
   }
   for (const text of riskLines(run, stage)) lines.push(...toLines(text, '     '));
@@ -228,7 +242,7 @@ export const planPage = (
   const planned = run.context ?? context;
   const leftOut = steps.filter((step) => isLeftOut(step, planned));
   const remaining = uniqueMessages(leftOut.flatMap((step) => remainingWork(step, planned) ?? []));
-  const skipped = steps.filter(
+  const unneededCount = steps.filter(
     (step) => step.on !== null && !shown.includes(step) && !leftOut.includes(step),
   ).length;
   return [
@@ -239,7 +253,7 @@ export const planPage = (
     '',
     ...stages.flatMap((stage) => stageLines(run, stages, stage, toLines)),
     ...remaining.flatMap((text) => ['', ...toLines(msg`Left out: ${text}`)]),
-    ...(skipped === 0 ? [] : ['', `No change needed for ${plural(skipped, 'more step')}.`]),
+    ...(unneededCount === 0 ? [] : ['', `No change needed for ${plural(unneededCount, 'more step')}.`]),
   ];
 };
 
@@ -250,10 +264,10 @@ export const planScripts = (procedure: Procedure, context: CheckContext): readon
   const stages = stagesToConfirm(buildStages(run));
   return procedure.steps(saved).flatMap((step) => {
     if (isLeftOut(step, run.context ?? context)) return [`# (left out) ${render(step.title)}`, ''];
-    const number = stages.findIndex(({ steps }) => steps.includes(step)) + 1;
+    const stageIndex = stages.findIndex(({ steps }) => steps.includes(step));
     const isCheck = step.action.kind === 'check-only';
     const unnumbered = isCheck ? '(automatic)' : '(no change needed)';
-    const position = number > 0 ? `${number}/${stages.length}` : unnumbered;
+    const position = stageIndex >= 0 ? `${stageIndex + 1}/${stages.length}` : unnumbered;
     const hosts = isCheck ? '' : ` [on ${stepHosts(step).join(' ')}]`;
     return [
       `# ${position} ${render(step.title)}${hosts}`,

@@ -9,7 +9,7 @@ import { canRestore } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
-import { commandOf, type Step, stableTime } from '../steps/step.ts';
+import { commandOf, type Progress, type Step, stableTime } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
 import {
   type DraftLine,
@@ -49,11 +49,14 @@ const progressLines = (phase: StepPhase | undefined): readonly DraftLine[] => {
   return [indentedLine(`[${bar}] ${(sent / 1e6).toFixed(1)} of ${(total / 1e6).toFixed(1)} MB`), line('')];
 };
 
+const MARKS = { skipped: '–', done: '✔', waiting: '·', running: '◐' };
+
 /** Returns the symbol for the progress of a host whose steps have these indexes. */
-const hostMark = ({ phases, at }: Run, indexes: readonly number[]): string => {
-  if (indexes.every((index) => phases[index]?.phase === 'skipped')) return '–';
-  if (indexes.every((index) => index < at)) return '✔';
-  return indexes.every((index) => phases[index]?.phase === 'waiting') ? '·' : '◐';
+const hostMark = ({ phases, at: currentIndex }: Run, indexes: readonly number[]): string => {
+  if (indexes.every((index) => phases[index]?.phase === 'skipped')) return MARKS.skipped;
+  if (indexes.every((index) => index < currentIndex)) return MARKS.done;
+  if (indexes.every((index) => phases[index]?.phase === 'waiting')) return MARKS.waiting;
+  return MARKS.running;
 };
 
 /** Returns each host of a stage that goes from host to host, with the symbol for its progress. */
@@ -77,13 +80,13 @@ export const runningPanel = (
   stage: Stage | undefined,
   elapsed: Millis | null,
 ): DraftPanel => {
-  const group = hostProgress(run, step, stage);
-  const hosts = group.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
-  const done = group.filter(({ mark }) => mark === '✔').length;
-  const title = group.length > 0 ? msg`${stage?.title}: ${done} of ${group.length} done` : step.title;
-  const isInBatch = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
+  const hostMarks = hostProgress(run, step, stage);
+  const hosts = hostMarks.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
+  const done = hostMarks.filter(({ mark }) => mark === MARKS.done).length;
+  const title = hostMarks.length > 0 ? msg`${stage?.title}: ${done} of ${hostMarks.length} done` : step.title;
+  const haveLaterStepsBegun = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
   const pausePoint =
-    group.length > 0 && !isInBatch && step.on !== null ? hostName(run, step.on) : 'this step';
+    hostMarks.length > 0 && !haveLaterStepsBegun && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);
   return panel(
     'busy',
@@ -114,8 +117,9 @@ const waitingAdvice = (
     longestWait === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(longestWait)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${timeoutClause}.`;
   const hasFailed = outcome !== null && !succeeded(outcome);
-  if (heldSince !== null || (!hasFailed && now - since < usualWait))
-    return `No action needed. It continues by itself${timeoutClause}.`;
+  const checksPassNow = heldSince !== null;
+  const isOnSchedule = !hasFailed && now - since < usualWait;
+  if (checksPassNow || isOnSchedule) return `No action needed. It continues by itself${timeoutClause}.`;
   const problem = hasFailed
     ? 'The command failed: x shows its output.'
     : 'This takes long: check what is missing above.';
@@ -125,6 +129,19 @@ const waitingAdvice = (
 /** Returns the action that ends the watching, and starts the stopped peer that the result waits for. */
 const startAction = (id: string): PanelAction =>
   panelAction('start', msg`stop watching, and start ${hostRef(id)}`, msg`start ${hostRef(id)}`);
+
+/** Says how long the postconditions have passed, and how long they must. */
+function stabilityLine(run: Run, step: Step, heldFor: Millis): DraftLine {
+  const required = formatTimeout(stableTime(step, run.context));
+  return indentedLine(`true for ${formatDuration(heldFor)}, must stay true for ${required}`, 'info', '◐ ');
+}
+
+/** Says what the operator must do. If that is to start a peer, it also says how: by the key R, or by hand. */
+function helpLine(help: NonNullable<Progress['help']>, canStartByKey: boolean): DraftLine {
+  let howToStart = '';
+  if (help.start) howToStart = canStartByKey ? ' (R)' : ' by hand, with systemctl';
+  return line(msg`${help.text}${howToStart}. Until then it waits.`, { tone: 'warning' });
+}
 
 /** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
 export const verifyingPanel = (
@@ -136,26 +153,22 @@ export const verifyingPanel = (
   const isManual = step.action.kind === 'human';
   const progress = run.context && step.wait.progress?.(run.context);
   const commandText = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
-  const heldFor = phase.heldSince === null ? null : formatDuration(now - phase.heldSince);
-  const stabilityNote =
-    heldFor && `true for ${heldFor}, must stay true for ${formatTimeout(stableTime(step, run.context))}`;
-  const facts = [...checkStatusLines(phase.checks, '◐')];
-  if (stabilityNote) facts.push(indentedLine(stabilityNote, 'info', '◐ '));
-  for (const text of progress?.waitsFor ?? []) facts.push(indentedLine(text));
-  if (facts.length > 0) facts.push(line(''));
-
-  const help = progress?.help ?? null;
-  const peerToStart = isOnlyWatching(run) ? help?.start : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   const head = commandText
     ? `${commandText} ended${onHost(run, step)}. ${doing}.`
     : msg`${doing}: ${lowerFirst(step.title)}.`;
-  let howToStart = '';
-  if (help?.start) howToStart = peerToStart ? ' (R)' : ' by hand, with systemctl';
-  const factor = run.context ? waitFactor(run.context.view) : 1;
-  const next = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now, factor);
-  const advice =
-    help === null ? next : line(msg`${help.text}${howToStart}. Until then it waits.`, { tone: 'warning' });
+
+  const statusLines = [...checkStatusLines(phase.checks, '◐')];
+  if (phase.heldSince !== null) statusLines.push(stabilityLine(run, step, now - phase.heldSince));
+  for (const text of progress?.waitsFor ?? []) statusLines.push(indentedLine(text));
+  if (statusLines.length > 0) statusLines.push(line(''));
+
+  // `help` is what the operator must do before the result can come.
+  const help = progress?.help ?? null;
+  const peerToStart = isOnlyWatching(run) ? help?.start : undefined;
+  const slowness = run.context ? waitFactor(run.context.view) : 1;
+  const whatComesNext = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now, slowness);
+  const advice = help === null ? whatComesNext : helpLine(help, Boolean(peerToStart));
 
   const actions: PanelAction[] = [];
   // Nothing was sent for a manual step, so it can still be skipped.
@@ -166,7 +179,7 @@ export const verifyingPanel = (
   actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
 
   const headline = line(head, { right: formatDuration(now - phase.since) });
-  return panel('busy', 'verifying', [headline, '', ...facts, advice], actions);
+  return panel('busy', 'verifying', [headline, '', ...statusLines, advice], actions);
 };
 
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
@@ -205,10 +218,10 @@ const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[]
 
 /** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): DraftPanel => {
-  const earlier = allSteps(run).findLast(
+  const earlierOnHost = allSteps(run).findLast(
     ({ id, on }, index) => index < run.at && on === step.on && run.sent.has(id),
   );
-  const nothing = earlier ? 'this command changed nothing' : 'nothing was changed';
+  const nothing = earlierOnHost ? 'this command changed nothing' : 'nothing was changed';
   const effect = phase.changed === 'no' ? nothing : 'something may have changed';
   return panel(
     'bad',
@@ -217,8 +230,8 @@ export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): Dra
       line(step.title, { tone: 'critical', label: '✖ ' }),
       '',
       indentedLine(endSentence(phase.why)),
-      ...(earlier && phase.changed === 'no'
-        ? [indentedLine(msg`Before it: ${earlier.title}. That is not undone.`)]
+      ...(earlierOnHost && phase.changed === 'no'
+        ? [indentedLine(msg`Before it: ${earlierOnHost.title}. That is not undone.`)]
         : []),
       ...lockHintLines(run, [phase.why]),
     ],

@@ -64,13 +64,15 @@ export const buildConfirmation = (
 
 /** Says why these steps are needed, if they are the fallback of steps that have failed. */
 const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
-  const failures = allSteps(run).flatMap((step, index) => {
-    const fallback = commandOf(step)?.fallback;
+  const failures: { id: string; text: Message }[] = [];
+  for (const [index, step] of allSteps(run).entries()) {
     const phase = run.phases[index];
-    if (phase?.phase === 'skipped' && phase.failure && steps.some(({ id }) => id === fallback?.step))
-      return { id: step.on ?? '', text: msg`could not ${fallback?.couldNot}: ${phase.failure}` };
-    return [];
-  });
+    // A failed step that has a fallback counts as skipped.
+    if (phase?.phase !== 'skipped' || !phase.failure) continue;
+    const fallback = commandOf(step)?.fallback;
+    if (fallback && steps.some(({ id }) => id === fallback.step))
+      failures.push({ id: step.on ?? '', text: msg`could not ${fallback.couldNot}: ${phase.failure}` });
+  }
   return groupsBy(failures, ({ text }) => messageKey(text)).flatMap((same) => [
     msg`${listHosts(same)} ${same[0].text}`,
     '',
@@ -127,19 +129,19 @@ function undoLines(run: Run, steps: readonly Step[]) {
 
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
-  const isTyped = step.confirmWord !== undefined;
+  const needsTypedWord = step.confirmWord !== undefined;
   const group = askedSteps(run, phase);
   const title = questionTitle(run, step, group);
   const outage = describeOutage(run, group);
-  const cause = run.sent.has(step.id) ? undefined : run.rollbackCause;
+  const rollbackCause = run.sent.has(step.id) ? undefined : run.rollbackCause;
   const groupReason = hasGroupTitle(run, group) ? step.group?.why : undefined;
-  const isHighRisk = isTyped || isIrreversible(run, group);
+  const isHighRisk = needsTypedWord || isIrreversible(run, group);
   const caution = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
     isHighRisk ? ['your decision', caution] : 'your decision',
     [
-      ...(cause ? [line(cause, { tone: 'critical', label: '✖ ' }), ''] : []),
+      ...(rollbackCause ? [line(rollbackCause, { tone: 'critical', label: '✖ ' }), ''] : []),
       renderForRun(isHighRisk ? withFullNames(run) : run, msg`${title}?`),
       '',
       ...failureLines(run, group),
@@ -148,6 +150,6 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
       ...(outage ? [indentedLine(outage, 'warning', '▲ ')] : []),
     ],
     answerActions(run, step, phase, outage),
-    isTyped ? [] : undoLines(run, group),
+    needsTypedWord ? [] : undoLines(run, group),
   );
 };

@@ -42,22 +42,22 @@ export const warningFacts = (accepted: readonly string[]): readonly LabeledValue
 /** Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress. */
 export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
-  const none = opened.how === 'new' ? 'none accepted' : 'none on record here';
+  const beganInThisLog = opened.how === 'new';
+  const noWarnings = beganInThisLog ? 'none accepted' : 'none on record here';
   const times = `${formatRecordTime(record, opened.at)} to ${formatRecordTime(record, endedAt)}`;
-  const earlier = opened.how === 'new' ? '' : '; it began earlier, in another log';
+  const earlierLogNote = beganInThisLog ? '' : '; it began earlier, in another log';
+  const missingHostsNote =
+    missing.length > 0 ? `${missing.join(', ')} did not answer; a person decided to go on` : '';
+  const progress: readonly LabeledValue[] =
+    handover === undefined ? [['Done before', record.doneElsewhere.join(', ')]] : progressFacts(handover);
   return withoutEmptyValues([
     ['Who', people.join(', resumed by ')],
-    ['When', `${isoDay(opened.at)}, ${times} UTC${earlier}`],
+    ['When', `${isoDay(opened.at)}, ${times} UTC${earlierLogNote}`],
     ['Reason', opened.reason || 'none given'],
     ['Plan file', opened.plan ?? ''],
-    ...warningFacts(accepted.length > 0 ? accepted : [none]),
-    [
-      'No majority',
-      missing.length > 0 ? `${missing.join(', ')} did not answer; a person decided to go on` : '',
-    ],
-    ...(handover === undefined
-      ? [['Done before', record.doneElsewhere.join(', ')] as const]
-      : progressFacts(handover)),
+    ...warningFacts(accepted.length > 0 ? accepted : [noWarnings]),
+    ['No majority', missingHostsNote],
+    ...progress,
     ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
     ...record.remaining.map((text): LabeledValue => ['Left out', text]),
     ['Remember', record.remember ?? ''],
@@ -101,8 +101,9 @@ const verificationLines = (step: RecordedStep): readonly string[] => {
   const { hosts, confirmed, verified, verifiedOnEach } = step;
   const sent = hosts.length > 0 ? [`Sent to ${hosts.join(' ')}`] : [];
   if (verified.length === 0) return sent;
-  // A step that only checks also lists what was accepted or overridden.
-  if (hosts.length + confirmed.length === 0) return [`Checks run: ${verified.length}`];
+  const onlyChecks = hosts.length === 0 && confirmed.length === 0;
+  // For such a step, `verified` includes accepted and overridden checks, so they are only counted.
+  if (onlyChecks) return [`Checks run: ${verified.length}`];
   return [
     ...sent,
     verifiedOnEach
@@ -164,7 +165,10 @@ const codeSpan = (text: string): string => {
   return `${fence}${space}${line}${space}${fence}`;
 };
 
-/** Matches a URL, without the punctuation of the sentence around it. */
+/**
+ * Matches a URL that begins with `scheme://` or `www.`, without the punctuation of the sentence around it. A final `)`
+ * belongs to it only if it closes a `(` after the `://`, as in `https://example.org/a_(b)`.
+ */
 const URL_IN_TEXT =
   /(\b(?:[a-z][a-z\d+]{1,31}:\/\/|www\.)[^\s<>]*(?:[^\s<>.,:)"']|(?<=:\/\/\S*\([^\s()]*)\)))/i;
 /** Matches the `&` that begins an HTML entity. Markdown turns `&copy;` into ©, even in a link. */

@@ -50,7 +50,7 @@ import { unitFileEdit } from '../steps/unit.ts';
 
 /** One host to adopt, with the id of the run and the function that plans its new files. */
 type AdoptedHost = {
-  readonly run: string;
+  readonly runId: string;
   readonly host: HostConfig;
   readonly planAdoption: ReturnType<typeof hostAdoptionPlanner>;
 };
@@ -73,8 +73,8 @@ const adoptStepFields = (
 
 /** Returns the step that writes the environment file with the complete peer list. */
 const listFileStep = (adopted: AdoptedHost): Step => {
-  const { run, host, planAdoption } = adopted;
-  const { written, action, undo } = environmentFileEdit(run, host, {
+  const { runId, host, planAdoption } = adopted;
+  const { written, action, undo } = environmentFileEdit(runId, host, {
     text: (context) => automaticAdoption(planAdoption(context))?.environment ?? null,
     isPrivate: (file, context) => exposesSecret(file, lookUpHost(context, host.address).facts?.file),
     model: (context) => {
@@ -97,9 +97,9 @@ const listFileStep = (adopted: AdoptedHost): Step => {
 
 /** Returns the step that makes the unit launch weave with the peer list from the environment file. */
 const writeUnitStep = (adopted: AdoptedHost): Step => {
-  const { run, host, planAdoption } = adopted;
+  const { runId, host, planAdoption } = adopted;
   const id = host.address;
-  const { diff, ...edit } = unitFileEdit(run, host, { path: host.layout?.listIn }, (context) => {
+  const { diff, ...edit } = unitFileEdit(runId, host, { path: host.layout?.listIn }, (context) => {
     const adoption = automaticAdoption(planAdoption(context));
     const currentUnit = lookUpHost(context, id).facts?.unitFile;
     const file = adoption?.unit ?? { path: null, text: currentUnit?.content?.reveal() ?? '' };
@@ -186,9 +186,11 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
 };
 
 /** Builds the steps of `adopt`: write the files, write the units, hand weave over to systemd, and connect all peers. */
-const buildChecklist = ({ id: run, members }: ProcedureInput): Checklist => {
+const buildChecklist = ({ id: runId, members }: ProcedureInput): Checklist => {
   const ids = hostAddresses(members);
-  const hosts = members.map((host): AdoptedHost => ({ run, host, planAdoption: hostAdoptionPlanner(host) }));
+  const hosts = members.map(
+    (host): AdoptedHost => ({ runId, host, planAdoption: hostAdoptionPlanner(host) }),
+  );
   const planners = new Map(hosts.map(({ host, planAdoption }) => [host.address, planAdoption]));
   const steps = [
     preCheck({

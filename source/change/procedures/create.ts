@@ -68,6 +68,9 @@ import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
 import { type CreateChoice, choosesNetwork, createParams } from './params/create.ts';
 
+// PEERS is the list of peers in each host's environment file. `weave prime` makes a quorum of these peers agree on
+// the "ring", weave's table of who owns which container addresses.
+
 /** Returns the hosts' weave scripts if all have the same version. Otherwise none: a person must choose one. */
 const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
   const scripts = factsOfHosts(context, ids).map(({ upgrade }) => upgrade?.scripts.installed);
@@ -75,11 +78,26 @@ const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): read
   return versions.size === 1 ? scripts.flatMap((script) => script ?? []) : [];
 };
 
-/** Returns where the chosen script is, besides on the hosts. Only the console that began the change has its text. */
+/**
+ * Returns the text or the download URL of the weave script that a person chose. Undefined if it must be copied from
+ * a host. Only the console that began the change has the text.
+ */
 const chosenScript = ({ weave }: CreateChoice): ScriptSource | undefined => {
   if (weave?.text) return { input: weave.text };
   return weave?.source === 'download' ? { address: downloadUrl(weave.release.version) } : undefined;
 };
+
+/**
+ * Returns the host whose environment file all hosts get, given the one that the pre-check saved. Null if no host had
+ * a file. `UNKNOWN_HOST` if none is saved yet, or if it has left the config since.
+ */
+function resolveCopySource(
+  savedSource: HostAddress | null | undefined,
+  ids: readonly HostAddress[],
+): HostAddress | null {
+  if (savedSource === null) return null;
+  return ids.find((id) => id === savedSource) ?? UNKNOWN_HOST;
+}
 
 /**
  * Builds the steps of `create`: install weave, write files and units, start weave everywhere, wait for all
@@ -89,11 +107,13 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
   const chooseCopySource = (context: CheckContext) => hostWithMostSettings(context, ids);
-  const sources = params.sourceHost && !ids.includes(params.sourceHost.address) ? [params.sourceHost] : [];
+  // `--from HOST` may name a host outside the new cluster, which only supplies weave.
+  const { sourceHost } = params;
+  const outsideSuppliers = sourceHost && !ids.includes(sourceHost.address) ? [sourceHost] : [];
   const install = installWeave({
     run,
     hosts: members,
-    peers: sources,
+    peers: outsideSuppliers,
     rightScripts: (context) => (params.weave ? [params.weave.release] : agreedScripts(context, ids)),
     chooseCopySource,
     given: chosenScript(params),
@@ -106,7 +126,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       ...entries.describe(context),
       ...install.describe(context),
     ],
-    hosts: [...members, ...sources],
+    hosts: [...members, ...outsideSuppliers],
     afterwards: network.afterwards,
     choice: {
       does: 'choose the IP range and encryption',
@@ -116,8 +136,8 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
     steps: (saved) => {
       const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
-      // A null source means that no host had a file. A host that left the config since can't be read.
-      const from = copySource === null ? null : (ids.find((id) => id === copySource) ?? UNKNOWN_HOST);
+      const from = resolveCopySource(copySource, ids);
+      const hostToPrime = present[0] ?? ids[0];
       return [
         preCheck({
           why: 'No host may have weave data yet, and all must reach each other.',
@@ -160,9 +180,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
         ),
         ...members.map((host) => firstStartStep(host, ids, away)),
         waitForLinksStep(ids, present, network.results),
-        ...members
-          .filter(({ address }) => address === (present[0] ?? ids[0]))
-          .map((host) => firstPrimeStep(host, ids)),
+        ...members.filter(({ address }) => address === hostToPrime).map((host) => firstPrimeStep(host, ids)),
         finalCheck({
           why: 'Weave itself needs no quorum after this.',
           preconditions: [
@@ -257,7 +275,7 @@ const firstStartStep = (
 const waitForLinksStep = (
   ids: readonly HostAddress[],
   present: readonly HostAddress[],
-  more: readonly Check[],
+  networkChecks: readonly Check[],
 ): Step =>
   checkStep({
     id: 'linked',
@@ -278,7 +296,7 @@ const waitForLinksStep = (
       enoughPeersForQuorum(ids),
       peerNamesUnique(ids),
       ...sameNetworkSettings(ids),
-      ...more,
+      ...networkChecks,
       sameEnvironmentFiles(ids),
       { ...checkRule(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
@@ -306,8 +324,8 @@ export const createCluster = defineProcedure({
 });
 
 /**
- * Creates a cluster with a chosen IP range, password or network. It has a stored name of its own, because an
- * earlier release would resume it without them.
+ * Creates a cluster with a chosen IP range, password or network. It is stored under another `kind`, because an
+ * earlier release of the console would resume a `bootstrap` and ignore these choices.
  */
 export const createClusterWithChoices = {
   ...createCluster,

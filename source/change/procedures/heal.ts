@@ -148,8 +148,8 @@ function stopSideStep(peer: HostConfig, split: Split): Step {
 /** Returns the steps that delete weave's data on each peer of the side. */
 function wipeSideSteps(side: readonly HostConfig[], split: Split): readonly Step[] {
   const { kept, reset } = split;
-  // After the first reset there is no way back for the side.
-  const restComesBack = combineChecks(
+  // After the first reset there is no way back, so that step also checks the rest of the side.
+  const restOfSideComesBack = combineChecks(
     'side-comes-back',
     msg`Weave on ${listHosts(reset)} will start, and join the kept side`,
     [
@@ -164,7 +164,7 @@ function wipeSideSteps(side: readonly HostConfig[], split: Split): readonly Step
         ...keptSideChecks(split),
         sideStopped(reset.slice(index), split),
         ...comesBackAfterWipe(restartOf(peer, split)),
-        ...(index === 0 ? [restComesBack] : []),
+        ...(index === 0 ? [restOfSideComesBack] : []),
       ],
       postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
     }),
@@ -183,7 +183,7 @@ function rejoinStep(peer: HostConfig, index: number, split: Split): Step {
       oldDataGone(reset.slice(index), split),
       ...joinAfterWipeChecks(restartOf(peer, split)),
     ],
-    // The final check tests the traffic and lists the containers of the whole side at once.
+    // Without `weave: 'starts'` no traffic test follows this step. The final check tests the whole side at once.
     action: { ...startWeaveFields(peer).action, weave: undefined },
   });
 }
@@ -193,7 +193,12 @@ function rejoinStep(peer: HostConfig, index: number, split: Split): Step {
  * after the other. A peer that comes back empty takes the first address data that it meets, so none starts
  * while old data is left.
  */
-const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput<HealParams>): Checklist => {
+const buildChecklist = ({
+  id: runId,
+  members,
+  knownHosts,
+  params,
+}: ProcedureInput<HealParams>): Checklist => {
   const { reset } = params;
   const side = reset.map((id) => requireHost([...members, ...knownHosts], id));
   const staying = members.filter(({ address }) => !reset.includes(address));
@@ -208,8 +213,8 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
     resetHosts: reset,
     steps: (saved) => [
       healPreCheck(split),
-      ...side.map((peer) => completePeerListStep(run, peer, all)),
-      ...staying.map((peer) => completePeerListStep(run, peer, all, 'it only dials fewer peers')),
+      ...side.map((peer) => completePeerListStep(runId, peer, all)),
+      ...staying.map((peer) => completePeerListStep(runId, peer, all, 'it only dials fewer peers')),
       confirmResetStep(split, saved),
       ...side.map((peer) => stopSideStep(peer, split)),
       ...wipeSideSteps(side, split),

@@ -77,7 +77,12 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
  * Builds the steps of `move`: replace the address in PEERS on all peers, and then in what their running weave
  * dials.
  */
-const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput<MoveParams>): Checklist => {
+const buildChecklist = ({
+  id: runId,
+  members,
+  knownHosts,
+  params,
+}: ProcedureInput<MoveParams>): Checklist => {
   const { from, to, host: id } = params;
   const rest = members.filter(({ address }) => address !== id && address !== from);
   // A finding tries the pre-check while the console still has the host at its old address.
@@ -108,7 +113,7 @@ const buildChecklist = ({ id: run, members, knownHosts, params }: ProcedureInput
         ],
         saveState: (context) => changeState.write({ absentPeers: findSilentPeers(context, others) }),
       }),
-      ...hosts.map((peer) => replaceInPeerListStep(run, peer, params)),
+      ...hosts.map((peer) => replaceInPeerListStep(runId, peer, params)),
       ...hosts.flatMap((peer) => redialSteps(peer, moved)),
       finalCheck({
         preconditions: [

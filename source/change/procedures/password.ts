@@ -47,26 +47,28 @@ const passwordState = defineState({
 
 /**
  * Returns the functions that find the password to write. A resumed change lacks it, and reads it from the
- * `first` host.
+ * first host.
  */
-function passwordLookup(run: string, first: string, password: NewPassword | null) {
+function passwordLookup(runId: string, firstHost: string, password: NewPassword | null) {
   /** Whether the first host has the new password: by the saved state, or because its file differs from the backup. */
-  const hasArrived = (context: CheckContext): boolean => {
-    const { facts } = lookUpHost(context, first);
-    const before = facts && nextPassword(factsAfterEdit(facts, restoreBackup(run)));
-    const differsFromBackup = before !== null && before !== nextPassword(facts);
+  const hasReachedFirstHost = (context: CheckContext): boolean => {
+    const { facts } = lookUpHost(context, firstHost);
+    const inBackup = facts && nextPassword(factsAfterEdit(facts, restoreBackup(runId)));
+    const differsFromBackup = inBackup !== null && inBackup !== nextPassword(facts);
     return passwordState.read(context.saved).isOnFirstHost ?? differsFromBackup;
   };
   /** Returns the password to write; null to remove it, and undefined if it isn't known now. */
-  const wanted = memoize((context: CheckContext): Secret | null | undefined => {
+  const passwordToWrite = memoize((context: CheckContext): Secret | null | undefined => {
     if (password === null) return null;
     if (password.secret) return password.secret;
-    const written = nextPassword(lookUpHost(context, first).facts);
+
+    // The change was resumed. It uses the password on the first host, or a generated one if that has not got it yet.
+    const written = nextPassword(lookUpHost(context, firstHost).facts);
     if (written === null) return undefined;
-    if (!hasArrived(context)) return password.substitute;
+    if (!hasReachedFirstHost(context)) return password.substitute;
     return written ? new Secret(written) : undefined;
   });
-  return { hasArrived, wanted };
+  return { hasReachedFirstHost, passwordToWrite };
 }
 
 /** Returns the texts of the change that sets a password on the peers `all`. */
@@ -110,23 +112,23 @@ const describeRemoval = (all: readonly string[]): Omit<Checklist, 'steps'> => ({
  * them together.
  */
 const buildChecklist = (
-  { id: run, members: given }: ProcedureInput,
+  { id: runId, members: unsortedMembers }: ProcedureInput,
   password: NewPassword | null,
 ): Checklist => {
   // Whoever resumes may have another order in the config, but must find the same first host.
-  const members = given.toSorted((a, b) => compareNumerically(a.address, b.address));
+  const members = unsortedMembers.toSorted((a, b) => compareNumerically(a.address, b.address));
   const all = hostAddresses(members);
-  const [first = ''] = all;
-  const { hasArrived, wanted } = passwordLookup(run, first, password);
+  const [firstHost = ''] = all;
+  const { hasReachedFirstHost, passwordToWrite } = passwordLookup(runId, firstHost, password);
   const verb = password ? 'Write the new password' : 'Remove the password';
   const restart = restartTogether(members, 'It would keep the old password, and be cut off.');
-  const result = [passwordInUse(all), linksEncrypted(all, password !== null)];
-  const check = preCheck({
+  const resultChecks = [passwordInUse(all), linksEncrypted(all, password !== null)];
+  const preCheckStep = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
       ...exceptPresentSettings(restart.preconditions),
-      passwordReachesWeave(all, wanted),
-      startsWithPassword(all, wanted),
+      passwordReachesWeave(all, passwordToWrite),
+      startsWithPassword(all, passwordToWrite),
       ...(password ? [warnOfWeakEncryption(all), warnOfShortPassword(password)] : [warnOfOpenNetwork(all)]),
     ],
     saveState: (context) => ({
@@ -135,9 +137,9 @@ const buildChecklist = (
     }),
   });
   const steps = [
-    check,
+    preCheckStep,
     ...members.flatMap((peer) =>
-      editSettingsSteps(run, peer, {
+      editSettingsSteps(runId, peer, {
         name: 'password',
         undo: undoByRollback,
         title: msg`${verb} on ${hostRef(peer.address)}`,
@@ -145,25 +147,27 @@ const buildChecklist = (
         why: 'Nothing restarts yet. Until the next step, a peer that reboots is cut off.',
         group: { id: 'password', title: (hosts) => `${verb} on ${hosts} peers` },
         edit: (context) => {
-          const secret = wanted(context);
+          const secret = passwordToWrite(context);
           return secret === undefined ? null : assignPassword(secret);
         },
         ...(password && {
-          editReads: password.secret ? [] : readsOn([first], 'backups'),
+          editReads: password.secret ? [] : readsOn([firstHost], 'backups'),
           isPrivate: (text, context) =>
-            parseEnvironmentFile(text).entries.some(({ value }) => value === wanted(context)?.reveal()),
-          preconditions: [warnOfSubstitute(password, hasArrived)],
+            parseEnvironmentFile(text).entries.some(
+              ({ value }) => value === passwordToWrite(context)?.reveal(),
+            ),
+          preconditions: [warnOfSubstitute(password, hasReachedFirstHost)],
           // The first host may have several files. All are written once a step of another host has ended.
-          saveState: () => (peer.address === first ? {} : passwordState.write({ isOnFirstHost: true })),
+          saveState: () => (peer.address === firstHost ? {} : passwordState.write({ isOnFirstHost: true })),
         }),
       }),
     ),
     restart.step({
-      preconditions: [passwordReachesWeave(all, wanted)],
-      postconditions: result,
+      preconditions: [passwordReachesWeave(all, passwordToWrite)],
+      postconditions: resultChecks,
       undo: undoByRollback,
     }),
-    finalCheck({ preconditions: [...restart.finalChecks, ...result] }),
+    finalCheck({ preconditions: [...restart.finalChecks, ...resultChecks] }),
   ];
   const texts = password ? describeNewPassword(password, all) : describeRemoval(all);
   return {
@@ -172,7 +176,7 @@ const buildChecklist = (
     rollback: {
       title: 'Roll back the change of the password',
       ...whenToRollBack,
-      steps: (saved) => [check, ...settingsRollbackSteps(run, members, saved)],
+      steps: (saved) => [preCheckStep, ...settingsRollbackSteps(runId, members, saved)],
     },
   };
 };

@@ -16,8 +16,8 @@ import { tidyUp } from '../steps/tidy-up.ts';
 import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 
 /**
- * Version 0.2.0 ran `weave forget` before the start. What it began keeps that order, or a resume would pass
- * over the start.
+ * Version 0.2.0 ran `weave forget` before the start. A change that it began lacks `forgetsLate` and keeps that order,
+ * because a resume would otherwise skip the start.
  */
 const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 

@@ -55,6 +55,9 @@ import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } f
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
+// `reset` is for a host whose weave has stale address data, as when a peer that was removed as dead comes back. A
+// "tombstone" is the mark of that removal on the other peers.
+
 /** Returns the checks that the other peers form one healthy cluster, so that the target is the one to reset. */
 const otherPeersChecks = (stale: ResetTarget) => [
   inNoOtherCluster(stale),
@@ -63,9 +66,21 @@ const otherPeersChecks = (stale: ResetTarget) => [
   othersConnected(stale),
 ];
 
+/** Returns the checks that a member will start and join the others after its reset. */
+function canRejoinChecks(target: HostConfig, { id, others }: ResetTarget) {
+  const all = [...others, id];
+  return [
+    ...joinAfterWipeChecks({ peer: target, others }),
+    ...willStart([id]),
+    warnOfClosedPorts([id], all),
+    peerNamesUnique(all),
+    ...sameNetworkSettings(all),
+    checkRule(passwordRule, all),
+  ];
+}
+
 function resetPreCheck(target: HostConfig, stale: ResetTarget): Step {
   const { id, others, member } = stale;
-  const all = [...others, id];
   return preCheck({
     why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
     preconditions: [
@@ -78,16 +93,7 @@ function resetPreCheck(target: HostConfig, stale: ResetTarget): Step {
       onlyInPlan(dockerRuns(id)),
       managedBySystemd(id),
       lockHeldOn(id),
-      ...(member
-        ? [
-            ...joinAfterWipeChecks({ peer: target, others }),
-            ...willStart([id]),
-            warnOfClosedPorts([id], all),
-            peerNamesUnique(all),
-            ...sameNetworkSettings(all),
-            checkRule(passwordRule, all),
-          ]
-        : [warnIfNoUnit(id), dockerCompatible(id)]),
+      ...(member ? canRejoinChecks(target, stale) : [warnIfNoUnit(id), dockerCompatible(id)]),
       warnOfContainersAtReset(id),
     ],
     saveState: (context) => ({
@@ -130,11 +136,11 @@ function stayedOutChecks(stale: ResetTarget) {
  * tombstones.
  */
 const buildChecklist = (plan: TargetedInput): Checklist => {
-  const { members, target, others: rest } = plan;
+  const { members, target, others: otherHosts } = plan;
   const id = target.address;
-  const others = hostAddresses(rest);
-  // `rest` is `members` without the target, so it is shorter only if the target is a member.
-  const member = rest.length < members.length;
+  const others = hostAddresses(otherHosts);
+  // `otherHosts` is `members` without the target, so it is shorter only if the target is a member.
+  const member = otherHosts.length < members.length;
   const stale: ResetTarget = { id, others, member };
   const restart = { peer: target, others };
   const othersAreSound = otherPeersChecks(stale);
@@ -174,7 +180,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
             why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,
           })
         : retireEnvironmentFileStep(plan),
-      ...rest.map((peer) => removeTombstonesStep(peer, id)),
+      ...otherHosts.map((peer) => removeTombstonesStep(peer, id)),
       finalCheck({ preconditions: member ? rejoinedChecks(stale) : stayedOutChecks(stale) }),
     ],
   };

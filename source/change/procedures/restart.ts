@@ -47,10 +47,10 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   const all = hostAddresses(members);
   const others = hostAddresses(plan.others);
   const restart = { peer: target, others };
-  const present = warnOfAbsentPeers(others, () => 'This change leaves it alone.');
+  const absenceWarnings = warnOfAbsentPeers(others, () => 'This change leaves it alone.');
   const connected = unlessOnlyPeer(others, noPartition(all));
   const linked = unlessOnlyPeer(others, fullMesh(all));
-  const agree = sameRing(all, { orNone: true });
+  const ringsAgree = sameRing(all, { orNone: true });
   const steps = (saved: SavedState) => [
     preCheck({
       why: msg`The other peers must do without ${hostRef(id)}, and it must be able to come back.`,
@@ -62,9 +62,9 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         warnOfOnlyRelay([id]),
         managedBySystemd(id),
         lockHeldOn(id),
-        ...present,
+        ...absenceWarnings,
         connected,
-        agree,
+        ringsAgree,
         interruptsNoPrime(id, all),
         majorityRemainsWithout(id, others),
         notSoleAddressOwner(id, others),
@@ -84,13 +84,16 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...captureVersions(context, [id]),
       }),
     }),
-    ...restartSteps(restart, saved, { preconditions: [...present, connected, agree], pauseForReboot }),
+    ...restartSteps(restart, saved, {
+      preconditions: [...absenceWarnings, connected, ringsAgree],
+      pauseForReboot,
+    }),
     finalCheck({
       preconditions: [
         unitRuns(id, { atBoot: false }),
         unlessOnlyPeer(others, linkedWithAllPeers(id, others)),
         connected,
-        agree,
+        ringsAgree,
         linked,
         interruptsNoPrime(id, all),
         ...sameNetworkSettings(all),

@@ -32,10 +32,13 @@ import {
 import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../steps/step.ts';
 import { type SettingsChange, setParams } from './params/set.ts';
 
+// `set` changes variables in the environment files of all peers. Its "rollout" is how the new values take effect: by
+// a restart or reboot of one peer after the other, or by a restart of all peers together.
+
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
 const setState = defineState({ settled: listField('settled'), oldMtu: numberField('old-mtu') });
 
-const ROLLOUTS: Readonly<Record<Rollout, string>> = {
+const ROLLOUT_TEXTS: Readonly<Record<Rollout, string>> = {
   restart: 'The peers get the value and are restarted, one at a time.',
   reboot: 'The hosts get the value one at a time, and you reboot each.',
   together: OUTAGE,
@@ -65,11 +68,11 @@ function describeSettings({ values, rollout }: SettingsChange): readonly string[
     value === null ? `${name} is removed.` : `${name}=${value}`,
   );
   const reasons = new Set(names.flatMap((name) => weaveSettings.get(name)?.why ?? []));
-  lines.push([...reasons, ROLLOUTS[rollout]].join(' '));
-  const hidden = names.filter((name) => !weaveSettings.get(name)?.shownAs);
-  if (hidden.length > 0)
+  lines.push([...reasons, ROLLOUT_TEXTS[rollout]].join(' '));
+  const unverifiable = names.filter((name) => !weaveSettings.get(name)?.shownAs);
+  if (unverifiable.length > 0)
     lines.push(
-      `Weave doesn't show ${listNames(hidden)}, so the console verifies only that weave starts from the new file.`,
+      `Weave doesn't show ${listNames(unverifiable)}, so the console verifies only that weave starts from the new file.`,
     );
   return lines;
 }
@@ -87,15 +90,19 @@ function newMtu({ values, rollout }: SettingsChange): number | 'default' | undef
 }
 
 /** Returns an `autoSkipReason` that skips the restart if these peers already ran with the new values. */
-const unlessSettled = (ids: readonly HostAddress[]) => (saved: SavedState) => {
+const skipIfValuesInUse = (ids: readonly HostAddress[]) => (saved: SavedState) => {
   const { settled = [] } = setState.read(saved);
   return ids.every((id) => settled.includes(id)) ? 'weave runs with these settings already' : null;
 };
 
 /** Returns the steps that write the new values into the files of one peer. */
-function writeSteps({ id: run, params }: SetInput, peer: HostConfig, fields: Partial<Step>): readonly Step[] {
+function writeSteps(
+  { id: runId, params }: SetInput,
+  peer: HostConfig,
+  fields: Partial<Step>,
+): readonly Step[] {
   const what = summarize(params);
-  return editSettingsSteps(run, peer, {
+  return editSettingsSteps(runId, peer, {
     ...fields,
     ...(params.rollout !== 'reboot' && { undo: undoByRollback }),
     name: 'set',
@@ -112,7 +119,8 @@ function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
   const what = summarize(input.params);
   const mustReboot = rollout === 'reboot';
   const rolling = rollingRestart(members, { pauseForReboot: mustReboot, mustReboot });
-  const turn = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
+  /** Extends one peer's restart steps: its files are written first, and the start verifies the new values. */
+  const withNewValues = (peer: HostConfig, steps: readonly Step[]): readonly Step[] => {
     const id = peer.address;
     const [stop] = steps;
     const group = stop?.group && {
@@ -126,21 +134,14 @@ function rollOutInTurns(input: SetInput, members: readonly HostConfig[]) {
       group,
       preconditions: rolling.clusterIsHealthy,
     });
-    return [
-      ...files,
-      ...steps.map((step) => ({
-        ...step,
-        group,
-        optional: undefined,
-        autoSkipReason: unlessSettled([id]),
-        postconditions: [
-          ...step.postconditions,
-          ...(commandOf(step)?.weave === 'starts' ? [valuesInUse([id], values)] : []),
-        ],
-      })),
-    ];
+    const restartSteps = steps.map((step): Step => {
+      const postconditions = [...step.postconditions];
+      if (commandOf(step)?.weave === 'starts') postconditions.push(valuesInUse([id], values));
+      return { ...step, group, optional: undefined, autoSkipReason: skipIfValuesInUse([id]), postconditions };
+    });
+    return [...files, ...restartSteps];
   };
-  return { ...rolling, steps: (saved: SavedState) => rolling.steps(saved, turn) };
+  return { ...rolling, steps: (saved: SavedState) => rolling.steps(saved, withNewValues) };
 }
 
 /** Returns the checks and steps of a rollout in which all peers get their files, and then restart together. */
@@ -150,7 +151,7 @@ function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
   const mtu = newMtu(input.params);
   const all = hostAddresses(members);
   const together = restartTogether(members, 'It would keep the old value, and be cut off.');
-  const apply = {
+  const mtuGroup = {
     id: 'apply',
     title: () => `Set the MTU and restart ${all.length} peers together`,
     label: () => 'set MTU',
@@ -161,16 +162,16 @@ function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
     }),
   );
   const restartAll = together.step({
-    group: mtu ? apply : undefined,
+    group: mtu ? mtuGroup : undefined,
     undo: undoByRollback,
-    autoSkipReason: unlessSettled(all),
+    autoSkipReason: skipIfValuesInUse(all),
     postconditions: [valuesInUse(all, values)],
   });
   const steps = (saved: SavedState): readonly Step[] => {
     if (!mtu) return [...writeAll, restartAll];
     return [
       ...writeAll,
-      setMtuStep(members, mtu, { id: 'mtu', group: apply, undo: undoByRollback }),
+      setMtuStep(members, mtu, { id: 'mtu', group: mtuGroup, undo: undoByRollback }),
       ...withMtuRepair(restartAll, members, mtu, saved),
     ];
   };
@@ -179,9 +180,9 @@ function rollOutTogether(input: SetInput, members: readonly HostConfig[]) {
 
 /** Builds the steps of `set`: write the files, do what the settings need, and prove that weave runs with them. */
 const buildChecklist = (input: SetInput): Checklist => {
-  const { id: run, params } = input;
+  const { id: runId, params } = input;
   const { values, rollout } = params;
-  // Whoever resumes may have another order in the config.
+  // Sorted, because whoever resumes may have the hosts in another order in their config.
   const members = input.members.toSorted((a, b) => compareNumerically(a.address, b.address));
   const all = hostAddresses(members);
   const names = [...values.keys()];
@@ -191,7 +192,7 @@ const buildChecklist = (input: SetInput): Checklist => {
 
   const usualMtu = (context: CheckContext) =>
     mostCommon(all.map((id) => currentMtu(context, id))) ?? undefined;
-  const check = preCheck({
+  const preCheckStep = preCheck({
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
       warnOfDoubtfulValues(all, values),
@@ -215,7 +216,7 @@ const buildChecklist = (input: SetInput): Checklist => {
     title: changeTitle(params),
     about: describeSettings(params),
     undo: undoAdvice(names),
-    steps: (saved) => [check, ...restart.steps(saved), finalCheck({ preconditions: finalChecks })],
+    steps: (saved) => [preCheckStep, ...restart.steps(saved), finalCheck({ preconditions: finalChecks })],
   };
   // There is no rollback then: a restart can't bring back what a reboot has changed.
   if (rollout === 'reboot') return checklist;
@@ -226,10 +227,10 @@ const buildChecklist = (input: SetInput): Checklist => {
     rollback: {
       ...whenToRollBack,
       title: `Roll back the change of ${names.join(' and ')}`,
-      steps: (saved) => [
-        check,
-        ...settingsRollbackSteps(run, members, saved, mtu && (setState.read(saved).oldMtu ?? 'default')),
-      ],
+      steps: (saved) => {
+        const mtuToRestore = mtu ? (setState.read(saved).oldMtu ?? 'default') : undefined;
+        return [preCheckStep, ...settingsRollbackSteps(runId, members, saved, mtuToRestore)];
+      },
     },
   };
 };

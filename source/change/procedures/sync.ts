@@ -60,8 +60,8 @@ const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly
     },
   });
 
-/** The group that makes all copies of environment files one question. */
-const files = {
+/** The group in which all copies of environment files are confirmed together. */
+const filesGroup = {
   id: 'files',
   title: (hosts: number) => `Copy the config file to ${hosts} hosts`,
   label: () => 'copy config file',
@@ -72,7 +72,7 @@ const files = {
  * weave at boot.
  */
 const buildChecklist = (plan: TargetedInput): Checklist => {
-  const { id: run, members } = plan;
+  const { id: runId, members } = plan;
   const from = plan.target.address;
   const ids = hostAddresses(members);
   const others = plan.others.map((host) => withLayoutOf(host, plan.target));
@@ -81,7 +81,8 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
     steps: (saved) => [
       syncPreCheck(from, others, ids),
-      copyEnvironmentFileStep(run, plan.target, {
+      // Copying the source's file onto itself removes its byte order mark, if it has one.
+      copyEnvironmentFileStep(runId, plan.target, {
         from,
         title: msg`Remove the byte order mark on ${hostRef(from)}`,
         label: 'remove mark',
@@ -89,21 +90,25 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         optional: skipNote(plan.target, saved),
       }),
       ...others.map((host) =>
-        copyEnvironmentFileStep(run, host, {
+        copyEnvironmentFileStep(runId, host, {
           from,
           preconditions: [sourceListsAllPeers(from, ids)],
           title: msg`Copy the config file to ${hostRef(host.address)}`,
           label: 'copy config file',
           list: (context) => peerListForTarget(context, from, host.address),
-          group: files,
+          group: filesGroup,
           optional: skipNote(host, saved),
         }),
       ),
       ...others.flatMap((host) =>
-        copyExtraEnvironmentFileSteps(run, host, { from, group: files, optional: skipNote(host, saved) }),
+        copyExtraEnvironmentFileSteps(runId, host, {
+          from,
+          group: filesGroup,
+          optional: skipNote(host, saved),
+        }),
       ),
       ...others.flatMap((host) =>
-        copyUnitSteps(run, host, {
+        copyUnitSteps(runId, host, {
           from,
           part: 'all',
           title: msg`Copy the unit file to ${hostRef(host.address)}`,

@@ -62,6 +62,10 @@ import { describeSource, distributeReleaseSteps } from '../steps/upgrade-supply.
 import type { UpgradeTarget } from './params/upgrade.ts';
 import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 
+// Weave is installed as one shell script, `weave`, which launches the Docker images of its release. An upgrade puts
+// the new script beside it as `weave.new`. Then each peer has its "turn": stop weave, swap the scripts, start weave.
+// The replaced script stays as `weave.old`, which a rollback swaps back in.
+
 /** `wasTried`: several peers ran the new version at the pre-check, so nobody is asked to judge a trial. */
 const upgradeState = defineState({ wasTried: flagField('tried') });
 
@@ -106,16 +110,17 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
   const { peer, others, isDown } = turn;
   const id = peer.address;
   const isRollback = target.place === 'old';
+  const safeToStop = isDown
+    ? strictHealthChecks(others)
+    : [
+        ...strictHealthChecks([id, ...others]),
+        warningsAs('pass', majorityRemainsWithout(id, others)),
+        ...stopChecks(turn),
+      ];
   const stop = stopStep(turn, {
     abandon: { safe: 'before' },
     preconditions: [
-      ...(isDown
-        ? strictHealthChecks(others)
-        : [
-            ...strictHealthChecks([id, ...others]),
-            warningsAs('pass', majorityRemainsWithout(id, others)),
-            ...stopChecks(turn),
-          ]),
+      ...safeToStop,
       ...comeBackChecks(turn),
       targetScriptPresent(supplied, target),
       targetImagesPresent(supplied, imagesOfTarget(target)),
@@ -204,18 +209,18 @@ function peersInTurnOrder(
   return [...sorted.filter(isDown), ...sorted.filter((peer) => !isDown(peer))];
 }
 
-/** Returns the pre-check of an upgrade. `up` has those of `all` peers that run before it. */
+/** Returns the pre-check of an upgrade. `up` are the peers that run when it begins. */
 function upgradePreCheck(
   turns: readonly Turn[],
   target: TargetRelease,
   all: readonly HostAddress[],
   up: readonly HostAddress[],
 ): Step {
-  const changed = turns.map(({ peer }) => peer.address);
+  const toUpgrade = turns.map(({ peer }) => peer.address);
   return preCheck({
     why: `Weave ${target.version} must be able to start on every peer. Until then, no peer is stopped.`,
     preconditions: [
-      ...targetReleaseCompatible(changed, target),
+      ...targetReleaseCompatible(toUpgrade, target),
       ...strictHealthChecks(up),
       ...(up.length === 0 ? [] : sameNetworkSettings(up, { version: false })),
       checkRule(passwordRule, all),
@@ -227,15 +232,15 @@ function upgradePreCheck(
           ...comeBackChecks(buildTurn(turn.peer, all, up)),
         ]),
       ),
-      ...targetStartChecks(changed, target),
-      warnOfRiskyStart(changed),
-      warnOfClosedPorts(changed, all),
-      warnOfOnlyRelay(changed),
-      hasRoomForImages(changed, imagesOfTarget(target)),
-      ...(target.place === 'old' ? [targetScriptPresent(changed, target)] : []),
+      ...targetStartChecks(toUpgrade, target),
+      warnOfRiskyStart(toUpgrade),
+      warnOfClosedPorts(toUpgrade, all),
+      warnOfOnlyRelay(toUpgrade),
+      hasRoomForImages(toUpgrade, imagesOfTarget(target)),
+      ...(target.place === 'old' ? [targetScriptPresent(toUpgrade, target)] : []),
       withReads(
-        readsOn(changed, 'upgrade'),
-        warnOfContainerOutage(changed, {
+        readsOn(toUpgrade, 'upgrade'),
+        warnOfContainerOutage(toUpgrade, {
           mayReboot: false,
           isSpared: (context, id) => isOnTarget(context, id, target),
         }),
@@ -244,8 +249,8 @@ function upgradePreCheck(
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     saveState: (context) => {
-      const upgraded = changed.filter((id) => isOnTarget(context, id, target));
-      const wasTried = upgraded.length > 1 || undefined;
+      const upgraded = toUpgrade.filter((id) => isOnTarget(context, id, target));
+      const wasTried = upgraded.length > 1 ? true : undefined;
       return { ...upgradeState.write({ wasTried }), ...captureBeforeRestarts(context, turns) };
     },
   });
@@ -259,19 +264,21 @@ function buildChecklist(
   const target = { ...upgrade.release, place };
   const peers = peersInTurnOrder(members, upgrade);
   const all = hostAddresses(members);
-  const changed = hostAddresses(peers);
+  const toUpgrade = hostAddresses(peers);
   /** Returns the peers that run after this many turns. One that was down runs from its own turn on. */
   const upAfter = (turnCount: number) =>
-    all.filter((id) => !upgrade.down.includes(id) || changed.slice(0, turnCount).includes(id));
+    all.filter((id) => !upgrade.down.includes(id) || toUpgrade.slice(0, turnCount).includes(id));
   const turns = peers.map((peer, index) => buildTurn(peer, all, upAfter(index)));
-  const source = knownHosts.filter(({ address }) => upgrade.source === 'host' && address === upgrade.from);
-  const hosts = [...source, ...members.filter(({ address }) => !hostAddresses(source).includes(address))];
+  // The host that supplies the script, if any, comes first. It need not be a peer.
+  const suppliers = knownHosts.filter(({ address }) => upgrade.source === 'host' && address === upgrade.from);
+  const otherMembers = members.filter(({ address }) => !hostAddresses(suppliers).includes(address));
+  const hosts = [...suppliers, ...otherMembers];
 
   const hasTrial = turns.length > 1 && place === 'new';
   const stepsOfTurn = (turn: Turn, index: number): readonly Step[] => {
     if (index > 0) return turnSteps(turn, target, [turn.peer.address]);
     // The first peer stops only when all peers have the release.
-    const first = turnSteps(turn, target, changed);
+    const first = turnSteps(turn, target, toUpgrade);
     return hasTrial ? [...first, trialStep(turn.peer.address, target)] : first;
   };
   const steps = [
@@ -282,7 +289,7 @@ function buildChecklist(
       abandon: { safe: 'always' },
       preconditions: [
         ...strictHealthChecks(upAfter(turns.length)),
-        ...changed.flatMap((id) => [runsVersion(id, target), addressesRestored(id, { exactly: true })]),
+        ...toUpgrade.flatMap((id) => [runsVersion(id, target), addressesRestored(id, { exactly: true })]),
       ],
     }),
   ];

@@ -13,7 +13,7 @@ type Check = PlanContent['checks'][number];
 /** The most lines that are shown of all differences. */
 const MAX_LINES = 500;
 
-/** One difference: what differs, on which host, and its lines as they were and as they are. */
+/** One difference: what differs, on which host or in which step, and its lines as they were and as they are. */
 type Difference = { readonly what: string; readonly on?: string; readonly lines?: readonly string[] };
 
 /** Returns the items of `some` that `others` lacks. An item that comes twice must come twice there, too. */
@@ -27,14 +27,14 @@ const without = <T>(some: readonly T[], others: readonly T[], keyOf: (item: T) =
   return missing;
 };
 
-const labelled = (before: readonly string[], now: readonly string[]): readonly string[] => [
+const labelPlannedAndNow = (before: readonly string[], now: readonly string[]): readonly string[] => [
   ...before.map((line) => `planned: ${line}`),
   ...now.map((line) => `now:     ${line}`),
 ];
 
 /** Returns the lines that only one side has as one difference, or none. Their order doesn't count. */
 const compareLines = (place: Difference, before: readonly string[], now: readonly string[]) => {
-  const lines = labelled(without(before, now, String), without(now, before, String));
+  const lines = labelPlannedAndNow(without(before, now, String), without(now, before, String));
   return lines.length === 0 ? [] : [{ ...place, lines }];
 };
 
@@ -48,12 +48,12 @@ const compareFile = (
   const edited = compareLines({ what: `${name} was edited`, on }, before, now);
   if (edited.length > 0) return edited;
   const hasMoved = (_: string, at: number) => before[at] !== now[at];
-  const lines = labelled(before.filter(hasMoved), now.filter(hasMoved));
+  const lines = labelPlannedAndNow(before.filter(hasMoved), now.filter(hasMoved));
   return lines.length === 0 ? [] : [{ what: `${name} has its lines in another order`, on, lines }];
 };
 
 /** Pairs the items of two lists by their keys. */
-const pair = <T>(before: readonly T[], now: readonly T[], keyOf: (item: T) => string) => {
+const pairByKey = <T>(before: readonly T[], now: readonly T[], keyOf: (item: T) => string) => {
   const plannedByKey = Map.groupBy(before, keyOf);
   const currentByKey = Map.groupBy(now, keyOf);
   const keys = new Set([...plannedByKey.keys(), ...currentByKey.keys()]);
@@ -79,7 +79,7 @@ function fileDifferences(on: string, before: Host['files'], now: Host['files']):
   if (!before && !now) return [];
   if (!before) return [{ what: 'Can now be read', on }];
   if (!now) return [{ what: 'Can no longer be read', on }];
-  return pair(before, now, ({ path }) => path).flatMap(({ key: path, planned, current }) => {
+  return pairByKey(before, now, ({ path }) => path).flatMap(({ key: path, planned, current }) => {
     // Like is compared with like: a saved plan may lack `linesAsUsed`.
     if (!planned?.linesAsUsed) return compareFile(path, on, planned?.lines ?? [], current?.lines ?? []);
     return compareFile(path, on, planned.linesAsUsed, current?.linesAsUsed ?? current?.lines ?? []);
@@ -103,7 +103,7 @@ const hostDifferences = (on: string, before?: Host, now?: Host): readonly Differ
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
-/** Compares the checks that don't pass. A failure may say since when, so only its id counts. */
+/** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): readonly Difference[] => {
   const { checks: before, version = packageJson.version } = reviewed;
   const warningKey = createWarningKey(reviewed, version === packageJson.version);
@@ -170,14 +170,15 @@ export const planDifferences = (before: Reviewed, now: PlanContent): readonly st
   for (const { name, address } of [...before.hosts, ...now.hosts]) {
     if (name !== address) names.set(address, `${name} (${address})`);
   }
-  const hosts = pair(before.hosts, now.hosts, ({ address }) => address);
-  const steps = pair(before.steps, now.steps, ({ id }) => id);
+  const hosts = pairByKey(before.hosts, now.hosts, ({ address }) => address);
+  const steps = pairByKey(before.steps, now.steps, ({ id }) => id);
   const all: readonly Difference[] = [
     ...compareLines({ what: 'The kind of change differs' }, [before.procedure], [now.procedure]),
     ...hosts.flatMap(({ key, planned, current }) => hostDifferences(key, planned, current)),
     ...checkDifferences(before, now),
     ...steps.flatMap(({ planned, current }) => stepDifferences(planned, current)),
   ];
+  // Equal differences share one heading, which lists their hosts or steps.
   const shown = groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {
     const [{ what, lines = [] }] = same;
     const places = same.flatMap(({ on }) => (on === undefined ? [] : (names.get(on) ?? on)));

@@ -43,8 +43,8 @@ export type CommandAction = {
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
   /**
-   * The later `step` that does the work in another way if the command ends with `code`, and what the host then
-   * `couldNot`.
+   * The later `step` that does the work in another way if the command ends with `code`, and the verb for the
+   * message that the host "could not" do it, such as `pull`.
    */
   readonly fallback?: { readonly code: number; readonly step: string; readonly couldNot: string };
   /** Returns a failure message if the output shows that the command did nothing despite exit code 0, or null. */

@@ -31,7 +31,7 @@ type EditOptions = Partial<Step> & {
 
 /** Returns one step for each environment file of a peer. Those whose file stays as it is have nothing to do. */
 export const editSettingsSteps = (
-  run: string,
+  runId: string,
   peer: HostConfig,
   { name, edit, isPrivate, typed, editReads = [], preconditions = [], ...given }: EditOptions,
 ): readonly Step[] =>
@@ -45,7 +45,7 @@ export const editSettingsSteps = (
       return edit(context)?.(facts, file) ?? null;
     };
     const mustBePrivate = (context: CheckContext) => isPrivate?.(text(context) ?? '', context) === true;
-    const { written, action, undo } = environmentFileEdit(run, peer, {
+    const { written, action, undo } = environmentFileEdit(runId, peer, {
       path,
       text,
       typed,
@@ -82,25 +82,25 @@ export const editSettingsSteps = (
   });
 
 /**
- * Returns the steps that bring back the files which the change `run` has replaced. A host that is away may be
+ * Returns the steps that bring back the files which the change `runId` has replaced. A host that is away may be
  * skipped.
  */
 export const restoreSettingsSteps = (
-  run: string,
+  runId: string,
   members: readonly HostConfig[],
   given: Partial<Step>,
 ): readonly Step[] =>
   members
     .flatMap((peer) =>
-      editSettingsSteps(run, peer, {
+      editSettingsSteps(runId, peer, {
         name: 'restore',
         title: msg`Restore the old file on ${hostRef(peer.address)}`,
         label: 'restore old file',
-        edit: () => restoreBackup(run),
+        edit: () => restoreBackup(runId),
         editReads: readsOn([peer.address], 'backups'),
-        optional: (context) => awayReason(context, peer.address, run),
+        optional: (context) => awayReason(context, peer.address, runId),
         saveState: (context) => {
-          if (awayReason(context, peer.address, run) === null) return {};
+          if (awayReason(context, peer.address, runId) === null) return {};
           return changeState.write({ absentPeers: [...acceptedAbsentPeers(context), peer.address] });
         },
         ...given,
@@ -109,7 +109,7 @@ export const restoreSettingsSteps = (
     // One question covers all hosts, so the first step reads them all.
     .map((restore, index) => (index > 0 ? restore : { ...restore, reads: readsOn(hostAddresses(members)) }));
 
-const awayReason = (context: CheckContext, id: HostAddress, run: string): Message | null => {
+const awayReason = (context: CheckContext, id: HostAddress, runId: string): Message | null => {
   if (lookUpHost(context, id).problem === null) return null;
-  return msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${run}`;
+  return msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${runId}`;
 };

@@ -36,8 +36,9 @@ const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte or
 
 /** Returns a line of an environment file unredacted if it only sets a variable to the value that a person has typed. */
 const showIfTyped = (part: FilePart, typed: Assignments): FilePart => {
-  const [entry, second] = parseEnvironmentFile(part.text).entries;
-  return entry && !second && typed.get(entry.name) === entry.value ? { ...part, shown: part.text } : part;
+  const [entry, ...otherEntries] = parseEnvironmentFile(part.text).entries;
+  if (!entry || otherEntries.length > 0) return part;
+  return typed.get(entry.name) === entry.value ? { ...part, shown: part.text } : part;
 };
 
 /** Which environment file to write, and with what text. */
@@ -56,8 +57,8 @@ type FileEditOptions = {
    */
   readonly typed?: Assignments;
   /**
-   * Returns the model of the new file: the facts whose unit says which variables go to weave, and the file
-   * whose mode to use.
+   * Returns what the new file is modelled on, such as the source of a copy. The unit in its `facts` says which
+   * variables go to weave, which decides what the diff may show. Its `file` goes to `modeOfNewFile`.
    */
   readonly model?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
@@ -71,6 +72,12 @@ function redactedDiff(current: FileState, text: string, facts: HostFacts, typed:
   return fileDiff(before, after);
 }
 
+/** Adds the change from `oldMode` to 600 to the diff of a file. */
+function withModeChangeShown(file: WrittenFile, oldMode: string): WrittenFile {
+  const lines = [...file.diff.lines, `- (mode ${oldMode})`, '+ (mode 600)'];
+  return { ...file, diff: { ...file.diff, lines } };
+}
+
 /** Returns the mode for a new file. It is readable by others only if its model is, and its diff hides nothing. */
 function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
   if (file.diff.hidden.length > 0) return '600';
@@ -80,10 +87,10 @@ function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
 
 /**
  * Returns the `action` and `undo` of a step that writes an environment file on a host, and the new file as
- * `written`. All come from the same bytes. `run` is the id of the run, which names the backup.
+ * `written`. All come from the same bytes. `runId` names the backup.
  */
 export const environmentFileEdit = (
-  run: string,
+  runId: string,
   peer: HostConfig,
   { path, text: buildText, model, isPrivate, typed, isCopy }: FileEditOptions,
 ) => {
@@ -99,15 +106,14 @@ export const environmentFileEdit = (
     const text = buildText(context);
     if (text === null || !facts) return null;
     const file = { text: new Secret(text), diff: redactedDiff(current, text, facts, typed) };
-    const { lines } = file.diff;
-    const changesMode =
-      lines.length > 0 && current.mode && current.mode !== '600' && isPrivate?.(file, context);
-    if (!changesMode) return file;
-    return { ...file, diff: { ...file.diff, lines: [...lines, `- (mode ${current.mode})`, '+ (mode 600)'] } };
+    const isUnchanged = file.diff.lines.length === 0;
+    if (isUnchanged || !current.mode || current.mode === '600') return file;
+    return isPrivate?.(file, context) ? withModeChangeShown(file, current.mode) : file;
   });
+  /** Whether the backup must be hidden, because a wildcard in a unit's `EnvironmentFile=` would match it. */
   const hidesBackup = (context: CheckContext, file: FileState) =>
     [lookUpHost(context, id).facts, model?.(context)?.facts].some((facts) =>
-      mustHideBackup(facts, file, run),
+      mustHideBackup(facts, file, runId),
     );
   const command = (context: CheckContext): Command<'changes'> | null => {
     const newFile = written(context);
@@ -117,7 +123,7 @@ export const environmentFileEdit = (
     return writeEnvironmentFile(
       { environmentFile: current.name, hidesBackup: hidesBackup(context, current) },
       current.digest ?? 'missing',
-      run,
+      runId,
       newFile.text,
       mode,
     );
@@ -131,11 +137,13 @@ export const environmentFileEdit = (
     const current = currentFile(context);
     const name = current?.path ?? path;
     if (name === undefined)
-      return undoByHand(msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${run}.`);
+      return undoByHand(
+        msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${runId}.`,
+      );
     if (current?.state === 'missing') return undoByCommands(id, deleteFileCommand(peer, name));
     return undoByCommands(
       id,
-      ...restoreFileCommands(peer, name, run, current && hidesBackup(context, current)),
+      ...restoreFileCommands(peer, name, runId, current && hidesBackup(context, current)),
     );
   };
   const diff = (context: CheckContext) => written(context)?.diff ?? null;
@@ -165,22 +173,25 @@ type FileCopyOptions = Partial<Step> & {
 
 /** Returns the step that writes an environment file on `host` as a copy of the one on the host `from`. */
 export const copyEnvironmentFileStep = (
-  run: string,
+  runId: string,
   host: HostConfig,
-  { from, path = host.environmentFile, list, edit, preconditions = [], ...given }: FileCopyOptions,
+  { from, path = host.environmentFile, list, edit, preconditions = [], ...overrides }: FileCopyOptions,
 ): Step => {
   const id = host.address;
   const currentCopy = memoize((context: CheckContext) =>
     from ? prepareConfigCopy(context, from, host) : null,
   );
-  const { written, diff, action, undo } = environmentFileEdit(run, host, {
+  const textBeforeEdit = (context: CheckContext): string | null => {
+    if (from === null) return withPeerList('', list?.(context) ?? []);
+    const copy = currentCopy(context);
+    if (copy === null) return null;
+    return copiedEnvironmentText(copy, path, list?.(context) ?? null);
+  };
+  const { written, diff, action, undo } = environmentFileEdit(runId, host, {
     path,
     isCopy: true,
     text: (context) => {
-      const copy = currentCopy(context);
-      let text: string | null = null;
-      if (from === null) text = withPeerList('', list?.(context) ?? []);
-      else if (copy !== null) text = copiedEnvironmentText(copy, path, list?.(context) ?? null);
+      const text = textBeforeEdit(context);
       return edit && text !== null ? edit(text, context) : text;
     },
     isPrivate: (file, context) => {
@@ -193,39 +204,35 @@ export const copyEnvironmentFileStep = (
       return copy && { facts: copy.sourceFacts, file: sourceFile(copy, path) };
     },
   });
-  const sources = from === null || from === UNKNOWN_HOST || from === id ? [] : [from];
+  const isFromOtherHost = from !== null && from !== UNKNOWN_HOST && from !== id;
+  const copyChecks = isFromOtherHost
+    ? [keepsOwnIdentity(currentCopy, id, path, written), warnOfHiddenContent(from, diff)]
+    : [];
   return step({
     id: `file:${id}`,
     title: msg`Write PEERS on ${hostRef(id)}`,
     label: 'write PEERS',
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on: id,
-    preconditions: [
-      ...canRunAsRoot(id),
-      canWriteCopiedFile(from, id, path),
-      ...preconditions,
-      ...sources.flatMap((source) => [
-        keepsOwnIdentity(currentCopy, id, path, written),
-        warnOfHiddenContent(source, diff),
-      ]),
-    ],
+    preconditions: [...canRunAsRoot(id), canWriteCopiedFile(from, id, path), ...preconditions, ...copyChecks],
     action,
     postconditions: [fileWritten(id, path, written)],
     undo,
-    ...given,
+    ...overrides,
   });
 };
 
 /** Returns a copy step for each environment file that the unit reads besides the one with the peer list. */
 export const copyExtraEnvironmentFileSteps = (
-  run: string,
+  runId: string,
   host: HostConfig,
-  given: FileCopyOptions,
+  overrides: FileCopyOptions,
 ): readonly Step[] =>
   (host.layout?.environmentFiles ?? []).map((path, index) =>
-    copyEnvironmentFileStep(run, host, {
-      ...given,
+    copyEnvironmentFileStep(runId, host, {
+      ...overrides,
       path,
+      // The file with the peer list counts as the first.
       id: `file-${index + 2}:${host.address}`,
       title: msg`Write ${pathRef(host.address, path)} on ${hostRef(host.address)}`,
       label: 'write file',
@@ -236,13 +243,13 @@ export const copyExtraEnvironmentFileSteps = (
  * Returns the step that renames the environment file of a removed host, so that a manual start can't rejoin
  * the cluster.
  */
-export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): Step => {
+export const retireEnvironmentFileStep = ({ target, id: runId }: TargetedInput): Step => {
   const id = target.address;
   const currentFile = (context: CheckContext) =>
     findFile(lookUpHost(context, id).facts, target.environmentFile);
   const hidesBackup = (context: CheckContext) => {
     const file = currentFile(context);
-    return file && mustHideBackup(lookUpHost(context, id).facts, file, run);
+    return file && mustHideBackup(lookUpHost(context, id).facts, file, runId);
   };
   return step({
     id: 'retire-file',
@@ -258,7 +265,7 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
         const file = currentFile(context);
         if (!file?.digest) return null;
         const location = { environmentFile: file.name, hidesBackup: hidesBackup(context) };
-        return retireEnvironmentFile(location, file.digest, run);
+        return retireEnvironmentFile(location, file.digest, runId);
       },
       unchanged: fileUnchangedCodes,
       file: { path: target.environmentFile },
@@ -270,7 +277,7 @@ export const retireEnvironmentFileStep = ({ target, id: run }: TargetedInput): S
     postconditions: [fileRetired(id, target.environmentFile)],
     undo: (context) => {
       const path = currentFile(context)?.path ?? target.environmentFile;
-      return undoByCommands(id, ...restoreFileCommands(target, path, run, hidesBackup(context)));
+      return undoByCommands(id, ...restoreFileCommands(target, path, runId, hidesBackup(context)));
     },
   });
 };

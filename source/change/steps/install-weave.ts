@@ -30,7 +30,7 @@ import {
   warnOfPullOnly,
 } from '../checks/service/installation.ts';
 import type { CopySourceLookup } from '../checks/service/start.ts';
-import { findMissingImages, hasRoomForImages, type ImageSet } from '../checks/service/upgrade.ts';
+import { hasRoomForImages, type ImageSet, imagesMissingOnHost } from '../checks/service/upgrade.ts';
 import { defineState, listField, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { withPredictedFacts } from './look-ahead.ts';
@@ -38,8 +38,11 @@ import { hostAddresses, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 import { copyImagesStep, donorReads, pullImagesStep, scriptFromDonor } from './upgrade-supply.ts';
 
+// Installs weave on new hosts: the `weave` shell script, and the Docker images that it launches. The pre-check finds
+// what each host lacks and saves that. The steps are built from what it saved.
+
 /** Which hosts need weave, and where it comes from. `run` is the id of the run. */
-type Installing = {
+type InstallOptions = {
   readonly run: string;
   readonly hosts: readonly HostConfig[];
   /** The other hosts that can supply the script and the images. A new cluster may have none. */
@@ -57,7 +60,7 @@ type Needs = {
   readonly release: Release;
   readonly needScript: readonly HostAddress[];
   readonly needImages: readonly HostAddress[];
-  /** DOCKERHUB_USER and WEAVE_VERSION of the copied settings. Each is empty if it is not set. */
+  /** `[DOCKERHUB_USER, WEAVE_VERSION]` of the copied settings, as it is stored. Each is empty if it is not set. */
   readonly imageSettings: readonly string[];
 };
 
@@ -82,16 +85,24 @@ const savedNeeds = (saved: SavedState): Needs | null => {
 
 /** Returns the images that a host will start weave from, once it has its script and the copied settings. */
 const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet => {
-  const [owner, version] = needs.imageSettings;
+  const [ownerSetting, versionSetting] = needs.imageSettings;
   return {
-    version: version || needs.release.version,
+    version: versionSetting || needs.release.version,
     names: (upgradeFacts) => {
-      const kept = needs.needScript.includes(id) ? undefined : upgradeFacts?.scripts.installed;
-      const script = kept ?? needs.release;
-      return imageNames(owner || script.owner, version || script.version);
+      const keptScript = needs.needScript.includes(id) ? undefined : upgradeFacts?.scripts.installed;
+      const script = keptScript ?? needs.release;
+      return imageNames(ownerSetting || script.owner, versionSetting || script.version);
     },
   };
 };
+
+/** Returns the `imageSettings` of the host whose settings are copied. An invalid value counts as not set. */
+function imageSettingsOf(source: HostFacts | null): readonly string[] {
+  const validOrEmpty = (value: string | null | undefined) => (value && isImageName(value) ? value : '');
+  const dockerHubUser = source?.upgrade?.owner;
+  const weaveVersion = source && launchVariable(source, 'WEAVE_VERSION');
+  return [validOrEmpty(dockerHubUser), validOrEmpty(weaveVersion)];
+}
 
 /**
  * Compares what the new hosts have with what they need. Returns null if they lack nothing, or no script is
@@ -99,45 +110,44 @@ const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet 
  */
 const findNeeds = (
   context: CheckContext,
-  { hosts, rightScripts, chooseCopySource }: Installing,
+  { hosts, rightScripts, chooseCopySource }: InstallOptions,
 ): Needs | null => {
   const scripts = rightScripts(context);
   const release = mostCommonRelease(scripts);
   if (!release) return null;
-  const read = hosts.flatMap((host) => {
-    const { facts } = lookUpHost(context, host.address);
-    return facts?.upgrade
-      ? { id: host.address, upgradeFacts: facts.upgrade, script: usableScript(host, facts) }
-      : [];
-  });
   const source = lookUpHost(context, chooseCopySource(context) ?? UNKNOWN_HOST).facts;
-  const imageSettings = [source?.upgrade?.owner, source && launchVariable(source, 'WEAVE_VERSION')].map(
-    (value) => (value && isImageName(value) ? value : ''),
-  );
-  const needScript = read
-    .filter(({ script }) => !scripts.some(({ digest }) => digest === script?.digest))
-    .map(({ id }) => id);
-  const partial = { release, needScript, imageSettings };
-  const needImages = read
-    .filter(
-      ({ id, upgradeFacts }) =>
-        findMissingImages(upgradeFacts, upgradeFacts, imagesFor(id, partial).names(upgradeFacts)).length > 0,
-    )
-    .map(({ id }) => id);
-  return needScript.length + needImages.length > 0 ? { ...partial, needImages } : null;
+  const imageSettings = imageSettingsOf(source);
+
+  const needScript: HostAddress[] = [];
+  const needImages: HostAddress[] = [];
+  for (const host of hosts) {
+    const id = host.address;
+    const { facts } = lookUpHost(context, id);
+    if (!facts?.upgrade) continue;
+
+    const script = usableScript(host, facts);
+    const hasRightScript = scripts.some(({ digest }) => digest === script?.digest);
+    if (!hasRightScript) needScript.push(id);
+
+    const images = imagesFor(id, { release, needScript, imageSettings });
+    if (imagesMissingOnHost(facts.upgrade, images).length > 0) needImages.push(id);
+  }
+  if (needScript.length === 0 && needImages.length === 0) return null;
+  return { release, needScript, imageSettings, needImages };
 };
 
 /** Returns the facts of a host as they will be with the script of this release. */
 const withScript = (host: HostConfig, facts: HostFacts, { version }: Release): HostFacts => {
   const destination = scriptDestination(host, facts);
-  // A path of the config may be that of the unit through a linked folder, as /bin is /usr/bin.
-  const mayBeLinked = (path: string) => !host.detect?.includes('weave') && path.endsWith('/weave');
+  const isPathConfigured = !host.detect?.includes('weave');
+  // The unit may reach a configured path through a symlink, as /bin/weave is /usr/bin/weave.
+  const mayBeLinked = (path: string) => isPathConfigured && path.endsWith('/weave');
   return withWeaveScript(facts, version, (path) => path === destination || mayBeLinked(path));
 };
 
 /** Returns the step that installs the script on a new host, and keeps one that is there under another name. */
-const installScriptStep = (host: HostConfig, release: Release, installing: Installing): Step => {
-  const { run, given, peers, hosts } = installing;
+const installScriptStep = (host: HostConfig, release: Release, options: InstallOptions): Step => {
+  const { run, given, peers, hosts } = options;
   const id = host.address;
   const donors = [...peers, ...hosts];
   const source = (context: CheckContext) => {
@@ -177,17 +187,17 @@ const installScriptStep = (host: HostConfig, release: Release, installing: Insta
 };
 
 /** Returns the steps that supply what the hosts lack. One confirmation covers them all. */
-const installSteps = (needs: Needs, installing: Installing): readonly Step[] => {
+const installSteps = (needs: Needs, options: InstallOptions): readonly Step[] => {
   const { release, needScript, needImages } = needs;
-  const { hosts, peers } = installing;
-  const among = (ids: readonly HostAddress[]) => hosts.filter(({ address }) => ids.includes(address));
-  const supply = ({ address }: HostConfig) => {
+  const { hosts, peers } = options;
+  const hostsAmong = (ids: readonly HostAddress[]) => hosts.filter(({ address }) => ids.includes(address));
+  const imageSupplyFor = ({ address }: HostConfig) => {
     const images = imagesFor(address, needs);
     const missing: ImageSet['names'] = (upgradeFacts) =>
-      upgradeFacts ? findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts)) : [];
+      upgradeFacts ? imagesMissingOnHost(upgradeFacts, images) : [];
     return { images: { ...images, names: missing }, donors: [...peers, ...hosts] };
   };
-  const names = listHosts(hostAddresses(among([...needScript, ...needImages])));
+  const names = listHosts(hostAddresses(hostsAmong([...needScript, ...needImages])));
   const group = {
     id: 'install',
     title: () => msg`Install weave ${release.version} on ${names}`,
@@ -195,9 +205,9 @@ const installSteps = (needs: Needs, installing: Installing): readonly Step[] => 
   };
   const why = "Nothing starts yet. Images that can't be pulled are copied through this console instead.";
   return [
-    ...among(needScript).map((host) => installScriptStep(host, release, installing)),
-    ...among(needImages).map((host) => pullImagesStep(host, supply(host))),
-    ...among(needImages).map((host) => copyImagesStep(host, supply(host), { mayBeOld: true })),
+    ...hostsAmong(needScript).map((host) => installScriptStep(host, release, options)),
+    ...hostsAmong(needImages).map((host) => pullImagesStep(host, imageSupplyFor(host))),
+    ...hostsAmong(needImages).map((host) => copyImagesStep(host, imageSupplyFor(host), { mayBeOld: true })),
   ].map((installStep) => ({
     ...installStep,
     group,
@@ -227,13 +237,13 @@ const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] 
 
 /**
  * Returns the parts of a change that give new hosts weave's script and images. The steps must come before the
- * copy of the files: a resume then starts at the pre-check, so that no lock record decides what a peer's
- * script is.
+ * copy of the files. A change that is resumed there repeats its pre-check, so the script to install is chosen
+ * anew, and not taken on trust from the saved state.
  */
-export const installWeave = (installing: Installing) => {
-  const { hosts, peers } = installing;
-  const needsNow = memoize((context: CheckContext) => findNeeds(context, installing));
-  const afterInstall = memoize((context: CheckContext): CheckContext => {
+export const installWeave = (options: InstallOptions) => {
+  const { hosts, peers } = options;
+  const needsNow = memoize((context: CheckContext) => findNeeds(context, options));
+  const contextAfterInstall = memoize((context: CheckContext): CheckContext => {
     const needs = needsNow(context);
     const changed = new Map<HostAddress, HostFacts>();
     for (const host of hosts) {
@@ -260,7 +270,9 @@ export const installWeave = (installing: Installing) => {
      * installation.
      */
     preconditions: (checks: readonly Check[]): readonly Check[] => [
-      ...checks.map((check): Check => ({ ...check, run: (context) => check.run(afterInstall(context)) })),
+      ...checks.map(
+        (check): Check => ({ ...check, run: (context) => check.run(contextAfterInstall(context)) }),
+      ),
       withReads(readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'), canGetImages),
     ],
     /** Returns what the pre-check saves. After a resume, it replaces what was saved before. */
@@ -273,7 +285,7 @@ export const installWeave = (installing: Installing) => {
     },
     steps: (saved: SavedState): readonly Step[] => {
       const needs = savedNeeds(saved);
-      return needs ? installSteps(needs, installing) : [];
+      return needs ? installSteps(needs, options) : [];
     },
     describe: (context: CheckContext): readonly Message[] => {
       const needs = needsNow(context);

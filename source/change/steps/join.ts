@@ -58,20 +58,20 @@ type Joining = {
 };
 
 /**
- * Returns PEERS of the members `ids` with the `added` entries and any member that is missing, and without the host
+ * Returns PEERS of the members with the `added` entries and any member that is missing, and without the host
  * `leaving`. Existing entries keep their spelling.
  */
 const nextPeerList = (
   context: CheckContext,
-  ids: readonly HostAddress[],
+  memberIds: readonly HostAddress[],
   added: ReadonlyMap<HostAddress, string>,
   leaving: HostAddress | undefined,
 ): readonly string[] => {
-  const list = [...new Set(firstPeerList(context, ids))];
+  const list = [...new Set(firstPeerList(context, memberIds))];
   const hosts = resolvePeerList(context, list);
-  const missing = [...ids, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
+  const missing = [...memberIds, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
   return [
-    ...list.filter((_, at) => hosts[at] !== leaving),
+    ...list.filter((_, index) => hosts[index] !== leaving),
     ...missing.map((id) => added.get(id) ?? listEntryFor(context.view, id, [...added.values()])),
   ];
 };
@@ -81,15 +81,17 @@ const nextPeerList = (
  * peer or starts weave, because a change that is resumed at a copy starts at its pre-check again.
  */
 export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: Joining) => {
-  const model = members.find(({ layout }) => layout?.hasUnit);
-  const hosts = newHosts.map((host) => withLayoutOf(host, model));
-  const ids = hostAddresses(members);
+  // The new hosts get the same paths as a member that has a unit.
+  const memberWithUnit = members.find(({ layout }) => layout?.hasUnit);
+  const hosts = newHosts.map((host) => withLayoutOf(host, memberWithUnit));
+  const memberIds = hostAddresses(members);
   const newIds = hostAddresses(hosts);
-  const nextIds = [...ids, ...newIds].filter((id) => id !== leaving);
+  const finalIds = [...memberIds, ...newIds].filter((id) => id !== leaving);
   const isSingle = hosts.length === 1;
-  const entries = entriesForJoining(ids, hosts, addressChoice);
+  const entries = entriesForJoining(memberIds, hosts, addressChoice);
+  /** Returns the first member whose weave answers and that has an environment file. Its files are copied. */
   const chooseCopySource = (context: CheckContext) =>
-    ids.find((id) => {
+    memberIds.find((id) => {
       const { report, facts } = lookUpHost(context, id);
       return report !== null && facts?.file.state === 'there';
     }) ?? null;
@@ -97,17 +99,21 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     run,
     hosts,
     peers: members,
-    rightScripts: scriptsInUse(ids),
+    rightScripts: scriptsInUse(memberIds),
     chooseCopySource,
   });
+  /** Returns the checks of all new hosts. With several hosts, each check gets its host into its id. */
   const onEachHost = (checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
     hosts.flatMap((host) =>
       checksOf(host).map((check) => (isSingle ? check : checkOfHost(host.address, check))),
     );
+  /** Checks that a new host has all that the copied unit uses. A configured path of the script replaces the unit's. */
   const hasDependencies = (host: HostConfig): Check => {
-    const isScript = (path: string) =>
-      !host.detect?.includes('weave') && path === pathOnHost(model?.weave ?? '', model?.layout?.root);
-    return hasUnitDependencies(chooseCopySource, host.address, isScript);
+    const isScriptPathConfigured = !host.detect?.includes('weave');
+    const isReplaced = (path: string) =>
+      isScriptPathConfigured &&
+      path === pathOnHost(memberWithUnit?.weave ?? '', memberWithUnit?.layout?.root);
+    return hasUnitDependencies(chooseCopySource, host.address, isReplaced);
   };
   /**
    * Returns the checks that the installed script is where the copied unit looks for it, which a plan can only
@@ -116,30 +122,39 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   const findsScript = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
     install.steps(saved).length > 0 && !host.siteUnit ? [hasDependencies(host)] : [];
   const canTakeCopy = (host: HostConfig): readonly Check[] => {
+    // A `siteUnit` is a unit from the config, which the host gets in place of a copied one.
+    const unitChecks = host.siteUnit
+      ? [unitsReadEnvironmentFile([host])]
+      : [hasDependencies(host), copyHasClusterRange(chooseCopySource)];
     return [
-      ...(host.siteUnit
-        ? [unitsReadEnvironmentFile([host])]
-        : [hasDependencies(host), copyHasClusterRange(chooseCopySource)]),
+      ...unitChecks,
       { ...onlyInPlan(hasHostSpecificValues(chooseCopySource, host, 'launch')), precedesLookAhead: true },
       canWriteCopiedFile(null, host.address, host.environmentFile),
     ];
   };
-  const newHost = (id: HostAddress, saved: SavedState): NewHost => ({
-    host: requireHost(hosts, id),
-    source: ids.find((member) => member === changeState.read(saved).copySource) ?? ids[0] ?? UNKNOWN_HOST,
-    isOneOfSeveral: !isSingle,
-  });
+  const newHost = (id: HostAddress, saved: SavedState): NewHost => {
+    const savedSource = memberIds.find((member) => member === changeState.read(saved).copySource);
+    const source = savedSource ?? memberIds[0] ?? UNKNOWN_HOST;
+    return { host: requireHost(hosts, id), source, isOneOfSeveral: !isSingle };
+  };
   /** Returns the PEERS that a new host starts with. It omits the host itself if that is the style of the cluster. */
   const initialPeerList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) => {
-    const finalList = changeState.read(saved).peerList ?? nextIds;
-    const leavingEntries = ids.filter((id) => id === leaving).map((id) => listEntryFor(context.view, id));
+    const finalList = changeState.read(saved).peerList ?? finalIds;
+    const leavingEntries = memberIds
+      .filter((id) => id === leaving)
+      .map((id) => listEntryFor(context.view, id));
     return [...finalList, ...leavingEntries].filter((entry) => {
       const isHostItself = entry === savedEntry(saved, host.address);
-      if (!isHostItself || ids.length === 1) return true;
+      if (!isHostItself || memberIds.length === 1) return true;
       return !peerListOmitsSelf(context, source);
     });
   };
-  const configure = {
+  /** Saves a new host's entry in PEERS, unless that is its address. Of several hosts, each has its own key. */
+  const saveEntry = (id: HostAddress, entry: string): SavedState => {
+    const newEntry = entry === id ? undefined : entry;
+    return isSingle ? changeState.write({ newEntry }) : changeState.write({ newEntry }, id);
+  };
+  const configureGroup = {
     id: 'configure',
     title: () => msg`Configure ${listHosts(newIds)}`,
     label: () => msg`configure ${listHosts(newIds)}`,
@@ -149,39 +164,37 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     hosts,
     /** The checks that the cluster can take new peers. */
     clusterChecks: [
-      ...warnOfAbsentPeers(ids),
-      ...clusterHealthy(ids, mandatory(sameRing(ids))),
-      peersComeFromFile(ids),
-      peerListsComplete(ids),
+      ...warnOfAbsentPeers(memberIds),
+      ...clusterHealthy(memberIds, mandatory(sameRing(memberIds))),
+      peersComeFromFile(memberIds),
+      peerListsComplete(memberIds),
     ],
     /** The checks that the new hosts are clean, and that weave will start and link there with the copied files. */
     hostChecks: install.preconditions([
       addressesValid(newIds),
-      checkRule(passwordRule, ids),
-      copyHasClusterPassword(chooseCopySource, ids),
-      copyHasRunningSettings(chooseCopySource, ids),
-      ...readyForWeave(newIds, chooseCopySource, ids, entries),
+      checkRule(passwordRule, memberIds),
+      copyHasClusterPassword(chooseCopySource, memberIds),
+      copyHasRunningSettings(chooseCopySource, memberIds),
+      ...readyForWeave(newIds, chooseCopySource, memberIds, entries),
       ...onEachHost(canTakeCopy),
-      allPeerListsEditable(ids),
+      allPeerListsEditable(memberIds),
     ]),
     /** Returns the lines of the plan that say which addresses the new hosts have, and what is installed. */
     describe: (context: CheckContext) => [...entries.describe(context), ...install.describe(context)],
     /** Returns what the pre-check saves. */
     saveState: (context: CheckContext): SavedState => {
-      const memberFacts = factsOfHosts(context, ids);
+      const memberFacts = factsOfHosts(context, memberIds);
       const entryOf = (id: HostAddress) =>
         matchListStyle(context.view, entries.chosen(context, id), memberFacts);
       const added = new Map(newIds.map((id) => [id, entryOf(id)]));
       return Object.assign(
         changeState.write({
-          absentPeers: findSilentPeers(context, ids),
-          peerList: nextPeerList(context, ids, added, leaving),
+          absentPeers: findSilentPeers(context, memberIds),
+          peerList: nextPeerList(context, memberIds, added, leaving),
           copySource: chooseCopySource(context),
         }),
         install.saveState(context),
-        ...[...added].map(([id, entry]) =>
-          changeState.write({ newEntry: entry === id ? undefined : entry }, isSingle ? undefined : id),
-        ),
+        ...[...added].map(([id, entry]) => saveEntry(id, entry)),
       );
     },
     /**
@@ -193,22 +206,27 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       ...newIds
         .map((id) => newHost(id, saved))
         .flatMap((joiner) =>
-          configureNewHostSteps(run, joiner, (context) => initialPeerList(context, joiner, saved), configure),
+          configureNewHostSteps(
+            run,
+            joiner,
+            (context) => initialPeerList(context, joiner, saved),
+            configureGroup,
+          ),
         ),
     ],
     /** Returns the checks that the configured hosts will start and link, for an earlier step that can't be undone. */
     startChecks: (saved: SavedState): readonly Check[] =>
       onEachHost(({ address }) => [
         checkOfHost(address, hostsReachable([address])),
-        ...newHostStarts(newHost(address, saved), ids),
+        ...newHostStarts(newHost(address, saved), memberIds),
       ]).map((check) => warningsAs('pass', check)),
     /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
       saved: SavedState,
       more: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
     ): readonly Step[] =>
-      newIds.flatMap((id, at) =>
-        startNewHostSteps(newHost(id, saved), [...ids, ...newIds.slice(0, at)], {
+      newIds.flatMap((id, index) =>
+        startNewHostSteps(newHost(id, saved), [...memberIds, ...newIds.slice(0, index)], {
           ...more,
           preconditions: [...(more.preconditions ?? []), ...findsScript(newHost(id, saved), saved)],
         }),
@@ -225,10 +243,10 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     /** The checks that the new hosts and the peers that stay are one cluster. */
     finalChecks: [
       ...onEachHost(({ address }) => {
-        const others = nextIds.filter((id) => id !== address);
+        const others = finalIds.filter((id) => id !== address);
         return [unitRuns(address), unlessOnlyPeer(others, linkedWithAllPeers(address, others))];
       }),
-      ...clusterSettled(nextIds),
+      ...clusterSettled(finalIds),
     ],
   };
 };

@@ -39,9 +39,9 @@ export const withPredictedFacts = (
 const splitIntoBatches = (steps: readonly Step[]): readonly (readonly Step[])[] => {
   const batches: Step[][] = [];
   for (const step of steps) {
-    const last = batches.at(-1);
-    const fits = ({ on, group }: Step) => on !== step.on && group?.id === step.group?.id;
-    if (step.group !== undefined && last?.every(fits)) last.push(step);
+    const lastBatch = batches.at(-1);
+    const canShareBatch = ({ on, group }: Step) => on !== step.on && group?.id === step.group?.id;
+    if (step.group !== undefined && lastBatch?.every(canShareBatch)) lastBatch.push(step);
     else batches.push([step]);
   }
   return batches;
@@ -70,24 +70,26 @@ function unpredictableResult({ title, on }: Step): CheckRecord {
  * Tries the steps on predicted facts, as far as the first failing step on each host, since later
  * failures may follow from it. A host that can't be read is left to other checks.
  */
-const tryAhead = memoize(({ steps, context: start }: ReturnType<StepPlanner>): Forecast => {
+const tryAhead = memoize(({ steps, context: initialContext }: ReturnType<StepPlanner>): Forecast => {
   const refusals: CheckRecord[] = [];
   const warnings: Forecast['warnings'][number][] = [];
   const failedHosts = new Set<HostAddress | null>();
-  const absent = acceptedAbsentPeers(start);
-  let context = start;
+  const absent = acceptedAbsentPeers(initialContext);
+  let context = initialContext;
 
   const needsTrying = (step: Step): boolean => {
     const { on } = step;
     if (failedHosts.has(on)) return false;
+    // A step without a host depends on all hosts.
     if (on === null && refusals.length > 0) return false;
-    if (on !== null && lookUpHost(start, on).facts === null) return false;
+    if (on !== null && lookUpHost(initialContext, on).facts === null) return false;
     return !(commandOf(step)?.predict && isAlreadyDone(step, context));
   };
   const recordFailures = ({ on }: Step, results: readonly CheckRecord[]): void => {
     const refused = results.filter(isBlocking);
     // The steps of a peer that is away may be skipped, so they stop nothing.
-    if (!absent.includes(on ?? '')) refusals.push(...refused);
+    const isAbsent = absent.includes(on ?? UNKNOWN_HOST);
+    if (!isAbsent) refusals.push(...refused);
     if (refused.length > 0) failedHosts.add(on);
   };
   const recordWarnings = (step: Step, results: readonly CheckRecord[]): void => {

@@ -36,24 +36,24 @@ const stepId = ({ host, isOneOfSeveral }: NewHost, name: string): string =>
 
 /** Returns the steps that give a new host the environment files and the unit of a peer. `list` returns its PEERS. */
 export const configureNewHostSteps = (
-  run: string,
+  runId: string,
   newHost: NewHost,
   list: (context: CheckContext) => readonly string[],
   group: Step['group'],
 ): readonly Step[] => {
   const { host, source: from } = newHost;
   return [
-    copyEnvironmentFileStep(run, host, {
+    copyEnvironmentFileStep(runId, host, {
       from,
       list,
       id: stepId(newHost, 'write-file'),
       why: 'All other settings are copied from the peers.',
       group,
     }),
-    ...copyExtraEnvironmentFileSteps(run, host, { from, group }),
+    ...copyExtraEnvironmentFileSteps(runId, host, { from, group }),
     ...(host.siteUnit
-      ? [installUnitStep(run, host, { id: stepId(newHost, 'unit'), group })]
-      : copyUnitSteps(run, host, { id: stepId(newHost, 'unit'), from, part: 'launch', group })),
+      ? [installUnitStep(runId, host, { id: stepId(newHost, 'unit'), group })]
+      : copyUnitSteps(runId, host, { id: stepId(newHost, 'unit'), from, part: 'launch', group })),
   ];
 };
 
@@ -71,6 +71,16 @@ export const newHostStarts = (
   startsWithSameRange(id),
 ];
 
+/** Returns the systemd targets that start weave at boot on the source, and whose files the new host got from there. */
+function copiedBootTargets(context: CheckContext, { host, source }: NewHost): readonly string[] {
+  const { facts } = lookUpHost(context, source);
+  // A host with a unit from the config (`siteUnit`) gets no copies of systemd files.
+  if (!facts || host.siteUnit) return [];
+  const wasCopied = (name: string) =>
+    facts.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
+  return bootTargets(facts).filter(wasCopied);
+}
+
 /**
  * Returns the steps that start weave on a new host, and wait until it is linked with the peers `ids` and knows who owns
  * which addresses. `more` adds to the step that starts it.
@@ -80,7 +90,7 @@ export const startNewHostSteps = (
   ids: readonly HostAddress[],
   { preconditions = [], ...more }: Partial<Step>,
 ): readonly Step[] => {
-  const { host, source, isOneOfSeveral } = newHost;
+  const { host, isOneOfSeveral } = newHost;
   const id = host.address;
   const all = [...ids, id];
   const group = {
@@ -90,12 +100,7 @@ export const startNewHostSteps = (
     isTurn: isOneOfSeveral || undefined,
   };
   const start = startWeaveFields(host);
-  const command = (context: CheckContext) => {
-    const { facts } = lookUpHost(context, source);
-    const copied = (name: string) =>
-      facts?.setup?.unitFiles.some((file) => file.content && file.name.endsWith(`/${name}`));
-    return unitEnableNow(host, facts && !host.siteUnit ? bootTargets(facts).filter(copied) : []);
-  };
+  const command = (context: CheckContext) => unitEnableNow(host, copiedBootTargets(context, newHost));
   return [
     step({
       ...start,

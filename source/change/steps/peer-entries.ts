@@ -27,6 +27,9 @@ import type { PeerEntries } from '../checks/network/network.ts';
 import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { hostAddresses, requireHost } from './step.ts';
 
+// PEERS is the list of hosts that weave connects to. A host's "entry" in it may differ from its SSH address. The
+// hosts first try all candidate entries, and one is chosen from the results.
+
 /** How PEERS will name each host of a change (its "entry"), with the lines that the plan shows about that. */
 type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };
 
@@ -48,7 +51,7 @@ export const entriesForJoining = (
     listEntryFor(view, id, network ? [network] : (addresses ?? newIds));
   const addressOf = (view: ClusterView, host: HostConfig, members?: readonly HostFacts[]): ClusterAddress =>
     network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
-  const possible = (view: ClusterView, host: HostConfig): readonly string[] => {
+  const candidatesFor = (view: ClusterView, host: HostConfig): readonly string[] => {
     const given = givenAddress(host.address);
     return given ? [withListPort(view, given)] : possibleEntries(view, host, addressOf(view, host));
   };
@@ -79,11 +82,15 @@ export const entriesForJoining = (
       );
     },
     candidates: (on, view) => {
-      const ofPeers = new Map(ids.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]));
-      const ofNewHosts = view ? hosts.flatMap((host) => possible(view, host)) : newIds;
+      const portsOfMembers = new Map(
+        ids.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]),
+      );
+      const newHostEntries = view ? hosts.flatMap((host) => candidatesFor(view, host)) : newIds;
       // A new host tries everybody, and a peer only the new hosts.
-      const asked = newIds.includes(on) ? [...ofPeers.keys(), ...ofNewHosts] : ofNewHosts;
-      return new Map(asked.map((entry) => [entry, ofPeers.get(entry) ?? portAfterCopy(view, newIds, ids)]));
+      const toTry = newIds.includes(on) ? [...portsOfMembers.keys(), ...newHostEntries] : newHostEntries;
+      return new Map(
+        toTry.map((entry) => [entry, portsOfMembers.get(entry) ?? portAfterCopy(view, newIds, ids)]),
+      );
     },
     describe: (context) =>
       hosts.flatMap((host) => {
@@ -112,21 +119,22 @@ export const entriesForCreation = (hosts: readonly HostConfig[], network?: strin
   const addressOf = (view: ClusterView | undefined, id: HostAddress): ClusterAddress =>
     network && view ? findAddressIn(network, view, id) : { kind: 'as-named' };
   const asNamed = new Map(hosts.map((host) => [host.address, possibleInitialEntries(host, hosts)]));
-  const possible = (view: ClusterView | undefined, id: HostAddress): readonly string[] => {
+  const candidatesFor = (view: ClusterView | undefined, id: HostAddress): readonly string[] => {
     const address = addressOf(view, id);
     return address.kind === 'found' ? [address.ip] : (asNamed.get(id) ?? []);
   };
-  const chosen: PeerEntries['chosen'] = (context, id) =>
-    possible(context.view, id).find((entry) =>
-      ids.every((on) => lookUpHost(context, on).facts?.resolves.get(entry) !== false),
-    ) ?? id;
+  const chosen: PeerEntries['chosen'] = (context, id) => {
+    const failsToResolveSomewhere = (entry: string) =>
+      ids.some((on) => lookUpHost(context, on).facts?.resolves.get(entry) === false);
+    return candidatesFor(context.view, id).find((entry) => !failsToResolveSomewhere(entry)) ?? id;
+  };
   return {
     chosen,
     issue: (context, id) =>
       unclearAddressIssue(context, id, addressOf(context.view, id), 'correct --network'),
     candidates: (_, view) => {
       const port = portAfterCopy(view, ids, []);
-      return new Map(ids.flatMap((id) => possible(view, id)).map((entry) => [entry, port]));
+      return new Map(ids.flatMap((id) => candidatesFor(view, id)).map((entry) => [entry, port]));
     },
     describe: (context) => {
       if (network === undefined) return describeSharedSubnets(context.view, ids);

@@ -25,10 +25,14 @@ import { environmentFileEdit } from './files.ts';
 import { asBatch, hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
+// A peer knows the others in two ways. PEERS, in its environment file, counts at the next start of weave. The
+// "targets" of the running weave are changed by `weave connect` and `weave forget`. A "tombstone" is the mark that a
+// peer was removed as dead.
+
 /** The hosts that a change adds to PEERS, and the one that it removes. */
 type MemberChange = { readonly add?: readonly HostAddress[]; readonly remove?: HostAddress };
 
-/** Returns the entry in PEERS that the pre-check chose for a new host. */
+/** Returns the entry in PEERS that the pre-check chose for a new host. A sole new host uses the plain key. */
 export const savedEntry = (saved: SavedState, id: HostAddress): string =>
   changeState.read(saved, id).newEntry ?? changeState.read(saved).newEntry ?? id;
 
@@ -43,21 +47,27 @@ const describeListUpdate = ({ add = [], remove }: MemberChange): Message => {
  * Returns the step that updates PEERS on one peer, in one write. It also deletes the tombstones of the added hosts
  * there.
  */
-const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange, saved: SavedState): Step => {
+const updatePeerListStep = (
+  runId: string,
+  peer: HostConfig,
+  change: MemberChange,
+  saved: SavedState,
+): Step => {
   const on = peer.address;
   const { remove } = change;
   // A new peer has had its own entry since it was configured, unless the lists leave it out.
   const add = (change.add ?? []).filter((id) => id !== on);
   const { peerList, absentPeers: away = [] } = changeState.read(saved);
   /** Returns the change to this list. The list may have a host under a name, or under several. */
-  const listChange = (context: CheckContext, words: readonly string[]): ListChange => {
-    const entriesOf = (id: HostAddress) => words.filter((word) => resolvePeerList(context, [word])[0] === id);
+  const listChange = (context: CheckContext, entries: readonly string[]): ListChange => {
+    const entriesOf = (id: HostAddress) =>
+      entries.filter((entry) => resolvePeerList(context, [entry])[0] === id);
     return {
       add: add.map((id) => entriesOf(id)[0] ?? savedEntry(saved, id)),
       remove: remove === undefined ? [] : entriesOf(remove),
     };
   };
-  const { action, undo } = environmentFileEdit(run, peer, {
+  const { action, undo } = environmentFileEdit(runId, peer, {
     text: (context) => {
       const file = lookUpHost(context, on).facts?.file;
       const text = file?.state === 'missing' ? '' : file?.content?.reveal();
@@ -66,7 +76,7 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
       return withListChange(text, listChange(context, entries), file.variable);
     },
   });
-  const wanted = (context: CheckContext): readonly string[] => {
+  const expectedList = (context: CheckContext): readonly string[] => {
     const list = hostPeerList(context, on) ?? [];
     return peerList ?? applyListChange(list, listChange(context, list));
   };
@@ -78,6 +88,11 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
       ? msg`Correct the list of peers on ${hostRef(on)} by hand.`
       : null;
   };
+  // A host that dies now must not block the change, and keep the lock, for ever.
+  const skipReason = (context: CheckContext) => {
+    const isReachable = lookUpHost(context, on).problem === null;
+    return isReachable ? manualEditReason(context) : awayReason;
+  };
   return step({
     id: `list:${on}`,
     title: msg`${describeListUpdate({ add, remove })} on ${hostRef(on)}`,
@@ -85,10 +100,7 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
-    // A host that dies now must not block the change, and keep the lock, for ever.
-    optional: away.includes(on)
-      ? awayReason
-      : (context) => (lookUpHost(context, on).problem === null ? manualEditReason(context) : awayReason),
+    optional: away.includes(on) ? awayReason : skipReason,
     saveState: (context): SavedState => {
       const hasGoneSilent = !away.includes(on) && findSilentPeers(context, [on]).length > 0;
       return hasGoneSilent ? changeState.write({ absentPeers: [...away, on] }) : {};
@@ -102,21 +114,21 @@ const updatePeerListStep = (run: string, peer: HostConfig, change: MemberChange,
         return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
       },
     },
-    postconditions: [fileListsPeers(on, wanted), ...add.map((id) => hasNoTombstone(on, id))],
+    postconditions: [fileListsPeers(on, expectedList), ...add.map((id) => hasNoTombstone(on, id))],
     undo,
   });
 };
 
-/** Returns the steps that update PEERS on these peers. A person confirms them together. `run` is the id of the run. */
+/** Returns the steps that update PEERS on these peers. A person confirms them together. */
 export const updatePeerLists = (
-  run: string,
+  runId: string,
   peers: readonly HostConfig[],
   change: MemberChange,
   saved: SavedState,
 ): readonly Step[] =>
   asBatch(
     'list',
-    peers.map((peer) => updatePeerListStep(run, peer, change, saved)),
+    peers.map((peer) => updatePeerListStep(runId, peer, change, saved)),
   );
 
 /**
@@ -213,10 +225,10 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
 
 /** Returns the steps that remove the target from PEERS on all other peers. The same write adds the new hosts. */
 export const unlistSteps = (
-  { id: run, target, newHosts, others }: TargetedInput,
+  { id: runId, target, newHosts, others }: TargetedInput,
   saved: SavedState,
 ): readonly Step[] =>
-  updatePeerLists(run, others, { add: hostAddresses(newHosts), remove: target.address }, saved);
+  updatePeerLists(runId, others, { add: hostAddresses(newHosts), remove: target.address }, saved);
 
 /**
  * Returns the steps that run `weave forget` for the target on all other peers. They come after `unlistSteps`,

@@ -15,6 +15,8 @@ import { commandAction } from './action.ts';
 import { type Progress, type Step, step, waitUpTo } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
+// `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves.
+
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
@@ -56,8 +58,12 @@ const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['hel
   const { allocated, missing, quorum, up } = election;
   const repair = { text: 'Fix what is listed above' };
   if (election.split || !election.answers || election.phase === 'absent') return repair;
-  const isCutOff = Object.values(allocated).some((ids) => ids.some((host) => missing.includes(host)));
-  if (allocated.agree.length > 0) return isCutOff && !election.done ? repair : null;
+  const missesAllocatedPeer = Object.values(allocated).some((ids) =>
+    ids.some((host) => missing.includes(host)),
+  );
+  const isAllocatedAlready = allocated.agree.length > 0;
+  if (isAllocatedAlready) return missesAllocatedPeer && !election.done ? repair : null;
+
   const shortfall = (quorum ?? 0) - up;
   if (shortfall <= 0) return null;
   const stopped = stoppedPeers(view);

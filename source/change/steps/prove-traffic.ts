@@ -35,7 +35,7 @@ export type TrafficScope = {
   readonly resets: boolean;
 };
 
-const readingContainers = (step: Step, hosts: readonly HostAddress[]): Step => ({
+const withContainerReads = (step: Step, hosts: readonly HostAddress[]): Step => ({
   ...step,
   reads: [...(step.reads ?? []), ...readsOn(hosts, 'attached')],
 });
@@ -44,7 +44,7 @@ const readingContainers = (step: Step, hosts: readonly HostAddress[]): Step => (
  * Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have
  * lost some.
  */
-const savingContainers = (step: Step, action: CommandAction): Step => {
+const withContainerCapture = (step: Step, action: CommandAction): Step => {
   const saveBefore = (context: CheckContext): SavedState =>
     Object.assign(
       { ...action.saveBefore?.(context) },
@@ -52,7 +52,7 @@ const savingContainers = (step: Step, action: CommandAction): Step => {
         expectsContainers(context.saved, id) ? {} : captureContainers(context, id),
       ),
     );
-  return { ...readingContainers(step, stepHosts(step)), action: { ...action, saveBefore } };
+  return { ...withContainerReads(step, stepHosts(step)), action: { ...action, saveBefore } };
 };
 
 const baselineStep = ({ before }: TrafficScope): Step =>
@@ -117,35 +117,46 @@ const describeLeftOut = (
   ];
 };
 
-/** Makes the final check test all traffic, and save what is still wrong then. */
-const withFinalTest = (final: Step, saved: SavedState, { after, joining, resets }: TrafficScope): Step => {
-  const waiting = after.filter((id) => expectsContainers(saved, id));
-  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: joining.length > 0 } } as const;
-  const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
-  return alsoSaving({ ...readingContainers(final, waiting), action, preconditions }, (context) => {
-    const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
-    const test =
-      context.traffic && withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
-    const logged = (texts: readonly Message[]) =>
-      texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
-    const faults = (test ? describeTrafficFaults(test, context) : []).map(({ text, commands = [] }) =>
+/** Returns, as saved state, the texts about what is still wrong or untested at the end of a change. */
+function captureRemainingProblems(
+  context: CheckContext,
+  { after, resets }: TrafficScope,
+  hostsAwaitingContainers: readonly HostAddress[],
+): SavedState {
+  const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
+  const toLines = (texts: readonly Message[]) =>
+    texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
+
+  let trafficFaults: readonly string[] | undefined;
+  let untested: readonly string[] | undefined;
+  if (context.traffic) {
+    // Lost containers are listed separately below.
+    const test = withoutContainerFaults(context.traffic.test, (id) => lostOn(id).length > 0);
+    const faults = describeTrafficFaults(test, context).map(({ text, commands = [] }) =>
       commands.length > 0 ? msg`${text} To mend it there:${commandLines(commands)}` : text,
     );
-    return endState.write({
-      trafficFaults: test && logged(faults),
-      untested:
-        test &&
-        logged([
-          ...describeUntested(test),
-          ...describeLeftOut(test, after, context),
-          ...waiting.flatMap((id) => describeUncomparedContainers(context, id)),
-        ]),
-      lostContainers: logged([
-        ...waiting.flatMap(lostOn),
-        ...after.flatMap((id) => describeLostAdditions(context, id)),
-      ]),
-    });
-  });
+    trafficFaults = toLines(faults);
+    untested = toLines([
+      ...describeUntested(test),
+      ...describeLeftOut(test, after, context),
+      ...hostsAwaitingContainers.flatMap((id) => describeUncomparedContainers(context, id)),
+    ]);
+  }
+  const lostContainers = toLines([
+    ...hostsAwaitingContainers.flatMap(lostOn),
+    ...after.flatMap((id) => describeLostAdditions(context, id)),
+  ]);
+  return endState.write({ trafficFaults, untested, lostContainers });
+}
+
+/** Makes the final check test all traffic, and save what is still wrong then. */
+const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Step => {
+  const { after, joining } = scope;
+  const hostsAwaitingContainers = after.filter((id) => expectsContainers(saved, id));
+  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: joining.length > 0 } } as const;
+  const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
+  const extended = { ...withContainerReads(final, hostsAwaitingContainers), action, preconditions };
+  return alsoSaving(extended, (context) => captureRemainingProblems(context, scope, hostsAwaitingContainers));
 };
 
 /**
@@ -159,6 +170,7 @@ export const withTrafficTests = (
   scope: TrafficScope,
 ): readonly Step[] => {
   const result: Step[] = [];
+  // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
   for (const [index, step] of steps.entries()) {
     const { on, group } = step;
@@ -172,7 +184,7 @@ export const withTrafficTests = (
     } else if (action?.weave === 'stops' && on !== null) {
       result.push(alsoSaving(step, (context) => captureContainers(context, on)));
     } else if (action?.weave === 'restarts') {
-      result.push(savingContainers(step, action));
+      result.push(withContainerCapture(step, action));
     } else {
       result.push(step);
       if (action?.weave === 'starts') untestedStart = step;

@@ -84,7 +84,7 @@ export const strictHealthChecks = (
 
 /**
  * Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster
- * of its own.
+ * of its own. The checks of PEERS pass while `needsNoFullList` is true, as it is for a peer in a partial mesh.
  */
 export const joinChecks = (
   { peer: { address: id }, others, absent = [] }: Restart,
@@ -133,7 +133,7 @@ export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
 export const captureBeforeRestarts = (context: CheckContext, turns: readonly Restart[]): SavedState =>
   Object.assign({}, ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)));
 
-/** Returns the group in which a peer's steps of a restart are one question. */
+/** Returns the group in which a peer's steps of a restart are confirmed together. */
 export const restartGroup = (
   { peer: { address: id }, isTurn }: Restart,
   label = msg`restart ${hostRef(id)}`,
@@ -141,7 +141,7 @@ export const restartGroup = (
 ): Step['group'] => ({ id: `turn:${id}`, title: () => title, label: () => label, isTurn });
 
 /**
- * Returns the steps that restart one peer. Stop and start are one question, unless `pauseForReboot` puts
+ * Returns the steps that restart one peer. Stop and start are confirmed together, unless `pauseForReboot` puts
  * manual work on the host between them. The given `preconditions` and other fields go to the stop step.
  */
 export const restartSteps = (
@@ -150,13 +150,13 @@ export const restartSteps = (
   {
     preconditions,
     pauseForReboot,
-    ...given
+    ...overrides
   }: StepFields<'preconditions'> & { readonly pauseForReboot: boolean },
 ): readonly Step[] => {
   const { peer, others } = restart;
   const id = peer.address;
   const stop = stopStep(restart, {
-    ...given,
+    ...overrides,
     saveState: (context) => captureBootId(context, id),
     preconditions: [
       ...preconditions,
@@ -193,7 +193,7 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
 };
 
 /** Returns the step that stops weave on the peer and waits until the other peers no longer see it. */
-export const stopStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {
+export const stopStep = (restart: Restart, overrides: StepFields<'preconditions'>): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return step({
@@ -209,7 +209,7 @@ export const stopStep = (restart: Restart, given: StepFields<'preconditions'>): 
     postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
     wait: waitUpTo(90_000),
     undo: undoByHand(msg`systemctl start ${unitName(peer.unit)} on ${hostRef(id)}.`),
-    ...given,
+    ...overrides,
   });
 };
 
@@ -260,7 +260,7 @@ export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => (
  */
 export const startAndRejoinStep = (
   restart: Restart,
-  { preconditions, postconditions, ...given }: StepFields<'preconditions' | 'postconditions'>,
+  { preconditions, postconditions, ...overrides }: StepFields<'preconditions' | 'postconditions'>,
 ): Step => {
   const { peer, others } = restart;
   const id = peer.address;
@@ -277,6 +277,6 @@ export const startAndRejoinStep = (
     ],
     wait: waitUpTo(120_000, { stableFor: 5_000, failFastReason: startFailureReason(id) }),
     undo: undoByHand(msg`systemctl stop ${unitName(peer.unit)} on ${hostRef(id)}.`),
-    ...given,
+    ...overrides,
   });
 };

@@ -31,6 +31,9 @@ import { commandAction } from './action.ts';
 import { checkStep, hostAddresses, perPeerFields, type Step, step, waitUpTo } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
+// Removes a dead peer. The operator confirms its death, each remaining peer gets a "tombstone" (a line in a file
+// that records the removal), and one peer, the "executor", runs `weave rmpeer` to take over its addresses.
+
 /**
  * The removal of a dead peer. `run` is the id of the run, `id` the dead host or an old peer name that no host has, and
  * `others` the remaining peers.
@@ -112,13 +115,13 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
   const on = peer.address;
   const { absentPeers: away = [] } = changeState.read(saved);
   // The peer that runs rmpeer can't be skipped: no other one does it instead.
-  const hasDied = (context: CheckContext) =>
+  const canSkipAsDead = (context: CheckContext) =>
     lookUpHost(context, on).problem !== null &&
     on !== removalState.read(saved).executor &&
     !away.includes(on);
   const tombstoneFile = pathRef(on, `${peer.stateDir}/reclaimed`);
   const skipIfDead = (context: CheckContext) =>
-    hasDied(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
+    canSkipAsDead(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
   return step({
     ...perPeerFields(
       'mark',
@@ -131,7 +134,7 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
       ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
       : skipIfDead,
     saveState: (context): SavedState =>
-      hasDied(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
+      canSkipAsDead(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
     preconditions: canRunAsRoot(on),
     action: commandAction(
       (context) => {
@@ -155,7 +158,8 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
  */
 export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: readonly Check[] = []): Step => {
   const { run, id, others, isReinstalled } = removal;
-  const deadHost = isPeerName(id) ? [] : [id];
+  // An old peer name has no host that could be checked.
+  const deadHosts = isPeerName(id) ? [] : [id];
   const ids = hostAddresses(others);
   const on = removalState.read(saved).executor ?? ids[0] ?? id;
   const executor = others.find(({ address }) => address === on);
@@ -166,12 +170,12 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
     on,
     preconditions: [
       ...safeToRunRmpeer(id, ids, run),
-      ...deadHost.map(warnIfTurnedOn),
+      ...deadHosts.map(warnIfTurnedOn),
       deathRecentlyConfirmed(CONFIRM_DEAD_ID, id, isReinstalled),
       // Whoever resumed this may know fewer peers, and would not ask the others.
       peerListsComplete(ids, { leaving: id }),
       deadPeerOwnsAddresses(id, ids),
-      ...deadHost.map((host) => unitDisabled(host, { orAway: true })),
+      ...deadHosts.map((host) => unitDisabled(host, { orAway: true })),
       ...canRunAsRoot(on),
       ...ids
         .filter((host) => !changeState.read(saved).absentPeers?.includes(host))

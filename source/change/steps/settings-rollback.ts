@@ -39,9 +39,11 @@ const isRollbackSafe = (saved: SavedState): boolean => !rollbackState.read(saved
 export const whenToRollBack = {
   isPossible: isRollbackSafe,
   isCalledFor: (context: CheckContext, started: readonly HostAddress[]): boolean => {
-    const isAlone = (id: HostAddress) =>
+    const isSeenByNoPeer = (id: HostAddress) =>
       context.view.peers.some((peer) => peer.id === id && peer.seenBy.length === 0);
-    const lost = started.filter((id) => isAlone(id) || startFailureReason(id)(context, 0) !== null);
+    // With 0 as the time of the start, a reading of any age counts.
+    const hasFailedToStart = (id: HostAddress) => startFailureReason(id)(context, 0) !== null;
+    const lost = started.filter((id) => isSeenByNoPeer(id) || hasFailedToStart(id));
     return lost.length * 2 > started.length;
   },
 };
@@ -92,7 +94,7 @@ const savingRestartedPeer = (restore: Step): Step => ({
  * the change began.
  */
 export const settingsRollbackSteps = (
-  run: string,
+  runId: string,
   members: readonly HostConfig[],
   saved: SavedState,
   oldMtu?: Mtu,
@@ -114,7 +116,7 @@ export const settingsRollbackSteps = (
     postconditions: [passwordInUse(hostAddresses(restarted))],
     ...shared,
   });
-  const steps = restoreSettingsSteps(run, members, shared).map(savingRestartedPeer);
+  const steps = restoreSettingsSteps(runId, members, shared).map(savingRestartedPeer);
   if (oldMtu === undefined) {
     steps.push(restart);
   } else {

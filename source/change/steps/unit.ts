@@ -29,7 +29,7 @@ import { type ChangedFile, type CommandAction, commandAction } from './action.ts
 import { type Step, type StepFields, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands } from './undo.ts';
 
-/** The new text of a systemd unit, or of one of its drop-ins or targets. */
+/** The new text of a systemd unit, or of one of its drop-ins or targets (.target files). */
 export type UnitChange = {
   /** The path of the drop-in or target, or null for the unit itself. */
   readonly path: string | null;
@@ -54,7 +54,7 @@ const unitFileMode = (mode: string | null | undefined): FileMode =>
  * `file` says how it is shown; its default path is that of the new unit.
  */
 export const unitFileEdit = (
-  run: string,
+  runId: string,
   host: HostConfig,
   file: Pick<ChangedFile, 'knownAs' | 'isCopy'> & { readonly path?: string | null },
   unitChange: (context: CheckContext) => UnitChange | null,
@@ -65,44 +65,43 @@ export const unitFileEdit = (
    * Plans the write. `extraFile` is the drop-in or target, or undefined for the unit itself. `oldDigest` is the
    * digest that the file must still have, or `missing` for a new file.
    */
-  const edit = memoize((context: CheckContext) => {
+  const planWrite = memoize((context: CheckContext) => {
     const change = unitChange(context);
     const { facts, unit } = lookUpHost(context, id);
     if (change === null || facts === null) return null;
     const extraFile = change.path === null ? undefined : findFile(facts, change.path);
     if (change.path !== null && (!extraFile || extraFile.state === 'unreadable')) return null;
     const old = extraFile ?? facts.unitFile;
-    const isNew = extraFile
-      ? extraFile.state === 'missing'
-      : unit?.load === 'not-found' || !old.path.endsWith(adminUnit);
+    const hasAdminUnit = () => unit?.load !== 'not-found' && facts.unitFile.path.endsWith(adminUnit);
+    const isNew = extraFile ? extraFile.state === 'missing' : !hasAdminUnit();
     const diff = fileDiff(redactUnit(old.content?.reveal() ?? ''), redactUnit(change.text));
     return { ...change, extraFile, diff, oldDigest: isNew ? 'missing' : old.digest };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
-    const planned = edit(context);
+    const planned = planWrite(context);
     if (!planned?.oldDigest) return null;
     const text = new Secret(planned.text);
     const mode = unitFileMode(planned.mode);
     if (planned.extraFile)
-      return writeSystemdFile(planned.extraFile.name, planned.oldDigest, run, text, mode);
-    return writeUnit(host, planned.oldDigest, run, text, mode);
+      return writeSystemdFile(planned.extraFile.name, planned.oldDigest, runId, text, mode);
+    return writeUnit(host, planned.oldDigest, runId, text, mode);
   };
   const predict: CommandAction['predict'] = (facts, context) => {
-    const planned = edit(context);
+    const planned = planWrite(context);
     if (!planned?.oldDigest) return null;
     if (planned.extraFile) return withSystemdFile(facts, planned.extraFile.name, planned.text);
     return withUnitFile(facts, adminUnit, planned.text);
   };
   const undo = (context: CheckContext): Undo => {
-    const planned = edit(context);
+    const planned = planWrite(context);
     const path = planned?.extraFile?.name ?? adminUnit;
-    const how =
+    const fileCommands =
       planned?.oldDigest === 'missing'
         ? [deleteFileCommand(host, path)]
-        : restoreFileCommands(host, path, run);
-    return undoByCommands(id, ...how, 'systemctl daemon-reload');
+        : restoreFileCommands(host, path, runId);
+    return undoByCommands(id, ...fileCommands, 'systemctl daemon-reload');
   };
-  const diff = (context: CheckContext) => edit(context)?.diff ?? null;
+  const diff = (context: CheckContext) => planWrite(context)?.diff ?? null;
   const shown = { ...file, path: file.path ?? adminUnit, diff };
   return {
     diff,
@@ -115,10 +114,10 @@ export const unitFileEdit = (
  * Returns the step that installs a unit on a host that has none: the site's own if one is configured, or the
  * standard one.
  */
-export const installUnitStep = (run: string, host: HostConfig, given: Partial<Step>): Step => {
+export const installUnitStep = (runId: string, host: HostConfig, overrides: Partial<Step>): Step => {
   const id = host.address;
   const knownAs = () => (host.siteUnit === null ? STANDARD_UNIT_LABEL : `the unit of ${host.siteUnit.path}`);
-  const { action, undo } = unitFileEdit(run, host, { knownAs }, (context) => {
+  const { action, undo } = unitFileEdit(runId, host, { knownAs }, (context) => {
     if (lookUpHost(context, id).unit?.load === 'not-found' && hasPlainUnitPaths(host))
       return { path: null, text: unitText(host) };
     return null;
@@ -133,7 +132,7 @@ export const installUnitStep = (run: string, host: HostConfig, given: Partial<St
     undo,
     preconditions: [...canRunAsRoot(id), newUnitWorks(host)],
     postconditions: [unitLoaded(id)],
-    ...given,
+    ...overrides,
   });
 };
 
@@ -149,10 +148,10 @@ type UnitCopyOptions = Partial<Step> & {
  * null.
  */
 const copyUnitFileStep = (
-  run: string,
+  runId: string,
   host: HostConfig,
   path: string | null,
-  { from, part, ...given }: UnitCopyOptions,
+  { from, part, ...overrides }: UnitCopyOptions,
 ): Step => {
   const id = host.address;
   const currentCopy = memoize((context: CheckContext) => prepareConfigCopy(context, from, host));
@@ -162,14 +161,14 @@ const copyUnitFileStep = (
     const source = path === null ? copy.sourceFacts.unitFile : sourceFile(copy, path);
     const text = copiedText(copy, path, part);
     if (text !== null) return { path, text, mode: source?.mode };
-    // A target that the source has from a package is not copied: the host keeps its own text.
+    // A .target file that the source has from a package is not copied: the host keeps its own text.
     const isFromPackage = source && 'state' in source && source.state === 'missing';
     if (!path || !isFromPackage) return null;
     return { path, text: findFile(copy.targetFacts, path)?.content?.reveal() ?? '', mode: source.mode };
   };
   const knownAs = (context: CheckContext) =>
     isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null;
-  const { diff, ...edit } = unitFileEdit(run, host, { path, knownAs, isCopy: true }, unitChange);
+  const { diff, ...edit } = unitFileEdit(runId, host, { path, knownAs, isCopy: true }, unitChange);
   return step({
     id: `unit:${id}`,
     title: msg`Install ${(path ?? unitName(host.unit)).replace(/.*\//, '')} on ${hostRef(id)}`,
@@ -184,7 +183,7 @@ const copyUnitFileStep = (
       warnOfHiddenContent(from, diff),
     ],
     postconditions: [unitWritten(id, diff)],
-    ...given,
+    ...overrides,
   });
 };
 
@@ -193,13 +192,13 @@ const copyUnitFileStep = (
  * `title` applies only to the step for the unit itself.
  */
 export const copyUnitSteps = (
-  run: string,
+  runId: string,
   host: HostConfig,
-  { title, ...given }: UnitCopyOptions,
+  { title, ...overrides }: UnitCopyOptions,
 ): readonly Step[] => [
-  copyUnitFileStep(run, host, null, { ...given, ...(title && { title }) }),
+  copyUnitFileStep(runId, host, null, { ...overrides, ...(title && { title }) }),
   ...(host.layout?.unitFiles ?? []).map((path, index) =>
-    copyUnitFileStep(run, host, path, { ...given, id: `unit-${index + 2}:${host.address}` }),
+    copyUnitFileStep(runId, host, path, { ...overrides, id: `unit-${index + 2}:${host.address}` }),
   ),
 ];
 
@@ -209,7 +208,7 @@ export const copyUnitSteps = (
  */
 export const disableUnitStep = (
   target: HostConfig,
-  { preconditions = [], orAway, ...given }: StepFields<'why'> & { readonly orAway?: boolean },
+  { preconditions = [], orAway, ...overrides }: StepFields<'why'> & { readonly orAway?: boolean },
 ): Step => {
   const id = target.address;
   return step({
@@ -227,6 +226,6 @@ export const disableUnitStep = (
     }),
     postconditions: [unitDisabled(id, { orAway })],
     undo: undoByCommands(id, `systemctl enable ${unitName(target.unit)}`),
-    ...given,
+    ...overrides,
   });
 };

@@ -66,11 +66,12 @@ export const sameRing = (
       const advice = msg`Heal the split first: ${consoleCommand('heal')}.`;
       return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. ${advice}`;
     }
-    const { sides, without } = groupByOwnership(reports);
+    const { sides, without: withoutRing } = groupByOwnership(reports);
     if (sides.length === 0)
       return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
-    if (without.length > 0)
-      return msg`${hostsWithVerb(without, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+    if (withoutRing.length > 0)
+      return msg`${hostsWithVerb(withoutRing, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
+    // Each side is a group of peers that agree, so one peer can speak for it.
     const first = sides[0]?.[0];
     const second = sides[1]?.[0];
     if (first === undefined || second === undefined) return null;

@@ -30,6 +30,9 @@ import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, checkAvailableReports } from '../reports.ts';
 import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './addresses.ts';
 
+// `weave rmpeer` makes the peer that runs it, the "executor", take over the addresses of a dead peer. Ownership is
+// kept in the "ring", whose entries are ranges with a first address ("token"), a size, an owner and a version.
+
 /** Returns the ranges that a peer owns, sorted, in the form that is saved and compared: `10.38.0.0 131072 v2`. */
 export const formatOwnedRanges = (report: PeerReport, name: PeerName): readonly string[] =>
   ringEntries(report)
@@ -112,11 +115,11 @@ export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddr
   mandatoryCheck('in-ring', msg`${hostRef(id)} owns addresses`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
-      const without = reports.filter(
+      const seeingNoRanges = reports.filter(
         ({ report }) => name === null || formatOwnedRanges(report, name).length === 0,
       );
-      if (without.length === 0) return null;
-      return msg`According to ${listHosts(without)}, ${hostRef(id)} owns no addresses: there is nothing to take over.`;
+      if (seeingNoRanges.length === 0) return null;
+      return msg`According to ${listHosts(seeingNoRanges)}, ${hostRef(id)} owns no addresses: there is nothing to take over.`;
     }),
   );
 
@@ -130,7 +133,7 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
     return checkAllReports(context, others, (reports) => {
       const handoverIssue = incompleteHandoverIssue(reports, id, name ?? undefined);
       if (handoverIssue !== null) return handoverIssue;
-      const elsewhere = reports.filter(({ report }) =>
+      const seeingOtherOwner = reports.filter(({ report }) =>
         owned.some((savedRange) => {
           const { token, version } = parseOwnedRange(savedRange);
           const entry = ringEntries(report).find((entry) => entry.token === token);
@@ -140,8 +143,8 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
           return entry?.owner !== executorName && !isPassedOn;
         }),
       );
-      if (elsewhere.length === 0) return null;
-      return msg`According to ${listHosts(elsewhere)}, a peer other than ${hostRef(on)} has taken over the addresses of ${hostRef(id)}.`;
+      if (seeingOtherOwner.length === 0) return null;
+      return msg`According to ${listHosts(seeingOtherOwner)}, a peer other than ${hostRef(on)} has taken over the addresses of ${hostRef(id)}.`;
     });
   });
 

@@ -39,6 +39,9 @@ import {
 import { whyNotEditable } from '../membership/peer-lists.ts';
 import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 
+// Checks for copying an environment file from one host (the source, `from`) to another (the target, `id`). Shared
+// settings are copied. Host-specific ones, such as a peer's name, stay as the target has them.
+
 /** Returns the settings in a host's environment file that should be the same on all hosts. */
 const sharedFileSettings = (context: CheckContext, id: HostAddress): Settings =>
   sharedSettings(lookUpHost(context, id).facts?.file.content?.reveal() ?? '');
@@ -90,13 +93,15 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
           return inconclusive(msg`${path} on ${hostRef(id)} was not read. Open the plan again.`);
         const source = from === null ? null : lookUpHost(context, from);
         if (source !== null && source.facts === null) return unreadableHostIssue(source);
-        const file = source?.facts?.file;
-        if (file?.state === 'missing') return msg`${hostRef(from)} has no ${file.path} to copy.`;
-        // The source is only read, and the target is replaced, whatever it holds.
-        return mergeIssues([
-          file ? whyNotEditable(from ?? UNKNOWN_HOST, { ...file, writable: true }) : null,
-          whyNotEditable(id, { ...targetFile, obstacle: null }),
-        ]);
+        const fileToCopy = source?.facts?.file;
+        if (fileToCopy?.state === 'missing') return msg`${hostRef(from)} has no ${fileToCopy.path} to copy.`;
+        // The source is only read, so it need not be writable.
+        const sourceIssue = fileToCopy
+          ? whyNotEditable(from ?? UNKNOWN_HOST, { ...fileToCopy, writable: true })
+          : null;
+        // The target is replaced, so its content is no obstacle.
+        const targetIssue = whyNotEditable(id, { ...targetFile, obstacle: null });
+        return mergeIssues([sourceIssue, targetIssue]);
       });
     }),
   );
@@ -112,16 +117,16 @@ export const warnOfHiddenContent = (
 ): Check =>
   predictable(
     check('hidden', msg`All that comes from ${hostRef(from)} is shown`, (context) => {
-      const { hidden = [], runs = [], named } = diff(context) ?? {};
-      if (hidden.length + runs.length === 0) return null;
+      const { hidden = [], runs: runPrograms = [], named: unredactedText } = diff(context) ?? {};
+      if (hidden.length + runPrograms.length === 0) return null;
       const sentences: Message[] = [];
       if (hidden.length > 0)
         sentences.push(msg`Copied from ${hostRef(from)} and not shown: ${hidden.join(', ')}.`);
-      if (runs.length > 0)
+      if (runPrograms.length > 0)
         sentences.push(
-          msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runs.join(', ')}.`,
+          msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runPrograms.join(', ')}.`,
         );
-      return { ...warn(joinMessages(sentences)), about: named };
+      return { ...warn(joinMessages(sentences)), about: unredactedText };
     }),
   );
 
@@ -139,6 +144,9 @@ type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 /** The shared settings of a file, and the host that they come from. */
 type HostSettings = { readonly host: HostAddress; readonly settings: Settings };
 
+/** Matches a `--name` or `--nickname` option. */
+const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
+
 /** Returns the names of the settings that only `subject` has, and that set a peer's name or mention its host. */
 function identitySettings(
   context: CheckContext,
@@ -154,9 +162,41 @@ function identitySettings(
   for (const [name, value] of subject.settings) {
     if (elsewhere.some((settings) => settings.get(name) === value)) continue;
     const mentionsHost = (id: HostAddress) => mentions(value, addressAndHostname(context, id));
-    if (SETS_NAME.test(value) || (mentionsHost(subject.host) && !mentionsHost(other.host))) names.push(name);
+    const mentionsOnlySubject = () => mentionsHost(subject.host) && !mentionsHost(other.host);
+    if (SETS_NAME.test(value) || mentionsOnlySubject()) names.push(name);
   }
   return names;
+}
+
+/**
+ * Whether the target's new text has the host-specific values of its old text: putting them in again must be possible,
+ * and change nothing. `newText` is undefined if it is not known.
+ */
+function keepsHostSpecificValues(
+  { rules }: ConfigCopy,
+  oldText: string,
+  newText: string | undefined,
+): boolean {
+  const withOldValues = copyEnvironmentFile(newText ?? '', oldText, {
+    ...rules,
+    derive: ({ value }) => value,
+  });
+  if (withOldValues === null) return false;
+  return newText === undefined || withOldValues === newText;
+}
+
+/** Warns of settings that make weave listen on an address of the source, and that the target's new text lacks. */
+function warnOfUncopiedListeners(
+  { from, id, path }: { from: HostAddress; id: HostAddress; path: string },
+  sourceText: string | undefined,
+  newText: string | undefined,
+) {
+  const uncopied = hostSpecificListeners(sourceText).filter(
+    (name) => !hostSpecificListeners(newText).includes(name),
+  );
+  if (uncopied.length === 0) return null;
+  const advice = msg`If ${hostRef(id)} needs its own, set it in ${path} first.`;
+  return warn(msg`Not copied: ${uncopied.join(', ')}, with the address of ${hostRef(from)}. ${advice}`);
 }
 
 /**
@@ -177,41 +217,26 @@ export const keepsOwnIdentity = (
       const from = copy.from.address;
       const oldText = findFile(copy.targetFacts, path)?.content?.reveal() ?? '';
       const newText = written(context)?.text.reveal();
-      // Putting the target's host-specific values into the new text must change nothing.
-      const withOldIdentity = copyEnvironmentFile(newText ?? '', oldText, {
-        ...rules,
-        derive: ({ value }) => value,
-      });
-      if (withOldIdentity === null || (newText !== undefined && withOldIdentity !== newText))
+      if (!keepsHostSpecificValues(copy, oldText, newText))
         return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
 
       const before = { host: id, settings: sharedSettings(oldText, rules) };
       const after = { host: from, settings: sharedSettings(newText ?? '', rules) };
       const sourceText = sourceFile(copy, path)?.content?.reveal();
-      const format = (names: readonly string[], file = '') =>
+      const listRedacted = (names: readonly string[], file = '') =>
         names
           .map((name) => clean(redactSettingName(name, passedVariables(copy.sourceFacts), file), 80))
           .join(', ');
-      const takenFromSource = format(identitySettings(context, copy, after, before), sourceText);
-      const lostByTarget = format(identitySettings(context, copy, before, after), oldText);
+      const takenFromSource = listRedacted(identitySettings(context, copy, after, before), sourceText);
+      const lostByTarget = listRedacted(identitySettings(context, copy, before, after), oldText);
       if (takenFromSource !== '')
         return msg`The file on ${hostRef(from)} has its own name or address in ${takenFromSource}. Edit the file by hand.`;
       if (lostByTarget !== '')
         return msg`The file on ${hostRef(id)} has its own name or address in ${lostByTarget}. Edit the file by hand.`;
 
-      const uncopiedListeners = hostSpecificListeners(sourceText).filter(
-        (name) => !hostSpecificListeners(newText).includes(name),
-      );
-      if (uncopiedListeners.length === 0) return null;
-      const advice = msg`If ${hostRef(id)} needs its own, set it in ${path} first.`;
-      return warn(
-        msg`Not copied: ${uncopiedListeners.join(', ')}, with the address of ${hostRef(from)}. ${advice}`,
-      );
+      return warnOfUncopiedListeners({ from, id, path }, sourceText, newText);
     }),
   );
-
-/** Matches a `--name` or `--nickname` option. */
-const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 
 const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
@@ -244,13 +269,14 @@ export const fileWritten = (id: HostAddress, path: string, written: WrittenFileL
 export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
   predictable(
     check('same-files', 'Every host has the same environment file', (context) => {
-      const read = readableHosts(context, ids).filter((id) => lookUpHost(context, id).facts !== null);
-      // A copy onto an empty file leaves out the host-specific settings.
-      const texts = read.map((id) =>
-        copyEnvironmentFile(lookUpHost(context, id).facts?.file.content?.reveal() ?? '', ''),
-      );
-      const usual = mostCommon(texts);
-      const differing = read.filter((_, index) => texts[index] !== usual);
+      const hostsRead = readableHosts(context, ids).filter((id) => lookUpHost(context, id).facts !== null);
+      const files = hostsRead.map((id) => {
+        const text = lookUpHost(context, id).facts?.file.content?.reveal() ?? '';
+        // A copy onto an empty file leaves out the host-specific settings.
+        return { id, sharedText: copyEnvironmentFile(text, '') };
+      });
+      const usualText = mostCommon(files.map(({ sharedText }) => sharedText));
+      const differing = files.filter(({ sharedText }) => sharedText !== usualText).map(({ id }) => id);
       if (differing.length === 0) return null;
       return msg`The environment file on ${listHosts(differing)} differs from the others. Make them the same by hand.`;
     }),

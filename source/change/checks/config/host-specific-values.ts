@@ -36,6 +36,9 @@ import {
   prepareConfigCopy,
 } from './config-copy.ts';
 
+// A host-specific setting, such as a peer's name or a listen address, is left out when one host's files are copied
+// to another. The target must then have a value of its own.
+
 /** Returns the facts that the target will have once all of its new files are written. */
 const predictFactsAfterCopy = (copy: ConfigCopy, part: 'all' | 'launch'): HostFacts => {
   const { to, targetFacts } = copy;
@@ -62,22 +65,27 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
   const name = clean(redactSettingName(setting.name, passedVariables(sourceFacts), content), 80);
   const containingVariable = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(containingVariable ?? setting.name)?.file;
-  const place = settingsInUnit(sourceFacts).find((inUnit) => inUnit.name === setting.name)?.directive;
-  const isNeeded =
-    findVariableUse(sourceFacts, setting.name) !== undefined ||
-    !(isHostSpecific(setting) || name.startsWith(EXPOSE));
+  const unitDirective = settingsInUnit(sourceFacts).find((inUnit) => inUnit.name === setting.name)?.directive;
+  const isReferenced = findVariableUse(sourceFacts, setting.name) !== undefined;
+  const isOptionalKind = isHostSpecific(setting) || name.startsWith(EXPOSE);
+  const isNeeded = isReferenced || !isOptionalKind;
   const id = to.address;
+
+  // The source has the setting in an environment file.
   if (file) {
-    const path = file === sourceFacts.file ? to.environmentFile : correspondingPath(file.name, from, to);
-    const written = containingVariable ? `${clean(containingVariable, 80)}="${name} VALUE"` : `${name}=VALUE`;
-    const line = name === setting.name ? written : msg`that line of ${hostRef(from.address)}`;
     // `keepsOwnIdentity` warns of the settings that are not required.
     if (!isNeeded) return null;
+    const path = file === sourceFacts.file ? to.environmentFile : correspondingPath(file.name, from, to);
+    const example = containingVariable ? `${clean(containingVariable, 80)}="${name} VALUE"` : `${name}=VALUE`;
+    const isNameRedacted = name !== setting.name;
+    const line = isNameRedacted ? msg`that line of ${hostRef(from.address)}` : example;
     const advice = msg`Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
     return msg`${name} differs on every host, and ${hostRef(id)} has none. ${advice}`;
   }
-  if (!place) return null;
-  const where = msg`${name} in ${formatLocation(place)} on ${hostRef(from.address)}`;
+
+  // Otherwise the source has it in its unit.
+  if (!unitDirective) return null;
+  const where = msg`${name} in ${formatLocation(unitDirective)} on ${hostRef(from.address)}`;
   if (isNeeded) {
     const advice = msg`Copy that file to ${hostRef(id)} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
     return msg`${where} differs on every host, and ${hostRef(id)} has none. ${advice}`;

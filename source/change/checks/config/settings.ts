@@ -60,11 +60,11 @@ const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
       'The weave script works only with its own value.',
     ]),
   ),
+  // `FROM_VARIABLE` maps an option to the variable that the weave script makes it from: `port` to WEAVE_PORT.
   ...Object.fromEntries(
-    Object.entries(FROM_VARIABLE).flatMap(([option, name]) => {
-      if (weaveSettings.get(name)?.rollout === 'restart') return [];
-      return [[option, `That needs more than a restart. Set ${name} instead.`]];
-    }),
+    Object.entries(FROM_VARIABLE)
+      .filter(([, name]) => weaveSettings.get(name)?.rollout !== 'restart')
+      .map(([option, name]) => [option, `That needs more than a restart. Set ${name} instead.`]),
   ),
 };
 
@@ -87,6 +87,31 @@ function findOverride(after: HostFacts, name: string, value: string | null): str
   return `weave is launched with --${explicitOption.option}, which wins over ${name}. Take that option out by hand first.`;
 }
 
+/** Says which of the `GUARDED_OPTIONS` would change other than through its own variable, if any. */
+function findGuardedOptionChange(
+  before: HostFacts,
+  after: HostFacts,
+  values: Assignments,
+): string | undefined {
+  for (const [option, advice] of Object.entries(GUARDED_OPTIONS)) {
+    if (launchOption(before, option) === launchOption(after, option)) continue;
+    const isSetByItsVariable = values.has(FROM_VARIABLE[option] ?? '');
+    if (!isSetByItsVariable) return `this changes --${option}. ${advice}`;
+  }
+  return undefined;
+}
+
+/** Says which entry of PEERS names another port than a new WEAVE_PORT, if any. */
+function findPortConflict(after: HostFacts, values: Assignments): string | undefined {
+  if (!values.has('WEAVE_PORT')) return undefined;
+  const port = `:${values.get('WEAVE_PORT') ?? BY_SCRIPT.port}`;
+  const entryWithOtherPort = launchPeers(after)?.find(
+    (entry) => portSuffix(entry) !== '' && portSuffix(entry) !== port,
+  );
+  if (!entryWithOtherPort) return undefined;
+  return `PEERS names a port, as in ${entryWithOtherPort}. Take the ports out of PEERS by hand first.`;
+}
+
 /** Returns why these values can't be set on a host, as text that follows "On HOST, "; undefined if they can. */
 const findObstacle = (facts: HostFacts, values: Assignments): Message | undefined => {
   const before = withSecretsRevealed(facts);
@@ -101,20 +126,7 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
     const override = findOverride(after, name, value);
     if (override !== undefined) return override;
   }
-  const changed = Object.keys(GUARDED_OPTIONS).find(
-    (option) =>
-      launchOption(before, option) !== launchOption(after, option) &&
-      !values.has(FROM_VARIABLE[option] ?? ''),
-  );
-  if (changed) return `this changes --${changed}. ${GUARDED_OPTIONS[changed]}`;
-  if (!values.has('WEAVE_PORT')) return undefined;
-  const port = `:${values.get('WEAVE_PORT') ?? BY_SCRIPT.port}`;
-  const entryWithOtherPort = launchPeers(after)?.find(
-    (entry) => portSuffix(entry) !== '' && portSuffix(entry) !== port,
-  );
-  return entryWithOtherPort
-    ? `PEERS names a port, as in ${entryWithOtherPort}. Take the ports out of PEERS by hand first.`
-    : undefined;
+  return findGuardedOptionChange(before, after, values) ?? findPortConflict(after, values);
 };
 
 /**
@@ -145,11 +157,11 @@ export const warnOfDoubtfulValues = (ids: readonly HostAddress[], values: Assign
   checkOn(ids, 'names-known', 'Weave or its unit reads these variables', (context) => {
     const all = factsOfHosts(context, ids);
     const isUsed = (name: string) =>
-      all.some(
-        (facts) =>
-          passedVariables(facts).names.includes(name) ||
-          (values.get(name) === null && analyzeStartup(facts).variables.has(name)),
-      );
+      all.some((facts) => {
+        if (passedVariables(facts).names.includes(name)) return true;
+        const isBeingUnset = values.get(name) === null;
+        return isBeingUnset && analyzeStartup(facts).variables.has(name);
+      });
     const port = Number(values.get('WEAVE_PORT'));
     const mtu = Number(values.get('WEAVE_MTU'));
     const warnings: string[] = [];
@@ -175,6 +187,7 @@ const runsWith = (facts: HostFacts, name: string, value: string | null): boolean
   const running = containerLaunch(facts);
   const { shownAs, takes } = weaveSettings.get(name) ?? {};
   if (running === null || shownAs === undefined) return null;
+  // Newer scripts set CHECKPOINT_DISABLE themselves, whatever the files say, so any value counts as in use.
   const versions = [nextVersion(facts), facts.scriptVersion.known ? facts.scriptVersion.value : null];
   if (name === 'CHECKPOINT_DISABLE' && versions.some(disablesCheckpoint)) return true;
   const scriptDefault = BY_SCRIPT[optionOf(name) ?? ''] ?? '';

@@ -106,11 +106,8 @@ export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
       }
     }
     // Hosts with the same risk share a warning.
-    return mergeIssues(
-      groupsBy(risks, ({ describe }) => messageKey(describe(''))).map((same) =>
-        warn(same[0].describe(listHosts(same))),
-      ),
-    );
+    const groups = groupsBy(risks, ({ describe }) => messageKey(describe('')));
+    return mergeIssues(groups.map((group) => warn(group[0].describe(listHosts(group)))));
   });
 
 /** Returns why the unit would not get the peers from the host's environment file, or null if nothing prevents that. */
@@ -121,6 +118,7 @@ const whyPeerListNotRead = (id: HostAddress, facts: HostFacts): CheckIssue => {
     environmentFiles(facts).some(
       ({ name, state }) => state !== 'missing' && matchesFilePattern(pattern, name),
     );
+  // `patterns` are the paths of the unit's `EnvironmentFile=` lines, which may have wildcards.
   const missing = setup?.patterns.find(
     ({ path, optional }) => !optional && !matchesFilePattern(path, file.name) && !hasFileMatching(path),
   );
@@ -148,6 +146,7 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
       const needsDaemonReload = unitFile.unread;
       if (!needsDaemonReload) return why;
       if (isSentence(why)) return msg`${why} Then run systemctl daemon-reload.`;
+      // `withSecretsRevealed` parses the files anew, so this judges them as they are on disk.
       return whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),
   );
@@ -183,8 +182,9 @@ export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress
     const source = from(context);
     const { facts } = lookUpHost(context, source ?? UNKNOWN_HOST);
     const running = lastKnownRange(context.view);
-    if (!facts?.setup?.directives || running === null || analyzeStartup(facts).list.kind !== 'file')
-      return null;
+    if (!facts?.setup?.directives || running === null) return null;
+    const takesPeersFromFile = analyzeStartup(facts).list.kind === 'file';
+    if (!takesPeersFromFile) return null;
     const next = launchOption(facts, 'ipalloc-range') ?? DEFAULT_RANGE;
     const isLiteralRange = /^[\d./]+$/.test(next);
     if (isSameRange(next, running) || !isLiteralRange) return null;
@@ -213,8 +213,9 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
         const facts = withSecretsRevealed(read);
         const running = containerLaunch(read);
         const { password, list } = analyzeStartup(facts);
-        if (running === null || password === null || list.kind !== 'file' || password.value.includes('$'))
-          return null;
+        if (running === null || password === null || list.kind !== 'file') return null;
+        const mayReferToVariable = password.value.includes('$');
+        if (mayReferToVariable) return null;
         const next = essentialSettings(
           (name) => launchOption(facts, name),
           launchVariable(facts, 'WEAVE_PORT'),

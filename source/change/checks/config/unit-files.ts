@@ -43,7 +43,8 @@ import { unitReadsPeerList } from './startup.ts';
 function willGetPeersUnit(context: CheckContext, id: HostAddress): boolean {
   const [peer] = membersExcept(context);
   const { facts, state } = lookUpHost(context, id);
-  if (!peer || !facts || state?.peer.siteUnit) return false;
+  const hasUnitInConfig = Boolean(state?.peer.siteUnit);
+  if (!peer || !facts || hasUnitInConfig) return false;
   return !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
 }
 
@@ -68,7 +69,9 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
     const results = unitRule.check(toRuleContext(context), withUnit);
     const isJoining = members.length > 0;
     const matchesOthers = (id: HostAddress): boolean => {
-      if (!results.some(({ host, state }) => host === id && state === 'ok')) return false;
+      const passesComparison = results.some(({ host, state }) => host === id && state === 'ok');
+      if (!passesComparison) return false;
+      // If only this host has a unit, it was compared with nothing.
       if (isJoining) return withUnit.length !== 1;
       // In a new cluster, the hosts without a unit get the standard one.
       return newHosts.every(hasUnit) || hasStandardUnit(context, id);
@@ -106,15 +109,15 @@ export const unitReplaceable = (
       const { targetFacts, rules, from } = copy;
       if (targetFacts.unitFile.content === null)
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be read.`);
-      const extra = settingsInUnit(targetFacts).find((setting) => {
+      const uncopiedSetting = settingsInUnit(targetFacts).find((setting) => {
         const path = pathOnHost(setting.directive.path, targetFacts.setup?.root);
         const isDropIn = path.startsWith(`${ADMIN_UNIT_DIR}/`) && path.endsWith('.conf');
         const isCopied = layout?.unitFiles.includes(path);
         return isDropIn && !isCopied && !rules.isOwn(setting);
       });
-      if (extra === undefined) return null;
+      if (uncopiedSetting === undefined) return null;
       const advice = 'Make these the same by hand.';
-      return msg`${hostRef(id)} has the drop-in ${displayPath(extra.directive.path)}, and ${hostRef(from.address)} doesn't. ${advice}`;
+      return msg`${hostRef(id)} has the drop-in ${displayPath(uncopiedSetting.directive.path)}, and ${hostRef(from.address)} doesn't. ${advice}`;
     }),
   );
 };
@@ -161,16 +164,15 @@ export const copiedUnitIsPortable = (
       const otherUnits = membersExcept(context, from, id).map(
         ({ facts }) => analyzeStartup(facts).directives,
       );
-      const isShared = (line: string) =>
+      const isInOtherUnits = (line: string) =>
         otherUnits.some((directives) =>
           directives.some(({ value }) => value !== '' && line.trim().endsWith(value)),
         );
-      const lineNamingSource = redactUnit(text(context) ?? '').find(
-        ({ text: line, sets }) =>
-          sets !== null &&
-          mentions(line, addressAndHostname(context, from)) &&
-          !mentions(line, addressAndHostname(context, id)) &&
-          !isShared(line),
+      const namesOnlySource = (line: string) =>
+        mentions(line, addressAndHostname(context, from)) && !mentions(line, addressAndHostname(context, id));
+      const settingLines = redactUnit(text(context) ?? '').filter(({ sets }) => sets !== null);
+      const lineNamingSource = settingLines.find(
+        (line) => namesOnlySource(line.text) && !isInOtherUnits(line.text),
       );
       if (lineNamingSource === undefined) return null;
       const advice = msg`Write the unit on ${hostRef(id)} by hand.`;

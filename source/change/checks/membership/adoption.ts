@@ -26,7 +26,8 @@ import { type Check, type CheckContext, check, mergeIssues, readsOn, withReads }
 import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 
-// Plans the files that `adopt` writes on each host, and checks whether it can write them.
+// Plans the files that `adopt` writes on each host, and checks whether it can write them. Afterwards a systemd unit
+// launches weave on every host, with the complete list of peers (PEERS) from an environment file.
 
 /**
  * Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of
@@ -34,13 +35,14 @@ import { answeringPeerReports } from '../reports.ts';
  */
 const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
   const { name } = lookUpHost(context, id);
-  const linked = answeringPeerReports(context, ids).flatMap(({ report }) =>
+  const linkAddresses = answeringPeerReports(context, ids).flatMap(({ report }) =>
     report.connections
       .filter(({ peer, state }) => peer?.name === name && state === 'established')
       .map(({ address }) => hostPart(address)),
   );
-  if ((isIp(id) && linked.includes(id)) || linked.length === 0) return listEntryFor(context.view, id);
-  return mostCommon(linked) ?? id;
+  const isLinkedByOwnAddress = isIp(id) && linkAddresses.includes(id);
+  if (isLinkedByOwnAddress || linkAddresses.length === 0) return listEntryFor(context.view, id);
+  return mostCommon(linkAddresses) ?? id;
 };
 
 /**
@@ -99,7 +101,9 @@ export type HostAdoption = {
 /** Returns the systemd file that an adoption writes: the unit from Weave's guide, an edited file, or none. */
 const adoptedUnitFile = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
   if (unit === 'guide') return { path: null, text: guideUnit(host, facts.setup?.dockerPath ?? undefined) };
-  return unit && { path: unit.name === facts.unitFile.path ? null : unit.name, text: unit.text };
+  if (unit === null) return null;
+  const isUnitItself = unit.name === facts.unitFile.path;
+  return { path: isUnitItself ? null : unit.name, text: unit.text };
 };
 
 /** Returns the facts that a host will have once this systemd file is written. */
@@ -147,6 +151,7 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   );
 };
 
+/** Returns why a host can't be adopted, or null. An unread host and an unclear setup are left to other checks. */
 const whyNotAdoptable = (
   context: CheckContext,
   id: HostAddress,
@@ -195,7 +200,8 @@ export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlann
 export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
   check('peers-known', 'Every linked peer is in the config', (context) => {
     const reports = answeringPeerReports(context, ids).map(({ report }) => report);
-    const unknown = findUnknownPeers(reports, new Set(ids.map((id) => lookUpHost(context, id).name))).filter(
+    const configuredNames = new Set(ids.map((id) => lookUpHost(context, id).name));
+    const unknown = findUnknownPeers(reports, configuredNames).filter(
       ({ address }) => address !== null && !ids.includes(address),
     );
     if (unknown.length === 0) return null;
@@ -218,9 +224,11 @@ export const pendingTakeOver = (
   const runsOutsideUnit = container?.status === 'running' && unit?.active !== 'active';
   // A unit of the mode `ended` exits after the launch, so it is never active while weave runs.
   const start = runsOutsideUnit && mode !== 'ended' ? mode : null;
-  const isEnabled =
-    unit?.enabled === 'enabled' || (after.unit.known && after.unit.value.enabled === 'static');
-  return isEnabled && !endsDockerRestarts && start === null ? null : { endsDockerRestarts, start };
+  // A static unit has no [Install] section, so it can't be enabled.
+  const isStatic = after.unit.known && after.unit.value.enabled === 'static';
+  const needsEnabling = unit?.enabled !== 'enabled' && !isStatic;
+  if (!needsEnabling && !endsDockerRestarts && start === null) return null;
+  return { endsDockerRestarts, start };
 };
 
 /** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
@@ -229,8 +237,8 @@ export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Che
   return withReads(
     readsOn([id], 'launch'),
     hostCheck(id, 'unit-in-charge', title, (facts, context) => {
-      if (pendingTakeOver(context, id, automaticAdoption(planner(context))?.after ?? facts) === null)
-        return null;
+      const factsAfter = automaticAdoption(planner(context))?.after ?? facts;
+      if (pendingTakeOver(context, id, factsAfter) === null) return null;
       return msg`The unit does not control weave on ${hostRef(id)} yet.`;
     }),
   );

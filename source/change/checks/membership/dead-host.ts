@@ -48,14 +48,13 @@ const disableUnitCommand = (context: CheckContext, id: HostAddress): string => {
   return `systemctl disable --now ${unit}`;
 };
 
-/** Whether rmpeer may have begun. Its executor records that in the tombstone first. */
+/** Whether rmpeer may have begun. The peer that runs it first notes that in its tombstone (mark of the removal). */
 const mayHaveRunRmpeer = (context: CheckContext): boolean => {
   const { peerName: name, executor: on = null } = removalState.read(context.saved);
   if (on === null) return false;
   const tombstones = lookUpHost(context, on).facts?.reclaimed;
-  return (
-    !tombstones?.known || tombstones.value.some((tombstone) => tombstone.name === name && tombstone.begun)
-  );
+  if (!tombstones?.known) return true;
+  return tombstones.value.some((tombstone) => tombstone.name === name && tombstone.begun);
 };
 
 /** Returns what to do about a host that turns out to be alive. While our lock is held, no other change can start. */
@@ -112,22 +111,22 @@ export const warnIfTurnedOn = (id: HostAddress): Check =>
 export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
-      const found = findDeadPeerName(context, id, others);
-      // A peer without addresses is never a missing owner, so only an unidentified peer in the mesh shows
-      // that it lives. Links identify a host only by its IP.
+      const deadName = findDeadPeerName(context, id, others);
+      // The host's peer name may be unknown, as when it owns no addresses. Any peer in the mesh that is none of
+      // `others` may then be that host. Links identify a host only by its IP.
       const members = others.map((other) => weavePeerName(context, other));
-      const stranger = reports
+      const unidentifiedPeer = reports
         .flatMap(({ report }) => report.peers)
         .find(({ name }) => !members.includes(name));
-      const isIdentified = found.kind === 'known' && (found.sure || isIp(id));
-      if (stranger && !isIdentified) {
+      const isIdentified = deadName.kind === 'known' && (deadName.sure || isIp(id));
+      if (unidentifiedPeer && !isIdentified) {
         const advice = 'If so, it is alive: fix SSH first.';
-        return msg`The others see ${formatPeerRef(stranger)}, which may be ${hostRef(id)}. ${advice}`;
+        return msg`The others see ${formatPeerRef(unidentifiedPeer)}, which may be ${hostRef(id)}. ${advice}`;
       }
-      if (found.kind !== 'known') return null;
-      const { name } = found.ref;
-      const twin = reports.find(({ report }) => report.name === name);
-      if (twin) return msg`${hostRef(twin.id)} itself has the peer name ${name}, so it is alive.`;
+      if (deadName.kind !== 'known') return null;
+      const { name } = deadName.ref;
+      const namesake = reports.find(({ report }) => report.name === name);
+      if (namesake) return msg`${hostRef(namesake.id)} itself has the peer name ${name}, so it is alive.`;
       const seeing = reportsSeeingPeer(reports, name);
       if (seeing.length === 0) return null;
       return msg`${hostsWithVerb(seeing, 'still sees', 'still see')} ${hostRef(id)}: it is alive, or has only just died. Wait a minute.`;

@@ -38,6 +38,30 @@ export const findUnidentifiedOwners = (
   );
 };
 
+/** Returns a host name without its domain, such as `h5` for `h5.example.org`. An IPv4 address stays as it is. */
+const withoutDomain = (address: string): string =>
+  isIpv4(address) ? address : address.replace(/[.:].*$/, '');
+
+/** Looks for a host that never answered among the unidentified owners of addresses: by nickname, or by elimination. */
+function findAmongMissingOwners(
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): DeadPeerName {
+  const candidates = findUnidentifiedOwners(context, others, id);
+  const sshHost = lookUpHost(context, id).state?.peer.host ?? '';
+  const hostnames = [id, sshHost].map(withoutDomain);
+  const [match, ...furtherMatches] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
+  if (match !== undefined && furtherMatches.length === 0) return { kind: 'known', ref: match, sure: true };
+
+  if (candidates.length > 1) return { kind: 'unknown', candidates };
+  // A missing owner might also be another member whose peer name is not known.
+  if (others.some((other) => weavePeerName(context, other) === null)) return { kind: 'unknown', candidates };
+  const [onlyCandidate] = candidates;
+  if (onlyCandidate === undefined) return { kind: 'none' };
+  return { kind: 'known', ref: onlyCandidate, sure: false };
+}
+
 /**
  * Finds the peer name of a dead host, from the saved state or from earlier reports. If the host never answered this
  * console, it takes the missing owner of addresses that has its host name, or else the only missing owner.
@@ -53,7 +77,7 @@ export const findDeadPeerName = (
   if (savedName !== undefined)
     return { kind: 'known', ref: { name: savedName, nickname: savedNickname ?? '' }, sure: true };
 
-  const { nickname: reportedNickname, state } = lookUpHost(context, id);
+  const { nickname: reportedNickname } = lookUpHost(context, id);
   const name = isPeerName(id) ? id : weavePeerName(context, id);
   if (name !== null) {
     const entries = answeringPeerReports(context, others).flatMap(({ report }) => ringEntries(report));
@@ -62,16 +86,7 @@ export const findDeadPeerName = (
     return { kind: 'known', ref: { name, nickname }, sure: true };
   }
 
-  const candidates = findUnidentifiedOwners(context, others, id);
-  const hostnames = [id, state?.peer.host ?? ''].map((address) =>
-    isIpv4(address) ? address : address.replace(/[.:].*$/, ''),
-  );
-  const [namesake, ...namesakes] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
-  if (namesake !== undefined && namesakes.length === 0) return { kind: 'known', ref: namesake, sure: true };
-  const [only, ...more] = candidates;
-  if (more.length > 0 || others.some((other) => weavePeerName(context, other) === null))
-    return { kind: 'unknown', candidates };
-  return only === undefined ? { kind: 'none' } : { kind: 'known', ref: only, sure: false };
+  return findAmongMissingOwners(context, id, others);
 };
 
 /** Returns the peer name to pass to rmpeer. Returns null if it is unknown, or if no owner of addresses is missing. */

@@ -76,10 +76,10 @@ const unknownNameIssue = (
 ): CheckIssue => {
   const { state } = lookUpHost(context, host);
   if (state && selfConnectionAddresses(state).map(hostPart).includes(from)) return null;
-  const lost = findUnreachableOwners(reports).filter(({ size }) => size > 0);
+  const unreachableOwners = findUnreachableOwners(reports).filter(({ size }) => size > 0);
   return warn(
-    lost.length > 0
-      ? `The old address ${from} may belong to ${listNames(lost.map(peerLabel))}, which can't be reached. Accept only if it was that of ${peerLabel(movedReport)}.`
+    unreachableOwners.length > 0
+      ? `The old address ${from} may belong to ${listNames(unreachableOwners.map(peerLabel))}, which can't be reached. Accept only if it was that of ${peerLabel(movedReport)}.`
       : `No peer remembers who had the old address ${from}. Accept only if it was ${peerLabel(movedReport)}.`,
   );
 };
@@ -116,7 +116,7 @@ export const isSamePeer = (moved: MovedPeer): Check => {
 };
 
 /**
- * Checks that the new address leads to the peer. If SSH connects to another one, only the links of the others
+ * Checks that the new address leads to the peer. If SSH uses another address, only the links of the others
  * show that.
  */
 export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
@@ -152,9 +152,11 @@ export const warnOfOldAddressLeft = (ids: readonly HostAddress[], { from, to }: 
   checkOn(ids, 'left-to-do', 'No PEERS has the old address', (context) => {
     const isAway = (id: HostAddress) =>
       acceptedAbsentPeers(context).includes(id) && lookUpHost(context, id).facts === null;
-    const left = ids
-      .filter((id) => !isAway(id))
-      .filter((id) => hostPeerList(context, id)?.map(hostPart).includes(from) ?? true);
+    const mayListOldAddress = (id: HostAddress) => {
+      const list = hostPeerList(context, id);
+      return list === null || list.map(hostPart).includes(from);
+    };
+    const left = ids.filter((id) => !isAway(id)).filter(mayListOldAddress);
     if (left.length === 0) return null;
     const advice = msg`Later, run again: ${consoleCommand('move', from, to)}`;
     return warn(msg`PEERS on ${listHosts(left)} may still have the old address. ${advice}`);

@@ -1,5 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NEWEST_VERSION } from '../../../host/release.ts';
 import {
@@ -13,6 +14,7 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
   inconclusive,
   mandatory,
@@ -96,6 +98,32 @@ const noLeftovers = (hosts: readonly HostAddress[]): Check =>
     leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
   );
 
+/** Returns an issue if the new host `id` shares a host-specific setting or its machine id with the host `other`. */
+function sharedIdentityIssue(
+  id: HostAddress,
+  facts: HostFacts,
+  other: HostAddress,
+  otherFacts: HostFacts | null,
+): CheckIssue {
+  const taken = otherFacts ? hostSpecificSettings(otherFacts) : [];
+  const duplicate = hostSpecificSettings(facts).find((setting) =>
+    taken.some(({ name, value }) => name === setting.name && value === setting.value),
+  );
+  if (duplicate)
+    return msg`${hostRef(id)} has the same ${duplicate.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
+
+  // The machine id matters only if weave derives the peer name from it.
+  if (configuredPeerName(facts) !== null) return null;
+  const { machineId } = facts;
+  if (!machineId.known)
+    return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${machineId.because}.`);
+  if (!otherFacts?.machineId.known)
+    return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
+  if (otherFacts.machineId.value !== machineId.value) return null;
+  const because = msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`;
+  return withCommands(block(because), id, NEW_MACHINE_ID_COMMANDS);
+}
+
 /**
  * Checks that each new host has its own machine id, host-specific settings and host name. Weave derives the peer name
  * from the machine id, unless it is given one.
@@ -103,26 +131,15 @@ const noLeftovers = (hosts: readonly HostAddress[]): Check =>
 const hasUniqueIdentity = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check => {
   const title = msg`${titleSubject(hosts)} has a machine id and name of its own`;
   return checkEachHost(hosts, 'unique-host', title, (context, id) => {
-    const others = readableHosts(context, [...members, ...hosts.slice(0, hosts.indexOf(id))]);
+    // Each pair of new hosts is compared only once.
+    const earlierNewHosts = hosts.slice(0, hosts.indexOf(id));
+    const others = readableHosts(context, [...members, ...earlierNewHosts]);
     return checkHostFacts(context, id, (facts) => {
-      const { machineId: newMachineId, hostname } = facts;
       for (const other of others) {
-        const otherFacts = lookUpHost(context, other).lastFacts;
-        const taken = otherFacts ? hostSpecificSettings(otherFacts) : [];
-        const duplicate = hostSpecificSettings(facts).find((setting) =>
-          taken.some(({ name, value }) => name === setting.name && value === setting.value),
-        );
-        if (duplicate)
-          return msg`${hostRef(id)} has the same ${duplicate.name} as ${hostRef(other)}. Change it on ${hostRef(id)} first.`;
-        if (configuredPeerName(facts) !== null) continue;
-        if (!newMachineId.known)
-          return inconclusive(msg`The machine id of ${hostRef(id)} is not known: ${newMachineId.because}.`);
-        if (!otherFacts?.machineId.known)
-          return inconclusive(msg`The machine id of ${hostRef(other)} is not known.`);
-        if (otherFacts.machineId.value !== newMachineId.value) continue;
-        const because = msg`${hostRef(id)} is a clone of ${hostRef(other)}: same machine id. Give ${hostRef(id)} a new one first.`;
-        return withCommands(block(because), id, NEW_MACHINE_ID_COMMANDS);
+        const issue = sharedIdentityIssue(id, facts, other, lookUpHost(context, other).lastFacts);
+        if (issue !== null) return issue;
       }
+      const { hostname } = facts;
       const namesakes = others.filter((other) => {
         const { report, lastFacts } = lookUpHost(context, other);
         return (report?.nickname ?? lastFacts?.hostname) === hostname;

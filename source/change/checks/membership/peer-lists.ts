@@ -46,6 +46,8 @@ import {
   whyNotRead,
 } from '../host-lookup.ts';
 
+// Checks of PEERS, the list in each host's environment file of the peers that weave connects to when it starts.
+
 /**
  * Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is
  * unknown.
@@ -76,8 +78,8 @@ export const peerListWithout = (
 };
 
 /**
- * Says that PEERS has `entries` that match no host. The config may have one of them by its login address,
- * which only the host could tell.
+ * Says that PEERS has `entries` that match no host. One may be a member that the config has under another
+ * address, which can't be found out while that member is unreadable.
  */
 const describeUnconfigured = (
   context: CheckContext,
@@ -96,6 +98,29 @@ const describeUnconfigured = (
 };
 
 /**
+ * Returns an issue if the lists of the `checkedHosts`, which agree with each other, all lack another member, such as
+ * one that can't be read.
+ */
+function unlistedMembersIssue(
+  context: CheckContext,
+  members: readonly HostAddress[],
+  checkedHosts: readonly HostAddress[],
+  leaving: HostAddress | undefined,
+): CheckIssue {
+  const { hostOf } = toRuleContext(context, leaving);
+  const entries = hostPeerList(context, checkedHosts[0] ?? UNKNOWN_HOST) ?? [];
+  const listed = entries.map((entry) => hostOf(entry));
+  const lacking = members.filter(
+    (id) => id !== leaving && !checkedHosts.includes(id) && !listed.includes(id),
+  );
+  if (lacking.length === 0) return null;
+  // An entry that matches no host may stand for the member that seems to be missing.
+  if (listed.includes(null)) return null;
+  const advice = 'Correct it. If that host is no longer a peer, start the change again.';
+  return msg`PEERS on ${listHosts(checkedHosts)} lacks ${listHosts(lacking)}. ${advice}`;
+}
+
+/**
  * Checks that PEERS on every member names all peers, and no host that the config lacks. `only` limits the check to one
  * host. `leaving` is a host that is being removed, which PEERS may list or omit.
  */
@@ -104,31 +129,32 @@ export const peerListsComplete = (
   { only, leaving }: { readonly only?: HostAddress; readonly leaving?: HostAddress } = {},
 ): Check => {
   const title = only ? msg`PEERS on ${hostRef(only)} names all peers` : 'PEERS names all peers';
-  const complete = checkOn(only ? [only] : members, only ? 'whole-list' : 'same-lists', title, (context) => {
+  const hostsToRead = only ? [only] : members;
+  const checkId = only ? 'whole-list' : 'same-lists';
+  const complete = checkOn(hostsToRead, checkId, title, (context) => {
     if (members.length === 1 && only !== undefined) return null;
     const cluster = toRuleContext(context, leaving);
-    const asked = only === undefined ? readableHosts(context, members) : [only];
-    const results = peerListRule.check(cluster, members).filter(({ host }) => asked.includes(host));
+    const checkedHosts = only === undefined ? readableHosts(context, members) : [only];
+    const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
     if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
-    // For changes of all lists, `peersComeFromFile` reports that no host has a full list.
-    if (hasNoFullList(toRuleContext(context), leaving ? [...members, leaving] : members))
-      return only === undefined ? null : msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+
+    const currentMembers = leaving ? [...members, leaving] : members;
+    if (hasNoFullList(toRuleContext(context), currentMembers)) {
+      // For changes of all lists, `peersComeFromFile` reports this.
+      if (only === undefined) return null;
+      return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+    }
     if (failedResults(results).length > 0)
       return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
     const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
     if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
-    const { hosts, by } = findUnconfiguredPeers(cluster, members);
+
+    const unconfigured = findUnconfiguredPeers(cluster, members);
+    const isListFromFiles = unconfigured.by === 'files';
     // A single peer needs no list.
-    if (by === 'peers') return null;
-    if (hosts.length > 0) return describeUnconfigured(context, hosts, members);
-    // The lists agree, but all may lack a peer that can't be read. An entry that matches no host may be that one.
-    const listed = (hostPeerList(context, asked[0] ?? UNKNOWN_HOST) ?? []).map((entry) =>
-      cluster.hostOf(entry),
-    );
-    const lacking = members.filter((id) => id !== leaving && !asked.includes(id) && !listed.includes(id));
-    if (lacking.length === 0 || listed.includes(null)) return null;
-    const advice = 'Correct it. If that host is no longer a peer, start the change again.';
-    return msg`PEERS on ${listHosts(asked)} lacks ${listHosts(lacking)}. ${advice}`;
+    if (!isListFromFiles) return null;
+    if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts, members);
+    return unlistedMembersIssue(context, members, checkedHosts, leaving);
   });
   return { ...complete, precedesLookAhead: true };
 };

@@ -25,6 +25,9 @@ import { startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';
 
+// Checks for `reset`, which deletes weave's data on one host. That data is its copy of the "ring", the table of
+// which peer owns which addresses. It may be deleted only if the other peers have a better copy.
+
 /** The host whose stale weave data is to be reset. */
 export type ResetTarget = {
   readonly id: HostAddress;
@@ -118,11 +121,12 @@ const differsPermanently = (
   reference: HostReport,
 ): boolean => {
   const refuses = (refuser: HostReport, other: HostReport) =>
-    refuser.report.connections.some(
-      ({ fault, peer, address }) =>
-        (fault === 'seeded-apart' || fault === 'ring-conflict') &&
-        (peer === null ? isAddressOfHost(context, address, other.id) : peer.name === other.report.name),
-    );
+    refuser.report.connections.some(({ fault, peer, address }) => {
+      const isAboutRing = fault === 'seeded-apart' || fault === 'ring-conflict';
+      if (!isAboutRing) return false;
+      if (peer === null) return isAddressOfHost(context, address, other.id);
+      return peer.name === other.report.name;
+    });
   if (hasStaleRing(target.report, reference.report)) return true;
   const isLinkRefused = answeringPeerReports(context, others).some(
     (other) => refuses(target, other) || refuses(other, target),
@@ -150,7 +154,8 @@ const issueFromOwnReport = (
     if (!member) return null;
     return msg`${hostRef(id)} has no address data, so there is nothing to reset. See its links instead.`;
   }
-  if (groupByOwnership([target, reference]).sides.length > 1) {
+  const ringsDiffer = groupByOwnership([target, reference]).sides.length > 1;
+  if (ringsDiffer) {
     if (differsPermanently(context, stale, target, reference)) return null;
     return msg`${describeRingDisagreement(target, reference)}. That may be temporary: check again in a minute.`;
   }

@@ -77,6 +77,7 @@ export const tombstoneWritten = (on: HostAddress, run: string): Check =>
   checkOn([on], `marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
     const { peerName: name, executor = null } = removalState.read(context.saved);
     if (name === undefined) return inconclusive('The peer name is not known.');
+    // Null was saved for a peer that owns no addresses, which needs no tombstone.
     if (name === null) return null;
     return checkTombstones(context, on, (marks) => {
       const ofThisRun = marks.find((mark) => mark.name === name && mark.run === run);
@@ -121,8 +122,9 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
     const unknown = answeringPeerReports(context, others).filter(
       (peer) => tombstonesOnHost(context, peer.id) === null,
     );
-    const level = unknown.some((host) => context.readings.has(host.id)) ? inconclusive : unreadResult;
     if (unknown.length === 0) return null;
+    const wasReadAttempted = unknown.some((host) => context.readings.has(host.id));
+    const level = wasReadAttempted ? inconclusive : unreadResult;
     return level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(unknown)}.`);
   });
 

@@ -19,8 +19,8 @@ const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostA
     const connections = reportOf.get(id)?.connections ?? [];
     return connections.some(({ state, peer }) => state === 'established' && peer?.name === otherReport.name);
   };
-  const others = (at: number) => [...members.slice(at + 1), ...members.slice(0, at)];
-  return new Map(members.map((id, index) => [id, others(index).find((other) => isLinked(id, other))]));
+  const membersAfter = (index: number) => [...members.slice(index + 1), ...members.slice(0, index)];
+  return new Map(members.map((id, index) => [id, membersAfter(index).find((other) => isLinked(id, other))]));
 });
 
 /**
@@ -50,13 +50,14 @@ const describeEffect = ({ id, protocols }: ClosedPorts, all: readonly ClosedPort
   const closedTo = (protocol: string) =>
     all.filter((other) => other.id !== id && protocols.has(protocol) && other.protocols.has(protocol));
   const closedToTcp = closedTo('tcp');
-  const alike = closedToTcp.length > 0 ? closedToTcp : closedTo('udp');
+  const alsoClosed = closedToTcp.length > 0 ? closedToTcp : closedTo('udp');
   const verb = closedToTcp.length > 0 ? 'will' : 'may';
-  if (alike.length === 0) return 'After the restart it gets only the links that it opens itself.';
-  if (alike.length === all.length - 1) return `So do all other peers, and the restart ${verb} cut it off.`;
-  if (alike.length === 1)
-    return msg`So does ${listHosts(alike)}, and the restart ${verb} end its direct link there.`;
-  return msg`So do ${listHosts(alike)}, and the restart ${verb} end its direct links there.`;
+  if (alsoClosed.length === 0) return 'After the restart it gets only the links that it opens itself.';
+  if (alsoClosed.length === all.length - 1)
+    return `So do all other peers, and the restart ${verb} cut it off.`;
+  if (alsoClosed.length === 1)
+    return msg`So does ${listHosts(alsoClosed)}, and the restart ${verb} end its direct link there.`;
+  return msg`So do ${listHosts(alsoClosed)}, and the restart ${verb} end its direct links there.`;
 };
 
 function describePorts(port: number, protocols: ReadonlySet<string>): string {
@@ -64,17 +65,27 @@ function describePorts(port: number, protocols: ReadonlySet<string>): string {
   return protocols.has('tcp') ? `${port}/tcp` : udpPorts(port);
 }
 
+/**
+ * Returns the places in a host's firewall that drop new links. If an attempt failed on a host with firewalld, whose
+ * rules were not judged, firewalld is taken to be one of them.
+ */
+function findDrops({ path, rules, attempt }: ClosedPorts) {
+  if (!path) return [];
+  const drops = rules.map(({ verdict }) => predictedDrop('link', verdict, path));
+  if (attempt && path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
+    drops.push({ ...predictedDrop('link', { kind: 'policy' }, path), owner: 'firewalld', tool: 'nft' });
+  return drops;
+}
+
+/** Returns the warning about a closed peer, with the commands that open its firewall if they are known. */
 const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly ClosedPorts[]) => {
-  const { id, path, rules, protocols, attempt } = closed;
+  const { id, protocols, attempt } = closed;
   const port = findWeavePort(view, id);
   const ports = describePorts(port, protocols);
   const evidence = attempt
     ? msg`tried from ${hostRef(attempt.prober)}: ${attempt.reach}`
     : 'by the rules of its chain INPUT';
-  const drops = path ? rules.map(({ verdict }) => predictedDrop('link', verdict, path)) : [];
-  if (path && attempt && path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
-    drops.push({ ...predictedDrop('link', { kind: 'policy' }, path), owner: 'firewalld', tool: 'nft' });
-  const repairs = drops.map((drop) => repairFor(view, id, drop));
+  const repairs = findDrops(closed).map((drop) => repairFor(view, id, drop));
   const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
   const because = msg`${hostRef(id)} refuses new connections to ${ports} (${evidence}). ${describeEffect(closed, all)}`;
   if (repairs[0] === undefined || commands.length === 0)

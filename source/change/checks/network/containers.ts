@@ -65,13 +65,16 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
 const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
   factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
 
-/** Creates the one warning about the containers of several hosts. `describe` gets at least one container. */
+/**
+ * Creates the one warning about the containers of the `affected` hosts. `describe` gets at least one container, and
+ * parts for its text: `loss` is "3 containers on h1 will lose the weave network", and `names` lists some of them.
+ */
 const containerWarning = (
   ids: readonly HostAddress[],
   affected: (context: CheckContext) => readonly HostAddress[],
   describe: (
     containers: readonly Container[],
-    words: { loss: Message; names: string; hosts: number },
+    words: { loss: Message; names: string; hostCount: number },
     context: CheckContext,
   ) => Message,
 ): Check =>
@@ -89,12 +92,12 @@ const containerWarning = (
       const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
       const issue = mergeIssues([
         containers.length > 0
-          ? warn(describe(containers, { loss, names, hosts: occupied.length }, context))
+          ? warn(describe(containers, { loss, names, hostCount: occupied.length }, context))
           : null,
         ...unknownHosts,
       ]);
-      // Containers come and go, and a person must not have to accept the warning again for each.
       if (issue?.level !== 'warn') return issue;
+      // Containers come and go. With a fixed `about`, the warning stays accepted although its text changes.
       return { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) };
     }),
   );
@@ -119,14 +122,14 @@ export const warnOfContainerOutage = (
   containerWarning(
     ids,
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
-    (containers, { loss, names, hosts }, context) => {
+    (containers, { loss, names, hostCount }, context) => {
       const { occupied } = describeContainers(context, ids);
       const reset = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
       if (reset.length > 0)
         return msg`${loss}: ${names}. Move those on ${listHosts(reset)} first, because they won't get it back.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const estimate = mayReboot ? 'at least' : 'about';
-      const perHost = hosts > 1 ? ' on each host' : '';
+      const perHost = hostCount > 1 ? ' on each host' : '';
       const outage = msg`${loss} until weave is back, for ${estimate} ${RESTART_SECONDS.alone} s${perHost}: ${names}.`;
       if (!mayReboot) return outage;
       const lost = containers

@@ -86,6 +86,7 @@ const findLoss = (
     const attach = attachCommand(before, subnet);
     return isRunning ? lost(state, attach) : lost(state, start, attach);
   }
+  // The remaining method is Docker's network plugin.
   const connect = `docker network connect weave ${name}`;
   if (isRunning) return lost(state, connect);
   return wasReset ? lost(state, connect, start) : lost(state, start);
@@ -137,7 +138,7 @@ export const describeLostContainers = (
 };
 
 /** How many lost containers the warning describes. The end of the change lists all. */
-const DESCRIBED = 4;
+const MAX_DESCRIBED = 4;
 
 /** Warns if containers that a host had before the stop of weave are not on the weave network again. */
 export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: boolean): Check =>
@@ -150,10 +151,10 @@ export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: 
         if (doubt !== undefined) return warn(doubt);
         const lost = lostContainers(context, id, wasReset) ?? [];
         if (lost.length === 0) return null;
-        const described = lost.slice(0, DESCRIBED);
+        const described = lost.slice(0, MAX_DESCRIBED);
         const states = described.map(({ name, state }) => `${name} ${state}.`);
         const commands = described.flatMap((container) => container.commands);
-        const otherNames = lost.slice(DESCRIBED).map(({ name }) => name);
+        const otherNames = lost.slice(MAX_DESCRIBED).map(({ name }) => name);
         const rest =
           otherNames.length > 0
             ? ` The end of the change also has the commands for ${listNames(otherNames)}.`

@@ -112,12 +112,13 @@ const portProbes = (
 
 /** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
 const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
-  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((same) => {
-    const hostCount = new Set(same.flatMap(({ on, to }) => [on, to])).size;
-    const failsBetweenAll = hostCount > 2 && same.length === hostCount * (hostCount - 1);
-    if (failsBetweenAll) return [same];
+  groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((sameFailure) => {
+    const hostCount = new Set(sameFailure.flatMap(({ on, to }) => [on, to])).size;
+    const orderedPairCount = hostCount * (hostCount - 1);
+    const failsBetweenAll = hostCount > 2 && sameFailure.length === orderedPairCount;
+    if (failsBetweenAll) return [sameFailure];
     // Targets that fail from the same sources share a sentence.
-    const byTarget = groupsBy(same, ({ to }) => to);
+    const byTarget = groupsBy(sameFailure, ({ to }) => to);
     const bySources = groupsBy(byTarget, (toTarget) => toTarget.map(({ on }) => on).join());
     return bySources.map((targets) => targets.flat());
   });
@@ -163,6 +164,14 @@ const portsIssue = (
   return issue && details.length > 0 ? { ...issue, details } : issue;
 };
 
+/** Returns the outcomes of a connection to weave's port on the host `to` that show no problem. */
+function expectedOutcomes(context: CheckContext, to: HostAddress, isNewHost: boolean): readonly string[] {
+  // Nothing may listen on a new host yet.
+  if (isNewHost) return ['refused'];
+  const weaveAnswers = lookUpHost(context, to).report !== null;
+  return weaveAnswers ? ['open'] : ['open', 'refused'];
+}
+
 /**
  * Checks that weave's port can be reached in both directions between the new hosts and all others. Where weave doesn't
  * listen yet, a refused connection is fine.
@@ -184,8 +193,7 @@ export const portsOpen = (
       const failed = [...oldHosts, ...newHosts].flatMap((to) => {
         const isNew = newHosts.includes(to);
         const port = isNew ? newPort : findWeavePort(context.view, to);
-        const expectedOfMember = lookUpHost(context, to).report === null ? ['open', 'refused'] : ['open'];
-        const expected = isNew ? ['refused'] : expectedOfMember;
+        const expected = expectedOutcomes(context, to, isNew);
         const sources = isNew ? [...oldHosts, ...newHosts] : newHosts;
         const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));

@@ -63,22 +63,24 @@ export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
   return baselineState.write({ faults: faults.length > 0 ? faults : undefined });
 };
 
+/** Whether the test could not tell if the host's traffic or DNS works. */
 const isUnproved = (host: TestedHost): boolean =>
   !isCutOff(host) && (host.notTested !== null || host.dns === 'unknown');
 
 /** Returns the test as if everything worked that had failed before the change, or could not be tested then. */
 const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => {
-  const old = new Set(baselineState.read(saved).faults);
+  const oldFaults = new Set(baselineState.read(saved).faults);
   const wasAsBad = ({ from, to, result }: TestedPair): boolean => {
     const paths = [`${from} *`, `${to} *`, `${from} ${to}`, `${to} ${from}`];
     const atLeastAsBad = result === 'none' ? ['none'] : ['none', 'lossy', result];
-    return paths.some((path) => atLeastAsBad.some((before) => old.has(`${path} ${before}`)));
+    return paths.some((path) => atLeastAsBad.some((before) => oldFaults.has(`${path} ${before}`)));
   };
   const withoutOldHostFaults = (host: TestedHost): TestedHost => {
-    if (old.has(`${host.id} * none`) && isCutOff(host))
+    if (oldFaults.has(`${host.id} * none`) && isCutOff(host))
       return { ...host, faults: [], notTested: null, dns: 'ok' };
-    if (old.has(`${host.id} * unknown`) && isUnproved(host)) return { ...host, notTested: null, dns: 'ok' };
-    if (old.has(`${host.id} * dns`)) return { ...host, dns: 'ok' };
+    if (oldFaults.has(`${host.id} * unknown`) && isUnproved(host))
+      return { ...host, notTested: null, dns: 'ok' };
+    if (oldFaults.has(`${host.id} * dns`)) return { ...host, dns: 'ok' };
     return host;
   };
   return {
@@ -116,7 +118,7 @@ export const describeTrafficFaults = (
   { view }: Pick<CheckContext, 'view'>,
 ): readonly TrafficFault[] => {
   const pathOf = (id: HostAddress) => trafficPaths(view).find((candidate) => candidate.id === id);
-  const ofHosts = test.hosts.filter(isCutOff).map(({ id, faults }) => {
+  const cutOffHostFaults = test.hosts.filter(isCutOff).map(({ id, faults }) => {
     const path = pathOf(id);
     const diagnose = () => {
       if (!path) return undefined;
@@ -128,19 +130,19 @@ export const describeTrafficFaults = (
     const text = cause ? msg`${title}. ${cause.because}` : msg`${title}.`;
     return { on: id, text, commands: cause?.commands };
   });
-  const ofContainers = test.hosts
+  const containerTitles = test.hosts
     .filter((host) => host.faults.includes('containers') && !isCutOff(host))
     .map(({ id }) => {
       const path = pathOf(id);
       return cutOffContainersTitle(path ? cutOffContainers(path.facts) : [], id);
     });
-  const others = [
+  const otherTitles = [
     ...failedPaths(test).map(failureTitle),
     ...test.hosts.filter(({ dns }) => isDnsFailure(dns)).map(({ id }) => dnsFailureTitle([id])),
-    ...ofContainers,
+    ...containerTitles,
   ];
-  const text = msg`${joinMessages(others.slice(0, 4), '. ')}. For the cause, run: ${consoleCommand('traffic')}`;
-  return others.length > 0 ? [...ofHosts, { text }] : ofHosts;
+  const text = msg`${joinMessages(otherTitles.slice(0, 4), '. ')}. For the cause, run: ${consoleCommand('traffic')}`;
+  return otherTitles.length > 0 ? [...cutOffHostFaults, { text }] : cutOffHostFaults;
 };
 
 /** Returns a result that describes these faults, with the commands that mend them under it. */

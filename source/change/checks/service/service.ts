@@ -94,7 +94,8 @@ export const endsAfterLaunch = (context: CheckContext, id: HostAddress): boolean
 /** Whether Docker brings weave back by itself, because the unit launches it without `--no-restart`. */
 const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
   const { facts, container } = lookUpHost(context, id);
-  return (container?.restartPolicy || 'no') !== 'no' && launchOption(facts, 'no-restart') === null;
+  const restartPolicy = container?.restartPolicy || 'no';
+  return restartPolicy !== 'no' && launchOption(facts, 'no-restart') === null;
 };
 
 /**
@@ -104,7 +105,8 @@ const restartsByDocker = (context: CheckContext, id: HostAddress): boolean => {
 export const outlivesUnit = (context: CheckContext, id: HostAddress): boolean => {
   const { facts, unit } = lookUpHost(context, id);
   if (facts === null || !facts.setup) return false;
-  return !analyzeStartup(facts).stops || endsAfterLaunch(context, id) || unit?.active !== 'active';
+  const unitStopsWeave = analyzeStartup(facts).stops;
+  return !unitStopsWeave || endsAfterLaunch(context, id) || unit?.active !== 'active';
 };
 
 /** Checks that the unit and the container of weave run on the host and, unless `atBoot` is false, start at boot. */
@@ -128,8 +130,8 @@ export const weaveStopped = (id: HostAddress): Check => {
 };
 
 /**
- * Checks that weave has stayed stopped since an earlier step stopped it. A reboot starts it again, and that
- * step is over.
+ * Checks that weave has stayed stopped since an earlier step stopped it. A reboot may have started it again,
+ * and the stop step is not repeated.
  */
 export const weaveStillStopped = (host: HostConfig): Check =>
   amendResults('block', mandatory(weaveStopped(host.address)), (result) => {
@@ -148,12 +150,9 @@ export const managedBySystemd = (id: HostAddress): Check => {
     const isUnitDown = active === 'inactive' || active === 'failed';
     if (container !== 'running' || !isUnitDown)
       return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
+    if (endsAfterLaunch(context, id) || restartsByDocker(context, id)) return null;
     // Without a unit, another check says what to do.
-    const isFine =
-      endsAfterLaunch(context, id) ||
-      restartsByDocker(context, id) ||
-      lookUpHost(context, id).unit?.load === 'not-found';
-    if (isFine) return null;
+    if (lookUpHost(context, id).unit?.load === 'not-found') return null;
     const because = msg`Weave on ${hostRef(id)} was started by hand. Stop it first.`;
     return withCommands(block(because), id, ['weave stop']);
   });
@@ -223,15 +222,21 @@ export const captureBootId = (context: CheckContext, id: HostAddress): SavedStat
   return boot?.known ? hostState.write({ bootId: boot.value }, id) : {};
 };
 
+/** Returns the newer of a host's two readings: the one for this change, and the one from polling. */
+function newestReading(context: CheckContext, id: HostAddress) {
+  const ofChange = context.readings.get(id);
+  const polled = lookUpHost(context, id).state?.lastReading;
+  if (ofChange === undefined) return polled;
+  return polled && polled.at > ofChange.at ? polled : ofChange;
+}
+
 /**
  * Checks that the host's boot id differs from the saved one. It uses the newest reading, because polling may see the
  * reboot before the change reads the host again.
  */
 export const hasRebooted = (id: HostAddress): Check =>
   checkOn([id], 'rebooted', msg`${hostRef(id)} has rebooted`, (context) => {
-    const read = context.readings.get(id);
-    const polled = lookUpHost(context, id).state?.lastReading;
-    const newest = read === undefined || (polled && polled.at > read.at) ? polled : read;
+    const newest = newestReading(context, id);
     const boot = newest?.kind === 'facts' ? newest.facts.bootId : undefined;
     const before = hostState.read(context.saved, id).bootId ?? undefined;
     if (boot === undefined) return msg`${hostRef(id)} doesn't answer yet.`;
@@ -261,9 +266,10 @@ export const restartsWithSameVersion = (id: HostAddress): Check =>
     const { report, facts } = lookUpHost(context, id);
     const installed = facts?.scriptVersion;
     if (!report || !facts || !installed?.known || report.version === installed.value) return null;
-    const changesImageOwner =
-      isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE) &&
-      !launchVariable(facts, 'DOCKERHUB_USER');
+    // Releases from `FORK_SINCE` on come from a fork, with another default account on Docker Hub.
+    const crossesFork =
+      isOlderVersion(report.version, FORK_SINCE) !== isOlderVersion(installed.value, FORK_SINCE);
+    const changesImageOwner = crossesFork && !launchVariable(facts, 'DOCKERHUB_USER');
     if (changesImageOwner) {
       const advice = msg`Use ${consoleCommand('upgrade', '--from', hostRef(id))}.`;
       return msg`${hostRef(id)} runs weave ${report.version}, and its script of ${installed.value} would abort at the old container. ${advice}`;

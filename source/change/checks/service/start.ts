@@ -103,8 +103,8 @@ const obstacleCheck =
   (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
     checkOn(readsOn(ids, 'starts'), id, title, (context) => {
       // Of several hosts, the unreadable ones are left to `hostsReachable`.
-      const asked = ids.length === 1 ? ids : readableHosts(context, ids);
-      const hosts = asked.map((host) => lookUpHost(context, host));
+      const toCheck = ids.length === 1 ? ids : readableHosts(context, ids);
+      const hosts = toCheck.map((host) => lookUpHost(context, host));
       const sourceId = copySource?.(context);
       const source = sourceId ? lookUpHost(context, sourceId).facts : null;
       const obstacleOn = (facts: HostFacts) => {
@@ -125,7 +125,7 @@ const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as co
 const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
   dockerObstacle(facts, source),
 );
-const takesSettings = obstacleCheck('settings-valid', 'Weave takes its options and variables', (facts) =>
+const acceptsSettings = obstacleCheck('settings-valid', 'Weave takes its options and variables', (facts) =>
   launchObstacle(facts),
 );
 const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObstacle(facts));
@@ -148,18 +148,18 @@ const noRouteOverlaps = obstacleCheck(
     routes.known ? null : msg`The routes of ${hostRef(id)} are not known: ${routes.because}.`,
 );
 
-const ownPeerListResolves = obstacleCheck(
+const peerListResolves = obstacleCheck(
   'resolves',
   'Every entry of PEERS resolves',
   ({ file }) => nameObstacle(file.unresolved),
   (facts, id) => {
     const { resolved, unresolved } = facts.file;
-    const untested = (launchPeers(facts) ?? []).filter(
+    const untestedNames = (launchPeers(facts) ?? []).filter(
       (entry) => !isIp(entry) && !resolved[entry] && !unresolved.includes(entry),
     );
-    return untested.length === 0
+    return untestedNames.length === 0
       ? null
-      : msg`Whether ${hostRef(id)} resolves ${listNames(untested)} is not known.`;
+      : msg`Whether ${hostRef(id)} resolves ${listNames(untestedNames)} is not known.`;
   },
 );
 
@@ -170,16 +170,16 @@ export const dockerCompatible = (id: HostAddress): Check => ({
 });
 
 /**
- * Returns the checks that apply to any weave version. The caller passes `routeCheck`, because its warnings block
- * only in the pre-check.
+ * Returns the checks that apply to any weave version. `routeCheck` is `noRouteOverlaps`, whose warnings the caller
+ * may have turned into failures.
  */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
   hasDiskSpace(ids),
   predictable(portsFree(ids)),
-  ownPeerListResolves(ids),
+  peerListResolves(ids),
   predictable(routeCheck),
   predictable(mandatory(systemdReadsWholeFile(ids))),
-  predictable(takesSettings(ids)),
+  predictable(acceptsSettings(ids)),
 ];
 
 /** Checks that the installed weave version has its script and images, and works with the host's Docker. */
@@ -307,6 +307,7 @@ export const startFailureReason =
     const { unit, facts, container } = lookUpHost(context, id);
     const wrongRange = wrongRangeReason(context, id, since);
     if (wrongRange !== null) return wrongRange;
+    // A unit that exits after the launch is inactive although weave runs.
     if (endsAfterLaunch(context, id) && container?.status === 'running') return null;
     const isReadingOld = (context.readings.get(id)?.at ?? 0) < since;
     if (unit === null || isReadingOld) return null;

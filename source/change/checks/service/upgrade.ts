@@ -43,25 +43,26 @@ export const upgradeFactsOf = (context: CheckContext, id: HostAddress): UpgradeF
 export const findTargetScriptPlace = (
   facts: UpgradeFacts | undefined,
   target: TargetRelease,
-): ScriptPlace | undefined =>
-  scriptPlaces.find((place) => {
-    const field = target.place === 'old' ? 'version' : 'digest';
-    return ['installed', target.place].includes(place) && facts?.scripts[place]?.[field] === target[field];
-  });
+): ScriptPlace | undefined => {
+  const isRollback = target.place === 'old';
+  const isTarget = (script: Release | undefined) =>
+    isRollback ? script?.version === target.version : script?.digest === target.digest;
+  const candidates = scriptPlaces.filter((place) => place === 'installed' || place === target.place);
+  return candidates.find((place) => isTarget(facts?.scripts[place]));
+};
+
+/** Returns the host's own script of the target release, if it has one. */
+function findTargetScript(facts: UpgradeFacts | undefined, target: TargetRelease): Release | undefined {
+  const place = findTargetScriptPlace(facts, target);
+  return place && facts?.scripts[place];
+}
 
 /**
  * Returns the target release as the host's own copy of its weave script describes it, or `target` if the host
  * has no such script.
  */
-export const targetReleaseOnHost = (
-  context: CheckContext,
-  id: HostAddress,
-  target: TargetRelease,
-): Release => {
-  const upgradeFacts = upgradeFactsOf(context, id);
-  const place = findTargetScriptPlace(upgradeFacts, target);
-  return (place && upgradeFacts?.scripts[place]) ?? target;
-};
+export const targetReleaseOnHost = (context: CheckContext, id: HostAddress, target: TargetRelease): Release =>
+  findTargetScript(upgradeFactsOf(context, id), target) ?? target;
 
 /** The Docker images of one version of weave. Their `names` may depend on the settings of a host. */
 export type ImageSet = {
@@ -73,9 +74,9 @@ export type ImageSet = {
 export const imagesOfTarget = (target: TargetRelease): ImageSet => ({
   version: target.version,
   names: (upgradeFacts) => {
-    const place = findTargetScriptPlace(upgradeFacts, target);
-    const { owner, version } = (place && upgradeFacts?.scripts[place]) ?? target;
-    return imageNames(upgradeFacts?.owner ?? owner, version);
+    const script = findTargetScript(upgradeFacts, target) ?? target;
+    const dockerHubUser = upgradeFacts?.owner ?? script.owner;
+    return imageNames(dockerHubUser, script.version);
   },
 });
 
@@ -92,6 +93,10 @@ export const findMissingImages = (
     if (image.endsWith('/weavedb:latest')) return !supplier?.images?.has(image);
     return supplier?.images?.get(image) !== recipient.architecture;
   });
+
+/** Returns the images of the set that a host lacks for its own architecture. */
+export const imagesMissingOnHost = (upgradeFacts: UpgradeFacts, images: ImageSet): readonly string[] =>
+  findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts));
 
 /** Returns the first of `hosts` that has all these images for the architecture of `recipient`. */
 export const findImageHolder = (
@@ -171,7 +176,7 @@ export const weaveContainerRemoved = (id: HostAddress): Check =>
 export const targetImagesPresent = (ids: readonly HostAddress[], images: ImageSet): Check =>
   mandatory(
     upgradeObstacleCheck('next-images', `The images of ${images.version} are there`, ids, (upgradeFacts) => {
-      const missing = findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts));
+      const missing = imagesMissingOnHost(upgradeFacts, images);
       if (missing.length === 0) return null;
       return fatalObstacle(
         (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${upgradeFacts.architecture}.`,
@@ -200,7 +205,7 @@ export const hasRoomForImages = (ids: readonly HostAddress[], images: ImageSet):
     ids,
     (upgradeFacts, { start: { disk } }) => {
       if (disk === null || disk.freeKib >= ROOM_MIB * 1024) return null;
-      if (findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts)).length === 0) return null;
+      if (imagesMissingOnHost(upgradeFacts, images).length === 0) return null;
       return fatalObstacle(
         (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,
         `Free ${ROOM_MIB} MiB there first.`,
@@ -225,6 +230,7 @@ export const targetReleaseWillStart = (
       const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
       if (pinned !== version)
         return fatalObstacle((on) => msg`WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
+      // Releases from `FORK_SINCE` on are published by a fork, not by weaveworks.
       if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
         return fatalObstacle(
           (on) => msg`DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
@@ -239,6 +245,27 @@ export const targetReleaseWillStart = (
   ),
 ];
 
+/** Returns what speaks against going from `running` to `version`: a skipped major version, or a downgrade. */
+function versionStepObstacle(
+  running: string,
+  version: string,
+  place: TargetRelease['place'],
+): Obstacle | null {
+  const runningMajor = Number.parseInt(running, 10);
+  const targetMajor = Number.parseInt(version, 10);
+  if (Math.abs(targetMajor - runningMajor) > 1)
+    return fatalObstacle(
+      (on) => msg`Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
+      `Bring all peers to ${runningMajor + Math.sign(targetMajor - runningMajor)}.x first.`,
+    );
+  if (place === 'new' && isOlderVersion(version, running))
+    return possibleObstacle(
+      (on) => msg`Weave ${version} is older than ${running} on ${on}.`,
+      'Accept only if you want a downgrade.',
+    );
+  return null;
+}
+
 /**
  * Checks that the target release may follow the running version and fits each host's iptables. It warns of a downgrade
  * and of mixed architectures. Only the plan runs these checks.
@@ -248,33 +275,17 @@ export const targetReleaseCompatible = (
   { version, place }: TargetRelease,
 ): readonly Check[] => [
   mandatory(
-    upgradeObstacleCheck(
-      'version-step',
-      `Weave ${version} may follow what runs`,
-      ids,
-      (_, __, running = version) => {
-        const runningMajor = Number.parseInt(running, 10);
-        const targetMajor = Number.parseInt(version, 10);
-        if (Math.abs(targetMajor - runningMajor) > 1)
-          return fatalObstacle(
-            (on) =>
-              msg`Weave ${version} can't link with ${running} on ${on}: only neighboring major versions do.`,
-            `Bring all peers to ${runningMajor + Math.sign(targetMajor - runningMajor)}.x first.`,
-          );
-        if (place === 'new' && isOlderVersion(version, running))
-          return possibleObstacle(
-            (on) => msg`Weave ${version} is older than ${running} on ${on}.`,
-            'Accept only if you want a downgrade.',
-          );
-        return null;
-      },
+    upgradeObstacleCheck('version-step', `Weave ${version} may follow what runs`, ids, (_, __, running) =>
+      versionStepObstacle(running ?? version, version, place),
     ),
   ),
   upgradeObstacleCheck(...IPTABLES_CHECK, ids, (_, facts) => iptablesObstacle(facts, version)),
   check('architectures', 'All hosts have the same architecture', (context) => {
-    const kinds = [...Map.groupBy(ids, (id) => upgradeFactsOf(context, id)?.architecture)].flatMap(
-      ([kind, hosts]) => (kind ? msg`${kind} on ${listHosts(hosts)}` : []),
-    );
+    const hostsByArchitecture = Map.groupBy(ids, (id) => upgradeFactsOf(context, id)?.architecture);
+    const kinds: Message[] = [];
+    for (const [architecture, hosts] of hostsByArchitecture) {
+      if (architecture) kinds.push(msg`${architecture} on ${listHosts(hosts)}`);
+    }
     if (kinds.length < 2) return null;
     return warn(
       msg`The architectures differ: ${joinMessages(kinds, ', ')}. Each needs a host that has the images or can pull them.`,

@@ -47,7 +47,8 @@ const requireRange = (range: string): string => {
   const [first, last] = bounds ?? [0, 0];
   const start = toDottedQuad(first);
   if (last === 0) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
-  if (last - first < 3) throw refuse(`${range} is too small: weave needs at least a /30`);
+  const addressCount = last - first + 1;
+  if (addressCount < 4) throw refuse(`${range} is too small: weave needs at least a /30`);
   if (!range.startsWith(`${start}/`))
     throw refuse(`must begin with the first address of its network, as in ${start}/${range.split('/')[1]}`);
   if (SPECIAL_RANGES.some((special) => rangesOverlap(special, range)))
@@ -69,7 +70,10 @@ const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
   own: { askPassword: true },
 };
 
-/** Returns the questions that the plan's choice opens: for the range, for encryption, and perhaps for the password. */
+/**
+ * Returns the next question about the network: the range, then encryption, then perhaps the password. `args.ask` names
+ * the question that is due, and each answer returns the arguments for the next.
+ */
 const networkQuestion = (args: Arguments): Prompt | undefined => {
   const kept = { network: args.network, from: args.from, download: args.download };
   if (args.ask === 'range')

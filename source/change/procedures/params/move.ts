@@ -80,10 +80,12 @@ const requireOneAddress = (word: string, network: string, found: readonly string
 
 /** Returns the old address of the host that `word` names, which is its entry in PEERS. Throws UsageProblem. */
 const findOldAddress = (word: string, view: ClusterView, findHost: (word: string) => HostAddress): string => {
-  const isInUse = view.peers.some(({ host }) =>
-    [...listedAddresses(host), ...(currentReport(host)?.targets ?? []).map(hostPart)].includes(word),
-  );
-  const entry = isInUse && isIp(word) ? word : hostPart(listEntryFor(view, findHost(word)));
+  const isUsedByPeers = view.peers.some(({ host }) => {
+    const listed = listedAddresses(host);
+    const dialled = (currentReport(host)?.targets ?? []).map(hostPart);
+    return [...listed, ...dialled].includes(word);
+  });
+  const entry = isUsedByPeers && isIp(word) ? word : hostPart(listEntryFor(view, findHost(word)));
   if (isHostIp(entry)) return entry;
   throw new UsageProblem(
     `PEERS has ${word} as ${entry}, which is no IPv4 address. If that is a name, correct it in DNS or /etc/hosts instead.`,
@@ -111,6 +113,7 @@ const resolveMove = (
 ): StoredParams => {
   const request = readArguments(args);
   const { word } = request;
+  // The console may have noticed the move by itself.
   const detectedMove = findMoves(view).find(({ from, host, nickname, name }) =>
     [from, host, nickname, name].includes(word),
   );
@@ -134,7 +137,9 @@ const resolveMove = (
   const hostAtOld = detectedMove?.host ?? hostOf(from);
   const hostAtNew = hostOf(to);
   const nameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
-  const name = detectedMove && (detectedMove.isSure || word !== from) ? detectedMove.name : nameOf(hostAtOld);
+  // An unsure detection is trusted only if the person named the peer itself, and not just its old address.
+  const trustsDetection = detectedMove && (detectedMove.isSure || word !== from);
+  const name = trustsDetection ? detectedMove.name : nameOf(hostAtOld);
   const isSamePeer = hostAtNew === hostAtOld || (name !== null && nameOf(hostAtNew) === name);
   if (isListed(view, from, to) && !isSamePeer) {
     const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
@@ -161,6 +166,7 @@ export const moveParams: ParamsSpec<MoveParams> = {
   restore: restoreMove,
   addressChange: (stored) => {
     const move = restoreMove(stored);
+    // The config changes only if it has the host by its address, and not by a name.
     return move?.host === move?.to ? move : undefined;
   },
   toArguments: (saved) => {

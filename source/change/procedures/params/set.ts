@@ -67,15 +67,16 @@ const parseAssignment = (
 
 /** Returns what applies all these variables. One that weave doesn't read gets a restart, since the unit may use it. */
 const chooseRollout = (names: readonly string[]): Rollout => {
-  const needs = (rollout: Rollout) => names.find((name) => weaveSettings.get(name)?.rollout === rollout);
-  const reboot = needs('reboot');
-  const together = needs('mtu') ?? needs('together');
+  const variableNeeding = (rollout: Rollout) =>
+    names.find((name) => weaveSettings.get(name)?.rollout === rollout);
+  const reboot = variableNeeding('reboot');
+  const together = variableNeeding('mtu') ?? variableNeeding('together');
   if (reboot && together)
     throw refuse(
       `${reboot} needs one host at a time, and ${together} all peers together. Set them one after the other.`,
     );
   if (reboot) return 'reboot';
-  if (needs('mtu')) return 'mtu';
+  if (variableNeeding('mtu')) return 'mtu';
   return together ? 'together' : 'restart';
 };
 
@@ -128,13 +129,16 @@ const splitTypedSettings = (line: string): readonly string[] => {
     throw unclear('A value that begins with a quote must end with the same quote.');
   const allButLast = bareValues.slice(0, -1);
   const coversLine = found.map(({ text }) => text).join('') === line;
-  if (coversLine && !allButLast.some((value) => value.startsWith('-'))) {
+  const hasWordAfterOption = allButLast.some((value) => value.startsWith('-'));
+  if (coversLine && !hasWordAfterOption) {
     if (allButLast.some((value) => /[,;]$/.test(value)))
       throw unclear('Put only a blank between two settings.');
     return found.map(({ name, value }) => `${name}=${value}`);
   }
-  const [, ...later] = line.split(/\s+/).map((word) => word.replace(/=.*/, ''));
-  if (later.some((word) => word === '--unset' || weaveSettings.has(word)))
+
+  // The whole line is one setting, whose value has blanks.
+  const [, ...laterNames] = line.split(/\s+/).map((word) => word.replace(/=.*/, ''));
+  if (laterNames.some((word) => word === '--unset' || weaveSettings.has(word)))
     throw unclear('Put a value with blanks in quotes, and give --unset a change of its own.');
   return [line];
 };

@@ -22,6 +22,9 @@ import { previewDownload } from '../../../remote/upgrade.ts';
 import type { Arguments, Lookups, ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, listField, textField } from '../../saved-state.ts';
 
+// Turns the arguments of `upgrade` into the release to install. A release is identified by its `weave` script.
+// Beside the installed script, a host may have `weave.new` (staged by an upgrade) and `weave.old` (replaced by one).
+
 /**
  * The release that an upgrade or rollback installs, and where its script comes from. The lock record stores all but
  * `text`.
@@ -56,9 +59,12 @@ export const storeUpgradeTarget = (target: UpgradeTarget): StoredParams => {
 
 /** Reads an upgrade's target from its stored form. Returns undefined if that is incomplete or invalid. */
 const restoreTarget = ({ saved, secret }: StoredParams): UpgradeTarget | undefined => {
-  const { release: words = [], source: [kind = '', from = ''] = [], down, only } = targetState.read(saved);
-  const release = parseRelease(words);
-  const source = (['file', 'host', 'download'] as const).find((valid) => valid === kind);
+  const stored = targetState.read(saved);
+  const { down, only } = stored;
+  const release = parseRelease(stored.release ?? []);
+  const [sourceKind = '', from = ''] = stored.source ?? [];
+  const source = (['file', 'host', 'download'] as const).find((valid) => valid === sourceKind);
+  // `only` is null for "all peers", and undefined if the field is missing.
   if (!release || !source || !down || only === undefined) return undefined;
   return { release, source, from, down, only: only ?? undefined, text: secret };
 };
@@ -72,13 +78,16 @@ type Scripts = UpgradeFacts['scripts'];
  * undefined if no host has it as `weave.new` and some host has a newer release.
  */
 export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
-  const all = hosts.flatMap((host) => host.new ?? host.installed ?? []);
-  const next = mostCommonRelease(all);
-  if (!next || all.filter(({ digest }) => digest === next.digest).length < majorityOf(hosts.length))
-    return undefined;
-  const isWaiting = hosts.some((host) => host.new?.digest === next.digest);
-  const isDowngrade = all.some(({ version }) => isOlderVersion(next.version, version));
-  return isWaiting || !isDowngrade ? next : undefined;
+  const releases = hosts.flatMap((host) => host.new ?? host.installed ?? []);
+  const candidate = mostCommonRelease(releases);
+  if (!candidate) return undefined;
+  const hostsWithCandidate = releases.filter(({ digest }) => digest === candidate.digest).length;
+  if (hostsWithCandidate < majorityOf(hosts.length)) return undefined;
+
+  const isStaged = hosts.some((host) => host.new?.digest === candidate.digest);
+  const isDowngrade = releases.some(({ version }) => isOlderVersion(candidate.version, version));
+  if (isDowngrade && !isStaged) return undefined;
+  return candidate;
 };
 
 /**
@@ -108,7 +117,7 @@ const parseVersion = (word: string): string => {
 const neitherFileNorHost = (word: string, error: unknown) =>
   new UsageProblem(`There is no file "${word}", and ${errorMessage(error)}`);
 
-/** How many hosts are asked for a download. Some may have no way out, or no program for it. */
+/** How many hosts are asked for a download. Some may have no internet access, or no download tool. */
 const DOWNLOAD_ATTEMPTS = 3;
 
 /**
@@ -123,7 +132,8 @@ const fromDownload = async (
   const address = downloadUrl(version);
   const readable = hosts.filter(({ reading }) => reading?.kind === 'facts');
   const problems: string[] = [];
-  for (const { peer } of (readable.length > 0 ? readable : hosts).slice(0, DOWNLOAD_ATTEMPTS)) {
+  const candidates = readable.length > 0 ? readable : hosts;
+  for (const { peer } of candidates.slice(0, DOWNLOAD_ATTEMPTS)) {
     const answer = await fetchScript(peer.address, previewDownload(address));
     if ('problem' in answer) {
       problems.push(
@@ -145,24 +155,26 @@ const fromHosts = async (
   choose: typeof nextRelease,
   { readHost }: Lookups,
 ): Promise<ReleaseSource | undefined> => {
-  const scripts = await Promise.all(
-    hosts.map(async (peer) => {
+  const scriptsByHost = await Promise.all(
+    hosts.map(async (peer): Promise<{ address: HostAddress; scripts: Scripts }> => {
+      const { address } = peer;
       const reading = await readHost(peer, { upgrade: true });
       if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
-      if (reading.kind !== 'facts') return {};
-      return reading.facts.upgrade?.scripts ?? {};
+      if (reading.kind !== 'facts') return { address, scripts: {} };
+      return { address, scripts: reading.facts.upgrade?.scripts ?? {} };
     }),
   );
-  const release = choose(scripts);
+  const release = choose(scriptsByHost.map(({ scripts }) => scripts));
   if (!release) return undefined;
-  const supplier = hosts[scripts.findIndex((ofHost) => Object.values(ofHost).includes(release))];
+  const supplier = scriptsByHost.find(({ scripts }) => Object.values(scripts).includes(release));
   return { release, source: 'host', from: supplier?.address ?? '' };
 };
 
 /** Resolves `--from`: a script file on this machine if there is one, otherwise the script on the host of that name. */
 const fromFileOrHost = async (word: string, lookups: Lookups): Promise<ReleaseSource> => {
   const file = lookups.scripts.readFile(word);
-  if (file && lookups.inventory.copy)
+  const isFileInRehearsal = file && lookups.inventory.copy;
+  if (isFileInRehearsal)
     throw new UsageProblem(
       'In a rehearsal this script would run on this machine. Name its version: the download is simulated.',
     );
@@ -194,10 +206,16 @@ export const sourceArguments = (word: string): Arguments => {
   return isVersion(word.replace(/^v/, '')) && !isIpAddress ? { download: word } : { from: word };
 };
 
+/** Returns the distinct versions of weave that the peers run. */
+const runningVersions = ({ peers }: ClusterView): readonly string[] => [
+  ...new Set(peers.flatMap(({ version }) => version || [])),
+];
+
 /** Returns the version that all peers run, if a newer one is known. */
-const outdatedVersion = ({ peers }: ClusterView): string | null => {
-  const [running, other] = new Set(peers.flatMap(({ version }) => version || []));
-  return running && !other && isOlderVersion(running, NEWEST_VERSION) ? running : null;
+const outdatedVersion = (view: ClusterView): string | null => {
+  const [version, ...otherVersions] = runningVersions(view);
+  if (!version || otherVersions.length > 0) return null;
+  return isOlderVersion(version, NEWEST_VERSION) ? version : null;
 };
 
 /**
@@ -228,7 +246,7 @@ const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<R
 
 /** Adds the peers that are down to the source, and returns the stored form of that target. */
 const storeSource = (source: ReleaseSource, { peers }: ClusterView): StoredParams => {
-  // The peer that is rolled back may run, and still be of no use.
+  // A single peer that is rolled back also counts as down if its weave runs but is not ready.
   const down = peers.filter(
     ({ id, state }) => state === 'stopped' || (id === source.only && state !== 'ready'),
   );
@@ -273,7 +291,7 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
     about: (view) => {
       const progress = upgradeProgress(view.peers);
       const outdated = outdatedVersion(view);
-      const running = [...new Set(view.peers.flatMap(({ version }) => version || []))].join(' and ');
+      const running = runningVersions(view).join(' and ');
       const runningNote = running === '' ? '' : ` The peers run ${running}.`;
       const progressNote = progress === null ? '' : `: ${progress}`;
       return [
