@@ -13,8 +13,10 @@
 #            Or `missing TOOL`, or `failed PROGRAM TEXT`.
 # Exit code: 0, or 1 if a program fails.
 
+# Defines `must NAME COMMAND...`, which sets $said to the command's output, or ends the script by `program_failed`.
 . ./lib/program-failed.sh
 
+# $seconds is both the timeout of one try and the number of tries. $slowness stretches time limits on a slow host.
 etc=/proc/$1/root/etc request=$2 seconds=2 slowness=${slowness:-1}
 shift 2
 set -f
@@ -28,6 +30,7 @@ source_for() { ip route get "$1" 2>/dev/null | awk '{ for (i = 1; i < NF; i++) i
 # ping_once ADDRESS [BYTES]: the size is that of the whole packet.
 ping_once() {
   reply=$(busybox ping -c 1 -W "$slowness" -s $((${2:-84} - 28)) "$1" 2>&1) && return
+  # If ping has printed its header, it works and the packet was lost.
   case $reply in *'PING '*) return 1 ;; esac
   program_failed ping "$reply"
 }
@@ -42,7 +45,7 @@ link_to() {
 }
 
 # loses_large ADDRESS: whether a neighbour answers small pings, but none of the link's MTU.
-# Sleeve has the largest MTU there is.
+# With weave's sleeve transport that MTU is 65535, so 1500 is tested instead.
 loses_large() {
   link=$(link_to "$1") && mtu=$(ip -o link show "$link" | sed -n 's/.* mtu \([0-9]*\) .*/\1/p') && [ -n "$mtu" ] &&
     ping_once "$1" && ! ping_thrice "$1" $((mtu == 65535 ? 1500 : mtu)) && ping_once "$1"
@@ -78,15 +81,17 @@ answers_arp() {
 reach() {
   if [ "$2" != - ]; then result=$(connect "$1" "$2")
   elif ping_thrice "$1"; then result=pinged
+  # Pings may be filtered, so try TCP on the discard port: even a refusal is an answer.
   else result=$(connect "$1" 9); fi
   [ "$result" != unknown ] || program_failed curl
+  # If the requested test has passed, also try large packets.
   case "$result $2" in 'pinged -' | 'open '[0-9]*) ! loses_large "$1" || result=no-large ;; esac
   case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
   echo "to $1 $result $arp $(source_for "$1")"
 }
 
 # count_lost LANES ROUNDS COMMAND...: prints `LOST/SENT`.
-# A lost packet takes a second to notice, so several lanes run at once.
+# A lost packet takes a second to notice, so LANES background jobs each run the command ROUNDS times.
 count_lost() {
   lanes=$1 rounds=$2
   shift 2
@@ -98,6 +103,7 @@ count_lost() {
 # connects_at_once ADDRESS PORT: whether TCP connects within a second, which is when it would repeat a lost packet.
 connects_at_once() {
   took=$(curl -q -gs --noproxy '*' -m 1 -t HANG=UP -w '%{time_connect}' "telnet://$1:$2" 2>/dev/null </dev/null)
+  # Connected, as in `connect`, and with a time that begins with 0.
   case "$? $took" in '48 0'* | *' 0'*[1-9]*) ;; *) return 1 ;; esac
 }
 
@@ -131,7 +137,7 @@ candidates() {
 }
 
 # look_up NAME: resolves a name as the container would, by /etc/hosts and then DNS, and prints the `lookup` line.
-# A server that is silent or fails gives way to the next, but remains the result unless that one has the name.
+# If a server is silent or fails, the next one is asked. If none has the name, the first one's result is printed.
 look_up() {
   found=$(read_file hosts | awk -v name="$1" '{ sub(/#.*/, "") } $1 ~ /^[0-9.]+$/ { for (i = 2; i <= NF; i++) if (tolower($i) == name) printf " %s", $1 }')
   [ -z "$found" ] || { echo "lookup found - -$found"; return; }

@@ -31,6 +31,7 @@ umask 077
 
 # Create the lease files of other releases. Keep in "$@" those that a console would take, each file only once.
 shift 2
+# Each round takes a file off the front of "$@", and appends it again if it is kept.
 for file do
   shift
   [ -e "${file%/*}" ] || mkdir -m 755 -- "${file%/*}" 2>/dev/null
@@ -59,7 +60,9 @@ reply held
 # Append each heartbeat to all leases.
 while read_line; do
   case $line in *[!0-9]*) break ;; esac
+  # Stop if the lease file no longer has our token.
   IFS= read -r first <"$lease" && [ "$first" = "$token" ] || break
+  # The descriptors from 9 down to $fd + 1 are the open lease files.
   held=9
   while [ $held -gt $fd ]; do printf "%s\n" "$line" >&$held; held=$((held - 1)); done
   reply "beat $line"

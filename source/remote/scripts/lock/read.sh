@@ -8,6 +8,8 @@
 #            Without permission the field is `cannot`, never `lease free`.
 # Exit code: 0.
 
+# The lease is a file that a live console keeps flocked. Its first line is that console's token, and the others are
+# heartbeats. The record describes the change. A fenced command is one that lock/fence.sh runs under the lock.
 runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running
 
 . ./lib/lock-folder.sh

@@ -28,6 +28,17 @@
 # Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells
 # the container and its addresses, even while weave is stopped, and no program has to start for each container.
 
+# The rules fill these tables, and END prints them. ID is a container's short id, and lists have commas.
+#   begun[SECTION], known[SECTION]  the section has started; it was read completely
+#   running[1..total], name_of[ID]  the ids of the running containers, and their names
+#   link[ID]                        `ok`, or `FAULT:NAME` such as `down:vethwepl4711`
+#   endpoint_link[ENDPOINT]         the same for the plugin's links, by the start of Docker's endpoint id
+#   addresses[ID], allocated[ID]    the addresses that the container has; those that weave has allocated for it
+#   names[ID], removed_names[ID]    its names in weaveDNS
+#   entries["OWNER ADDRESS NAME"]   the address of each name in weaveDNS
+#   by_plugin, by_proxy             sets of ids: how the container was attached
+# containers.awk defines read_stopped, print_unattached, print_docker_faults and print_dns_listeners.
+
 # Returns the first line of a file, or "". As usual in awk, the parameters after two blanks are local variables.
 function first_line(file,  line) {
   line = ""
@@ -43,6 +54,7 @@ function or_else(text, instead) { return text == "" ? instead : text }
 
 # Returns the byte with the index `at` of a hex string.
 function hex_byte(hex, at) {
+  # A digit's position in the string is its value. 0 is not found, which gives 0.
   return (index("123456789ABCDEF", substr(hex, at * 2 + 1, 1))) * 16 + index("123456789ABCDEF", substr(hex, at * 2 + 2, 1))
 }
 
@@ -75,6 +87,7 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
   while ((getline line < file) > 0) {
     split(line, field)
     if (field[1] !~ /^ethwe/ || field[3] != "00000000" || field[8] !~ /^FF|FF$/) continue
+    # The mask shows the byte order: a /12 is 0000F0FF on a little-endian host. 2^32 minus the mask is the size.
     is_reversed = field[8] ~ /FF$/
     start[++count] = hex_address(field[2], is_reversed)
     size[count] = 4294967296 - hex_address(field[8], is_reversed)
@@ -96,7 +109,8 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
   return list
 }
 
-# Reads a line of `ip -o link show`.
+# Reads a line of `ip -o link show`: `9: vethwepl4711@if8: <BROADCAST,UP> mtu 1376 qdisc noqueue master weave ...`.
+# A link's fault is `down`, `off-bridge`, or empty. Sets `bridge` (`up` or `down`) and `mtu` at weave's bridge.
 # The link `datapath` is only the host's own port, and may be down. Without a bridge, weave calls the datapath `weave`.
 function read_link(  name, fault, id) {
   name = $2
@@ -108,6 +122,7 @@ function read_link(  name, fault, id) {
     has_vxlan = 1
     if (fault != "") print "= vxlan-down", name
   }
+  # The links of containers, and that to the router, must be ports of the bridge.
   if (name ~ /^vethw(epl|l|e-bridge)/ && $0 !~ / master weave /) fault = "off-bridge"
   if (name ~ /^vethwe-(bridge|pcap|datapath)$/ && fault != "") print "= router-link", name, fault
   if (name == "vethwe-bridge") has_router_link = 1
@@ -143,6 +158,7 @@ function hold(list,  item, count) { for (count = split(list, item, ","); count >
 function has_unallocated(id,  item, count) {
   if (id in by_plugin || !known["allocated"]) return 0
   for (count = split(addresses[id], item, ","); count > 0; count--) {
+    # Compare without the prefix length: search the list for `,10.32.0.7/`.
     sub(/\/.*/, "/", item[count])
     if (!(id in allocated) || !index("," allocated[id], "," item[count])) return 1
   }
@@ -151,10 +167,12 @@ function has_unallocated(id,  item, count) {
 
 # Prints an attached container. A new one with a faulty link may still be attaching, so bridge.sh looks at it again.
 function print_container(id,  method, is_doubtful, kind) {
+  # Collect the ids for the lines that END prints.
   listed = listed " " id
   if (id in is_new) new_ids = new_ids " " id
   if (id in is_new && has_unallocated(id)) unallocated = unallocated " " id
   method = id in by_plugin ? "plugin" : id in by_proxy ? "proxy" : "attach"
+  # Only a faulty link's state has a colon.
   is_doubtful = (id in is_new) && link[id] ~ /:/
   kind = is_doubtful ? "ask-link " link[id] : "= attached-container"
   print kind, id, name_of[id], method, or_else(link[id], "?"), or_else(policy[id], "?"),
@@ -185,6 +203,7 @@ section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
 }
 
 # A line of weave's log: `TIME ... ->[PEER(NICKNAME)] using sleeve|fastdp`. The last one about a peer counts.
+# Store the time at which the link fell back to sleeve, weave's slower transport, or "" if it is on fastdp again.
 section ~ /transports$/ && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 (section == "transports" ? "" : " recent") : "" }
 
 # Details of containers and networks. Containers are keyed by their short id, the first 12 digits.
@@ -214,6 +233,7 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
 
 END {
   # The bridge, the links that have fallen back, and the connection tracking table.
+  # `kind` is bridged_fastdp (a bridge and a datapath), fastdp (a datapath alone), or empty (a plain bridge).
   kind = has_datapath ? "bridged_fastdp" : has_vxlan || (wants_no_bridge && !has_router_link) ? "fastdp" : ""
   if (!known["links"]) print "! bridge failed ip link"
   else if (bridge == "") print "= bridge missing"
@@ -228,6 +248,7 @@ END {
   if (!known["running"]) { print "! containers unlisted"; exit }
   if (!known["links"]) { print "! containers failed ip link"; exit }
   if (begun["endpoints"] && !known["endpoints"]) { print "! containers failed docker network"; exit }
+  # If process 1 can't be read, /proc hides other users' processes, and links can't be matched to containers.
   if (total && first_line(proc "/1/cgroup") == "") { print "! containers links-hidden"; exit }
   print "= containers-known yes"
 
@@ -241,7 +262,7 @@ END {
     }
     if (at <= 10 * MOST) others = others " " id
     print_unattached(id, name_of[id], (id in is_young) ? "starting" : "running")
-    # The proxy attaches a container a moment after its start.
+    # With an allocated address it has lost its link, unless it has just started and the proxy is about to attach it.
     if (!(id in allocated) || (id in by_proxy && id in is_young)) continue
     print "= unlinked-container", id, name_of[id], allocated[id]
     suspects = suspects " " id
@@ -249,7 +270,9 @@ END {
   }
 
   # The remaining lists of containers, names and addresses.
+  # `policy` has all containers, and `name_of` only the running ones. An id takes 13 characters of the list.
   for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
+  # A name whose address is not in use here may be stale, so bridge.sh checks it again.
   if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "ask-name", entry
   if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]

@@ -5,6 +5,9 @@
 #   $container, $state      the name of weave's container, and its state as JSON (empty if it could not be inspected)
 #   $config                 a line `- WORD` for each argument of that container
 #   $listed                 not empty if `docker ps` has answered
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 bridge_awk=$(cat ./probe/bridge.awk)
 containers_awk=$(cat ./probe/containers.awk)
@@ -84,8 +87,8 @@ list_links_and_containers() {
   if [ -n "$state" ] || [ -n "$listed" ]; then $docker ps --format "$RUNNING_FORMAT" -a && echo '@ running-known'; fi
 }
 
-# Prints the further input of bridge.awk while a link has fallen back: since when, and the MAC addresses by which
-# flows name containers.
+# Prints the further input of bridge.awk while a link has fallen back from fast datapath to the slower sleeve: since
+# when, and the MAC addresses by which the datapath's flows name containers.
 list_fallback_details() {
   echo '@ transports'
   $docker logs -t --tail 5000 "$container" 2>&1 | grep ' overlay_switch ->.* using '
@@ -98,6 +101,7 @@ list_fallback_details() {
 # Prints the further input of bridge.awk that a change needs: what `weave ps` sees, and the restart policy of every
 # container.
 list_container_details() {
+  # Run `weave ps` only if the bridge exists, and Docker would not have to pull an image for it.
   case $links in *' weave: '*) would_pull || { echo '@ weave-ps'; $sudo $long_timeout env $settings "$weave" ps; } ;; esac
   echo '@ policies'
   ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
@@ -114,6 +118,7 @@ let_settle() {
 # Weave creates a link down.
 confirm_link() {
   let_settle
+  # $link_line is the listing from after ` NAME@` on. If the link is gone, nothing is cut and it equals the listing.
   link_state=$1 link_line=${later_links#*" ${1#*:}@"}
 
   # Find the link in the second listing. It may be gone by now, or up and on the bridge.
@@ -132,6 +137,7 @@ confirm_link() {
 # container may just have ended.
 confirm_name() {
   [ -n "$later_names" ] || later_names=$nl$(ask_router "$DNS_NAMES_PATH") || later_names=unknown
+  # A line of the answer is `OWNER TOMBSTONE NAME. ADDRESS`, with 0 for a name that is not removed.
   case $later_names in unknown | *"$nl$1 0 $3. $2"*) emit foreign-name "$*" ;; esac
 }
 
@@ -174,6 +180,7 @@ emit_failures() {
 # Prints where weaveDNS listens, its domain, and whether the proxy gives it to containers.
 emit_weave_dns() {
   running_option dns-listen-address
+  # `-` means that weaveDNS is off.
   dns=${value:--} by_proxy=yes
   case $config in *"$nl- --no-dns$nl"*) dns=- ;; esac
   case $dns in -*) by_proxy=no ;; esac
@@ -194,6 +201,7 @@ emit_bridge() {
   *) has_plugin=0 ;;
   esac
   if is_running; then emit_weave_dns; else has_plugin=0; fi
+  # Cut the JSON before the router's pid. What follows the digits is cut off below.
   pid=${state#*'"Pid":'}
   text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
     -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=

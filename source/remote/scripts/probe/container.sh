@@ -4,6 +4,9 @@
 #   $unit_text, $env_text  the text of the unit and of its environment files (unit.sh, environment.sh)
 #   $parsed                the output of unit.awk (unit.sh)
 #   $launcher              the weave script that the unit launches; empty if there is none (unit.sh)
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 # Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are
 # called as the unit calls them. $plain_docker is that command without sudo and a time limit.
@@ -23,6 +26,7 @@ use_unit_settings() {
   # An ordinary user may have chosen another Docker than the unit's.
   # So use the default context, unless Docker is called as root or by sudo, or the unit sets DOCKER_HOST.
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
+  # For example `env DOCKER_HOST=... docker`, or just `docker`.
   plain_docker="${docker:+env}$docker docker"
   docker="timed docker $sudo $timeout $plain_docker"
 }
@@ -34,6 +38,7 @@ emit_container() {
   if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
   state=$($docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
+  # The first line of the output is the state, and the others are the config.
   code=$? config=$nl${state#*"$nl"}
   state=${state%%"$nl"*}
 

@@ -27,6 +27,7 @@ function is_on_plugin_network(  count, network) {
 
 # Reads a line of `docker ps` about a container that doesn't run.
 # After a failed start, the exit code is 126 to 128, or still 255.
+# $1 is its id, and $3 its command. bridge.awk prints the `stopped_` tables and `maybe_failed` at its end.
 function read_stopped(name,  is_created, uses_plugin) {
   if (name == router "db") has_data = 1
   is_created = $0 ~ /" Created[^"]*$/

@@ -12,6 +12,15 @@
 #         `secret NAME VALUE` for each removed value, as systemd passes it on. The shell replaces it by a digest.
 #         `= environment LINE` for each line of the remaining text.
 
+# Globals (parameters after two blanks are local variables):
+#   shown          the redacted text of the file so far
+#   row, began     the current line number, and that at which the current assignment began
+#   commented      whether the current value is followed by ` # ...`
+#   hidden         `KIND LINE` of a flaw by which systemd may overlook the current assignment, or empty
+#   lost[NAME]     that flaw for each variable
+#   remarks[NAME]  the line of its assignment if that has a trailing comment, or 0
+#   secret[NAME]   what was removed from its value; names[1..count] has the order
+
 # Whether a list of words, each after a blank, has this one.
 function contains(all, name) { return index(all " ", " " name " ") }
 
@@ -21,7 +30,7 @@ function end_assignment(  name, bytes, removed, sign) {
   sub(/[ \t]+$/, "", key)
   # Blanks at the end count only if they are quoted or escaped, as the first `kept` characters may be.
   bytes = substr(value, kept + 1); sub(/[ \t]+$/, "", bytes); value = substr(value, 1, kept) bytes
-  # Take out all valid UTF-8 characters of more than one byte.
+  # Check the encoding: take out all valid multi-byte UTF-8 characters. Any byte above 127 that is left is invalid.
   bytes = key "=" value
   gsub("[\302-\337][\200-\277]|(\340[\240-\277]|[\341-\354\356\357][\200-\277]|\355[\200-\237])[\200-\277]|(\360[\220-\277]|[\361-\363][\200-\277]|\364[\200-\217])[\200-\277][\200-\277]", "", bytes)
   if (bytes ~ "[\200-\377]") print "flaw not-utf-8 " began
@@ -33,6 +42,7 @@ function end_assignment(  name, bytes, removed, sign) {
   sub(/[ \t]+$/, "", meant)
 
   # Decide what to show: a list without its secrets, a harmless value, or a placeholder. `sign` is the quote around it.
+  # redact_list sets `unlisted` to the words that it has removed, and `has_comment`.
   if (is_list(name, meant, contains(lists, name))) { sign = "\""; raw = peers[name] = redact_list(meant); removed = unlisted; commented = commented || has_comment }
   else if (value == "" || is_safe_variable(name, meant, contains(values, name))) { raw = meant; sign = raw ~ /^[A-Za-z0-9_.,:\/-]*$/ ? "" : "\047" }
   else { raw = "(removed)"; removed = value }
@@ -63,6 +73,7 @@ END {
   row = 1; state = "prekey"; size = length(text)
   for (p = 1; p <= size; p++) {
     c = substr(text, p, 1); newline = (c == "\n" || c == "\r"); blank = (newline || c == " " || c == "\t")
+    # After a comment that ends in a backslash, systemd may take the next line for part of the comment.
     if (newline) hides = escaped && c == "\n" ? "continued-comment " row : ""
     escaped = state == "comment" && c == "\\" && !escaped
     if (c == "\n") row++
@@ -90,6 +101,7 @@ END {
       else if (state == "double") {
         if (c == "\"") state = "prevalue"; else if (c == "\\") state = "doublescape"; else value = value c
       } else if (state == "doublescape") {
+        # The backslash is dropped only before a double quote, backslash, dollar sign, backtick or newline.
         if (c != "\n") value = value (c ~ /["\\$\140]/ ? "" : "\\") c
         state = "double"
       }

@@ -7,6 +7,9 @@
 #   $backups_of            the id of the change whose backups to read, or empty (probe.sh)
 #   $unit_state            the output of `systemctl show` for the unit (unit.sh)
 #   $list_vars, $value_vars, $used_vars  the variables that the unit passes to weave (unit.sh)
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 environment_awk=$(cat ./probe/environment.awk)
 # The content of the files whose settings count for Docker and weave.
@@ -14,6 +17,7 @@ env_text=
 
 # read_file KIND PATH: begins the facts of a file, and sets $content to its first bytes and a dot.
 # Fails if the file is missing, or if this user may not look for it. For a change, it also prints the file as it is.
+# KIND is `environment` or `unit`. Sets $real to the path, for a change with its symlinks resolved.
 read_file() {
   real=$2
   emit file "$1 $2"
@@ -22,6 +26,7 @@ read_file() {
     [ -n "$real" ] || real=$2
     emit file-path "$real"
   fi
+  # This returns 1 if the file is missing, and 2 if this user may not look.
   path_exists "$real"
   case $? in
   1)
@@ -90,6 +95,7 @@ emit_env_files() {
   for line in $unit_state; do
     case $line in EnvironmentFile*=/*) line=${line#*=} ;; *) continue ;; esac
     set +f
+    # A wildcard that matches nothing stays as it is, and is left out.
     for file in ${line% (*}; do case $file in *[*?]*) ;; *) files=$files$file$nl ;; esac; done
     set -f
   done
@@ -112,6 +118,7 @@ emit_env_files() {
     emit_env_file "$file"
     # A backup has no say in how weave starts, so it is read as it is, like a file of systemd.
     [ -n "$backups_of" ] || continue
+    # The backup is DIR/.old.FILE.weave-console-ID, or else DIR/FILE.weave-console-ID.
     backup=${real%/*}/.old.${real##*/}.weave-console-$backups_of
     path_exists "$backup" || backup=$real.weave-console-$backups_of
     read_file unit "$backup"

@@ -20,6 +20,10 @@
 # VERDICT is `accepts`, `depends` (on the port, say), `policy` (no rule accepts, and the policy is DROP),
 # or `rule CHAIN NUMBER TARGET`.
 
+# `judge` describes the packets to follow in globals, where "" means any: link, source, destination, protocol and
+# to_port. `state` is their conntrack state. `walk` then goes through rules[CHAIN, 1..size[CHAIN]].
+# lib/rules.awk defines is_unfinished and without_texts.
+
 # Returns the address of a CIDR as a number. As usual in awk, the parameters after two blanks are local variables.
 function range_start(cidr,  part) {
   split(cidr, part, /[.\/]/)
@@ -36,6 +40,7 @@ function range_size(cidr,  part, count) {
 # The next four functions return a share: a condition, and so a rule, holds for all of the packets (2), for some (1),
 # or for none (0). This one returns the share of a network's addresses that are in a CIDR.
 function covers(cidr, network,  from, start) {
+  # A comparison yields 1 (some) or 0 (none). Packets with any address may match every CIDR but loopback.
   if (network == "") return cidr !~ /^127\./
   from = range_start(cidr)
   start = range_start(network)
@@ -59,7 +64,8 @@ function names_port(list,  item, count, end, last) {
   return 0
 }
 
-# Returns for which of the packets that `judge` describes a rule holds. Sets `target` and `is_goto`.
+# Returns the share of the packets that a rule matches. Sets `target`, such as DROP, and `is_goto` for `-g`.
+# For traffic between containers, `-A FORWARD -i weave -j DROP` gives 2, with `-p tcp` 1, and with `-i eth0` 0.
 function matches(rule,  word, count, at, all, one, is_negated) {
   all = 2
   target = is_goto = ""
@@ -74,6 +80,7 @@ function matches(rule,  word, count, at, all, one, is_negated) {
     else if (word[at] ~ /^-[sd]$/) one = covers(word[at + 1], word[at] == "-s" ? source : destination)
     else if (word[at] == "-p" && protocol != "") one = word[at + 1] == protocol ? 2 : 0
     else if (word[at] ~ /^--dports?$/ && protocol != "") one = names_port(word[at + 1])
+    # If the host has a NOTRACK rule, only some of the packets may have their usual state.
     else if (word[at] ~ /^--(ct)?state$/) one = word[at + 1] ~ state ? 2 - has_notrack : word[at + 1] ~ /UNTRACKED/
     else if (word[at] == "--physdev-is-bridged") one = 2
     else one = 1
@@ -84,6 +91,8 @@ function matches(rule,  word, count, at, all, one, is_negated) {
 }
 
 # Returns the verdict of a chain, or "" if the packets come back from it. `share` is 1 if only some of them get there.
+# A rule that matches all packets decides. One that matches only some sets `some_pass` or `some_drop`, which turns a
+# later opposite verdict into `depends`. `one` is the share of the packets that reach and match the current rule.
 function walk(chain, share, depth,  at, one, verdict, jump, leaves) {
   for (at = 1; at <= size[chain] && depth < 16; at++) {
     if (!(one = matches(rules[chain, at]))) continue
@@ -96,7 +105,9 @@ function walk(chain, share, depth,  at, one, verdict, jump, leaves) {
     } else if (jump ~ /^(DROP|REJECT)$/) {
       if (one == 2) return some_pass ? "depends" : "rule " chain " " at " " jump
       some_drop = 1
+    # A jump to another chain.
     } else if (jump in size && (verdict = walk(jump, one, depth + 1)) != "") return verdict
+    # After RETURN or a goto, only the packets that didn't match go on in this chain.
     if (leaves && one == 2) break
     if (leaves) share = 1
   }
@@ -108,6 +119,7 @@ function walk(chain, share, depth,  at, one, verdict, jump, leaves) {
 function judge(chain, on, from, to, by, number,  verdict) {
   link = on; source = from; destination = to; protocol = by; to_port = number + 0; some_pass = some_drop = 0
   if ((verdict = walk(chain, 2, 0)) != "") return verdict
+  # No rule has decided, so the chain's policy does.
   return policy[":" chain] == "DROP" ? (some_pass ? "depends" : "policy") : some_drop ? "depends" : "accepts"
 }
 
@@ -126,10 +138,11 @@ $0 == "@ known" { is_whole = 1; next }
 $1 == "@" && $2 == "failed" { unjudged["unread " $3] = 1; next }
 $1 == "@" && $2 ~ /^iptables-/ { other = $2 }
 $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
+# A line such as `*filter` begins a table.
 /^\*/ { table = substr($1, 2) }
-# Docker changes these rules with each container that starts.
+# Skip comments, and the rules that Docker changes with each container that starts, to keep the checksum stable.
 /^#/ || table == "nat" && filter ~ /^ip/ || /^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / || /^-A PREROUTING -d [0-9.]*\/32 ! -i (lo|docker|br-)/ { next }
-# With a password, weave drops its own unencrypted packets, and changes these rules with each new link.
+# Also skip the rules by which an encrypting weave drops its unencrypted packets. They change with each new link.
 /^(:|-A )WEAVE-IPSEC-/ || /^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }
 
 # Add the rules to the checksum, without the packet counters of the chains.

@@ -4,6 +4,9 @@
 #   $fragment, $dropins, $needs_reload  systemd's FragmentPath, DropInPaths and NeedDaemonReload of the unit (unit.sh)
 #   $launcher                           the weave script that the unit launches; empty if there is none (unit.sh)
 #   $state, $config                     the state of weave's container, and its arguments and variables (container.sh)
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 # Prints whether a command under lock/fence.sh still runs.
 emit_fence_state() {

@@ -1,12 +1,16 @@
 # Part of probe.sh: addresses, routes, names, and whether the ports of other hosts can be reached.
 #
 # Uses the helpers and variables of common.sh, and $VALUE_OPTIONS: the options of `weave launch` that take a value.
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and a change is a maintenance operation, as opposed to polling.
 
 # Prints the IPv4 addresses of the host, without their lifetimes, which differ at every reading.
 emit_addresses() {
   lines=$(ip -o -4 addr show) || return
   while [ -n "$lines" ]; do
     line=${lines%%"$nl"*}
+    # The lifetimes follow a backslash.
     emit address "${line%%\\*}"
     lines=${lines#"$line"}
     lines=${lines#"$nl"}
@@ -30,6 +34,7 @@ resolve() {
   # getent exits with 1 or 64 if it doesn't know `-s`, and with 2 if the name is not found.
   case $code in
   1 | 64) address=$($timeout getent ahosts "$1"); code=$? ;;
+  # Another source may know the name. Its address is reported, but the code stays 2.
   2) address=$($timeout getent ahosts "$1") ;;
   esac
   address=${address%% *}
@@ -45,6 +50,7 @@ resolve_peers() {
   count=0 option=
   for entry in $1; do
     # Skip the values of options, the options themselves, words that are no host names, and IP addresses.
+    # $option is the last option without its first dash. A word with two colons is an IPv6 address.
     case " $VALUE_OPTIONS " in *" ${option#-} "*) option=; continue ;; esac
     case $entry in -*) option=${entry#-}; continue ;; *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
     name=${entry%%:*}
@@ -69,6 +75,7 @@ why_closed() {
   case $1 in
   *'Connection refused'*) echo refused ;;
   *'No route to host'* | *' is unreachable'* | *'Network unreachable'*) echo unreachable ;;
+  # The exit codes of a command that `timeout` has ended.
   124' '* | 137' '* | 143' '* | *' timed out'*) echo timeout ;;
   *) return 1 ;;
   esac
@@ -107,6 +114,7 @@ port_state() {
 # emit_reach ENTRY HOST PORT: prints whether the host resolves and, unless the port is `-`, whether it can be reached.
 emit_reach() {
   case $2 in
+  # Anything but an IPv4 address is looked up.
   *[!0-9.]*)
     resolve "$2"
     case $? in 0) emit resolves "yes $1" ;; 2) emit resolves "no $1" ;; esac

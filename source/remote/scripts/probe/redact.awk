@@ -18,6 +18,7 @@ function is_common_name(name) { return has_common_words(tolower(name)) || is_sho
 
 # Returns a stable pseudonym for a name, from a salted checksum.
 function name_alias(name,  at, sum, signs) {
+  # awk has no ord(), so a character's code is its position in this string of all printable ones.
   for (at = 32; at < 127; at++) signs = signs sprintf("%c", at)
   name = salt name salt
   for (at = 1; at <= length(name); at++) sum = (sum * (sum % 251 + 131) + index(signs, substr(name, at, 1))) % 99999989
@@ -43,6 +44,7 @@ function remove(word) { unlisted = unlisted " " word; return "(removed)" }
 # Returns arguments of `weave launch` with placeholders for all that is not known to be harmless.
 # Prints `secret --password VALUE`, and leaves the other removed words in `unlisted`.
 # Drops all after a `#`, and sets `has_comment`.
+# Example: `--password abc 10.0.0.1 # old` becomes `--password (removed) 10.0.0.1`.
 function redact_list(list,  at, ch, quoted, plain, n, i, word, one, name, option, out, password) {
   unlisted = has_comment = ""
   # Drop quotes and backslashes. A quoted blank becomes \001 meanwhile, so that it splits no word.
@@ -58,15 +60,17 @@ function redact_list(list,  at, ch, quoted, plain, n, i, word, one, name, option
   # `option` is the option before, if this word may be its value. "-?" stands for a removed word that may have been
   # an option.
   for (i = 1; i <= n; i++) {
+    # `one` is the current word, which a branch may replace by a placeholder. `name` is its part before any `=`.
     one = name = word[i]; sub(/=.*/, "", name)
     # The value of --password.
     if (option ~ /^--?password$/) { password = one; one = "(removed)"; option = "" }
     # An address after an unknown option is a peer.
     else if (option != "" && !takes_value(option) && is_address(one)) option = ""
-    # The value of another option. In the branch after it: an unknown option that may be the value of the one before.
+    # The value of another option.
     else if (option != "" && (takes_value(option) && one !~ /^-./ || one !~ /^-/)) {
       if (is_unknown_option(option) || !is_safe_value(option, one)) one = remove(one)
       option = ""
+    # An unknown option after another one may really be a secret value, so it is removed.
     } else if (option != "" && is_unknown_option(option) && is_unknown_option(one)) { option = one ~ /=/ ? "" : "-?"; one = (takes_value(word[i - 1]) ? "" : "--") remove(one) }
     # A comment, up to the end.
     else if (one ~ /^#/) { while (i <= n) remove(word[i++]); has_comment = 1; break }

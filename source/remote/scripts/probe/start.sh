@@ -4,6 +4,9 @@
 #   $docker, $container  the command that runs Docker, and the name of weave's container (container.sh)
 #   $settings            the unit's variables for Docker and weave, as NAME=VALUE words (container.sh)
 #   $release             the SCRIPT_VERSION of the weave script, perhaps in quotes (probe.sh)
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 # Prints the version of Docker and of its API, and whether it really is Podman.
 emit_docker_version() {
@@ -41,10 +44,12 @@ emit_images() {
 }
 
 # image_owner SCRIPT: prints whose images a weave script takes without DOCKERHUB_USER.
+# Example: `weaveworks` for the line `DOCKERHUB_USER=${DOCKERHUB_USER:-weaveworks}`.
 image_owner() { $sudo sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$1"; }
 
 # Whether a call of the weave script would make Docker pull its image. A probe must change nothing.
 would_pull() (
+  # Work out the image's name as the weave script does, in a subshell with the unit's variables.
   for word in $settings; do export "${word?}"; done
   tag=${release#\"}; tag=${tag%\"}
   [ "$tag" != unreleased ] || tag=latest
@@ -89,12 +94,15 @@ emit_failure_log() {
   IFS=$nl
   for line in $journal; do
     case $line in
+    # A new start: forget the lines of earlier ones.
     'Starting '*) last= ;;
     '-- '* | 'Started '* | Stopp* | 'Failed to start '* | *': Failed with result '* | *' process exited, '* | *': Consumed '*) ;;
     *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
+    # The cause is then the last line of the container's log.
     'The weave container has died'*) last=${logs:-$line}; last=${last##*"$nl"} ;;
     *', ignoring'*) ;;
     *' timed out'*) last=$line ;;
+    # Any other line of systemd counts only if there is nothing better.
     *'.service: '*) last=${last:-$line} ;;
     *[A-Za-z]*) last=$line ;;
     esac

@@ -1,6 +1,9 @@
 # Part of probe.sh: finds the unit that launches weave, and reads it.
 #
 # Uses common.sh, and from probe.sh $unit and $weave. $find_unit and $find_script are not empty if these are guesses.
+#
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
+# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 unit_awk=$(cat ./probe/unit.awk)
 # systemd's folders for units, once they were asked for.
@@ -15,7 +18,7 @@ launcher=
 # commands use.
 list_vars= value_vars= used_vars=
 
-# Sets $unit_dirs and $root.
+# Sets $unit_dirs, and $root to whatever precedes /etc/systemd/system there: nothing, except on a host of the demo.
 find_unit_dirs() {
   [ -z "$unit_dirs" ] || return
   unit_dirs=$(timed systemctl $timeout systemctl show -p UnitPath)
@@ -26,6 +29,7 @@ find_unit_dirs() {
 # Runs unit.awk on $unit_text. Sets $parsed to its output, and $launcher. If awk fails, the unit counts as not read.
 parse_unit() {
   parsed=$(printf %s "$unit_text" | awk -v host="${host_name%%.*}" -v salt="$salt" "$redact_awk$unit_awk") || parsed= unit_text=
+  # Take the rest of the line `launches SCRIPT`.
   case $nl$parsed in *"${nl}launches "*) launcher=${parsed#*launches }; launcher=${launcher%%"$nl"*} ;; esac
 }
 
@@ -47,6 +51,7 @@ read_unit() {
     esac
   done
   unset IFS
+  # $fragment is the path of the unit file. If it is missing or unusual, this may be a demo host, so find $root.
   case $fragment in /etc/* | /run/* | /usr/* | /lib/*) ;; *) find_unit_dirs ;; esac
   [ -n "$fragment" ] && has awk || { rank=0; return; }
 
@@ -99,6 +104,7 @@ search_units() {
     found=$($timeout grep -lsiE '^ *(ExecStart|Description).*weave' "$@" | head -n 8)
   fi
   for other in $found; do
+    # Turn the path into a unit name (`DIR/a.service.d/b.conf` into `a.service`). Skip template units and repeats.
     case $other in *.conf) other=${other%.d/*} ;; esac
     other=${other##*/}
     case $other in *@.service) continue ;; esac
@@ -155,6 +161,7 @@ emit_unit() {
 # launches, otherwise the expected one, otherwise the one on PATH.
 emit_script_path() {
   if [ -n "$find_script" ]; then
+    # `$root${path#"$root"}` puts $root in front of a path, unless it is there already.
     expected=$root${weave#"$root"}
     case $launcher in
     /*) weave=$root${launcher#"$root"} ;;

@@ -18,8 +18,10 @@
 #            All times are multiplied by $slowness, so that a starved host doesn't look like lost packets.
 # Exit code: 0, or 1 if a program fails.
 
+# Defines `must NAME COMMAND...`, which sets $said to the command's output, or ends the script by `program_failed`.
 . ./lib/program-failed.sh
 
+# $from is the command prefix for DNS lookups: `on_host`, or `env` (run it here) once `join` has set up a route.
 number=$1 control=$2 docker_bridge=$3 dns_path=$4 protocol=tcp from=on_host slowness=${slowness:-1}
 
 # on_host COMMAND...: runs a command in the host's network namespace.
@@ -50,6 +52,7 @@ download_often() { for _ in 1 2 3 4 5 6 7 8 9 10; do download "$1" 1 || return; 
 # test_address ADDRESS: prints `ok`, `none`, `lossy`, `no-large` or `no-tcp`, and the shortest round trip time or `-`.
 # `ping-only` follows if TCP passes the same trial that the pings have failed.
 test_address() {
+  # Try TCP and a small ping side by side. $has_ping and $has_tcp are exit codes, so 0 means that it works.
   thrice download "$1" 1 &
   thrice ping_once "$1" 84 >/dev/null
   has_ping=$?
@@ -87,6 +90,7 @@ show_link() {
   link=$1
   shift
   said=$(on_host "$@" "$link" 2>&1) && return
+  # Tell a missing link from a broken tool: if the list of all links has it, the command itself has failed.
   error=$said
   must nsenter on_host true
   must ip on_host ip -o link show
@@ -123,7 +127,7 @@ join() {
   [ -z "$3" ] || { ip addr add "$3" dev eth0 && ip route add "$dns_server" via "${gateway%/*}" dev eth0 && from='env'; }
 }
 
-# Answers `GET /BYTES` on port 80.
+# Starts an HTTP server on port 80 that answers `GET /BYTES` with that many zeros.
 serve() {
   # shellcheck disable=SC2016 # The shell that answers expands these.
   busybox nc -ll -p 80 -e sh -c "limit=$((3 * slowness)); "'read -r -t $limit _ size _; while read -r -t $limit line && [ ${#line} -gt 1 ]; do :; done
@@ -150,7 +154,7 @@ set -f
 trap '{ ip link del ethwe; ip link del eth0; } 2>/dev/null' EXIT
 [ "$(ask_weave /ipinfo/tracker)" != awsvpc ] || { echo awsvpc; exit 0; }
 add_link ethwe 2000000000 "vethwctest$number" weave || { echo no-bridge; exit 0; }
-# A bridge for sleeve has the largest MTU there is, and weave learns that of the path.
+# The size of a large test packet: the bridge's MTU, or 1500 with weave's sleeve transport, whose bridge has 65535.
 large=$((mtu == 65535 ? 1500 : mtu))
 try_programs
 # Weave needs finished TCP checksums, and turns their offloading off for containers.
@@ -158,6 +162,7 @@ try_programs
 ! iptables -w -t mangle -A OUTPUT -p tcp -j CHECKSUM --checksum-fill 2>/dev/null || echo tcp
 # A weave that gives out no addresses refuses this question, for which curl has the code 22.
 if owned=$(ask_weave /ip) || [ $? = 22 ]; then
+  # Print one line for each object of the JSON answer.
   IFS='}'
   for owner in $owned; do echo "used $owner"; done
   unset IFS
@@ -168,9 +173,12 @@ else echo used-unknown; fi
 dns_state=unknown
 # shellcheck disable=SC2086 # The server, the domain, and some names.
 if command -v nslookup >/dev/null && about=$(ask_weave "$dns_path") && dns_state=off && set -- $about && [ $# -ge 2 ]; then
+  # $1 is weaveDNS's ADDRESS:PORT, $2 its domain, and $3 one of its names, if it has any.
   dns_state='' dns_server=${1%:*} dns_port=${1##*:} name=$3
+  # Expect an address for that name. Without one, ask for a made-up name and expect NXDOMAIN.
   case $name in [A-Za-z0-9]*."$2") expected=Name: ;; *) name=weave-console-test.$2 expected=NXDOMAIN ;; esac
   gateway=
+  # The fourth word of ip's line is the bridge's ADDRESS/LENGTH.
   show_link "$docker_bridge" ip -o -4 addr show dev && set -- $said && gateway=$4
   case $dns_server in '' | 0.0.0.0) dns_server=${gateway%/*} ;; esac
   # Without Docker's bridge, or if weaveDNS listens only on loopback for a forwarder, the host asks in place of a

@@ -1,8 +1,11 @@
 # Part of traffic/trace.sh: turns the kernel's trace, and the counters of iptables, into one line for each rule that has
 # dropped packets.
 #
-# Variables: host, the prefix of commands that run on the host; modern, its iptables for nf_tables; ends, asker and
-#            peers of trace.sh.
+# Variables: host    the prefix of commands that run on the host
+#            modern  the name of the host's iptables program for nf_tables
+#            ends    the addresses of the containers under test, with commas
+#            asker   the address from which they send DNS lookups, or `-`
+#            peers   the addresses of the other weave hosts, with commas
 # Input:     the output of `nft -a monitor trace`, mixed with `@ start METHOD TOOL...` (whose counters to read),
 #            `@ report` and `@ end`.
 # Output:    for the start `method METHOD`, and `counts` if it reads counters. For a report, with `-` for none:
@@ -39,12 +42,17 @@ function sign_of(line) {
   return line ~ /-A FORWARD .*-j DOCKER-USER/ ? "docker," : ""
 }
 
+# Returns the list `signs` with the program that has made this rule, unless it is listed already.
 function add_sign(signs, line) { return index(signs, sign_of(line)) ? signs : signs sign_of(line) }
 
 # Prints the rules of a tool that drop packets, and whose counters have risen since the last call.
+# With `is_first` it only records the counters. A rule's key is TABLE, CHAIN, its text, and a number for duplicates.
+#   counter[TOOL, KEY]    the rule's packet count at the last call
+#   moved[KEY]            how many packets the rule has dropped since
+#   parent[TABLE, CHAIN]  the chain from which packets have jumped to this one since
 function report_counters(tool, is_first,  line, count, at, table, word, key, seen, rise, parent, moved, signs, chain, entry, depth) {
   count = read_lines(tool "-save -c 2>/dev/null; echo $?", line)
-  # Only the host's usual iptables must be there.
+  # The last line is the exit code. 127, not installed, is an error only for the host's default iptables.
   if (line[count] != "0" && (line[count] != "127" || tool == "iptables")) print "failed", tool "-save"
   for (at = 1; at <= count; at++) {
     if (line[at] ~ /^\*/) table = substr(line[at], 2)
@@ -58,6 +66,7 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
     # Before busybox 1.34, a variable before a parenthesis is taken for a function.
     seen[key]++
     key = key SUBSEP seen[key]
+    # Turn the total into the increase, and store the new total.
     rise -= counter[tool, key]
     counter[tool, key] += rise
     if (rise <= 0 || is_first) continue
@@ -68,6 +77,7 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
 
   # Print each drop, after following the jumps back to the built-in chain.
   for (key in moved) {
+    # word[1] is the table, word[2] the chain, and word[3] the rule.
     split(key, word, SUBSEP)
     entry = ""
     for (chain = word[2]; (word[1], chain) in parent && depth++ < 1000; chain = parent[word[1], chain]) if (chain == "DOCKER-USER") entry = chain
@@ -80,6 +90,7 @@ function position_of(table, chain, handle,  line, count, at, is_inside, position
   count = read_lines("nft -a list table ip " table, line)
   for (at = 1; at <= count; at++) {
     if (line[at] ~ /^\tchain /) is_inside = index(line[at], "\tchain " chain " {") == 1
+    # Count the chain's rules up to the one with this handle, which is nft's id of a rule.
     else if (is_inside && line[at] ~ / # handle [0-9]+$/ && ++position && line[at] ~ " " handle "$") return position
   }
   return 0
@@ -95,6 +106,7 @@ function file_of(table,  file, count, at) {
 
 # Prints a drop of the trace.
 # A rule that iptables has made is quoted as iptables prints it, which finds it by its position.
+# `base` is the base chain that the packet was passing, and `handle` is nft's id of the rule, or 0 for a policy.
 function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook) {
   if (family == "ip" && base ~ /^(PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)$/) {
     position = position_of(table, chain, handle)
@@ -123,6 +135,7 @@ function packets_of(  at, of_ends, of_peers) {
     of_ends += index("," ends ",", "," $at ",") > 0
     of_peers += index("," peers ",", "," $at ",") > 0
   }
+  # A packet between two containers under test is `tcp` or `ping`. One from or to another host is weave's `link`.
   return of_ends > 1 ? ($0 ~ / tcp sport / ? "tcp" : "ping") : of_peers ? "link" : ""
 }
 
@@ -133,6 +146,7 @@ $1 == "trace" && $7 == "rule" && !/\(verdict [^ ]+( [^ ]+)?\) *$/ { unfinished =
 
 # `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or
 # `policy VERDICT`.
+# Remember each packet's kind and base chain by its trace id, $3. Collect the rules that drop it in `traced`.
 $1 == "trace" && $7 == "packet:" { packets[$3] = packets_of(); base[$3] = entry[$3] = $6; next }
 $1 == "trace" && packets[$3] != "" && is_name($5) && is_name(base[$3]) {
   if ($6 == "DOCKER-USER") entry[$3] = $6

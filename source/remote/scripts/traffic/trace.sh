@@ -14,7 +14,9 @@
 
 rules_awk=$(cat ./lib/rules.awk)
 trace_awk=$(cat ./traffic/trace.awk)
+# $ends are the containers under test, and $asker is the source address of their DNS lookups.
 ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6 slowness=${slowness:-1}
+# The command prefix that leaves weave's container for the host's file system and network.
 host='busybox nsenter -t 1 -m -n --'
 table=weave_console_$(tr -d - </proc/sys/kernel/random/uuid | cut -c 1-8)
 exec 2>/dev/null
@@ -65,6 +67,7 @@ start_trace() {
   {
     add_table bridge "$(mark_arriving; mark_arp saddr)" "$(mark_arp daddr)"
     add_table inet "$(mark_arriving; mark_link saddr)" "$(mark_answers; mark_link daddr)"
+    # Keep nft's input open: the tables last only as long as it runs.
     exec sleep $((600 * slowness))
   } | $host nft -i >/dev/null &
 
@@ -83,6 +86,7 @@ must nsenter $host true
 # Find the names of the two kinds of iptables. The trace doesn't see legacy tables, so their counters are read.
 case $($host iptables -V) in *nf_tables*) modern=iptables legacy=iptables-legacy ;; *) modern=iptables-nft legacy=iptables ;; esac
 counted=
+# This file is empty or missing unless legacy tables are loaded.
 ! read -r _ </proc/net/ip_tables_names || counted=$legacy
 
 # Print the link and network by which the host reaches the address that looks names up.

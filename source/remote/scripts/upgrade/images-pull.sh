@@ -14,6 +14,7 @@ next_line() { ${timeout:+timeout $patience} sh -c 'IFS= read -r line && printf %
 
 # Passes on the output of a pull, which follows its process id. Docker prints a line when the registry has answered, and
 # then for each layer. It would wait for ever on a registry or proxy that accepts a request and says nothing.
+# Input: the pid, Docker's lines, and `exit CODE`. Kills it after 45 s without a first line, or 300 s without more.
 watch_pull() {
   read -r pid
   patience=45

@@ -23,6 +23,7 @@ add_name() {
   12:*[!0-9a-f]*) is_container=false id=$owner ;;
   12:*)
     is_container=true
+    # $id, which is `ID PID`, is reused if the previous name had the same container.
     case $id in "$owner"*) ;; *) id=$(docker inspect -f "$process_format" --type container "$owner") || return ;; esac ;;
   *) is_container=false id=$owner ;;
   esac
