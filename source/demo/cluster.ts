@@ -112,7 +112,9 @@ const createCleanUp = () => {
 /** What the steps of `startDemo` share. */
 type Context = {
   readonly options: DemoOptions;
+  /** The simulated hosts and their network. */
   readonly stage: Stage;
+  /** The real host that each simulated one copies. Empty for a built-in scenario. */
   readonly copies: Copies;
   readonly user: string;
   /** The PATH of this machine. */
@@ -172,6 +174,7 @@ const createSshd = (machine: Machine, { options, stage, user, path, clientKey, t
       options.onCommand?.(host.address, command);
       return commands.exec(command, channel);
     },
+    // Only weave's status port can be forwarded.
     forward: (name, port, open) => name === '127.0.0.1' && port === 6782 && weavePort.accept(open),
   });
 

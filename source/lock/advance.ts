@@ -22,6 +22,11 @@ import {
 } from './state.ts';
 import { areEnoughVoters, countShortage, decideLock } from './votes.ts';
 
+// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
+// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+// The phases are asking, leasing, writing, held and leaving. Each function returns the next state and the I/O to
+// start, so `[state, []]` means: wait for the next event. `need` is the number of voters that must be locked.
+
 const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
 /**
@@ -82,14 +87,22 @@ const hasEndedMeanwhile = ({ options, voters }: LockState): boolean => {
   return locks.length > 0 && !locks.some(({ id }) => presentIds.includes(id));
 };
 
+/** Returns the time that the first readable peer has reported; empty if there is none. */
+const firstPeerClock = (state: LockState): string => {
+  for (const { peerLock } of allVoters(state)) if (peerLock?.kind === 'seen') return peerLock.clock;
+  return '';
+};
+
 /** Runs the `asking` phase: refuses at once if any peer has a live holder, otherwise decides when all have answered. */
 const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
   const peers = voterAddresses(state);
-  const held = allVoters(state).some(
+  const isHeldByOther = allVoters(state).some(
     ({ peerLock }) => peerLock?.kind === 'seen' && peerLock.lease.kind === 'busy',
   );
-  if (!held && allVoters(state).some((voter) => voter.asking)) return [state, []];
-  if (!held && allVoters(state).some((voter) => voter.peerLock === null)) return startAsking(state, now);
+  if (!isHeldByOther) {
+    if (allVoters(state).some((voter) => voter.asking)) return [state, []];
+    if (allVoters(state).some((voter) => voter.peerLock === null)) return startAsking(state, now);
+  }
   const decision = decideLock(peers, lastPeerLocks(state.voters), {
     ...state.options,
     leaseTimeout: state.options.timing.leaseTimeout,
@@ -97,8 +110,7 @@ const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
   if (decision.kind !== 'take') return [refuse(state, decision), []];
   const [peer] = peers;
   if (peer !== undefined && hasEndedMeanwhile(state)) return [refuse(state, { kind: 'raced', peer }), []];
-  const first = allVoters(state).find(({ peerLock }) => peerLock?.kind === 'seen')?.peerLock;
-  const startedAt = first?.kind === 'seen' ? first.clock : '';
+  const startedAt = firstPeerClock(state);
   const phase = { ...decision, kind: 'leasing' } as const;
   return [{ ...state, record: { ...state.record, startedAt }, phase }, []];
 };
@@ -109,12 +121,12 @@ const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
  */
 const advanceLeasing = (
   state: LockState,
-  from: ReadonlyMap<HostAddress, ExpectedRecord>,
+  expectedRecords: ReadonlyMap<HostAddress, ExpectedRecord>,
   need: number,
   now: Millis,
 ): LockUpdate => {
   const candidates = (matches: (voter: Voter) => boolean) =>
-    filterVoters(state, matches).filter((peer) => from.has(peer));
+    filterVoters(state, matches).filter((peer) => expectedRecords.has(peer));
   const withLease = (kind: Voter['lease']['kind']) => candidates(({ lease }) => lease.kind === kind);
   const busy = candidates(({ lease }) => lease.kind === 'refused' && lease.busy);
   if (busy.length > 0) return [refuse(state, { kind: 'held', by: null, peers: busy }), []];
@@ -122,12 +134,14 @@ const advanceLeasing = (
 
   const live = withLease('live');
   const untried = withLease('none');
-  if (live.length === 0 && untried.length > 0) return openLeases(state, untried.slice(0, 1), now);
-  if (live.length > 0 && untried.length > 0 && live.length + untried.length >= need)
-    return openLeases(state, untried, now);
+  if (untried.length > 0) {
+    if (live.length === 0) return openLeases(state, untried.slice(0, 1), now);
+    const canReachQuorum = live.length + untried.length >= need;
+    if (canReachQuorum) return openLeases(state, untried, now);
+  }
   if (!areEnoughVoters(live, need, state.options)) return [refuse(state, tooFew(state, live, need)), []];
   return forEachPeer({ ...state, phase: { kind: 'writing', need } }, live, (after, peer) => {
-    const expected = from.get(peer);
+    const expected = expectedRecords.get(peer);
     return expected === undefined ? [after, []] : writeRecord(after, peer, expected);
   });
 };
@@ -149,25 +163,32 @@ const advanceWriting = (state: LockState, need: number, now: Millis): LockUpdate
   return [{ ...state, phase: { kind: 'held', need } }, []];
 };
 
+/** Forgets which record a peer has, so that `maintainVoter` reads its lock again. */
+const scheduleReread = (state: LockState, peer: HostAddress): LockUpdate => [
+  withVoter(state, peer, { expected: null }),
+  [],
+];
+
 /**
  * Locks a peer that we don't hold, or updates its record.
  * A foreign record is replaced only while we hold the lock: then its session can't hold it.
  */
 const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): LockUpdate => {
-  if (voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening') return [state, []];
+  const hasRequestInFlight = voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening';
+  if (hasRequestInFlight) return [state, []];
   const live = voter.lease.kind === 'live';
   if (live && voter.writtenRevision === state.revision) return [state, []];
   const { expected, peerLock, retryAt } = voter;
-  // Without an expected record, the peer's lock must be read first. Setting it to null below asks for that.
+  // Without an expected record, the peer's lock must be read first.
   if (expected === null) {
     if (now < retryAt) return [state, []];
     return askPeer(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
   }
   const replacesForeignRecord = expected.kind === 'exact';
-  if (replacesForeignRecord && !isHeld(state, now)) return [withVoter(state, peer, { expected: null }), []];
+  if (replacesForeignRecord && !isHeld(state, now)) return scheduleReread(state, peer);
   if (live) return writeRecord(state, peer, expected);
   const free = peerLock?.kind === 'seen' && peerLock.lease.kind === 'free';
-  return free ? openLease(state, peer, now) : [withVoter(state, peer, { expected: null }), []];
+  return free ? openLease(state, peer, now) : scheduleReread(state, peer);
 };
 
 /**
@@ -190,6 +211,16 @@ const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate =>
 /** How long we wait for a peer to free a closed lease, in ms. */
 const CLOSE_LIMIT = 3_000;
 
+const closeLeases = (state: LockState, now: Millis): LockUpdate =>
+  forEachPeer(state, voterAddresses(state), (next, peer, { lease }) => {
+    if (lease.kind !== 'opening' && lease.kind !== 'live') return [next, []];
+    const { channel } = lease;
+    return [
+      withVoter(next, peer, { lease: { kind: 'closing', channel, since: now } }),
+      [{ kind: 'close', peer, channel }],
+    ];
+  });
+
 /** Runs the `leaving` phase: waits for writes in flight, removes our records if asked to, then closes the leases. */
 const advanceLeaving = (
   state: LockState,
@@ -203,14 +234,7 @@ const advanceLeaving = (
       withVoter(after, peer, { removing: true }),
       [{ kind: 'remove', peer }],
     ]);
-  const [after, effects] = forEachPeer(state, voterAddresses(state), (next, peer, { lease }) => {
-    if (lease.kind !== 'opening' && lease.kind !== 'live') return [next, []];
-    const { channel } = lease;
-    return [
-      withVoter(next, peer, { lease: { kind: 'closing', channel, since: now } }),
-      [{ kind: 'close', peer, channel }],
-    ];
-  });
+  const [after, effects] = closeLeases(state, now);
   const isClosedOrOverdue = ({ lease }: Voter) =>
     lease.kind !== 'closing' || now >= lease.since + CLOSE_LIMIT;
   if (!allVoters(after).every(isClosedOrOverdue)) return [after, effects];

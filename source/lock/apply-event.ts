@@ -13,6 +13,9 @@ import {
 } from './state.ts';
 import { findUnfinishedChange } from './unfinished.ts';
 
+// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
+// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+
 /** Returns what our next compare-and-swap must find on this peer; null if we must not write there. */
 const expectedRecord = (state: LockState, seen: PeerLock): ExpectedRecord | null => {
   if (seen.kind !== 'seen' || seen.record.kind === 'broken') return null;
@@ -38,12 +41,14 @@ const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Par
   if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return seen;
   const { record } = peerLock;
   const hasOurRecord = record.kind === 'record' && isOwnRecord(state, record.record);
+  const hasOtherRecord = !hasOurRecord && record.kind !== 'absent';
+  const wasOursRemoved = record.kind === 'absent' && voter.mayHoldRecord;
   return {
     ...seen,
     expected: expectedRecord(state, peerLock),
     mayHoldRecord: voter.mayHoldRecord || hasOurRecord,
     writtenRevision: hasOurRecord ? voter.writtenRevision : null,
-    replaced: !hasOurRecord && (record.kind !== 'absent' || voter.mayHoldRecord),
+    replaced: hasOtherRecord || wasOursRemoved,
   };
 };
 
@@ -85,7 +90,7 @@ const voterAfterLeaseLine = (
   line: LeaseLine,
   now: Millis,
 ): Partial<Voter> => {
-  const later = now + state.options.timing.retryInterval;
+  const retryAt = now + state.options.timing.retryInterval;
   switch (line.kind) {
     case 'held': {
       if (lease.kind !== 'opening') return {};
@@ -96,11 +101,11 @@ const voterAfterLeaseLine = (
     case 'beat':
       return { lease: leaseAfterHeartbeat(lease, line.beat) };
     case 'busy':
-      return leaseRefused('another session is active there', later, {
+      return leaseRefused('another session is active there', retryAt, {
         busy: line.token !== ownLeaseToken(state),
       });
     case 'cannot':
-      return leaseRefused(line.why, later);
+      return leaseRefused(line.why, retryAt);
     case 'over':
       return leaseGone(now);
   }
@@ -149,7 +154,7 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
     const isCurrentChannel = 'channel' in lease && lease.channel === event.channel;
     if (!isCurrentChannel) return state;
   }
-  const later = now + state.options.timing.retryInterval;
+  const retryAt = now + state.options.timing.retryInterval;
   const update = (change: Partial<Voter>) => withVoter(state, event.peer, change);
   switch (event.kind) {
     case 'seen':
@@ -157,10 +162,10 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
     case 'line':
       return update(voterAfterLeaseLine(state, lease, event.line, now));
     case 'ended':
-      if (lease.kind === 'opening') return update(leaseRefused(event.why, later));
+      if (lease.kind === 'opening') return update(leaseRefused(event.why, retryAt));
       return update({ ...leaseGone(now), problem: event.why });
     case 'wrote': {
-      const change = voterAfterSwap(state, voter, event.revision, event.result, later);
+      const change = voterAfterSwap(state, voter, event.revision, event.result, retryAt);
       return update({ writingRevision: null, expected: null, ...change });
     }
     case 'removed': {

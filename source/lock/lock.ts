@@ -17,6 +17,9 @@ import {
 } from './state.ts';
 import { mergeVoters } from './votes.ts';
 
+// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
+// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+
 const NEW_VOTER: Voter = {
   peerLock: null,
   asking: false,

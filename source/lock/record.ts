@@ -130,7 +130,7 @@ const format1 = z.lazy(() =>
         target: old.target ?? notes.reference?.[0] ?? null,
         step: {
           ...at,
-          // Format 1 did not say whether the command of a step was sent.
+          // Format 1 did not say whether the command of a step was sent. Assume so, except at the very start.
           sent: at.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
           notes: notes.nickname === undefined ? notes : { ...notes, word: notes.nickname },
         },
@@ -192,13 +192,15 @@ type Identity = Pick<LockRecord, 'id' | 'epoch' | 'session'>;
 const identityFields = ({ id, epoch, session }: Identity) => ({ schema: RECORD_SCHEMA, id, epoch, session });
 
 /** Serialises a record as one line of JSON without a newline. The text starts with `recordPrefix`. */
-export const serializeRecord = (of: LockRecord): string => JSON.stringify({ ...identityFields(of), ...of });
+export const serializeRecord = (lock: LockRecord): string =>
+  JSON.stringify({ ...identityFields(lock), ...lock });
 
 /**
  * Returns the start of a serialised lock record: its schema, id, epoch and session. The lock scripts
  * recognise this session's record by that prefix.
  */
-export const recordPrefix = (of: Identity): string => `${JSON.stringify(identityFields(of)).slice(0, -1)},`;
+export const recordPrefix = (lock: Identity): string =>
+  `${JSON.stringify(identityFields(lock)).slice(0, -1)},`;
 
 /** Returns the token that identifies a session's lease. It is the first line of the lease file on a peer. */
 export const leaseToken = ({ id, epoch, session }: Identity): string => `${id}:${epoch}:${session}`;

@@ -5,6 +5,9 @@ import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { type LockRecord, type LockStep, leaseToken } from './record.ts';
 import type { DecisionOptions, LockDecision, PeerLocks } from './votes.ts';
 
+// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
+// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+
 /** The timeouts and intervals of the lock. */
 export type LockTiming = {
   /** A peer frees the lease after this long without a heartbeat. Whole seconds. */
@@ -192,12 +195,13 @@ export const forEachPeer = (
   peers: readonly HostAddress[],
   act: (state: LockState, peer: HostAddress, voter: Voter) => LockUpdate,
 ): LockUpdate => {
-  let next: LockUpdate = [state, []];
+  let update: LockUpdate = [state, []];
   for (const peer of peers) {
-    const voter = next[0].voters.get(peer);
-    if (voter !== undefined) next = andThen(next, (after) => act(after, peer, voter));
+    const [{ voters }] = update;
+    const voter = voters.get(peer);
+    if (voter !== undefined) update = andThen(update, (after) => act(after, peer, voter));
   }
-  return next;
+  return update;
 };
 
 /**
@@ -237,7 +241,9 @@ export const foreignHolder = (state: LockState, voter: Voter): LockRecord | null
   const seen = voter.peerLock;
   if (seen?.kind !== 'seen' || voter.lease.kind === 'live') return null;
   if (seen.lease.kind !== 'busy' || seen.lease.token === ownLeaseToken(state)) return null;
-  return seen.record.kind === 'record' && !isOwnRecord(state, seen.record.record) ? seen.record.record : null;
+  if (seen.record.kind !== 'record') return null;
+  const { record } = seen.record;
+  return isOwnRecord(state, record) ? null : record;
 };
 
 /** Returns the last known lock of each voter that has answered. */

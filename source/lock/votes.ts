@@ -5,6 +5,10 @@ import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import type { PeerLock, RecordSeen } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 
+// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
+// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+// A record without a lease is left behind. Taking it over needs a person's consent, and raises the record's epoch.
+
 /** Merges lists of peers, such as the old and the new PEERS, into the sorted list of those that vote. */
 export const mergeVoters = (...lists: readonly (readonly HostAddress[])[]): HostAddress[] =>
   [...new Set(lists.flat())].sort();
@@ -153,6 +157,7 @@ export const countShortage = (
   const { members } = options;
   const counted = { have: held.length, need };
   if (held.length < need || areEnoughVoters(held, need, options)) return counted;
+  // There are enough voters in all, but too few of them are current members.
   const have = held.filter((peer) => members.includes(peer)).length;
   return { ...counted, ofMembers: { have, need: majorityOf(members.length), count: members.length } };
 };
@@ -172,17 +177,16 @@ const workKey = ({ id, procedure, target, newHosts, step, peers, survivors }: Lo
   JSON.stringify([id, procedure, target, newHosts, step, peers, survivors]);
 
 /**
- * Whether a majority has no record, or one of another change or step that is not newer than this one.
- * Then no command was sent by it: its console died while it wrote it, or a bad peer made it up.
+ * Whether this record never reached a majority: most peers have none, or a different one that is not newer.
+ * Example: one peer of five says step 4, and the others step 3. Then no command of step 4 was sent: the console died
+ * while it wrote the record, or a bad peer made it up.
  */
 const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly HostAddress[]): boolean => {
   const work = workKey(record);
-  return isDeniedByMajority(
-    record,
-    peerLocks,
-    members,
-    (other) => newerFirst(record, other) <= 0 && workKey(other) !== work,
-  );
+  return isDeniedByMajority(record, peerLocks, members, (other) => {
+    const isOtherNewer = newerFirst(record, other) > 0;
+    return !isOtherNewer && workKey(other) !== work;
+  });
 };
 
 /** The inputs of `decideLock` besides the peers' answers: what a person consented to, who is a member, and timing. */
@@ -226,7 +230,7 @@ const peersThatAre = (kind: VoterState['kind'], votes: readonly Vote[]): HostAdd
   votes.filter((vote) => vote.kind === kind).map(({ peer }) => peer);
 
 /** Decides whether the free peers are enough to take the lock. */
-const countVotes = (votes: readonly Vote[], consent: DecisionOptions): LockDecision => {
+const countVotes = (votes: readonly Vote[], options: DecisionOptions): LockDecision => {
   const from = new Map<HostAddress, ExpectedRecord>();
   const missing = new Map<HostAddress, string>();
   for (const vote of votes) {
@@ -235,15 +239,29 @@ const countVotes = (votes: readonly Vote[], consent: DecisionOptions): LockDecis
   }
   const free = [...from.keys()];
   const unknown = peersThatAre('unknown', votes);
-  const waivesMajority = consent.survivors !== null;
+  const waivesMajority = options.survivors !== null;
 
   const peers = votes.map(({ peer }) => peer);
-  const required = requiredVoterCount(peers, consent.survivors);
+  const required = requiredVoterCount(peers, options.survivors);
   // A peer that answers is alive, even if a person declared it dead. So lock all that can be locked.
   const need = waivesMajority ? Math.max(required, free.length) : required;
   const mayIgnoreLivePeer = waivesMajority && unknown.length > 0;
-  if (areEnoughVoters(free, need, consent) && !mayIgnoreLivePeer) return { kind: 'take', from, need };
-  return { kind: 'too-few', ...countShortage(free, need, consent), missing, unknown };
+  if (areEnoughVoters(free, need, options) && !mayIgnoreLivePeer) return { kind: 'take', from, need };
+  return { kind: 'too-few', ...countShortage(free, need, options), missing, unknown };
+};
+
+const hasRecordOfNewerRelease = (seen: PeerLock | undefined): boolean =>
+  seen?.kind === 'seen' && seen.record.kind === 'broken' && seen.record.isNewer === true;
+
+/** Chooses among the records that were left behind: the newest that is not outvoted, or else the newest of all. */
+const chooseUnfinishedRecord = (
+  votes: readonly Vote[],
+  peerLocks: PeerLocks,
+  members: readonly HostAddress[],
+): LockRecord | undefined => {
+  const records = votes.filter((vote) => vote.kind === 'left-behind').map(({ record }) => record);
+  const credible = records.toSorted(newerFirst).find((record) => !isOutvoted(record, peerLocks, members));
+  return credible ?? newest(records);
 };
 
 /**
@@ -253,9 +271,9 @@ const countVotes = (votes: readonly Vote[], consent: DecisionOptions): LockDecis
 export const decideLock = (
   peers: readonly HostAddress[],
   peerLocks: PeerLocks,
-  consent: DecisionOptions,
+  options: DecisionOptions,
 ): LockDecision => {
-  const votes = peers.map((peer): Vote => ({ ...classifyVoter(peer, peerLocks, consent), peer }));
+  const votes = peers.map((peer): Vote => ({ ...classifyVoter(peer, peerLocks, options), peer }));
 
   const held = peersThatAre('held', votes);
   if (held.length > 0) {
@@ -266,21 +284,14 @@ export const decideLock = (
     return { kind: 'held', by: newest(holders) ?? null, peers: held };
   }
 
-  const newer = peers.filter((peer) => {
-    const seen = peerLocks.get(peer);
-    return seen?.kind === 'seen' && seen.record.kind === 'broken' && seen.record.isNewer;
-  });
-  if (newer.length > 0) return { kind: 'broken', peers: newer, isNewer: true };
+  const ofNewerRelease = peers.filter((peer) => hasRecordOfNewerRelease(peerLocks.get(peer)));
+  if (ofNewerRelease.length > 0) return { kind: 'broken', peers: ofNewerRelease, isNewer: true };
 
-  const records = votes.filter((vote) => vote.kind === 'left-behind').map(({ record }) => record);
-  const credible = records
-    .toSorted(newerFirst)
-    .find((record) => !isOutvoted(record, peerLocks, consent.members));
-  const unfinished = credible ?? newest(records);
+  const unfinished = chooseUnfinishedRecord(votes, peerLocks, options.members);
   if (unfinished !== undefined)
     return { kind: 'left-behind', record: unfinished, peers: peersThatAre('left-behind', votes) };
 
   const broken = peersThatAre('broken', votes);
   if (broken.length > 0) return { kind: 'broken', peers: broken };
-  return checkTakeoverDelay(peerLocks, consent) ?? countVotes(votes, consent);
+  return checkTakeoverDelay(peerLocks, options) ?? countVotes(votes, options);
 };

@@ -43,13 +43,18 @@ export const backoff = (failures: number, kind: ConnectionProblemKind, random: n
 /** How long `close` waits for the server's goodbye. */
 const closeTimeout: Millis = 500;
 
+/** The silence to report when ssh2 gives a connection up: three keep-alives, each unanswered for 15 s. */
+const keepaliveSeconds = 45;
+
 /** After this time a console goes on without a host that is still logging in. */
 const slowLoginTime: Millis = 10_000;
 
 type State =
   | { readonly kind: 'idle' }
+  /** The backoff after a failed login. With `until: Infinity`, only `retryNow` ends it. */
   | { readonly kind: 'waiting'; readonly until: Millis; readonly why: ConnectionProblem }
   | { readonly kind: 'opening'; readonly login: Promise<LoginResult> }
+  /** The login needs an answer from the user, such as a password. */
   | { readonly kind: 'asking' }
   | { readonly kind: 'open'; readonly client: SshClient }
   | { readonly kind: 'closed' };
@@ -89,7 +94,10 @@ const ping = (client: SshClient): void => {
   }
 };
 
-/** Creates `Connection.expectAnswer`. It calls `onDead` for a server that is silent twice in a row. */
+/**
+ * Creates `Connection.expectAnswer`, the timer of a request. It pings the SSH server meanwhile, so that `onLate` can
+ * tell a slow request from a dead connection. It calls `onDead` for a server that ignores two pings in a row.
+ */
 const createWatchdog = (
   clock: LoginParts['clock'],
   onDead: (client: SshClient, silence: Millis) => void,
@@ -97,7 +105,7 @@ const createWatchdog = (
   /** How many bytes each client had received when its server last ignored a ping. */
   const bytesAtLastSilence = new WeakMap<SshClient, number>();
 
-  return (client, timeout, late, limits) => {
+  return (client, timeout, onLate, limits) => {
     let cancel = () => {};
     // A slow host gets several rounds. It is pinged in the middle of each, and must answer by the end.
     const startRound = (waited: Millis): void => {
@@ -111,13 +119,15 @@ const createWatchdog = (
     const endRound = (waited: Millis, roundTime: Millis, bytesAtPing: number): void => {
       const isAlive = client.bytesRead() !== bytesAtPing;
       if (!isAlive) {
-        if (bytesAtLastSilence.get(client) === bytesAtPing) onDead(client, roundTime);
+        const isSecondSilence = bytesAtLastSilence.get(client) === bytesAtPing;
+        if (isSecondSilence) onDead(client, roundTime);
         bytesAtLastSilence.set(client, bytesAtPing);
-        late(isAlive, roundTime);
+        onLate(isAlive, roundTime);
         return;
       }
-      if (waited < timeout * (limits?.factor() ?? 1)) startRound(waited);
-      else late(isAlive, waited);
+      const totalTimeout = timeout * (limits?.factor() ?? 1);
+      if (waited < totalTimeout) startRound(waited);
+      else onLate(isAlive, waited);
     };
     startRound(0);
     return () => cancel();
@@ -130,7 +140,7 @@ const createWatchdog = (
 export const createConnection = (peer: HostConfig, parts: ConnectionParts): Connection => {
   const { clock, questions } = parts;
   const where = formatDestination(peer);
-  const lost = new WeakMap<SshClient, ConnectionProblem>();
+  const disconnectReasons = new WeakMap<SshClient, ConnectionProblem>();
   let state: State = { kind: 'idle' };
   let failures = 0;
   /** Refused logins since the last good one. Other failures in between don't count. */
@@ -139,20 +149,20 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
    * Whether the last login timed out.
    * The host then counts as down or hung during the next try, not as "still logging in".
    */
-  let timedOut = false;
+  let hasLastLoginTimedOut = false;
   let cancelLogin = () => {};
   /**
-   * `cancelled`: the person did not answer, and the login is about to end.
-   * `again`: meanwhile somebody wants to be asked again.
+   * The state of the question to the user. `cancelled`: the user dismissed it, and the login is about to fail.
+   * `retry-requested`: `retryNow` was called after that, so the failure must not start a backoff.
    */
-  let questionState: 'open' | 'cancelled' | 'again' = 'open';
+  let questionState: 'open' | 'cancelled' | 'retry-requested' = 'open';
 
   const problem = (why: ConnectionProblem): LoginResult => ({ kind: 'problem', why });
   const cancelled = problem(cancelledProblem(where));
   const isClosed = (): boolean => state.kind === 'closed';
 
   const drop = (client: SshClient, why: ConnectionProblem): void => {
-    if (!lost.has(client)) lost.set(client, why);
+    if (!disconnectReasons.has(client)) disconnectReasons.set(client, why);
     if (state.kind === 'open' && state.client === client) state = { kind: 'idle' };
     client.hangUp();
   };
@@ -173,7 +183,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     state = { kind: 'open', client };
     client.on('error', (error: Error & { readonly level?: string }) => {
       const isSilent = error.level === 'client-timeout';
-      drop(client, isSilent ? timeoutProblem(where, 'open', 45) : closedProblem(where, 'open'));
+      drop(client, isSilent ? timeoutProblem(where, 'open', keepaliveSeconds) : closedProblem(where, 'open'));
     });
     client.once('close', () => drop(client, closedProblem(where, 'open')));
   };
@@ -193,7 +203,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
 
   /** Moves to the state that follows a login. */
   const settle = (login: LoginResult, { wasInteractive }: { readonly wasInteractive: boolean }): void => {
-    timedOut = login.kind === 'problem' && login.why.kind === 'timeout' && !login.why.waitsFor;
+    hasLastLoginTimedOut = login.kind === 'problem' && login.why.kind === 'timeout' && !login.why.waitsFor;
     if (login.kind === 'open') {
       if (isClosed()) login.client.hangUp();
       else adoptClient(login.client);
@@ -207,34 +217,39 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     state = { kind: 'waiting', until: isFinal ? Infinity : clock.now() + wait, why };
   };
 
-  /** Logs in with a person at hand, when it is this host's turn to ask. */
-  const logInInteractively = async ({ turn }: Questions, fallbackReason?: string): Promise<void> => {
-    const login = await turn(async (askPerson): Promise<LoginResult> => {
-      while (!isClosed()) {
-        let pendingReply: Promise<Reply | null> | null = null;
-        const ask: Ask = (question) => {
-          pendingReply = askPerson(question)
-            .then((given) => {
-              if (given === null) questionState = 'cancelled';
-              return given;
-            })
-            .finally(() => {
-              pendingReply = null;
-            });
-          return pendingReply;
-        };
-        const login = await tryToLogIn({ ask, fallbackReason });
-        // If the host hung up meanwhile, the answer holds for the next try.
-        if (login.kind === 'open' || pendingReply === null) return login;
-        if ((await pendingReply) === null) return problem(questionCancelledProblem(where));
-      }
-      return cancelled;
-    });
-    settle(login, { wasInteractive: true });
-    if (questionState === 'again' && state.kind === 'waiting') state = { kind: 'idle' };
+  /** Logs in and asks the user what the host wants to know. Starts over if the host hangs up during a question. */
+  const logInWithPrompts = async (askPerson: Ask, fallbackReason?: string): Promise<LoginResult> => {
+    while (!isClosed()) {
+      let pendingReply: Promise<Reply | null> | null = null;
+      const ask: Ask = (question) => {
+        pendingReply = askPerson(question)
+          .then((given) => {
+            if (given === null) questionState = 'cancelled';
+            return given;
+          })
+          .finally(() => {
+            pendingReply = null;
+          });
+        return pendingReply;
+      };
+      const login = await tryToLogIn({ ask, fallbackReason });
+      if (login.kind === 'open' || pendingReply === null) return login;
+      // The login failed while a question was open. Its answer holds for the next try.
+      const wasCancelled = (await pendingReply) === null;
+      if (wasCancelled) return problem(questionCancelledProblem(where));
+    }
+    return cancelled;
   };
 
-  const start = async (): Promise<LoginResult> => {
+  /** Waits for this host's turn to ask the user, and then logs in. */
+  const logInInteractively = async ({ turn }: Questions, fallbackReason?: string): Promise<void> => {
+    const login = await turn((askPerson) => logInWithPrompts(askPerson, fallbackReason));
+    settle(login, { wasInteractive: true });
+    if (questionState === 'retry-requested' && state.kind === 'waiting') state = { kind: 'idle' };
+  };
+
+  /** Logs in without the user. If that needs an answer, it reports so and goes on in the background. */
+  const startLogin = async (): Promise<LoginResult> => {
     // There is one queue for each sshd, by address and jump host. ProxyCommands share one: they may all use one host.
     const queueKey = peer.ssh?.hasProxyCommand ? 'ProxyCommand' : formatDestination({ ...peer, user: '' });
     const login = await parts.logins(queueKey)(() => (isClosed() ? cancelled : tryToLogIn()));
@@ -247,6 +262,16 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     settle(login, { wasInteractive: false });
     return isClosed() ? cancelled : login;
   };
+
+  /** Starts a login. An interactive console gets "still logging in" after `slowLoginTime`, while the login goes on. */
+  const logInOrReportSlow = () =>
+    new Promise<LoginResult>((resolve) => {
+      const cancelTimer = clock.after(slowLoginTime, () => {
+        parts.onSlow?.(slowLoginProblem(where));
+        if (questions !== undefined && !hasLastLoginTimedOut) resolve(problem(slowLoginProblem(where)));
+      });
+      void startLogin().then(resolve).finally(cancelTimer);
+    });
 
   return {
     where,
@@ -261,13 +286,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
         if (left === Infinity) return problem(state.why);
         if (left > 0) return problem({ ...state.why, nextTryIn: left });
       }
-      const login = new Promise<LoginResult>((resolve) => {
-        const cancel = clock.after(slowLoginTime, () => {
-          parts.onSlow?.(slowLoginProblem(where));
-          if (questions !== undefined && !timedOut) resolve(problem(slowLoginProblem(where)));
-        });
-        void start().then(resolve).finally(cancel);
-      });
+      const login = logInOrReportSlow();
       state = { kind: 'opening', login };
       return login;
     },
@@ -276,12 +295,12 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       drop(client, timeoutProblem(where, 'open', silence / 1000)),
     ),
     drop,
-    lostBecause: (client) => lost.get(client) ?? null,
+    lostBecause: (client) => disconnectReasons.get(client) ?? null,
     retryNow: () => {
       failures = 0;
       refusals = 0;
       if (state.kind === 'waiting') state = { kind: 'idle' };
-      if (questionState === 'cancelled') questionState = 'again';
+      if (questionState === 'cancelled') questionState = 'retry-requested';
     },
     close: async () => {
       const before = state;
@@ -289,7 +308,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       cancelLogin();
       if (before.kind !== 'open') return;
       const { client } = before;
-      lost.set(client, closedProblem(where, 'open'));
+      disconnectReasons.set(client, closedProblem(where, 'open'));
       await disconnect(client, clock);
     },
   };

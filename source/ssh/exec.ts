@@ -62,7 +62,7 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
     if (isCsh) return runner.run(command, escapeForCsh(line), options);
 
     const outcome = await runner.run(command, line, options);
-    // csh runs nothing of a line that it can't read. Only a command that reads is sent again.
+    // csh runs nothing of a line that it can't read. Only a read (`onTimeout: 'kill'`) is sent again.
     const mayBeCsh = options.onTimeout === 'kill' && outcome.kind === 'exited' && outcome.code === 1;
     if (mayBeCsh && (await detectCsh())) return send(command, options, mode);
     return outcome;
@@ -113,6 +113,7 @@ export const createExec = (
     questions,
     run: (line, input) => runProbe(runner, 'sudo', line, input),
   });
+  // false: no sudo. true: `sudo -n`. 'password': sudo gets a password.
   let sudoMode = sudoModeFor(peer);
 
   /**
@@ -153,6 +154,7 @@ export const createExec = (
     // `free`: sudo needs no password.
     if (access === 'free') return send(command, options, { sudo: true });
     if (access instanceof Secret) return sendWithPassword(command, options, access);
+    // Otherwise `access` is the problem that keeps us from using sudo.
     if (command.privileged === 'if-possible') return send(command, options, { sudo: false });
     return { kind: 'unsent', why: access };
   };

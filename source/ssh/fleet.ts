@@ -65,6 +65,7 @@ export const createFleet = (
     const last = peer.jump.at(-1);
     if (last === undefined) return undefined;
     const key = JSON.stringify([peer.jump, peer.identity, peer.knownHosts]);
+    // Unless it has its own, a jump host uses the keys and known_hosts files of the host behind it.
     const host = { ...peer, ssh: undefined, ...last, jump: peer.jump.slice(0, -1) };
     const connection = jumps.get(key) ?? createConnection(host, { ...parts, questions, jump: jumpTo(host) });
     jumps.set(key, connection);

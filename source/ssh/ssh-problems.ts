@@ -4,6 +4,9 @@ import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts
 import { quote } from '../remote/quote.ts';
 import { sshCommandLine } from './ssh-command.ts';
 
+// Builds the user's messages for failed SSH connections. `where` names the destination. Two flags of a problem say
+// what it proves: `answered`, that the host is up, and `unasked`, that it tells nothing about the host.
+
 const formatAccount = (to: Jump): string => `${to.user}@${formatHostPort(to)}`;
 
 /**
@@ -69,14 +72,14 @@ const classifySocketError = (code: string): ErrorKind => {
 
 /** Reason codes of SSH_MSG_DISCONNECT (RFC 4253, 11.1). */
 const disconnectKinds: Readonly<Record<number, ErrorKind>> = {
-  1: 'refused',
-  3: 'protocol',
-  5: 'protocol',
-  8: 'protocol',
-  12: 'refused',
-  13: 'auth',
-  14: 'auth',
-  15: 'auth',
+  1: 'refused', // Host not allowed to connect
+  3: 'protocol', // Key exchange failed
+  5: 'protocol', // MAC error
+  8: 'protocol', // Protocol version not supported
+  12: 'refused', // Too many connections
+  13: 'auth', // Cancelled by the user
+  14: 'auth', // No more authentication methods
+  15: 'auth', // Illegal user name
 };
 
 const advice: Readonly<Record<ErrorKind, (where: string, detail: string) => string>> = {
@@ -107,9 +110,12 @@ export const problemFromError = (error: SshError, where: string, phase: Phase): 
   const cause = error.errors?.at(-1) ?? error;
   const { code, message } = cause;
   const kind = classifyError(cause, phase);
-  const detail = typeof code === 'string' ? code : clean(message, 160) || 'no reason given';
+  const isSocketError = typeof code === 'string';
+  const detail = isSocketError ? code : clean(message, 160) || 'no reason given';
   const why = markRefusal(createProblem(kind, advice[kind](where, detail)), detail);
-  return typeof code === 'string' && kind !== 'closed' ? why : markAnsweredIn(phase, why);
+  // Of the socket errors, only a closed connection shows that the host is up.
+  if (isSocketError && kind !== 'closed') return why;
+  return markAnsweredIn(phase, why);
 };
 
 /** Returns the problem of a login that was under way when the console ended. */
@@ -198,7 +204,7 @@ export const bannerTimeoutPattern = /timed out during banner exchange|^Connectio
 
 /**
  * The kind of problem for each message of `ssh`, and whether the host answered.
- * `ssh` has one exit code for all problems, and never translates its messages.
+ * `ssh` has one exit code for all problems, and never translates its messages. `$(?!\n)` requires the last line.
  */
 const sshMessages: readonly { pattern: RegExp; kind: ConnectionProblemKind; isAnswer: boolean }[] = [
   { pattern: /host key verification failed|revoked (?:by|keys) file/i, kind: 'host-key', isAnswer: true },
@@ -219,19 +225,24 @@ const sshMessages: readonly { pattern: RegExp; kind: ConnectionProblemKind; isAn
 const changedKeyWarning =
   /(SHA256:[\w+/]+)[\s\S]*^Offending \S+ key in (.+):\d+[\s\S]*ost key for (\S+) has changed.*\s+Host key verification failed.\s*$(?!\s)/m;
 
+/** Returns the problem of a changed host key, if `ssh` has warned of one. */
+const changedKeyProblem = (stderr: string): ConnectionProblem | null => {
+  const [, fingerprint, file, name] = changedKeyWarning.exec(stderr) ?? [];
+  if (file === undefined || name === undefined) return null;
+  const text = `The host key of ${name} has changed: it showed ${fingerprint}. ${changedKeyAdvice(name, [file])}`;
+  return createProblem('host-key', clean(text, 1000));
+};
+
+/** Matches lines of `ssh` that explain no failure: `@` frames, `**` post-quantum notices, warnings and empty lines. */
+const noiseLine = /^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/;
+
 /** Turns the standard error of a failed `ssh` into a problem. An unknown message never makes a host count as dead. */
 export const problemFromSshStderr = (peer: HostConfig, stderr: string): ConnectionProblem => {
   const where = formatDestination(peer);
-  const [, print, file, name] = changedKeyWarning.exec(stderr) ?? [];
-  if (file !== undefined && name !== undefined) {
-    const text = `The host key of ${name} has changed: it showed ${print}. ${changedKeyAdvice(name, [file])}`;
-    return createProblem('host-key', clean(text, 1000));
-  }
+  const changedKey = changedKeyProblem(stderr);
+  if (changedKey !== null) return changedKey;
 
-  // Lines with ** warn of a key exchange that is not post-quantum.
-  const lines = stderr
-    .split(/\r?\n/)
-    .filter((line) => !/^(?:@|\*\* |Warning: (?:Identity file|Permanently added)|$)/.test(line));
+  const lines = stderr.split(/\r?\n/).filter((line) => !noiseLine.test(line));
   const output = clean(lines.slice(-6).join(' ').slice(-600), 600);
   const problem = (kind: ConnectionProblemKind, text: string) =>
     markRefusal(createProblem(kind, text), output);

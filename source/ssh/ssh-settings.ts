@@ -64,6 +64,12 @@ const supportedIf: Readonly<Record<string, (value: string) => boolean>> = {
   pubkeyacceptedkeytypes: allows(...keyAlgorithms),
 };
 
+/** Whether the built-in SSH can log in although ssh_config sets this option to this value. */
+const canFollow = (option: string, value = ''): boolean => {
+  if (harmless.includes(option) || supported.includes(option)) return true;
+  return Boolean(supportedIf[option]?.(value));
+};
+
 /** Parses the output of `ssh -G` by option. The values of a repeated option are joined as lines. */
 const parseSettings = (output: string): Readonly<Record<string, string>> => {
   const settings: Record<string, string> = {};
@@ -92,13 +98,9 @@ const overridesFor = (settings: Readonly<Record<string, string>>): readonly stri
 export const readSshSettings = (name: string, output: string, defaults: string): SshHostSettings => {
   const settings = parseSettings(output);
   const defaultSettings = parseSettings(defaults);
-  const unsupported = Object.keys({ ...defaultSettings, ...settings }).filter(
-    (key) =>
-      settings[key] !== defaultSettings[key] &&
-      !harmless.includes(key) &&
-      !supported.includes(key) &&
-      !supportedIf[key]?.(settings[key] ?? ''),
-  );
+  const allKeys = Object.keys({ ...defaultSettings, ...settings });
+  const changedKeys = allKeys.filter((key) => settings[key] !== defaultSettings[key]);
+  const unsupported = changedKeys.filter((key) => !canFollow(key, settings[key]));
   const { port = '22', user = '', userknownhostsfile = 'none', stricthostkeychecking: checking } = settings;
   const host = (settings.hostname ?? name).replace(/^\[(.*)\]$/, '$1');
   const jumpTokens: Readonly<Record<string, string>> = {
@@ -126,6 +128,7 @@ export const readSshSettings = (name: string, output: string, defaults: string):
       controlPath: settings.controlpath,
       algorithms: [settings.kexalgorithms, settings.ciphers, settings.macs].join().split(','),
       minRsaBits: Number(settings.requiredrsasize ?? 0),
+      // `none` and 0 both become undefined.
       connectTimeout: Number(settings.connecttimeout) * 1000 || undefined,
       kerberos: settings.gssapiauthentication === 'yes',
       hashKnownHosts: settings.hashknownhosts === 'yes',

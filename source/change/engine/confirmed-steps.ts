@@ -6,6 +6,7 @@ import type { Run } from './run.ts';
 import { allSteps, restOfGroup } from './run-steps.ts';
 
 // Decides which steps one confirmation covers, and what of them must stay the same until they run.
+// A rolling change works on one peer after the other. The group of steps for one peer is called its turn.
 
 /**
  * What a confirmation covers, by step id: the file's diff, or the commands. It has secrets, so that a change to
@@ -13,6 +14,7 @@ import { allSteps, restOfGroup } from './run-steps.ts';
  */
 type Shown = ReadonlyMap<string, Secret>;
 
+/** Returns what must stay the same for a step's confirmation to hold: the diff of its file, or else its commands. */
 const fingerprint = (step: Step, context: CheckContext): Secret => {
   const diffOf = commandOf(step)?.file?.diff;
   const diff = diffOf?.(context);
@@ -22,8 +24,8 @@ const fingerprint = (step: Step, context: CheckContext): Secret => {
 };
 
 /**
- * Whether a step can be confirmed before its turn: its command is known, changes something, and needs no word but
- * the `typed` one.
+ * Whether a step can be confirmed before its turn: its command is known, changes something, and it needs no
+ * confirmation word other than the one that is `typed` for the current step.
  */
 const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string): boolean => {
   const needsAnotherWord = step.confirmWord !== undefined && step.confirmWord !== typed;
@@ -77,13 +79,12 @@ export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly St
   const { context, phases, at, sent } = run;
   const all = allSteps(run);
   const isOtherTurn = (step: Step) => step.group?.isTurn === true && step.group.id !== group?.id;
-  const hasOneFinished = all.some((step, index) => {
+  const hasFinishedTurn = all.some((step, index) => {
     const phase = phases[index];
-    return (
-      isOtherTurn(step) && commandOf(step)?.weave === 'starts' && phase?.phase === 'done' && !phase.already
-    );
+    const wasCarriedOut = phase?.phase === 'done' && !phase.already;
+    return isOtherTurn(step) && commandOf(step)?.weave === 'starts' && wasCarriedOut;
   });
-  if (!group?.isTurn || !hasOneFinished || context === null) return [];
+  if (!group?.isTurn || !hasFinishedTurn || context === null) return [];
   const shownEffects = new Set(
     all.filter(({ id }) => shown.has(id)).map((step) => visibleEffect(step, context)),
   );

@@ -35,6 +35,9 @@ import {
   withPhase,
 } from './run-steps.ts';
 
+// Decides whether the current step of a change may start. A group is several steps that the operator confirms at once.
+// A batch is several confirmed steps whose commands are sent at the same time. The pre-check is a change's first step.
+
 /** Returns the key `STEP/CHECK` under which a run stores an accepted warning or an overridden check. */
 export const stepCheckKey = (step: Step, check: string): string => `${step.id}/${check}`;
 
@@ -47,13 +50,13 @@ export const stepCommand = (step: Step, context: CheckContext): Command<'changes
  * can't be built, a mandatory unknown result is added.
  */
 export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
-  const checks = runChecks(
-    sent ? [...step.preconditions, ...(commandOf(step)?.retryChecks ?? [])] : step.preconditions,
-    context,
-  );
+  const retryChecks = commandOf(step)?.retryChecks ?? [];
+  const checks = runChecks(sent ? [...step.preconditions, ...retryChecks] : step.preconditions, context);
+  // The pre-check also shows the warnings of later steps, so that the operator can accept them in advance.
   const laterWarnings = step.action.kind === 'check-only' && step.action.laterWarnings;
   if (laterWarnings && !checks.some(isBlocking)) return [...checks, ...laterWarnings(context)];
-  if (step.action.kind !== 'command' || stepCommand(step, context) !== null) return checks;
+  const lacksCommand = step.action.kind === 'command' && stepCommand(step, context) === null;
+  if (!lacksCommand) return checks;
   const because = msg`What is known of ${allHostRefs(stepHosts(step))} is not enough to build its command.`;
   return [
     ...checks,
@@ -61,26 +64,31 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   ];
 };
 
+/** Returns the key by which two warnings count as the same. A warning whose text varies has a fixed one, `fact`. */
+const warningKey = (warning: CheckRecord) => warning.fact ?? resultKey(warning);
+
 /**
- * Whether the operator has accepted this warning: the same bytes on any host, or the same parts in this step or in the
- * pre-check. A mandatory check guards what can't be undone, so it warns again at its own step.
+ * Whether the operator has accepted this warning, in this step or in the pre-check. A mandatory check guards what
+ * can't be undone, so it warns again at its own step.
  */
 const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
-  const { check, about, mandatory } = warning;
-  if (about !== undefined) return run.accepted.some((content) => content.same(about));
+  const { check, about: fileContent, mandatory } = warning;
+  // A warning about a file's content is accepted once for all hosts that get this content.
+  if (fileContent !== undefined) return run.accepted.some((content) => content.same(fileContent));
   const keyInStep = stepCheckKey(step, check);
   const [preCheck = step] = allSteps(run);
   // The pre-check may have had the same check, or have foreseen this step's warning as `STEP/CHECK`.
   const keys = mandatory
     ? [keyInStep]
     : [keyInStep, stepCheckKey(preCheck, check), stepCheckKey(preCheck, keyInStep)];
-  return keys
-    .flatMap((key) => run.acknowledged.get(key) ?? [])
-    .some((accepted) => (accepted.fact ?? resultKey(accepted)) === (warning.fact ?? resultKey(warning)));
+  return keys.some((key) => {
+    const accepted = run.acknowledged.get(key);
+    return accepted !== undefined && warningKey(accepted) === warningKey(warning);
+  });
 };
 
 /**
- * Whether the operator has overridden this result. An override also covers the same sentence in later steps, except in
+ * Whether the operator has overridden this result. An override also covers the same message in later steps, except in
  * check-only steps, where nobody would see it.
  */
 const isOverridden = (run: Run, step: Step, { check, because }: CheckRecord): boolean =>
@@ -102,7 +110,8 @@ export const unresolvedChecks = (
   checks.filter((result) => {
     if (result.level === 'pass') return false;
     if (!result.mandatory && isOverridden(run, step, result)) return false;
-    return result.level !== 'warn' || !isAccepted(run, step, result);
+    if (result.level === 'warn') return !isAccepted(run, step, result);
+    return true;
   });
 
 /** Returns the unresolved checks of the current step if it is blocked, otherwise none. */
@@ -121,6 +130,20 @@ const areSameResults = (a: readonly CheckRecord[], b: readonly CheckRecord[]): b
       resultKey(result) === resultKey(b[index]),
   );
 
+/** Logs the operator's `statement` that a manual step is done, and begins to verify it. */
+const startVerifyingManualStep = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  statement: Message,
+  confirmed: Confirmation | undefined,
+): RunUpdate => {
+  const doneByHand = new Map(run.doneByHand).set(step.id, now);
+  const phase = { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null } as const;
+  const entry = journalEffect({ kind: 'said', step: step.id, words: render(statement), confirmed });
+  return withEffects(withPhase({ ...run, doneByHand }, phase), entry, readHostsEffect(step));
+};
+
 /**
  * Starts the current step: sends the command that was shown, or begins to verify manual work. `confirmed` is missing if
  * the confirmation of its group covers the step. The steps of `batch` start with it.
@@ -133,12 +156,7 @@ export const executeStep = (
   { confirmed, batch = [] }: { readonly confirmed?: Confirmation; readonly batch?: readonly BatchCommand[] },
 ): RunUpdate => {
   const { action } = step;
-  if (action.kind === 'human') {
-    const doneByHand = new Map(run.doneByHand).set(step.id, now);
-    const phase = { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null } as const;
-    const entry = journalEffect({ kind: 'said', step: step.id, words: render(action.when), confirmed });
-    return withEffects(withPhase({ ...run, doneByHand }, phase), entry, readHostsEffect(step));
-  }
+  if (action.kind === 'human') return startVerifyingManualStep(run, step, now, action.when, confirmed);
   const [on] = receivingHosts(step, run.context);
   if (command === null || on === undefined) return withEffects(run);
   const attempt = run.lastNumber + 1;
@@ -148,10 +166,11 @@ export const executeStep = (
   const running = { phase: 'running', since: now, attempt } as const;
   const steps = allSteps(run);
   const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
-  const others = { ...(alongside && { alongside }), ...(batch.length > 0 && { batch }) };
+  // `alongside` has this step's commands for further hosts, and `batch` those of later steps.
+  const otherCommands = { ...(alongside && { alongside }), ...(batch.length > 0 && { batch }) };
   return withEffects(
     { ...run, saved, phases, lastNumber: attempt },
-    { kind: 'run', step: step.id, on, attempt, command, ...others, confirmed },
+    { kind: 'run', step: step.id, on, attempt, command, ...otherCommands, confirmed },
   );
 };
 
@@ -164,21 +183,22 @@ const isCoveredByGroup = (
   step: Step,
   checks: readonly CheckRecord[],
   shown: Secret | undefined,
-): boolean =>
-  shown !== undefined &&
-  run.confirmedGroup?.get(step.id)?.same(shown) === true &&
-  step.action.kind === 'command' &&
-  checks.every(
+): boolean => {
+  if (shown === undefined) return false;
+  const isAsConfirmed = run.confirmedGroup?.get(step.id)?.same(shown) === true;
+  if (!isAsConfirmed || step.action.kind !== 'command') return false;
+  return checks.every(
     (result) => result.level === 'pass' || (result.level === 'warn' && isAccepted(run, step, result)),
   );
+};
 
 /** How long a step waits for the hosts of its batch, in ms. Those that answer later get their turn afterwards. */
-const batchPatience: Millis = 8_000;
+const batchReadTimeout: Millis = 8_000;
 
 /** Whether all that is needed to evaluate the step, its group and its batch has been read since `since`. */
 const isReadyToEvaluate = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
   if (!areHostsReadSince(step, context, since) || unreadGroupHosts(run, step).length > 0) return false;
-  if (context.now - since > batchPatience) return true;
+  if (context.now - since > batchReadTimeout) return true;
   return batchCandidates(run, step).every((later) => areHostsReadSince(later, context, since));
 };
 
@@ -195,12 +215,9 @@ const chooseBatch = (
   const batch: BatchCommand[] = [];
   for (const later of batchCandidates(run, step)) {
     const [hostCommand] = stepCommands(later, context);
-    if (
-      hostCommand === undefined ||
-      context.unlocked?.has(hostCommand.on) ||
-      !areHostsReadSince(later, context, since)
-    )
-      break;
+    if (hostCommand === undefined) break;
+    const lacksOurLock = context.unlocked?.has(hostCommand.on);
+    if (lacksOurLock || !areHostsReadSince(later, context, since)) break;
     if (run.skipping.has(later.id) || later.autoSkipReason?.(run.saved)) break;
     if (!isCoveredByGroup(run, later, runPreconditions(later, context), shown.get(later.id))) break;
     batch.push({ step: later.id, ...hostCommand });
@@ -221,7 +238,10 @@ const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
   } as const;
 };
 
-/** Marks the current step as skipped, logs the reason, and moves on. */
+/**
+ * Marks the current step as skipped, logs the reason, and moves on.
+ * `hasFailed`: its command failed, and a later step does the work in another way.
+ */
 export const skipStep = (
   run: Run,
   step: Step,
@@ -237,6 +257,32 @@ export const skipStep = (
 const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
   const entry = { ...skipEntry(step, context, msg`${hostRef(step.on)} is away`), leftOut: true };
   return completeStep(run, step, context, { phase: 'skipped', isLeftOut: true }, entry);
+};
+
+/**
+ * Builds the `ready` phase, which holds what the operator is asked to confirm, with a new confirmation id.
+ * Returns `unchanged` if the current `phase` already shows exactly that, so that its id stays valid.
+ */
+const nextReadyPhase = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
+  checks: readonly CheckRecord[],
+): PhaseOf<'ready'> | 'unchanged' => {
+  const command = stepCommand(step, context);
+  const shown = shownForConfirmation(run, step, context);
+  const sameAsBefore =
+    phase.phase === 'ready' &&
+    areSameResults(phase.checks, checks) &&
+    isSameCommand(phase.command, command) &&
+    isSameShown(phase.shown, shown);
+  if (sameAsBefore) return 'unchanged';
+  const confirmationId = run.lastNumber + 1;
+  // A parallel step has no single host. `command` is that of its first host.
+  const isParallel = step.on === null && command !== null;
+  const otherCommands = isParallel ? { alongside: stepCommands(step, context).slice(1) } : {};
+  return { phase: 'ready', since: phase.since, checks, confirmationId, command, ...otherCommands, shown };
 };
 
 /**
@@ -258,37 +304,31 @@ export const evaluateStep = (
     withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
     readEffects,
   ];
-  if (run.lock.kind !== 'held' && run.lock.kind !== 'none') return blocked;
+  if (run.lock.kind === 'suspended' || run.lock.kind === 'lost') return blocked;
+
+  // Pass over a step that need not run, whatever its preconditions say.
   const autoSkipReason = step.autoSkipReason?.(run.saved) ?? null;
   if (autoSkipReason !== null) return skipStep(run, step, context, autoSkipReason);
-  // It counts as "no change needed" only if its command was never sent.
   if (isAlreadyDone(step, context)) {
     const proof = runChecks(step.postconditions, context);
-    return markStepVerified(run, step, context, !run.sent.has(step.id), proof);
+    const neededNoCommand = !run.sent.has(step.id);
+    return markStepVerified(run, step, context, neededNoCommand, proof);
   }
   if (isLeftOut(step, context)) return leaveOutStep(run, step, context);
-  const reason = run.skipping.get(step.id);
-  if (reason !== undefined) return skipStep(run, step, context, reason);
+  const operatorSkipReason = run.skipping.get(step.id);
+  if (operatorSkipReason !== undefined) return skipStep(run, step, context, operatorSkipReason);
+
   if (unresolvedChecks(run, step, checks).length > 0) return blocked;
   // Nobody has to confirm checks alone.
   if (step.action.kind === 'check-only' && run.lock.kind === 'held')
     return markStepVerified(run, step, context, false, checks);
-  const command = stepCommand(step, context);
-  const shown = shownForConfirmation(run, step, context);
-  const sameAsBefore =
-    phase.phase === 'ready' &&
-    areSameResults(phase.checks, checks) &&
-    isSameCommand(phase.command, command) &&
-    isSameShown(phase.shown, shown);
-  if (sameAsBefore) return [run, readEffects];
-  const confirmationId = run.lastNumber + 1;
-  const isParallel = step.on === null && command !== null;
-  // `command` is that of the first host.
-  const others = isParallel ? { alongside: stepCommands(step, context).slice(1) } : {};
-  const ready = { phase: 'ready', since, checks, confirmationId, command, ...others, shown } as const;
-  const shownRun = withPhase({ ...run, lastNumber: confirmationId }, ready);
+
+  // The step is ready. Start it if its group's confirmation covers it, otherwise wait for the operator.
+  const ready = nextReadyPhase(run, step, context, phase, checks);
+  if (ready === 'unchanged') return [run, readEffects];
+  const readyRun = withPhase({ ...run, lastNumber: ready.confirmationId }, ready);
   const isFresh = now - context.now <= maxContextAge;
-  if (!isFresh || !isCoveredByGroup(run, step, checks, shown.get(step.id)))
-    return [{ ...shownRun, confirmedGroup: null }, readEffects];
-  return executeStep(shownRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
+  if (!isFresh || !isCoveredByGroup(run, step, checks, ready.shown.get(step.id)))
+    return [{ ...readyRun, confirmedGroup: null }, readEffects];
+  return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
 };

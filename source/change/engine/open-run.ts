@@ -2,13 +2,13 @@ import type { Message } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
-import type { LockRecord } from '../../lock/record.ts';
+import type { LockRecord, LockStep } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, withoutFields } from '../saved-state.ts';
-import { commandOf } from '../steps/step.ts';
+import { commandOf, type Step } from '../steps/step.ts';
 import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep, journalEffect, markStepUncertain, type RunUpdate, withEffects } from './run-steps.ts';
@@ -52,8 +52,9 @@ export const openRun = (
   // `decided` may be the whole run of the plan.
   const { acknowledged, accepted, overridden, context: planContext } = decided ?? fresh;
   const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden, planContext }, now);
-  const entry = (kind: 'acknowledged' | 'override', name: string, reason: Message): RunEffect => {
-    const [step = '', ...check] = name.split('/');
+  // A decision's key is `STEP/CHECK`, where CHECK may have further slashes.
+  const logDecision = (kind: 'acknowledged' | 'override', key: string, reason: Message): RunEffect => {
+    const [step = '', ...check] = key.split('/');
     return journalEffect({
       kind,
       step,
@@ -64,8 +65,8 @@ export const openRun = (
   };
   return withEffects(
     run,
-    ...[...run.acknowledged].map(([name, { because }]) => entry('acknowledged', name, because)),
-    ...[...run.overridden].map(([name, { reason }]) => entry('override', name, reason)),
+    ...[...run.acknowledged].map(([key, { because }]) => logDecision('acknowledged', key, because)),
+    ...[...run.overridden].map(([key, { reason }]) => logDecision('override', key, reason)),
     ...effects,
   );
 };
@@ -93,6 +94,40 @@ export const withPlannedState = (run: Run): Run => {
   return { ...run, saved, context: context && { ...context, saved } };
 };
 
+/** Returns the phase of each step for a resume at the index `at`. Earlier steps are done or skipped, as recorded. */
+const resumedPhases = (steps: readonly Step[], at: number, recorded: SavedState): readonly StepPhase[] => {
+  const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recorded);
+  return steps.map((step, index): StepPhase => {
+    if (index >= at) return { phase: 'waiting' };
+    if (!skippedSteps?.includes(step.id))
+      return { phase: 'done', already: unchangedSteps?.includes(step.id) === true };
+    const isHostAbsent = absentPeers?.includes(step.on ?? UNKNOWN_HOST);
+    return isHostAbsent ? { phase: 'skipped', isLeftOut: true } : { phase: 'skipped' };
+  });
+};
+
+/**
+ * Returns the steps whose command may have been sent before a resume. `lastStep` is the step in the lock record, and
+ * `recordedIndex` its index in `steps`, or -1. `startsAgain`: the change goes back to its first step.
+ */
+const possiblySentSteps = (
+  steps: readonly Step[],
+  phases: readonly StepPhase[],
+  lastStep: LockStep,
+  { recordedIndex, startsAgain }: { readonly recordedIndex: number; readonly startsAgain: boolean },
+): readonly Step[] => {
+  const commandsBefore = (end: number) =>
+    steps.filter(
+      ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
+    );
+  const wasLastStepSent = lastStep.sent === 'this';
+  const reached = commandsBefore(wasLastStepSent ? recordedIndex + 1 : recordedIndex);
+  // If the step is unknown, or the change started again before, nobody knows which commands were sent. Assume all.
+  const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
+  if (isUnknown) return commandsBefore(steps.length);
+  return [...reached, ...recordedBatch(steps, recordedIndex, lastStep.notes ?? {})];
+};
+
 /**
  * Resumes a change at the step in its lock record. If that step's command may have run, the step is uncertain
  * until its result is seen, and only a person repeats it. The change restarts at the pre-check if the step is
@@ -111,33 +146,15 @@ export const resumeRun = (
   const startsAgain =
     recordedIndex < 0 || steps.slice(recordedIndex).some((later) => commandOf(later)?.file?.isCopy);
   const withoutCopySource = withoutFields(recorded, changeState.write({ copySource: null }));
-  const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recorded);
   const at = startsAgain ? 0 : recordedIndex;
   const saved = startsAgain ? withoutCopySource : recorded;
-  const phases = steps.map((earlier, index): StepPhase => {
-    if (index >= at) return { phase: 'waiting' };
-    if (!skippedSteps?.includes(earlier.id))
-      return { phase: 'done', already: unchangedSteps?.includes(earlier.id) === true };
-    const isHostAbsent = absentPeers?.includes(earlier.on ?? UNKNOWN_HOST);
-    return isHostAbsent ? { phase: 'skipped', isLeftOut: true } : { phase: 'skipped' };
-  });
-  const commandsBefore = (end: number) =>
-    steps.filter(
-      ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
-    );
-  const reached = commandsBefore(lastStep.sent === 'this' ? recordedIndex + 1 : recordedIndex);
-  // If the step is unknown, or the change started again before, nobody knows which commands were sent.
-  const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
-  const sent = isUnknown
-    ? commandsBefore(steps.length)
-    : [...reached, ...recordedBatch(steps, recordedIndex, recorded)];
+  const phases = resumedPhases(steps, at, recorded);
+  const sent = possiblySentSteps(steps, phases, lastStep, { recordedIndex, startsAgain });
   const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map(({ id }) => id)) };
   const step = steps[at];
   const why = `${who} may have sent the command of this step. Its result is not known here.`;
-  const [resumed, effects] =
-    !startsAgain && step !== undefined && sent.includes(step)
-      ? markStepUncertain(run, step, now, { why })
-      : enterStep(run, now);
+  const mayHaveRun = !startsAgain && step !== undefined && sent.includes(step);
+  const [resumed, effects] = mayHaveRun ? markStepUncertain(run, step, now, { why }) : enterStep(run, now);
   // The steps that have nothing to do are only known once all hosts are read.
   const hosts = procedure.hosts.map(({ address }) => address);
   return withEffects(resumed, ...effects, { kind: 'inspect', hosts, renews: true });

@@ -11,6 +11,10 @@ import { commandOf, isAlreadyDone, optionalReason, type Step, trafficOf } from '
 import { batchCandidates, captureBatch } from './batch.ts';
 import type { Run, RunEffect, RunJournalEntry, StepPhase } from './run.ts';
 
+// A run is a change in progress: a list of steps, of which `run.at` is the current one. These pure functions move it
+// from step to step. A group is several steps that the operator confirms at once. A batch is several confirmed steps
+// whose commands are sent at the same time. The check context holds the latest readings of the hosts.
+
 /** The result of a transition: the next state of the run, and the effects to perform. */
 export type RunUpdate = readonly [Run, readonly RunEffect[]];
 
@@ -86,10 +90,10 @@ export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
  */
 export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
   const phase = run.phases[run.at];
-  const asked = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
-  return asked.length > 0 && asked.every((member) => optionalReason(member, run.context) !== null)
-    ? asked
-    : [step];
+  const offered = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
+  if (offered.length === 0) return [step];
+  const areAllOptional = offered.every((member) => optionalReason(member, run.context) !== null);
+  return areAllOptional ? offered : [step];
 };
 
 /** Returns why the operator may skip this step and those that go with it, or null if it is required. */
@@ -109,7 +113,7 @@ export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] =
 ];
 
 /**
- * Returns the effect that reads those hosts of the step again whose reading is at least `every` ms old, or no
+ * Returns the effect that reads those hosts of the step again whose reading is at least `maxAge` ms old, or no
  * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`. The step's
  * traffic test is renewed alike.
  */
@@ -117,16 +121,14 @@ export const renewReadingsEffects = (
   step: Step,
   { readings, traffic, now }: CheckContext,
   since: Millis,
-  every: Millis,
+  maxAge: Millis,
 ): readonly RunEffect[] => {
-  const hosts = hostsToRead(step).filter(
-    (host) => now - Math.max(readings.get(host)?.at ?? since, since) >= every,
-  );
-  const testedAt = Math.max(traffic ? traffic.at + traffic.test.tookMs : since, since);
-  const needsTest = trafficOf(step) !== undefined && now - testedAt >= every;
-  return hosts.length > 0 || needsTest
-    ? [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }]
-    : [];
+  const isStale = (takenAt = since) => now - Math.max(takenAt, since) >= maxAge;
+  const hosts = hostsToRead(step).filter((host) => isStale(readings.get(host)?.at));
+  const testEndedAt = traffic ? traffic.at + traffic.test.tookMs : since;
+  const needsTest = trafficOf(step) !== undefined && isStale(testEndedAt);
+  if (hosts.length === 0 && !needsTest) return [];
+  return [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }];
 };
 
 /** Ends the run as finished, paused or without its lock, with the effect that closes it. */
@@ -135,11 +137,11 @@ export const endRun = (run: Run, now: Millis, how: NonNullable<Run['ended']>['ho
 
 /** Ends the run after the effects of an update. Its hosts are not read any more. */
 export const endAfter = ([run, effects]: RunUpdate, now: Millis, how: 'paused' | 'lost-lock'): RunUpdate => {
-  const [ended, last] = endRun(run, now, how);
+  const [ended, closeEffects] = endRun(run, now, how);
   return withEffects(
     ended,
     ...effects.filter(({ kind }) => kind !== 'inspect' && kind !== 'evaluate'),
-    ...last,
+    ...closeEffects,
   );
 };
 
@@ -158,7 +160,7 @@ export const stateToRecord = (run: Run): SavedState => {
       .steps(saved)
       .filter((_, index) => matches(phases[index]))
       .map(({ id }) => id);
-    // A change that started again may have saved old ids, which must be replaced.
+    // An empty list is saved only to overwrite the old ids of a change that has started again.
     return ids.length === 0 && old === undefined ? undefined : ids;
   };
   return {
@@ -184,7 +186,7 @@ const recordEffect = (run: Run, step: Step): RunEffect => ({
 export const enterStep = (run: Run, now: Millis): RunUpdate => {
   const step = currentStep(run);
   if (step === undefined) return endRun(run, now, 'finished');
-  // A confirmation lasts across steps that pass by themselves. Any step that is blocked, or asks, ends it.
+  // Keep a group's confirmation while any of its steps is ahead. `evaluateStep` drops it if a step blocks or asks.
   const hasConfirmedStepsLeft = allSteps(run).some(
     ({ id }, index) => index >= run.at && run.confirmedGroup?.has(id),
   );
@@ -198,19 +200,20 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
 };
 
 /**
- * Whether the readings that have just verified the step before, taken `since`, also serve this step of the same
- * group and host. They do if it has nothing to do, or writes a file: that command refuses a file that has changed
- * since it was read.
+ * Whether this step can reuse the readings that have just verified the previous one, which were taken after `since`.
+ * That is safe if it has nothing to do, or only writes a file: a write refuses a file that changed after it was read.
  */
-const canUseReadBack = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
+const canReuseReadings = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
   const previous = allSteps(run)[run.at - 1];
-  if (step.group === undefined || step.group.id !== previous?.group?.id || step.on !== previous.on)
-    return false;
-  if (context.now - since > maxContextAge || !areHostsReadSince(step, context, since)) return false;
-  if (hostsToRead(step).length === 0 || unreadGroupHosts(run, step).length > 0 || step.isRestore)
-    return false;
+  const isSameGroup = step.group !== undefined && step.group.id === previous?.group?.id;
+  if (!isSameGroup || step.on !== previous?.on) return false;
+  const areTooOld = context.now - since > maxContextAge;
+  if (areTooOld || !areHostsReadSince(step, context, since)) return false;
+  const hasAllReadings = hostsToRead(step).length > 0 && unreadGroupHosts(run, step).length === 0;
+  if (!hasAllReadings || step.isRestore) return false;
   if (isAlreadyDone(step, { ...context, saved: run.saved })) return true;
-  return commandOf(step)?.file?.diff !== undefined && !readsExtraFacts(step);
+  const writesFile = commandOf(step)?.file?.diff !== undefined;
+  return writesFile && !readsExtraFacts(step);
 };
 
 /**
@@ -223,13 +226,13 @@ const arriveAtStep = (run: Run, context: CheckContext, before: StepPhase | undef
   const phase = run.phases[run.at];
   if (step === undefined || phase === undefined) return enterStep(run, now);
   if (phase.phase === 'waiting') {
-    if (before?.phase !== 'verifying' || !canUseReadBack(run, step, context, before.since))
+    if (before?.phase !== 'verifying' || !canReuseReadings(run, step, context, before.since))
       return enterStep(run, now);
     return withEffects(withPhase(run, { phase: 'checking', since: before.since }), recordEffect(run, step), {
       kind: 'evaluate',
     });
   }
-  // The time that an earlier step has spent waiting for a person doesn't count against this one.
+  // This step was sent in a batch. If its timeout ran out while an earlier step held the run up, restart it.
   if (phase.phase === 'verifying' && now - phase.since > step.wait.timeout)
     return withEffects(
       withPhase(run, { ...phase, since: now }),
@@ -261,11 +264,11 @@ export const completeStep = (
     context,
     run.phases[run.at],
   );
-  // A pause waits until the whole batch has been read back.
+  // A pause waits until the whole batch has been verified.
   const isInBatch = next.phases[next.at]?.phase === 'verifying';
-  if (!run.pausing || isInBatch || next.ended !== null)
-    return withEffects(next, journalEffect(entry), ...effects);
-  return endAfter([next, [journalEffect(entry), ...effects]], context.now, 'paused');
+  const pausesNow = run.pausing && !isInBatch && next.ended === null;
+  const update = withEffects(next, journalEffect(entry), ...effects);
+  return pausesNow ? endAfter(update, context.now, 'paused') : update;
 };
 
 /** Completes the current step as done, and logs the checks that prove it. `already` means that nothing had to run. */
@@ -339,17 +342,11 @@ export const hasChangedNothing = (run: Run): boolean =>
   run.sent.size === 0 &&
   allSteps(run).every(({ action }, index) => {
     const phase = run.phases[index] ?? { phase: 'waiting' };
-    return (
-      action.kind === 'check-only' ||
-      notStarted.includes(phase.phase) ||
-      (phase.phase === 'done' && phase.already)
-    );
+    const hadNothingToDo = phase.phase === 'done' && phase.already;
+    return action.kind === 'check-only' || notStarted.includes(phase.phase) || hadNothingToDo;
   });
 
-/**
- * Whether the run can stop at its current step with nothing half done: always, or since its command was not sent
- * yet.
- */
+/** Whether the run can stop at its current step with nothing half done. `before` means: until its command is sent. */
 export const isSafeToAbandon = (run: Run): boolean => {
   const step = currentStep(run);
   if (step?.abandon?.safe === 'always') return true;
@@ -375,9 +372,6 @@ export const needsNoResume = (run: Run): boolean =>
   isSafeToAbandon(run) ||
   hasChangedNothing(run);
 
-/**
- * Whether the run only waits for a result that comes by itself, as with a prime. Another change may then replace
- * it.
- */
+/** Whether the run only waits for a result, such as that of `weave prime`. Another change may then replace it. */
 export const isOnlyWatching = (run: Run): boolean =>
   run.ended === null && run.procedure.needsNoResume === true && run.phases[run.at]?.phase === 'verifying';

@@ -116,9 +116,9 @@ export type Run = {
   readonly rollbackCause?: Message;
   /** The latest check context, or null before the first one arrives. */
   readonly context: CheckContext | null;
-  /** When and how the run ended, or null while it goes on. */
   /** The readings of the plan that was approved. They only serve to show its steps until the hosts are read again. */
   readonly planContext?: CheckContext | null;
+  /** When and how the run ended, or null while it goes on. */
   readonly ended: { readonly at: Millis; readonly how: 'finished' | 'paused' | 'lost-lock' } | null;
 };
 

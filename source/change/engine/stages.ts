@@ -61,8 +61,11 @@ export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
 };
 
 /** Returns one title for steps of the same group: that of the group, or else that of the first. */
-export const stepsTitle = (run: Run, steps: readonly Step[]): Message =>
-  (hasGroupTitle(run, steps) ? steps[0]?.group?.title(hostCount(steps)) : steps[0]?.title) ?? '';
+export const stepsTitle = (run: Run, steps: readonly Step[]): Message => {
+  const [first] = steps;
+  if (hasGroupTitle(run, steps)) return first?.group?.title(hostCount(steps)) ?? '';
+  return first?.title ?? '';
+};
 
 /** Returns the `note` of a stage with these steps and phases. */
 const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
@@ -80,43 +83,56 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
   return isWaiting && areAlwaysOptional ? 'optional' : '';
 };
 
+/** Returns the hosts on which a step changes what runs. Writing a file or fetching an image does not. */
+const hostsAffectedBy = (step: Step): readonly HostAddress[] => {
+  const action = commandOf(step);
+  const onlyPrepares = Boolean(action?.file) || step.abandon?.safe === 'always';
+  const hosts: HostAddress[] = [];
+  if (step.on !== null && !onlyPrepares) hosts.push(step.on);
+  if (action?.weave === 'restarts') hosts.push(...stepHosts(step));
+  return hosts;
+};
+
 /**
  * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host,
  * because its need can't be judged yet.
  */
 const stepsWithWork = ({ procedure, phases, saved, context, sent }: Run): readonly Step[] => {
   // The context lags behind the saved state until the next poll.
-  const current = context === null || context.saved === saved ? context : { ...context, saved };
-  const changed = new Set<HostAddress>();
-  const result: Step[] = [];
+  const currentContext = context === null || context.saved === saved ? context : { ...context, saved };
+  const affectedHosts = new Set<HostAddress>();
+  const isAutoSkipped = (step: Step) => step.autoSkipReason?.(saved) != null;
+  const isProvenNeedless = (step: Step): boolean => {
+    if (step.on === null || context === null) return false;
+    // A command that is rarely needed stays hidden until the host shows a need for it.
+    const canBeJudgedNow = commandOf(step)?.isRare || !affectedHosts.has(step.on);
+    return canBeJudgedNow && isAlreadyDone(step, context);
+  };
+
+  const withWork: Step[] = [];
   for (const [index, step] of procedure.steps(saved).entries()) {
     const phase = phases[index] ?? { phase: 'waiting' };
-    const action = commandOf(step);
-    const isPending = phase.phase === 'waiting' || phase.phase === 'checking';
-    if (phase.phase === 'skipped' && phase.isLeftOut) continue;
-    if (isPending && current !== null && isLeftOut(step, current)) continue;
-    const wasSentInBatch = action?.batch !== undefined && sent.has(step.id);
-    if (isPending && wasSentInBatch) {
-      result.push(step);
-      continue;
-    }
     if (phase.phase === 'done' && phase.already) continue;
-    const isAutoSkipped = (isPending || phase.phase === 'skipped') && step.autoSkipReason?.(saved) != null;
-    if (isAutoSkipped) continue;
-    const canBeJudgedNow = step.on !== null && (action?.isRare || !changed.has(step.on));
-    if (isPending && canBeJudgedNow && context !== null && isAlreadyDone(step, context)) continue;
-
-    result.push(step);
-    // A new file or image changes nothing that runs.
-    if (step.on !== null && !action?.file && step.abandon?.safe !== 'always') changed.add(step.on);
-    if (action?.weave === 'restarts') for (const id of stepHosts(step)) changed.add(id);
+    if (phase.phase === 'skipped' && (phase.isLeftOut || isAutoSkipped(step))) continue;
+    if (phase.phase === 'waiting' || phase.phase === 'checking') {
+      const isHostAway = currentContext !== null && isLeftOut(step, currentContext);
+      if (isHostAway) continue;
+      const wasSentInBatch = commandOf(step)?.batch !== undefined && sent.has(step.id);
+      if (wasSentInBatch) {
+        withWork.push(step);
+        continue;
+      }
+      if (isAutoSkipped(step) || isProvenNeedless(step)) continue;
+    }
+    withWork.push(step);
+    for (const host of hostsAffectedBy(step)) affectedHosts.add(host);
   }
-  return result;
+  return withWork;
 };
 
 /**
- * Returns the phase by which a step counts in its stage. Nothing is skipped if its fallback in the same stage does
- * the work.
+ * Returns the phase by which a step counts in its stage. A skipped step counts as done if the stage also has its
+ * fallback: the step that does the same work in another way.
  */
 const shownPhase = (
   step: Step | undefined,
@@ -136,7 +152,8 @@ export const buildStages = (run: Run): readonly Stage[] => {
   const all = allSteps(run);
   const groups: Step[][] = [];
   for (const step of stepsWithWork(run)) {
-    if (step === all[0] && step.action.kind === 'check-only') continue;
+    const isPreCheck = step === all[0] && step.action.kind === 'check-only';
+    if (isPreCheck) continue;
     const group = groups.at(-1);
     if (step.group !== undefined && group?.[0]?.group?.id === step.group.id) group.push(step);
     else groups.push([step]);
@@ -181,6 +198,7 @@ export const stagePosition = (stages: readonly Stage[], at: number): StepPositio
   // A step that has nothing to do belongs to the next stage.
   const stage = toConfirm.findIndex(({ last }) => at <= last);
   const of = toConfirm.length;
-  if (at === 0 && toConfirm[0]?.first !== 0) return { index: 0, of };
+  const isAtPreCheck = at === 0 && toConfirm[0]?.first !== 0;
+  if (isAtPreCheck) return { index: 0, of };
   return { index: stage < 0 ? of + 1 : stage + 1, of };
 };

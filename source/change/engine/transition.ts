@@ -55,6 +55,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
     return withEffects(run);
   if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return withEffects(run);
+  // If any reading is too old, ignore the confirmation and read again.
   const renewals = renewReadingsEffects(
     step,
     { ...run.context, now },
@@ -62,6 +63,7 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
     maxReadingAge * waitFactor(run.context.view),
   );
   if (renewals.length > 0) return [run, renewals];
+  // `group` also confirms the rest of the step's group, and `rest` the later peers of a rolling change.
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
   const confirmedGroup = event.group || event.rest ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
@@ -81,9 +83,9 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const warning = checks.find((result) => result.check === check && result.level === 'warn');
   if (warning === undefined || run.context === null) return withEffects(run);
   const reason = render(warning.because);
-  const { about } = warning;
+  const { about: fileContent } = warning;
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
-  const accepted = about === undefined ? run.accepted : [...run.accepted, about];
+  const accepted = fileContent === undefined ? run.accepted : [...run.accepted, fileContent];
   const decided = { ...run, acknowledged, accepted };
   const parts = entryParts({ reason: warning.because });
   return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason, parts }, now);
@@ -113,7 +115,8 @@ const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => 
   if (reason === '' || run.context === null || run.lock.kind !== 'held') return withEffects(run);
   if (optionalReason(step, run.context) === null) return withEffects(run);
   // A manual step may be skipped while it is waited for: nothing was sent.
-  if (phase === 'running' || (phase === 'verifying' && step.action.kind !== 'human')) return withEffects(run);
+  const isVerifyingCommand = phase === 'verifying' && step.action.kind !== 'human';
+  if (phase === 'running' || isVerifyingCommand) return withEffects(run);
   const skipping = new Map(stepsSkippedTogether(run, step).map(({ id }) => [id, reason]));
   return skipStep({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
 };

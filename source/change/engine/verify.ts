@@ -30,6 +30,9 @@ import {
   withPhase,
 } from './run-steps.ts';
 
+// What happens to a step after its command was sent: its outcome is judged, and then its postconditions are watched.
+// The fence is a wrapper on the host that runs a command only while the cluster's lock there is ours.
+
 /**
  * Returns the last line of a command's output, redacted. It includes stdout, where Weave 2.9.0 prints its errors, and
  * skips the hint at `--help` that Docker appends.
@@ -52,7 +55,8 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
   if (outcome.kind !== 'exited') return null;
   if (outcome.code === EXIT_FENCED)
     return describeFenceRefusal(outcome, receivingHosts(step, context)[0] ?? '');
-  if (!commandOf(step)?.unchanged?.includes(outcome.code)) return null;
+  const codeMeansUnchanged = commandOf(step)?.unchanged?.includes(outcome.code);
+  if (!codeMeansUnchanged) return null;
   return lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`;
 };
 
@@ -65,7 +69,8 @@ export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: 
   if (phase?.phase !== 'running' || phase.attempt !== event.attempt) return withEffects(run);
   let update = applyOutcome(run, step, event.outcome, phase.since, now);
   for (const later of event.batch ?? []) update = addBatchOutcome(update, later, phase.since, now);
-  return update[0].lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
+  const [next] = update;
+  return next.lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
 };
 
 /** Merges the effects that read hosts, since each of them also polls all peers. */
@@ -81,6 +86,7 @@ const addBatchOutcome = (
   began: Millis,
   now: Millis,
 ): RunUpdate => {
+  // The helpers act on the current step, so point `at` to the later step for now.
   const atLaterStep = { ...run, at: allSteps(run).findIndex((step) => step.id === id) };
   const step = currentStep(atLaterStep);
   if (step === undefined) return [run, effects];
@@ -102,7 +108,8 @@ const applyOutcome = (
   const why = unchangedReason(outcome, step, before.context);
   if (why !== null) {
     const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
-    if (fenceRefusal(outcome) !== 'record' || run.lock.kind === 'lost') return [run, effects];
+    const isLockRecordGone = fenceRefusal(outcome) === 'record';
+    if (!isLockRecordGone || run.lock.kind === 'lost') return [run, effects];
     const entry = journalEffect({ kind: 'lock', state: 'lost', why: render(why) });
     return withEffects({ ...run, lock: { kind: 'lost', why: render(why) } }, ...effects, entry);
   }
@@ -111,15 +118,16 @@ const applyOutcome = (
     return markStepUncertain(run, step, now, {
       why: 'doubts' in outcome ? outcome.doubts : outcome.why.text,
     });
+  // At this exit code the step is skipped, because a later step does its work in another way.
   const fallbackCode = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
   if (outcome.kind === 'exited' && outcome.code === fallbackCode && run.context !== null)
     return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', true);
-  const isClean = succeeded(outcome);
-  const noEffectReason = isClean ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
+  const hasSucceeded = succeeded(outcome);
+  const noEffectReason = hasSucceeded ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
   if (noEffectReason) return markStepFailed(run, step, now, { why: noEffectReason, changed: 'maybe' });
   return withEffects(
     withPhase(
-      { ...run, confirmedGroup: isClean ? run.confirmedGroup : null },
+      { ...run, confirmedGroup: hasSucceeded ? run.confirmedGroup : null },
       { phase: 'verifying', since: now, began, outcome, checks: [], heldSince: null },
     ),
     readHostsEffect(step),
@@ -157,7 +165,9 @@ const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Mi
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   const testsFor = allSteps(run).slice(run.at).find(trafficOf);
   const traffic = testsFor && trafficOf(testsFor);
-  if (commandOf(step)?.weave !== 'starts' || !traffic?.mayReuse || traffic.only !== step.on) return [];
+  const startsWeave = commandOf(step)?.weave === 'starts';
+  const isReusableTestOfHost = traffic?.mayReuse && traffic.only === step.on;
+  if (!startsWeave || !isReusableTestOfHost) return [];
   return [{ kind: 'inspect', hosts: [], testsFor, renews: true }];
 };
 
@@ -176,35 +186,48 @@ export const verifyStep = (
 ): RunUpdate => {
   const { now } = context;
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying);
-  const isLate =
-    now - phase.since > verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
-  // If only the operator's confirmation shows the result, there is nothing to wait for.
-  const isRead =
-    (step.action.kind === 'human' && step.postconditions.length === 0) ||
-    areHostsReadSince(step, context, phase.since);
-  if (!isRead && !isLate) return [run, readEffects];
+  const timeout = verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
+  const hasTimedOut = now - phase.since > timeout;
+  const needsNoReadings = step.action.kind === 'human' && step.postconditions.length === 0;
+  const isRead = needsNoReadings || areHostsReadSince(step, context, phase.since);
+  if (!isRead && !hasTimedOut) return [run, readEffects];
+
   const checks = runChecks(step.postconditions, context);
-  // After a long gap between contexts nobody knows whether the result held, so the stable time starts again.
-  const heldBefore = gap > maxContextAge ? null : phase.heldSince;
-  const heldSince = isRead && allPass(checks) ? (heldBefore ?? now) : null;
-  if (heldSince !== null) {
+  if (isRead && allPass(checks)) {
+    // `heldSince` is since when the checks pass. After a long gap nobody knows whether they did, so it starts again.
+    const heldBefore = gap > maxContextAge ? null : phase.heldSince;
+    const heldSince = heldBefore ?? now;
     const remaining = heldSince + stableTime(step, context) - now;
-    if (remaining <= 0 && run.lock.kind === 'held')
-      return markStepVerified(run, step, context, false, checks);
+    const isStable = remaining <= 0;
+    if (isStable && run.lock.kind === 'held') return markStepVerified(run, step, context, false, checks);
     const watching = withPhase(run, { ...phase, checks, heldSince });
-    if (heldBefore !== null || remaining <= 0) return [watching, readEffects];
-    return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), {
-      kind: 'evaluate',
-      after: remaining,
-    });
+    if (heldBefore !== null || isStable) return [watching, readEffects];
+    // The checks have just begun to pass.
+    const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
+    return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);
   }
+
   const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)
     return markStepFailed(run, step, now, { why: failFastReason, checks, changed: 'maybe' });
-  if (!isLate) return [withPhase(run, { ...phase, checks, heldSince }), readEffects];
+  if (hasTimedOut) return markStepTimedOut(run, step, now, { ...phase, checks }, isRead);
+  return [withPhase(run, { ...phase, checks, heldSince: null }), readEffects];
+};
+
+/**
+ * Ends the wait for a step's postconditions: as failed if one was seen not to hold, otherwise as uncertain.
+ * `isRead`: its hosts were read after its action.
+ */
+const markStepTimedOut = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { outcome, checks }: PhaseOf<'verifying'>,
+  isRead: boolean,
+): RunUpdate => {
   // What was read before the command ran proves nothing.
   const missing = isRead ? checks.filter(({ level }) => level !== 'pass') : [];
-  const how = describeHowStepRan(phase.outcome, step);
+  const how = describeHowStepRan(outcome, step);
   const what = joinMessages(missing.map(({ because }) => because)) || 'its hosts could not be read.';
   const isUnknown = missing.every(({ level }) => level === 'unknown');
   const why = msg`${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
@@ -228,7 +251,7 @@ export const recheckUncertain = (
   const checks = runChecks(step.postconditions, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];
-  // The result must stay true here, too.
+  // The step is not done yet: the postconditions must keep passing for its stable time.
   const { now } = context;
   const phaseNow = { phase: 'verifying', since: now, outcome: null, checks, heldSince: now } as const;
   return withEffects(withPhase(run, phaseNow), readHostsEffect(step));

@@ -21,6 +21,8 @@ import { buildHandover } from './handover.ts';
 import { loggedHostNames } from './log-reader.ts';
 import { wholeUndo } from './outcome.ts';
 
+// Builds the entries of a change's log. An entry has each message twice: as text, and as structured data in `parts`.
+
 /** An effect that has an entry in the log. */
 export type LoggedEffect = EffectOf<'record' | 'journal' | 'run' | 'close'>;
 
@@ -50,56 +52,72 @@ const unrestoredAdditions = (run: Run): Message | undefined => {
   return lines.length > 0 ? joinMessages(lines) : undefined;
 };
 
-/**
- * Returns the fields of a `closed` entry that depend on how the change ended, such as the handover or how to undo
- * it.
- */
-const closingDetails = (run: Run, { log, resume }: EntryContext) => {
-  const { procedure, context, ended } = run;
-  if (ended?.how === 'finished') {
-    const isRolledBack = isRollingBack(run);
-    const problems = remainingProblems(run);
-    const isListOnly = ['adds', 'removes'].includes(findProcedure(procedure.kind)?.effect ?? '');
-    const remember = isRolledBack ? undefined : procedure.afterwards;
-    const undo = wholeUndo(run, log);
-    const wasTrafficTested = endState.read(run.saved).trafficFaults !== undefined;
-    return {
-      parts: entryParts({ remember, undo }),
-      remember: loggedText(run, remember),
-      problems,
-      proved: wasTrafficTested && !problems ? true : undefined,
-      undo: undo?.map((text) => loggedText(run, text)).join('\n'),
-      managed: context ? managedLines(context, run.saved, isListOnly) : undefined,
-    };
-  }
-  if (ended?.how === 'lost-lock') return { handover: buildHandover(run, log) };
-  const stillRuns =
-    context && !hasChangedNothing(run) ? currentStep(run)?.wait.progress?.(context).stillRuns : undefined;
-  const remember = stillRuns ?? unrestoredAdditions(run);
+/** Returns the fields of the `closed` entry of a finished change: what is left to do, and how to undo it. */
+const finishedDetails = (run: Run, { log }: EntryContext) => {
+  const { procedure, context } = run;
+  const isRolledBack = isRollingBack(run);
+  const problems = remainingProblems(run);
+  const effect = findProcedure(procedure.kind)?.effect;
+  const changesOnlyPeerList = effect === 'adds' || effect === 'removes';
+  const remember = isRolledBack ? undefined : procedure.afterwards;
+  const undo = wholeUndo(run, log);
+  const wasTrafficTested = endState.read(run.saved).trafficFaults !== undefined;
+  return {
+    parts: entryParts({ remember, undo }),
+    remember: loggedText(run, remember),
+    problems,
+    proved: wasTrafficTested && !problems ? true : undefined,
+    undo: undo?.map((text) => loggedText(run, text)).join('\n'),
+    managed: context ? managedLines(context, run.saved, changesOnlyPeerList) : undefined,
+  };
+};
+
+/** Returns a sentence about the work that goes on by itself on a host after this console exits, if there is any. */
+const describeBackgroundWork = (run: Run) => {
+  if (!run.context || hasChangedNothing(run)) return undefined;
+  return currentStep(run)?.wait.progress?.(run.context).stillRuns;
+};
+
+/** Returns the fields of the `closed` entry of a paused change. The handover sums it up for whoever resumes. */
+const pausedDetails = (run: Run, { log, resume }: EntryContext) => {
+  const remember = describeBackgroundWork(run) ?? unrestoredAdditions(run);
   const reminder = { remember: loggedText(run, remember), parts: entryParts({ remember }) };
-  return needsNoResume(run)
-    ? { released: true, ...reminder }
-    : { handover: buildHandover(run, log), resume, ...reminder };
+  if (needsNoResume(run)) return { released: true, ...reminder };
+  return { handover: buildHandover(run, log), resume, ...reminder };
+};
+
+/** Returns the fields of a `closed` entry that depend on how the change ended. */
+const closingDetails = (run: Run, entryContext: EntryContext) => {
+  if (run.ended?.how === 'finished') return finishedDetails(run, entryContext);
+  if (run.ended?.how === 'lost-lock') return { handover: buildHandover(run, entryContext.log) };
+  return pausedDetails(run, entryContext);
 };
 
 const titleParts = (run: Run) => entryParts({ title: (currentStage(run) ?? currentStep(run))?.title });
 
 /** Completes an entry from the engine with details that the log needs from the run. */
-const withDetails = (note: RunJournalEntry, run: Run): RunJournalEntry => {
-  const phase = run.phases[allSteps(run).findIndex(({ id }) => 'step' in note && id === note.step)];
-  if (note.kind === 'not-verified' && phase?.phase === 'failed') return { ...note, changed: phase.changed };
-  // A resumed change may begin with this line. A later step of a batch belongs to the current stage, too.
-  if (note.kind === 'uncertain' && phase?.phase === 'uncertain')
-    return { ...note, title: currentStageTitle(run), parts: { ...note.parts, ...titleParts(run) } };
-  if (note.kind !== 'override') return note;
-  const problem = run.overridden.get(`${note.step}/${note.check}`)?.because;
-  return { ...note, problem: loggedText(run, problem), parts: entryParts({ problem }) };
+const withDetails = (entry: RunJournalEntry, run: Run): RunJournalEntry => {
+  const phase = run.phases[allSteps(run).findIndex(({ id }) => 'step' in entry && id === entry.step)];
+  if (entry.kind === 'not-verified' && phase?.phase === 'failed') return { ...entry, changed: phase.changed };
+  // This entry needs a title, since it may be the first of a resumed change.
+  // The current stage's title also fits a later step that was sent in the same batch.
+  if (entry.kind === 'uncertain' && phase?.phase === 'uncertain')
+    return { ...entry, title: currentStageTitle(run), parts: { ...entry.parts, ...titleParts(run) } };
+  if (entry.kind !== 'override') return entry;
+  const problem = run.overridden.get(`${entry.step}/${entry.check}`)?.because;
+  return { ...entry, problem: loggedText(run, problem), parts: entryParts({ problem }) };
 };
 
-const draftEntry = (effect: LoggedEffect, run: Run, moment: EntryContext): JournalEntry => {
-  const loggedNames = loggedHostNames(moment.log);
+/** Builds the log entry for an effect, with `parts` not yet in their stored form. */
+const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext): JournalEntry => {
+  // Each host's name is logged only once.
+  const loggedNames = loggedHostNames(entryContext.log);
   const names = hostNamePairs(run).filter(([address]) => !loggedNames.has(address));
-  const stamp = { at: moment.at, run: run.id, ...(names.length > 0 && { names: Object.fromEntries(names) }) };
+  const stamp = {
+    at: entryContext.at,
+    run: run.id,
+    ...(names.length > 0 && { names: Object.fromEntries(names) }),
+  };
   switch (effect.kind) {
     case 'record':
       return {
@@ -137,14 +155,14 @@ const draftEntry = (effect: LoggedEffect, run: Run, moment: EntryContext): Journ
         ...stamp,
         how: effect.how,
         title: fullTitle(run),
-        ...closingDetails(run, moment),
+        ...closingDetails(run, entryContext),
       };
   }
 };
 
 /** Builds the log entry for an effect. `run`: the run after the transition that produced the effect. */
-export const buildLogEntry: typeof draftEntry = (effect, run, moment) => {
-  const { parts: given = {}, ...entry } = draftEntry(effect, run, moment);
+export const buildLogEntry: typeof draftEntry = (effect, run, entryContext) => {
+  const { parts: given = {}, ...entry } = draftEntry(effect, run, entryContext);
   const fields = Object.entries(given).map(([field, messages]) => [
     field,
     messages.map((parts) => storedParts({ parts }, runNames(run))),

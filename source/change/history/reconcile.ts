@@ -11,10 +11,14 @@ import { nothingToUndo } from '../steps/undo.ts';
 import { namesChange, readLoggedText, readLoggedUndo, withClusterOptions } from './logged-text.ts';
 import { type ChangeRecord, MOVED_ON, outcomeTexts, problemKinds } from './record.ts';
 
-// A log ends where its console stopped. What became of the change and of the cluster since, only the peers can tell.
+// A log ends where its console stopped. What became of the change and of the cluster since, only the peers can tell:
+// by the cluster's lock, and by their audit logs, which get a note whenever the lock is taken or released.
+// A change keeps its lock id. The lock's epoch starts at 1, and rises each time somebody resumes the change.
 
 /** The state of the cluster's lock as it was last read; null if it wasn't read. */
 export type ObservedLock = { readonly kind: string; readonly record?: LockRecord | null } | null;
+
+const isLockKnown = (lock: ObservedLock): boolean => lock?.kind === 'free' || Boolean(lock?.record);
 
 /** What the peers say about the changes of their cluster. */
 export type ChangeEvidence = {
@@ -35,10 +39,12 @@ export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 
 export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeEvidence) => {
   if (!endsEarly(record) || record.release) return record.release;
   const { lock: id } = record.opened;
-  const epoch = Math.max(record.epoch ?? 1, lock?.record?.id === id ? lock.record.epoch : 1);
+  const epochInLog = record.epoch ?? 1;
+  const epochInLock = lock?.record?.id === id ? lock.record.epoch : 1;
+  const latestEpoch = Math.max(epochInLog, epochInLock);
   const notes = audits
     .flat()
-    .filter((note) => note.id === id && note.did === 'released' && note.epoch >= epoch);
+    .filter((note) => note.id === id && note.did === 'released' && note.epoch >= latestEpoch);
   const last = notes.toSorted((a, b) => a.epoch - b.epoch).at(-1);
   // People run an undo as root, so a single peer must not be able to forge it.
   const isAgreed = notes.every(({ undo }) => undo?.join('\n') === last?.undo?.join('\n'));
@@ -94,29 +100,30 @@ const withRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
   };
 };
 
-/** Completes the record of a change that no audit log calls ended, by the lock. */
+/** Completes a record from the current state of the lock, if no audit log has the end of its change. */
 const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): ChangeRecord => {
   const { end, opened, epoch } = record;
   const { clusterOptions } = opened;
   const lockRecord = lock?.record;
-  if (!lockRecord && lock?.kind !== 'free') {
+  if (!isLockKnown(lock)) {
     if (isWatched || record.undo.length === 0) return record;
     return withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
   }
   const isSameChange = lockRecord?.id === opened.lock;
   const isLeftBehind = isSameChange && lock?.kind === 'left-behind';
-  const resume = isLeftBehind
-    ? (record.resume ?? render(consoleCommand('resume'), { clusterOptions }))
-    : undefined;
-  // Whoever resumes a change raises the epoch of its lock.
-  if (lockRecord && isSameChange && lockRecord.epoch <= (epoch ?? lockRecord.epoch))
-    return { ...record, resume: resume ?? record.resume };
+  let resume: string | undefined;
+  if (isLeftBehind) resume = record.resume ?? render(consoleCommand('resume'), { clusterOptions });
+  if (lockRecord && isSameChange) {
+    const wasResumedSince = epoch !== undefined && lockRecord.epoch > epoch;
+    if (!wasResumedSince) return { ...record, resume: resume ?? record.resume };
+  }
+
   let sequel: string = MOVED_ON;
   if (isSameChange) sequel = `resumed by ${lockRecord?.who}`;
   if (isLeftBehind) sequel += ', not finished';
   const ending = end === 'paused' ? 'paused' : 'interrupted';
   const moved = movedOn(record, `${ending}, then ${sequel}`);
-  // That the lock was lost stays the news, since both consoles may have sent commands.
+  // A lost lock remains the result to report, since both consoles may have sent commands.
   return end === 'lost-lock' ? { ...record, undo: moved.undo, resume } : { ...moved, resume };
 };
 
@@ -152,11 +159,10 @@ const withCurrentUndo = (record: ChangeRecord, { lock, audits = [], isWatched }:
     const what = isChangeKind(procedure) ? describeChangeKind(procedure, target, newHosts) : procedure;
     return withoutUndo(record, `Not offered: it may do harm after a later change by ${who} (${what}).`);
   }
-  const isLockKnown = lock?.kind === 'free' || Boolean(lock?.record);
-  const peersShowNoLaterChange = auditsWithChange.length > 0 && isLockKnown;
+  const peersShowNoLaterChange = auditsWithChange.length > 0 && isLockKnown(lock);
   if (isWatched || peersShowNoLaterChange) return record;
   const doubt = 'It is not known whether the cluster was changed since, so an undo may do harm now.';
-  // A change of this console has a plan, which checks the cluster as it is now. A shell command has none.
+  // An undo by weave-console is still safe to show, since it checks the cluster first. A shell command doesn't.
   const hasNoShellCommands = record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text));
   if (hasNoShellCommands)
     return { ...record, undo: [{ text: `${doubt} When the change ended, it was:` }, ...record.undo] };

@@ -12,7 +12,11 @@ import { createLogReader, type LogReader } from './log-reader.ts';
 import { type LoggedNames, readLoggedText, readLoggedUndo, rewordAsAccepted } from './logged-text.ts';
 import { loggedSteps, type RecordedStep } from './steps.ts';
 
+// A change's log has one session, from an `opened` entry to a `closed` one, for each start or resume on this machine.
+// Other machines have their own logs. What was done there is known from a handover: a summary in the cluster's lock.
+
 type Log = readonly JournalEntry[];
+type ClosedEntry = Extract<JournalEntry, { kind: 'closed' }>;
 
 /** What became of a change whose lock is gone, if nothing more is known. */
 export const MOVED_ON = 'finished or unlocked';
@@ -117,12 +121,16 @@ export const foreignHandovers = (log: Log): readonly Handover[] => {
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const loggedAcceptances = (log: Log): readonly string[] => {
   const { host, text } = createLogReader(log);
-  const inThisLog = log.flatMap((entry) => {
-    if (entry.kind === 'acknowledged') return rewordAsAccepted(text(entry, 'reason'));
-    if (entry.kind !== 'override') return [];
-    const problem = entry.problem === undefined ? '' : ` (The check said: ${text(entry, 'problem')})`;
-    return `Overridden: ${entry.check.replace(/(?<=:).*/, host)}. Reason: ${entry.reason}${problem}`;
-  });
+  const inThisLog: string[] = [];
+  for (const entry of log) {
+    if (entry.kind === 'acknowledged') inThisLog.push(rewordAsAccepted(text(entry, 'reason')));
+    if (entry.kind === 'override') {
+      const problem = entry.problem === undefined ? '' : ` (The check said: ${text(entry, 'problem')})`;
+      // `CHECK:ADDRESS` becomes `CHECK:NAME`.
+      const check = entry.check.replace(/(?<=:).*/, host);
+      inThisLog.push(`Overridden: ${check}. Reason: ${entry.reason}${problem}`);
+    }
+  }
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...inThisLog])];
 };
 
@@ -130,6 +138,7 @@ export const loggedAcceptances = (log: Log): readonly string[] => {
 const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
   type SentUndo = Undo & { readonly on: HostAddress };
   const sent = new Set<SentUndo>();
+  // An `intent` entry announces a command. Its undo is dropped again if a later entry of the step shows no effect.
   const lastOfStep = new Map<string, SentUndo>();
   for (const entry of log) {
     if (entry.kind === 'arrived') lastOfStep.clear();
@@ -146,37 +155,42 @@ const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
   return mergeUndos([...sent]);
 };
 
+const sessionVerbs = {
+  new: 'Started',
+  resumed: 'Resumed',
+  'taken-over': 'Taken over',
+  paused: 'Paused',
+  'lost-lock': 'Lock lost',
+};
+
 /** Returns when and by whom a change was started, paused and resumed. Its final end is left out. */
-const loggedTurns = (log: Log): ChangeRecord['turns'] =>
-  log
-    .filter((entry) => entry.kind === 'opened' || entry.kind === 'closed')
-    .flatMap((entry, index, all) => {
-      const session = entry.kind === 'opened' ? entry : all[index - 1];
-      const isEnd = entry.kind === 'closed' && index === all.length - 1;
-      if (session?.kind !== 'opened' || entry.how === 'finished' || isEnd) return [];
-      const did = {
-        new: 'Started',
-        resumed: 'Resumed',
-        'taken-over': 'Taken over',
-        paused: 'Paused',
-        'lost-lock': 'Lock lost',
-      };
-      return { at: entry.at, text: `${did[entry.how]} by ${session.who}@${session.host}` };
-    });
+const loggedTurns = (log: Log): ChangeRecord['turns'] => {
+  const boundaries = log.filter((entry) => entry.kind === 'opened' || entry.kind === 'closed');
+  const turns: { at: string; text: string }[] = [];
+  for (const [index, entry] of boundaries.entries()) {
+    const isFinalEnd = entry.kind === 'closed' && index === boundaries.length - 1;
+    if (entry.how === 'finished' || isFinalEnd) continue;
+    // Only the entry that opens a session names the operator.
+    const session = entry.kind === 'opened' ? entry : boundaries[index - 1];
+    if (session?.kind !== 'opened') continue;
+    turns.push({ at: entry.at, text: `${sessionVerbs[entry.how]} by ${session.who}@${session.host}` });
+  }
+  return turns;
+};
 
 /** Returns how a change ended by its log. `undos` is empty if it has changed nothing. */
 function loggedEnd(
   log: Log,
   opened: ChangeRecord['opened'],
-  closed: Extract<Log[number], { kind: 'closed' }> | undefined,
+  closed: ClosedEntry | undefined,
   undos: readonly Message[],
 ): ChangeRecord['end'] {
   if (closed === undefined) return 'open';
-  const isSent = log.some(({ kind }) => kind === 'intent' || kind === 'said');
+  const hasCommandOrManualStep = log.some(({ kind }) => kind === 'intent' || kind === 'said');
   const wasLeftUnstarted =
-    closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !isSent;
-  const isReleased = closed.released ?? wasLeftUnstarted;
-  if (!isReleased) return closed.how;
+    closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !hasCommandOrManualStep;
+  const isLockReleased = closed.released ?? wasLeftUnstarted;
+  if (!isLockReleased) return closed.how;
   if (undos.length === 0) return 'untouched';
   return findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
 }
@@ -188,6 +202,33 @@ function defaultTitle({ procedure, target, newHosts }: ChangeRecord['opened'], {
 }
 
 const PARTIAL_UNDO = 'Not offered: the first steps are in another log. Undoing only these may do harm.';
+
+/**
+ * Chooses the undo to show: that of the whole change if the `closed` entry has one, otherwise those of its commands.
+ * The latter are withheld if some commands are in another machine's log.
+ */
+function chooseUndo(
+  log: Log,
+  reader: LogReader,
+  closed: ClosedEntry | undefined,
+  commandUndos: readonly Message[],
+) {
+  const isLogPartial = foreignHandovers(log).some(
+    ({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0,
+  );
+  if (isLogPartial && closed?.undo === undefined) return { texts: [PARTIAL_UNDO], isManual: false };
+  const texts = closed?.undo === undefined ? commandUndos : reader.messages(closed, 'undo');
+  const isManual = texts.some((text) => readLoggedUndo(reader.names, render(text)).kind === 'manual');
+  return { texts, isManual };
+}
+
+/** Returns the note with which another console ended the change, if the log has a readable copy. */
+function loggedRelease(log: Log): LockNote | undefined {
+  const lockEntries = log.filter((entry) => entry.kind === 'lock');
+  const note = lockEntries.findLast((entry) => entry.note !== undefined)?.note;
+  if (note === undefined) return undefined;
+  return parseLockNote(note) ?? undefined;
+}
 
 /** Builds the record of a change from its log. Returns null if the log has no `opened` entry. */
 export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
@@ -202,12 +243,9 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
   const end = loggedEnd(log, opened, closed, undos);
 
   const doneElsewhere = foreignHandovers(log).at(-1)?.done ?? [];
-  const isPartial = foreignHandovers(log).some(({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0);
-  const undoTexts = closed?.undo === undefined ? undos : reader.messages(closed, 'undo');
-  const isManual = undoTexts.some((text) => readLoggedUndo(names, render(text)).kind === 'manual');
-  const isWithheld = isPartial && closed?.undo === undefined;
-  const releaseEntry = log.findLast((entry) => entry.kind === 'lock' && entry.note !== undefined);
-  const release = releaseEntry?.kind === 'lock' ? parseLockNote(releaseEntry.note ?? '') : undefined;
+  const undo = chooseUndo(log, reader, closed, undos);
+  const release = loggedRelease(log);
+  const isFormat1 = !log.some((entry) => 'title' in entry);
   return {
     title: log.findLast((entry) => entry.kind === 'closed')?.title ?? defaultTitle(opened, reader),
     end,
@@ -221,16 +259,16 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     epoch: sessions.at(-1)?.epoch,
     endedAt: (log.at(-1) ?? opened).at,
     people: loggedOperators(log),
-    release: release ?? undefined,
+    release,
     names,
     turns: loggedTurns(log),
     doneElsewhere,
     steps: loggedSteps(log, reader),
-    exact: log.some((entry) => 'title' in entry) ? [] : log.filter((entry) => entry.kind === 'intent'),
+    exact: isFormat1 ? log.filter((entry) => entry.kind === 'intent') : [],
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
-    undo: reader.lines(isWithheld ? [PARTIAL_UNDO] : undoTexts),
-    canBeUndone: isManual && !isWithheld,
+    undo: reader.lines(undo.texts),
+    canBeUndone: undo.isManual,
     handover: closed?.handover,
     resume: closed?.resume,
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],

@@ -63,8 +63,10 @@ const sameOnEachHost = (verified: readonly Message[], hosts: readonly string[]) 
   const [first = [], ...others] = hosts.map((on) =>
     verified.filter((text) => hostsIn(text).includes(on)).map((text) => replaceHost(text, on, 'each')),
   );
+  if (others.length === 0) return undefined;
   const isSame = others.every((checks) => messageKey(checks) === messageKey(first));
-  return others.length > 0 && isSame && first.length * hosts.length === verified.length ? first : undefined;
+  const coversAllChecks = first.length * hosts.length === verified.length;
+  return isSame && coversAllChecks ? first : undefined;
 };
 
 /** Returns the `intent` entries, which are logged before each command, except those of commands that were not sent. */
@@ -82,6 +84,52 @@ function sentIntents(entries: readonly AttributedEntry[]) {
   return sent;
 }
 
+/** A result that a log entry reports for the step with the id `step`. */
+type StepResult = {
+  readonly text: string;
+  readonly fine: boolean;
+  readonly entry: JournalEntry;
+  readonly step: string;
+  readonly at: string;
+};
+
+/** Returns the results that these entries report, oldest first. */
+const stepResults = (entries: readonly JournalEntry[], reader: LogReader): readonly StepResult[] => {
+  const results: StepResult[] = [];
+  for (const entry of entries) {
+    const result = entryResult(entry, reader);
+    if (result && 'step' in entry) results.push({ ...result, entry, step: entry.step, at: entry.at });
+  }
+  return results;
+};
+
+const isDone = ({ entry }: StepResult): boolean => entry.kind === 'verified' && !entry.already;
+const neededNoChange = ({ entry }: StepResult): boolean => entry.kind === 'verified' && entry.already;
+
+/** Joins the results of several hosts into one text, such as `partly done; failed: ...`. Empty if there are none. */
+const summarizeResults = (results: readonly StepResult[], areAllFine: boolean): string => {
+  // A host that needed no change is only mentioned if no other has a result.
+  const withWork = results.filter((result) => !neededNoChange(result));
+  const mentioned = withWork.length > 0 ? withWork : results;
+  const texts = mentioned.map((result) => (isDone(result) && !areAllFine ? 'partly done' : result.text));
+  return [...new Set(texts)].join('; ');
+};
+
+/** Returns the confirmations in these entries, with host names in place of addresses. */
+const loggedConfirmations = (
+  entries: readonly AttributedEntry[],
+  { host }: LogReader,
+): RecordedStep['confirmed'] => {
+  const confirmations = [];
+  for (const entry of entries) {
+    if (!('confirmed' in entry) || entry.confirmed === undefined) continue;
+    const { confirmed, at, by } = entry;
+    const shown = confirmed.shown.map((effect) => ({ ...effect, hosts: effect.hosts.map(host) }));
+    confirmations.push({ ...confirmed, shown, only: confirmed.only && host(confirmed.only), at, who: by });
+  }
+  return confirmations;
+};
+
 /** Merges the log entries that belong to one title into a step. The latest result of each step id counts. */
 const buildRecordedStep = (
   title: string,
@@ -89,22 +137,14 @@ const buildRecordedStep = (
   reader: LogReader,
 ): RecordedStep => {
   const { host, say } = reader;
-  const results = entries.flatMap((entry) => {
-    const result = entryResult(entry, reader);
-    return result && 'step' in entry ? { ...result, entry, step: entry.step, at: entry.at } : [];
-  });
+  const results = stepResults(entries, reader);
   const latest = [...new Map(results.map((result) => [result.step, result])).values()];
   const isUnfinished = entries.some(
     (entry) => entry.kind === 'arrived' && !latest.some(({ step }) => step === entry.step),
   );
   const fine = !isUnfinished && latest.every((result) => result.fine);
-  const isDone = ({ entry }: { entry: JournalEntry }) => entry.kind === 'verified' && !entry.already;
-  // A host that needed no change is only mentioned if no other has a result.
-  const withWork = latest.filter(({ entry }) => entry.kind !== 'verified' || !entry.already);
-  const texts = (withWork.length > 0 ? withWork : latest).map((result) =>
-    isDone(result) && !fine ? 'partly done' : result.text,
-  );
   const isFinal = entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID);
+  const textWithoutResults = isFinal ? 'not passed' : 'not started';
   const sent = sentIntents(entries);
   const hosts = [...new Set(sent.map(({ on }) => on))];
   const verified = uniqueMessages(
@@ -114,18 +154,13 @@ const buildRecordedStep = (
   );
   return {
     title,
-    result: [...new Set(texts)].join('; ') || (isFinal ? 'not passed' : 'not started'),
+    result: summarizeResults(latest, fine) || textWithoutResults,
     fine,
     wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: hosts.map(host),
-    confirmed: entries.flatMap((entry) => {
-      if (!('confirmed' in entry) || entry.confirmed === undefined) return [];
-      const { confirmed, at, by } = entry;
-      const shown = confirmed.shown.map((effect) => ({ ...effect, hosts: effect.hosts.map(host) }));
-      return { ...confirmed, shown, only: confirmed.only && host(confirmed.only), at, who: by };
-    }),
+    confirmed: loggedConfirmations(entries, reader),
     commands: [...new Set(sent.flatMap(({ says }) => says ?? []))],
     output: entries.flatMap((entry) =>
       entry.kind === 'outcome' ? [entry.why, entry.output].filter((text) => text !== '') : [],
@@ -139,11 +174,13 @@ const buildRecordedStep = (
 export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): readonly RecordedStep[] => {
   const steps: { readonly title: string; readonly entries: AttributedEntry[] }[] = [];
   let by = '';
-  let current = '';
+  let currentStepId = '';
   for (const entry of log) {
     if (entry.kind === 'opened') by = `${entry.who}@${entry.host}`;
-    if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== current) {
-      current = entry.step;
+    // A step begins with `arrived`, or after a resume with `uncertain`.
+    if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== currentStepId) {
+      currentStepId = entry.step;
+      // An old log has no titles. It shows the step id, with `stop:ADDRESS` as `stop:NAME`.
       const title =
         entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : reader.text(entry, 'title');
       if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });

@@ -71,6 +71,7 @@ const expandWords = (
       .replace(/\$\(.*/, '')
       .replace(/\$\{?(\w+)\}?/g, (_, name: string) => variables.get(name) ?? '')
       .replace('%H', hostname);
+    // A password stays one word, unless it is given as `$NAME`.
     const isPassword = words[at - 1]?.text === '--password' && !/^\$\w/.test(text);
     return isPassword ? filled : splitUnitWords(filled).map((word) => word.text);
   });
@@ -119,12 +120,15 @@ const expandWildcard = (files: HostFiles, pattern: string): readonly string[] =>
  * Null if it has no `weave launch` line, or a required file is missing.
  */
 export const unitLaunchOptions = (files: HostFiles, unit: Unit, hostname: string): LaunchOptions | null => {
-  const assignments = unit.directives.flatMap(({ key, value }) =>
-    key === 'Environment' ? splitUnitWords(value) : [],
-  );
-  const variables = new Map(
-    assignments.map(({ text }) => [text.replace(/=.*/s, ''), text.replace(/^[^=]*=/, '')]),
-  );
+  const variables = new Map<string, string>();
+  for (const directive of unit.directives) {
+    if (directive.key !== 'Environment') continue;
+    for (const { text: assignment } of splitUnitWords(directive.value)) {
+      const name = assignment.replace(/=.*/s, '');
+      const value = assignment.replace(/^[^=]*=/, '');
+      variables.set(name, value);
+    }
+  }
   for (const { path, optional } of unit.environmentFiles) {
     const texts = expandWildcard(files, path).flatMap((file) => files.read(file) ?? []);
     if (texts.length === 0 && !optional) return null;

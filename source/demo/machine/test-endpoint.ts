@@ -30,6 +30,7 @@ export const endpointsOn = ({ weaver }: Host): readonly TestEndpoint[] =>
 
 const hostsByAddress = new WeakMap<Machine['world'], Map<string, Host>>();
 
+// These two build the end of a trace's `drop` line: TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE.
 const iptablesDrop = (chain: string, rule: string): string =>
   `iptables ip filter ${chain} ${chain} forward - - ${rule}`;
 
@@ -88,6 +89,7 @@ export const openTestScript = (
   };
   const answer = async (line: string): Promise<readonly string[]> => {
     const [request, ...words] = line.split(' ');
+    // The requests that matter here are `join tcp|icmp ADDRESS/LENGTH` and `test TARGET...`. An empty line is ignored.
     if (request === 'join') {
       hasTcp = words[0] === 'tcp';
       endpoint.address = `${words[1]}`.replace(/\/.*/, '');

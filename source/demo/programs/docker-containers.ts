@@ -113,9 +113,9 @@ export const trafficScript: StandIn = async (machine, [pid = '', line = '', role
   scriptsByPid.set(machine, scripts);
   if (line === 'start') {
     if (runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
-    const opened = openTestScript(machine, role === 'trace' ? role : Number(args[0]), () =>
-      sendSignal(Number(pid), 0),
-    );
+    const traceOrTestNumber = role === 'trace' ? role : Number(args[0]);
+    const isCallerAlive = () => sendSignal(Number(pid), 0);
+    const opened = openTestScript(machine, traceOrTestNumber, isCallerAlive);
     if (typeof opened === 'string') return result(0, `${opened}\n`);
     scripts.set(pid, opened);
     return result(0, lines(opened.start));

@@ -85,7 +85,9 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
  */
 const dockerExec: StandIn = (machine, args) => {
   const { host } = machine;
+  // `weave busybox nsenter -t PID -n -- sh -c SCRIPT connection ...`, from connection.sh.
   if (args[10] === 'connection') return insideContainer(machine, args.slice(11));
+  // `weave weaveutil container-addrs ...`
   if (args[2] === 'container-addrs') {
     const rows = host.containers.map(
       (container) => `${container.id} ethwe ${macOf(container)} ${container.addresses}`,

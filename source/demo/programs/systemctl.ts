@@ -17,7 +17,10 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
     Result: state.result,
     ExecMainStatus: String(state.mainStatus),
     Environment:
-      unit?.directives.flatMap(({ key, value }) => (key === 'Environment' ? value : [])).join(' ') ?? '',
+      unit?.directives
+        .filter(({ key }) => key === 'Environment')
+        .map(({ value }) => value)
+        .join(' ') ?? '',
     EnvironmentFiles: (unit?.environmentFiles ?? []).map(
       ({ path, optional }) => `${path} (ignore_errors=${optional ? 'yes' : 'no'})`,
     ),

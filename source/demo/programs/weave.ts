@@ -137,7 +137,7 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
 
 /**
  * The simulated weave script.
- * The fork runs its container with a terminal, so it has one output and ends lines with CR LF.
+ * The fork (release 2.9.0) runs its container with a terminal, so it has one output and ends lines with CR LF.
  */
 export const weave: StandIn = async (machine, args) => {
   if (!machine.dockerRuns) return failure(125, `docker: ${dockerStoppedError}${machine.system.dockerHint}`);

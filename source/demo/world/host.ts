@@ -142,7 +142,7 @@ export const derivePeerName = ({ machineId }: Host): PeerName => {
 };
 
 /**
- * Adds a line to a host's journal, which keeps at most 400, and more of systemd's.
+ * Adds a line to a host's journal, which keeps at most 400. Old lines of systemd are kept longer than others.
  * `from` is the program that wrote it.
  */
 export const appendToJournal = (host: Host, at: Millis, text: string, from = 'docker'): void => {
@@ -237,7 +237,7 @@ export type Weaver = {
   direct: string[];
   readonly targets: Map<string, Target>;
   readonly ends: Set<LinkEnd>;
-  /** The other peers it knows, and since when each is unreachable. */
+  /** The other peers it knows, and since when each is unreachable; null while it is reachable. */
   readonly known: Map<Weaver, Millis | null>;
   /** How many of its connections have ended: `TerminationCount` in the report. */
   terminations: number;

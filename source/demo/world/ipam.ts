@@ -1,7 +1,15 @@
 import type { Millis } from '../../base/time.ts';
 import { formatIpv4 } from '../../host/address.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
-import { type Link, type LinkEnd, otherEnd, seedOf, type Waiter, type Weaver } from './host.ts';
+import {
+  type Election,
+  type Link,
+  type LinkEnd,
+  otherEnd,
+  seedOf,
+  type Waiter,
+  type Weaver,
+} from './host.ts';
 import { refuseLink } from './links.ts';
 import type { Network } from './network.ts';
 import { computeReachability } from './reach.ts';
@@ -16,6 +24,9 @@ import {
   tokensWithSize,
   transfer,
 } from './ring.ts';
+
+// Simulates weave's IP address allocation (IPAM). A weaver is the weave router of a host. Each has a copy of the ring,
+// the table of which peer owns which addresses. The first ring is made by an election, and changes spread by gossip.
 
 /**
  * Gives a weaver a ring and saves it in the volume.
@@ -84,11 +95,9 @@ export const exchangeRings = (world: Network, { dialer, acceptor }: Link): void 
     return void refuseLink(world, dialer, 'Unable to decrypt TCP msg');
   // The dialer usually reads first, so it is the one that reports an error.
   const ends = world.random.next() < 0.8 ? [dialer, acceptor] : [acceptor, dialer];
-  const before = ends.map(({ owner }) => owner.ring);
+  const snapshots = ends.map(({ owner }) => ({ owner, ringBefore: owner.ring }));
   for (const end of ends) if (canTalk(world, end)) receiveRing(world, end, { isNewLink: true });
-  ends.forEach(({ owner }, index) => {
-    if (owner.ring !== before[index]) broadcast(world, owner);
-  });
+  for (const { owner, ringBefore } of snapshots) if (owner.ring !== ringBefore) broadcast(world, owner);
   for (const { owner } of ends) tallyElection(world, owner);
 };
 
@@ -101,6 +110,7 @@ const broadcast = (world: Network, from: Weaver, delay = world.random.between(50
     if (!from.running || from.hung) return;
     const reached = new Set([from]);
     const weaverCount = world.weavers().length;
+    // Breadth first: the loop also visits the weavers that it adds to the set.
     for (const sender of reached) {
       if (reached.size === weaverCount) return;
       for (const end of [...sender.ends]) {
@@ -122,7 +132,8 @@ const broadcast = (world: Network, from: Weaver, delay = world.random.between(50
 const quorumOf = (world: Network, weaver: Weaver): number => {
   const others = weaver.direct.filter((peer) => {
     const target = weaver.targets.get(`${world.resolve(peer)?.address ?? peer}:6783`);
-    return !(target?.lastError === 'cannot connect to ourself' && target.tryAfter === null);
+    const isItself = target?.lastError === 'cannot connect to ourself' && target.tryAfter === null;
+    return !isItself;
   });
   return Math.floor((others.length + 1) / 2) + 1;
 };
@@ -155,19 +166,24 @@ export const tallyElection = (world: Network, weaver: Weaver): void => {
   for (const other of weaver.known.keys()) election.known.add(other);
   if (election.forming || computeReachability(world.weavers())(weaver).size < election.quorum) return;
   election.forming = true;
-  world.after(world.random.between(80, 250) + 2 * world.latency, () => {
-    election.forming = false;
-    const present = [...computeReachability(world.weavers())(weaver)].filter(({ hung }) => !hung);
-    if (weaver.election !== election || !weaver.running || present.length < election.quorum) return;
-    const primedPeer = present.find(({ ring }) => !isEmpty(ring));
-    // Late votes get no share. On a real cluster that was one peer of five and one of three.
-    const votesInTime = present.length > 3 ? election.quorum + 1 : election.quorum;
-    const seedCount = Math.min(present.length, votesInTime);
-    const others = world.random.shuffle(present.filter((peer) => peer !== weaver));
-    const seeds = [weaver, ...others].slice(0, seedCount).map(seedOf);
-    if (primedPeer === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
-    broadcast(world, primedPeer ?? weaver);
-  });
+  world.after(world.random.between(80, 250) + 2 * world.latency, () =>
+    finishElection(world, weaver, election),
+  );
+};
+
+/** Creates and broadcasts the first ring, if the quorum still holds. A ring that a peer has by now is used instead. */
+const finishElection = (world: Network, weaver: Weaver, election: Election): void => {
+  election.forming = false;
+  const present = [...computeReachability(world.weavers())(weaver)].filter(({ hung }) => !hung);
+  if (weaver.election !== election || !weaver.running || present.length < election.quorum) return;
+  const primedPeer = present.find(({ ring }) => !isEmpty(ring));
+  // Late votes get no share. On a real cluster that was one peer of five and one of three.
+  const votesInTime = present.length > 3 ? election.quorum + 1 : election.quorum;
+  const seedCount = Math.min(present.length, votesInTime);
+  const others = world.random.shuffle(present.filter((peer) => peer !== weaver));
+  const seeds = [weaver, ...others].slice(0, seedCount).map(seedOf);
+  if (primedPeer === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
+  broadcast(world, primedPeer ?? weaver);
 };
 
 /**
@@ -209,7 +225,7 @@ const askForSpace = (world: Network, weaver: Weaver): boolean => {
 
 /**
  * Returns the ring after the heir has freed the addresses that `from` had in use.
- * That adds 1 to the versions of their tokens.
+ * That adds 1 to the version of each inherited token that was in use (version above 0) in the ring `before`.
  */
 const withAddressesFreed = (ring: Ring, heir: PeerName, before: Ring, from: PeerName): Ring =>
   before.tokens

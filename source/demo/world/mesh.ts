@@ -14,6 +14,9 @@ import { exchangeRings } from './ipam.ts';
 import { closeEnd, initialInterval, nextTryLater, nextTryNow, refuseLink } from './links.ts';
 import type { Network } from './network.ts';
 
+// Simulates how weave's routers (weavers) connect. Of a weaver, `direct` lists the peers that it was told to dial,
+// `known` the peers that it has heard of, `targets` its attempts by address, and `ends` its ends of open connections.
+
 const port = 6783;
 const selfConnectionError = 'cannot connect to ourself';
 
@@ -114,14 +117,14 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
       recordFailedAttempt(world, weaver, target, error);
     });
   world.log(weaver, `->[${address}] attempting connection`);
-  const trip = world.random.between(0.5, 5) + world.latency;
+  const tripTime = world.random.between(0.5, 5) + world.latency;
   if (host === weaver.host) fail(5, selfConnectionError);
   else if (host === null || !world.reaches(weaver.host.id, host.id))
     // In the same network: no answer to ARP for 3 s.
     fail(world.random.between(2900, 3100), `dial tcp :0->${address}: connect: no route to host`);
   else if (runningWeaver(host) === null || !address.endsWith(`:${port}`))
-    fail(trip, `dial tcp :0->${address}: connect: connection refused`);
-  else later(2 * trip, () => handshake(world, weaver, host, address, target));
+    fail(tripTime, `dial tcp :0->${address}: connect: connection refused`);
+  else later(2 * tripTime, () => handshake(world, weaver, host, address, target));
 };
 
 const ephemeralPort = (world: Network) => 32_768 + world.random.below(28_000);
@@ -165,7 +168,8 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
     const involvesClone = [...ourLinks, ...theirLinks].some(
       (end) => end.peer !== peer && end.peer !== weaver,
     );
-    if (!involvesClone || world.random.next() < 0.5)
+    const keepsOldLinks = !involvesClone || world.random.next() < 0.5;
+    if (keepsOldLinks)
       return refuse(
         ourLinks.length > 0
           ? duplicateError({ owner: weaver, peer })
@@ -186,6 +190,7 @@ const connect = (
   local: string,
   target: Target,
 ): void => {
+  // The link and its ends refer to each other, so it is filled in step by step.
   const link = { established: false } as { -readonly [K in keyof Link]: Link[K] };
   link.dialer = { link, owner: weaver, peer, outbound: true, address, local, up: true };
   link.acceptor = {
@@ -208,9 +213,10 @@ const connect = (
   logAll('connection ready; using protocol version 2');
   logAll('connection added (new peer)');
   world.topologyChanged();
+  // The first UDP heartbeats.
   world.after(world.random.between(100, 300) + 2 * world.latency, () => {
-    const udp = !weaver.host.udpBlocked && !peer.host.udpBlocked;
-    if (!ends.every(({ up }) => up) || !udp || !world.reaches(weaver.host.id, peer.host.id)) return;
+    const udpPasses = !weaver.host.udpBlocked && !peer.host.udpBlocked;
+    if (!ends.every(({ up }) => up) || !udpPasses || !world.reaches(weaver.host.id, peer.host.id)) return;
     link.established = true;
     logAll('connection fully established');
     // The acceptor stops retrying a peer that has called.
@@ -218,6 +224,7 @@ const connect = (
     world.topologyChanged();
   });
   world.after(world.random.between(60, 100) + world.latency, () => exchangeRings(world, link));
+  // Weave gives up on a connection that has had no heartbeat for a minute.
   world.after(60_000 + world.random.between(0, 1500), () => {
     if (!link.established)
       for (const end of ends) closeEnd(world, end, `no working forwarders to ${formatPeer(end.peer)}`);

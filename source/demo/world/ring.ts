@@ -91,6 +91,21 @@ const largestBlock = (from: number, end: number, size = 2 ** 32): { start: numbe
 };
 
 /**
+ * Returns the donor's largest free CIDR block, with the `share` (token) that contains it. Only the space after a
+ * share's last used address counts as free. `isUsed`: the share has addresses in use.
+ */
+const largestFreeBlock = (ring: Ring, donor: PeerName, used: readonly number[]) => {
+  const shares = tokensWithSize(ring).filter(({ owner }) => owner === donor);
+  const blocks = shares.map((share) => {
+    const end = share.start + share.size;
+    const afterUsed = used.filter((address) => address < end).map((address) => address + 1);
+    const firstFree = Math.max(share.start, ...afterUsed);
+    return { ...largestBlock(firstFree, end), share, isUsed: firstFree > share.start };
+  });
+  return blocks.sort((a, b) => b.size - a.size || b.start - a.start)[0];
+};
+
+/**
  * Returns the ring after the donor has given `to` its largest free block, but at most half of its free space.
  * Null if it has too little. `used` are the donor's allocated addresses.
  */
@@ -100,22 +115,13 @@ export const donate = (
   to: PeerRef,
   used: readonly number[] = [],
 ): Ring | null => {
-  const [block] = tokensWithSize(ring)
-    .filter(({ owner }) => owner === donor)
-    .map((share) => {
-      const end = share.start + share.size;
-      const firstFree = Math.max(
-        share.start,
-        ...used.filter((address) => address < end).map((address) => address + 1),
-      );
-      return { ...largestBlock(firstFree, end), share, isUsed: firstFree > share.start };
-    })
-    .sort((a, b) => b.size - a.size || b.start - a.start);
+  const block = largestFreeBlock(ring, donor, used);
   if (block === undefined || block.size < 2) return null;
   const { size: shareSize, ...donorToken } = block.share;
   const end = block.start + block.size;
   const freeSpace = countAddressesInRing(ring, donor) - used.length;
-  const start = block.size > freeSpace / 2 ? end - block.size / 2 : block.start;
+  const givesOnlyUpperHalf = block.size > freeSpace / 2;
+  const start = givesOnlyUpperHalf ? end - block.size / 2 : block.start;
 
   const tokens = ring.tokens.filter((token) => token.start !== donorToken.start);
   // The donor keeps what its share has before and after the block.

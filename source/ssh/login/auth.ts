@@ -133,7 +133,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         allowed = null;
       }
     }
-    // The answer to `none` is what else the server accepts.
+    // No key got us in. The method `none` makes the server list what it accepts, so that passwords can be tried.
     allowed ??= yield { type: 'none', username };
     for (let round = 1; round <= maxPasswordPrompts; round++) {
       const type = (['keyboard-interactive', 'password'] as const).find((method) =>
@@ -175,7 +175,9 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
       return (await remainingMethods.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
-    fallbackReason: () =>
-      keys.fallbackReason() ?? (peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined),
+    fallbackReason: () => {
+      const kerberosReason = peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined;
+      return keys.fallbackReason() ?? kerberosReason;
+    },
   };
 };

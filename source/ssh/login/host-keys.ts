@@ -129,6 +129,21 @@ const storeKey = (host: HostConfig, key: Buffer): void => {
   }
 };
 
+/** Whether this is an RSA key with fewer bits than RequiredRSASize of ssh_config. */
+const isRsaKeyTooShort = (key: Buffer, host: HostConfig): boolean => {
+  // Besides the modulus, a key has about 22 bytes of type, exponent and lengths. Taking off 20 errs in its favour.
+  const estimatedBits = (key.length - 20) * 8;
+  return keyTypeOf(key) === 'ssh-rsa' && estimatedBits < (host.ssh?.minRsaBits ?? 0);
+};
+
+/** Returns the message for a host key that matches none of the host's `lines`. A line's `at` is `FILE:LINE`. */
+const describeChangedKey = (name: string, shownKey: string, lines: readonly KnownHost[]): string => {
+  const listedKeys = lines.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
+  const files = lines.map(({ at }) => at.replace(/:\d+$/, ''));
+  const advice = changedKeyAdvice(name, files);
+  return `The host key of ${name} has changed: it showed ${shownKey}, but ${listedKeys.join('; ')}. ${advice}`;
+};
+
 /** Creates the host key verifier that all connections share. */
 export const createHostKeys = (): HostKeys => {
   const read = createReader();
@@ -163,13 +178,14 @@ export const createHostKeys = (): HostKeys => {
 
     check: (host, key) => {
       const name = knownHostsName(host);
-      const print = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
+      const describeKey = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
       const lines = linesFor(name, host);
       // As for ssh: a key that is known for port 22 is good on any port.
       const forPort22 = host.port === 22 ? [] : linesFor(knownHostsEntryName(host.host, 22), host);
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
-      const known = lines.filter(({ marker }) => marker === undefined);
-      const unsupported = known.filter(({ type }) => !isBuiltInType(type));
+      // The lines without a marker such as @revoked list the host's trusted keys.
+      const plainLines = lines.filter(({ marker }) => marker === undefined);
+      const unsupported = plainLines.filter(({ type }) => !isBuiltInType(type));
       let fallbackReason: string | undefined;
       if (authority) fallbackReason = 'its host key is a certificate';
       else if (unsupported[0]) fallbackReason = `its host key has the type ${unsupported[0].type}`;
@@ -179,32 +195,24 @@ export const createHostKeys = (): HostKeys => {
         fallbackReason,
       });
 
-      // The type, the exponent and the lengths take about 22 bytes.
-      if (keyTypeOf(key) === 'ssh-rsa' && (key.length - 20) * 8 < (host.ssh?.minRsaBits ?? 0))
+      if (isRsaKeyTooShort(key, host))
         return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
       const linesWithKey = [...lines, ...forPort22].filter((line) => line.key.equals(key));
       const revoked = linesWithKey.find(({ marker }) => marker === 'revoked');
       if (revoked)
         return problem(
-          `${name} showed a host key that ${revoked.at} marks as revoked (${print()}). Nothing was sent. ` +
+          `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
             'Do not connect before its owner has explained this.',
         );
       if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
-      if (known.some((line) => linesWithKey.includes(line))) return null;
-      if (unsupported[0] && unsupported.length === known.length)
+      if (plainLines.some((line) => linesWithKey.includes(line))) return null;
+      if (unsupported[0] && unsupported.length === plainLines.length)
         return problem(
           `The host key of ${name} could not be verified: ` +
             `${unsupported[0].at} has a key of the type ${unsupported[0].type}, which only ssh can check. ` +
             `Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
         );
-      if (known.length > 0) {
-        const others = known.map((line) => `${line.at} has ${line.type} ${fingerprint(line.key)}`);
-        const files = known.map(({ at }) => at.replace(/:\d+$/, ''));
-        return problem(
-          `The host key of ${name} has changed: it showed ${print()}, but ${others.join('; ')}. ` +
-            `${changedKeyAdvice(name, files)}`,
-        );
-      }
+      if (plainLines.length > 0) return problem(describeChangedKey(name, describeKey(), plainLines));
       // No key is listed for this port, but this one may be for port 22.
       if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
 
@@ -213,8 +221,8 @@ export const createHostKeys = (): HostKeys => {
         notes.push(
           `${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`,
         );
-      const question = host.ssh?.refusesNewHostKeys ? null : { name, print: print() };
-      return { why: unknownKeyProblem(host, name, print(), notes), question, fallbackReason };
+      const question = host.ssh?.refusesNewHostKeys ? null : { name, print: describeKey() };
+      return { why: unknownKeyProblem(host, name, describeKey(), notes), question, fallbackReason };
     },
   };
 };

@@ -52,11 +52,24 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
   const knownReason = parts.fallbackReason ?? peer.ssh?.fallbackReason;
   if (knownReason !== undefined) return logInBySystemSsh(peer, knownReason, parts, signal);
   const first = await logInBySsh2(peer, parts, signal);
-  if (first.kind === 'open' || first.fallbackReason === undefined || parts.ask !== undefined) return first;
+  const isInteractive = parts.ask !== undefined;
+  if (first.kind === 'open' || first.fallbackReason === undefined || isInteractive) return first;
   const { fallbackReason, ...bySsh2 } = first;
   const bySystemSsh = await logInBySystemSsh(peer, fallbackReason, parts, signal);
   if (bySystemSsh.kind === 'open') return bySystemSsh;
+  return chooseFailure(bySsh2, bySystemSsh, fallbackReason);
+};
+
+type FailedLogin = Extract<LoginResult, { kind: 'problem' }>;
+
+/** Chooses the failure to report after both ssh2 and the system's `ssh` have failed. */
+const chooseFailure = (
+  bySsh2: FailedLogin,
+  bySystemSsh: FailedLogin,
+  fallbackReason: string,
+): FailedLogin => {
   const { kind, text } = bySystemSsh.why;
+  // `closed` names no cause, so its text is only appended.
   if (kind === 'closed')
     return { ...bySsh2, why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined } };
   // `ssh` may prompt for a key that ssh2 can't use, or for a one-time code after such a key.
@@ -126,9 +139,10 @@ const logInOver = (
     let greeting = '';
     let cancelTimer = () => {};
     let hostKeyProblem: HostKeyProblem | null = null;
-    let firstKey: Buffer | null = null;
+    let firstHostKey: Buffer | null = null;
+    /** What was tried, such as `KEY was offered`, for the message of a refused login. */
     const notes: string[] = [];
-    const nobodyAsked = askPerson === undefined;
+    const isUnattended = askPerson === undefined;
 
     const settle = (result: LoginResult) => {
       if (isOver) return;
@@ -143,12 +157,12 @@ const logInOver = (
       const keys = `Keys: ${notes.join('; ')}.`;
       if (hostKeyProblem !== null) {
         const { question, ...problem } = hostKeyProblem;
-        settle({ kind: 'problem', ...problem, needsPerson: nobodyAsked && question !== null });
+        settle({ kind: 'problem', ...problem, needsPerson: isUnattended && question !== null });
       } else if (why.kind === 'auth')
         settle({
           kind: 'problem',
           why: { ...why, text: `${why.text} ${keys}`, sharedText: `login as ${peer.user} refused. ${keys}` },
-          needsPerson: nobodyAsked && auth.needsPerson(),
+          needsPerson: isUnattended && auth.needsPerson(),
           fallbackReason: auth.fallbackReason(),
         });
       else settle({ kind: 'problem', why, fallbackReason });
@@ -186,7 +200,7 @@ const logInOver = (
     };
 
     /** Whether the host's key is known, or the user accepts it now. */
-    const verify = async (key: Buffer): Promise<boolean> => {
+    const verifyHostKey = async (key: Buffer): Promise<boolean> => {
       hostKeyProblem = hostKeys.check(peer, key);
       const question = hostKeyProblem?.question;
       if (question && (await ask?.({ kind: 'host-key', where, ...question }))) {
@@ -226,9 +240,9 @@ const logInOver = (
       algorithms: offeredAlgorithms(peer, hostKeys),
       hostVerifier: (key: Buffer, permit: (permitted: boolean) => void) => {
         // When sshd renews the session keys, ssh2 breaks the connection unless it has the answer at once.
-        if (firstKey !== null) return permit(firstKey.equals(key));
-        firstKey = Buffer.from(key);
-        void verify(firstKey).then(permit);
+        if (firstHostKey !== null) return permit(firstHostKey.equals(key));
+        firstHostKey = Buffer.from(key);
+        void verifyHostKey(firstHostKey).then(permit);
       },
       authHandler,
     });

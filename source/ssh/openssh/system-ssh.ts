@@ -63,22 +63,22 @@ export const logInBySystemSsh = async (
   if (channel && 'kind' in channel) return { kind: 'problem', why: channel };
   const timeouts = loginTimeouts(peer);
   // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
-  let limit = timeouts.connect;
-  if (ask) limit = timeouts.login;
-  else if (isUp || jump || peer.ssh?.hasProxyCommand) limit = timeouts.handshake;
+  let connectTimeout = timeouts.connect;
+  if (ask) connectTimeout = timeouts.login;
+  else if (isUp || jump || peer.ssh?.hasProxyCommand) connectTimeout = timeouts.handshake;
 
   const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
   const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, fallbackReason, ...more });
-  const crash = ({ message }: Error) => fail(problemFromSshStderr(peer, message));
+  const failWithError = ({ message }: Error) => fail(problemFromSshStderr(peer, message));
   const startTimeout = () =>
     clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
-  const folder = await makeLoginFolder().catch(crash);
+  const folder = await makeLoginFolder().catch(failWithError);
   if (!folder) return ended.finally(() => channel?.destroy());
 
   // Answer the prompts of `ssh`. The time limit pauses while a question is open.
   let cancelTimeout = startTimeout();
   const answer = createPromptAnswerer(peer, passwords, ask);
-  const { env, stop } = listenForQuestions(folder, async (question) => {
+  const { env, stop: stopListening } = listenForQuestions(folder, async (question) => {
     cancelTimeout();
     const isExpired = wantsNewPassword(question);
     const text = isExpired ? null : await answer(question);
@@ -95,7 +95,7 @@ export const logInBySystemSsh = async (
   const socket = `${folder}/ssh`;
   const command = masterCommand(peer, {
     socket,
-    seconds: limit / 1000,
+    seconds: connectTimeout / 1000,
     proxy: channel && proxyThrough(folder, channel),
   });
   const child = spawnSsh(command, env);
@@ -103,15 +103,15 @@ export const logInBySystemSsh = async (
   child.stderr.on('data', (piece: Buffer) => {
     stderr = `${stderr}${piece}`.slice(-4000);
   });
-  child.once('error', crash).once('close', () => fail(problemFromSshStderr(peer, stderr)));
+  child.once('error', failWithError).once('close', () => fail(problemFromSshStderr(peer, stderr)));
   // Close the prompt pipes only after `ssh` has exited. Otherwise it would send an empty password.
-  child.once('exit', stop).once('exit', () => channel?.destroy());
+  child.once('exit', stopListening).once('exit', () => channel?.destroy());
 
   // `ssh` makes the socket when it has logged in.
   const watching = setInterval(() => {
     if (!existsSync(socket)) return;
     clearInterval(watching);
-    joinConnection(socket, fallbackReason).then(end, crash);
+    joinConnection(socket, fallbackReason).then(end, failWithError);
   }, 20);
   const cancel = () => {
     removeLoginFolder(folder);
@@ -126,16 +126,17 @@ export const logInBySystemSsh = async (
   cancelTimeout();
   removeLoginFolder(folder);
   if (result.kind === 'open') {
-    stop();
+    stopListening();
     passwords.accepted(where);
     result.client.once('close', () => child.stdin.destroy());
     return result;
   }
   child.stdin.destroy();
-  const tried = passwords.of(where);
+  const triedPassword = passwords.of(where);
   // With NumberOfPasswordPrompts 1, `ssh` doesn't ask again, so only its message tells that the password was wrong.
-  if (tried && /Permission denied \(.*(?:password|interactive)/.test(stderr)) passwords.refused(where, tried);
-  const needsMoreTime = limit < timeouts.handshake && bannerTimeoutPattern.test(stderr);
+  if (triedPassword && /Permission denied \(.*(?:password|interactive)/.test(stderr))
+    passwords.refused(where, triedPassword);
+  const needsMoreTime = connectTimeout < timeouts.handshake && bannerTimeoutPattern.test(stderr);
   if (needsMoreTime) return logInBySystemSsh(peer, fallbackReason, parts, signal, { isUp: true });
   return result;
 };
