@@ -54,6 +54,7 @@ export const historyCommand = ({ program, start }: CommandLine): void => {
     .option('--json', 'the whole log as JSON, one entry on each line');
   allowClusterWord(show).action((_: string, options: Options) => {
     if (show.args.length > 2) show.error("error: too many arguments for 'show'. It takes [CLUSTER] ID.");
+    // The arguments are `[CLUSTER] ID`, so they are read from the end.
     const [id = '', target] = show.args.toReversed();
     start(printChange, { ...history.opts<Options>(), ...options, id, target });
   });
@@ -61,9 +62,11 @@ export const historyCommand = ({ program, start }: CommandLine): void => {
 
 /** Returns the logs within a scope, newest first. A log whose cluster can't be read may belong to any cluster. */
 export const selectLogs = (headings: readonly JournalHeading[], scope: Scope): readonly JournalHeading[] => {
+  // With `--demo`, a cluster that only WEAVE_CONSOLE_CLUSTER names is ignored.
   const { cluster, demo = false } = scope.demo ? typedOptions(scope) : scope;
   const isInScope = (log: JournalHeading): boolean => {
     if (cluster === undefined) return log.isDemo === demo;
+    // A demo cluster that is named needs no `--demo`.
     if (demo && !log.isDemo) return false;
     return log.cluster === null || log.cluster === cluster;
   };
@@ -97,10 +100,18 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
   return 'No change was made from this machine yet.';
 };
 
+/** Copies the peers' note that another console has ended a change into its log, as peers show only recent notes. */
+const logRelease = (run: string, record: ChangeRecord, note: NonNullable<ChangeRecord['release']>): void => {
+  const log = openJournal(journalFolder(), run);
+  const at = note.at ?? record.endedAt;
+  const why = `${note.who} ended the change`;
+  log.append({ kind: 'lock', at, run, state: 'released', why, note: JSON.stringify(note) });
+  log.close();
+};
+
 /**
- * Returns a function that completes a record by what the peers of its cluster say. It asks each cluster once.
- * If another console has ended the change, the log gets a copy of that note, because the peers keep only
- * their last ones at hand.
+ * Returns a function that completes the local record of the change with the id `run` by what the peers know: a
+ * colleague may have resumed or ended it since. It asks each cluster once.
  */
 const createReconciler = ({ local, config }: Options) => {
   const evidenceByCluster = new Map<string, Promise<ChangeEvidence>>();
@@ -116,14 +127,7 @@ const createReconciler = ({ local, config }: Options) => {
     const evidence = await answer;
     const note = record.release ? undefined : findRelease(record, evidence);
     // A log that can't be written only means that the peers are asked again.
-    if (note !== undefined)
-      attempt(() => {
-        const log = openJournal(journalFolder(), run);
-        const at = note.at ?? record.endedAt;
-        const why = `${note.who} ended the change`;
-        log.append({ kind: 'lock', at, run, state: 'released', why, note: JSON.stringify(note) });
-        log.close();
-      });
+    if (note !== undefined) attempt(() => logRelease(run, record, note));
     return reconcileRecord(record, evidence);
   };
 };

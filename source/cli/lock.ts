@@ -58,6 +58,7 @@ export const readLock = async (
   view: ClusterView,
   read: Connections['read'],
 ): Promise<LockView> => {
+  /** Whether a host that answers was too slow. */
   let hasTimedOut = false;
   const noteProblem = ({ kind, answered }: ConnectionProblem) => {
     hasTimedOut ||= kind === 'timeout' && answered === true;
@@ -68,8 +69,9 @@ export const readLock = async (
     if (peer === undefined) return notInConfig;
     if (reading?.kind !== 'none') return readPeerLock({ read: read(id), folders: peer }, '', noteProblem);
     noteProblem(reading.why);
+    const mayBeAlive = reasonMayBeAlive(reading.why) !== null;
     return {
-      kind: reasonMayBeAlive(reading.why) === null ? 'unreachable' : 'unknown',
+      kind: mayBeAlive ? 'unknown' : 'unreachable',
       why: reading.why.sharedText ?? reading.why.text,
     };
   };
@@ -125,10 +127,9 @@ export const lockPage = (
   const nameOf = (id: HostAddress) => hostDisplayName(cluster, id);
   if (view.kind === 'free') return [lockLine(view, { host: nameOf })];
   const isUnfinished = view.kind === 'left-behind';
+  const lacksMajority = view.kind === 'too-few' || view.kind === 'unknown';
   const record = 'record' in view ? view.record : null;
-  const lines = [
-    view.kind === 'unknown' || view.kind === 'too-few' ? 'lock not known' : lockLine(view, { host: nameOf }),
-  ];
+  const lines = [lacksMajority ? 'lock not known' : lockLine(view, { host: nameOf })];
   if (record !== null) {
     const { id, startedAt, version } = record;
     const excluded = excludedPeers(record);
@@ -148,8 +149,7 @@ export const lockPage = (
       'To give it up, after you repaired the cluster by hand:',
       `  ${formatCommandLine(['unlock', '--id', record?.id.slice(0, 6) ?? 'SIX'], options)} --reason TEXT`,
     );
-  if (view.kind === 'too-few' || view.kind === 'unknown')
-    lines.push('Too few peers can be locked, so no change can start. Fix that first.');
+  if (lacksMajority) lines.push('Too few peers can be locked, so no change can start. Fix that first.');
   if (view.kind === 'too-few' && view.evidence.some(({ problem }) => problem === null)) {
     const removeDead = formatCommandLine(['remove-dead', 'PEER'], options);
     lines.push(`If the missing peers are dead for good: ${removeDead}, then press o on the lock screen.`);

@@ -138,8 +138,10 @@ export const allowClusterWord = (command: Command): Command =>
 export const formatClusterOptions = (given: Omit<CommonOptions, 'color'>): string => {
   const { config, cluster, peers, user, port, jump, identity = [] } = given;
   const options = Object.entries({ config, cluster, peers: peers?.join(','), user, port, jump });
-  return [...options, ...identity.map((file) => ['identity', file])]
-    .flatMap(([name, value]) => (value === undefined ? [] : `--${name} ${quote(String(value))}`))
+  for (const file of identity) options.push(['identity', file]);
+  return options
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `--${name} ${quote(String(value))}`)
     .join(' ');
 };
 

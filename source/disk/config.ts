@@ -22,9 +22,11 @@ import { readSiteUnit } from './site-unit.ts';
 
 const describeIssues = (issues: readonly z.core.$ZodIssue[]): string[] =>
   issues.map((issue) => {
-    const where = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
-    const what = issue.code === 'unrecognized_keys' ? 'is not a setting this version knows' : issue.message;
-    return `  ${clean(formatFieldPath(where), 120) || '(the whole file)'}: ${clean(what, 200)}`;
+    const isUnknownKey = issue.code === 'unrecognized_keys';
+    const fieldPath = isUnknownKey ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
+    const problem = isUnknownKey ? 'is not a setting this version knows' : issue.message;
+    const field = clean(formatFieldPath(fieldPath), 120) || '(the whole file)';
+    return `  ${field}: ${clean(problem, 200)}`;
   });
 
 const typeNames: Readonly<Record<string, string>> = {
@@ -144,6 +146,7 @@ export const configPath = (
 
 type Parser<T> = (text: string, path: string) => T;
 
+/** Opens a config file with the `conf` package, which leaves the parsing to `parse`. */
 const openStore = <T extends Record<string, unknown>>(file: string, parse: Parser<T>): Conf<T> => {
   // `conf` reads the file again for each access.
   let stored: T | undefined;
@@ -163,20 +166,23 @@ const openStore = <T extends Record<string, unknown>>(file: string, parse: Parse
  * Throws UsageProblem with the file name and each wrong field.
  */
 export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void => {
-  const entries = Object.entries(clusters).flatMap(([name, cluster]) => [
-    { where: ['clusters', name], entry: cluster },
-    ...hostLists.flatMap((list) =>
-      (cluster[list] ?? []).map((entry, index) => ({ where: ['clusters', name, list, index], entry })),
-    ),
-  ]);
-  const problems = entries.flatMap(({ where, entry }) => {
+  const problems: string[] = [];
+  const check = (unitFile: string | undefined, fieldPath: readonly (string | number)[]): void => {
     try {
-      if (entry.unitFile !== undefined) readSiteUnit(entry.unitFile);
-      return [];
+      if (unitFile !== undefined) readSiteUnit(unitFile);
     } catch (error) {
-      return [`  ${clean(formatFieldPath([...where, 'unitFile']), 120)}: ${(error as Error).message}`];
+      problems.push(
+        `  ${clean(formatFieldPath([...fieldPath, 'unitFile']), 120)}: ${(error as Error).message}`,
+      );
     }
-  });
+  };
+  for (const [name, cluster] of Object.entries(clusters)) {
+    check(cluster.unitFile, ['clusters', name]);
+    for (const list of hostLists) {
+      const hosts = cluster[list] ?? [];
+      for (const [index, host] of hosts.entries()) check(host.unitFile, ['clusters', name, list, index]);
+    }
+  }
   if (problems.length > 0)
     throw new UsageProblem([`${path}: a unit can't be used:`, ...problems, nextStep].join('\n'));
 };

@@ -82,12 +82,15 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     knownHosts: settings.knownHosts?.map(expandHome),
   };
   /** Gives a jump host the keys of the target host, unless ssh_config names keys for it. */
-  const withKeys = (jump: Jump): Jump => ({
-    ...jump,
-    identity: (jump.identity ?? [...new Set([...merged.identity, ...hostDefaults.identity])]).map(expandHome),
-    knownHosts: jump.knownHosts?.map(expandHome),
-    ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
-  });
+  const withKeys = (jump: Jump): Jump => {
+    const keyFiles = jump.identity ?? [...new Set([...merged.identity, ...hostDefaults.identity])];
+    return {
+      ...jump,
+      identity: keyFiles.map(expandHome),
+      knownHosts: jump.knownHosts?.map(expandHome),
+      ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
+    };
+  };
   return {
     address: merged.address,
     host: fromSshConfig?.host ?? target.host,
@@ -99,7 +102,9 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     ssh: fromSshConfig?.ssh && {
       ...fromSshConfig.ssh,
       given,
+      // Tokens such as `%h` are left to the system's `ssh`.
       ...(given.identity?.some(hasTokens) && { fallbackReason: 'the path of its key has tokens' }),
+      // Our `jump` setting replaces a ProxyCommand.
       ...(settings.jump !== undefined && { hasProxyCommand: false }),
     },
     ...(merged.timeoutMs && { timeout: merged.timeoutMs }),
@@ -108,6 +113,7 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     unit: merged.unit,
     siteUnit: unitFile === undefined ? null : readSiteUnit(unitFile),
     environmentFile: merged.environmentFile,
+    // What the config doesn't say about how weave starts is detected on the host.
     detect: startSettings.filter((name) => settings[name] === undefined),
     stateDir: merged.stateDir,
     runtimeDir: merged.runtimeDir,
@@ -193,7 +199,8 @@ export const readInventory = async (
   });
   const currentInventory = (): Inventory => {
     const haveAllFailed = errors.length === hosts.length;
-    const fatal = errors.find((error) => haveAllFailed || !(error instanceof SlowSshConfig));
+    // A slow ssh_config is tolerated, unless it leaves no host to work with.
+    const fatal = haveAllFailed ? errors[0] : errors.find((error) => !(error instanceof SlowSshConfig));
     if (fatal !== undefined) throw fatal;
     return { ...withoutSshConfig, hosts: [...hosts] };
   };

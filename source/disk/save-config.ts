@@ -63,7 +63,8 @@ const removeStaleLock = (lock: string): void => {
 
 /**
  * Runs `write` under a lock file, one process at a time.
- * The date of a lock proves nothing: a file server has its own clock.
+ * A lock file is stale once this process has seen it unchanged for `staleAfter` ms. Its date can't tell that, since a
+ * file server has its own clock.
  */
 const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T => {
   const lock = `${file}.lock`;
@@ -83,6 +84,7 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
   }
 };
 
+/** Whether a config is in the old format, which lists `peers` in place of `hosts`. Both have `"schema": 1`. */
 const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text ?? '');
 
 /**

@@ -1,10 +1,7 @@
 import { createNumbering } from '../base/text/numbering.ts';
-import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
-import { NOT_TESTED } from '../cluster/traffic/traffic-test.ts';
+import { NOT_TESTED, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { rangesOverlap } from '../host/address.ts';
-
-/** A function that returns the pseudonym of a word. */
-type Alias = (word: string) => string;
+import type { Alias } from './pseudonyms.ts';
 
 /** The chains of iptables, Docker and weave, which say nothing about a site. */
 const USUAL_CHAIN =
@@ -12,6 +9,10 @@ const USUAL_CHAIN =
 /** The words of the probe about how a container is attached and restarted. */
 const STATE_WORD =
   /^(?:proxy|attach|plugin|ok|no|always|unless-stopped|on-failure|running|starting|created|stopped|stale-socket|no-network|no-data|(?:down|off-bridge):vethw\w{1,10})$/;
+
+/** Match an address without its prefix length, and a DNS name without weave's domain. Those two endings stay. */
+const BEFORE_PREFIX_LENGTH = /^.*?(?=(?:\/\d{1,2})?$)/s;
+const BEFORE_WEAVE_DOMAIN = /^.*?(?=(?:\.weave\.local)?$)/s;
 
 /**
  * Returns a function that anonymises a line of the probe about containers or the firewall, and returns null for any
@@ -27,13 +28,12 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
     (replace: Alias): Alias =>
     (list) =>
       list === '-' || list === '?' ? list : list.split(',').map(replace).join(',');
-  // The prefix length of an address stays, and so does weave's domain in a name.
-  const addresses = forEachInList((word) =>
-    ranges.some((range) => rangesOverlap(word.replace(/\/\d{1,2}$/, ''), range))
-      ? word
-      : word.replace(/^.*?(?=(?:\/\d{1,2})?$)/s, alias),
-  );
-  const dnsNames = forEachInList((word) => word.replace(/^.*?(?=(?:\.weave\.local)?$)/s, alias));
+  const addresses = forEachInList((word) => {
+    const ip = word.replace(/\/\d{1,2}$/, '');
+    const isInWeaveRange = ranges.some((range) => rangesOverlap(ip, range));
+    return isInWeaveRange ? word : word.replace(BEFORE_PREFIX_LENGTH, alias);
+  });
+  const dnsNames = forEachInList((word) => word.replace(BEFORE_WEAVE_DOMAIN, alias));
   /** Anonymises each word by the replacer at its position. Further words are dropped. */
   const columns = (words: readonly string[], replacers: readonly Alias[]): string => {
     const replaced: string[] = [];

@@ -64,6 +64,9 @@ const copyOption = ({ option, value }: Argument, password: string): string | nul
   return isSafeRange || isSafeSetting ? `--${option}=${value}` : null;
 };
 
+/** Whether an option comes from a variable. Otherwise it is written in the unit. */
+const isFromVariable = ({ holder }: Argument): boolean => Boolean(holder);
+
 const optionWords = (options: readonly Argument[], password: string): readonly string[] =>
   options.map((option) => copyOption(option, password)).filter((word) => word !== null);
 
@@ -74,33 +77,46 @@ const listVariable = ({ file }: HostFacts): string =>
 /** Writes the environment file of a simulated host. Values that are not known to be harmless get substitutes. */
 const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   const { variables, holders: argumentVariables, options, list, peers, password } = analyzeStartup(facts);
-  const lines = [...variables].flatMap(([name, { value, digest }]) => {
-    if (!/^\w+$/.test(name)) return [];
-    if (name === facts.file.variable && list.kind === 'file') {
-      // An option's `holder` is the variable that it comes from. Without one, it is written in the unit.
-      const fromVariables = options.filter(({ holder }) => holder);
-      const words = optionWords(fromVariables, serial(password?.digest ?? ''));
-      return `${listVariable(facts)}="${[...words, ...safeEntries(peers ?? [])].join(' ')}"\n`;
+  const lines: string[] = [];
+  for (const [name, { value, digest }] of variables) {
+    if (!/^\w+$/.test(name)) continue;
+    const listsPeers = name === facts.file.variable && list.kind === 'file';
+    // The options of all other variables move to the list of peers, or into the unit.
+    if (!listsPeers && argumentVariables.includes(name)) continue;
+
+    if (listsPeers) {
+      const copiedOptions = optionWords(options.filter(isFromVariable), serial(password?.digest ?? ''));
+      const words = [...copiedOptions, ...safeEntries(peers ?? [])];
+      lines.push(`${listVariable(facts)}="${words.join(' ')}"\n`);
+    } else if (HARMLESS.test(`${name}=${value}`)) {
+      lines.push(`${name}=${value}\n`);
+    } else {
+      const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
+      const standIn = value === '' ? '' : serial(digest ?? value);
+      lines.push(`${copiedName}=${standIn}\n`);
     }
-    if (argumentVariables.includes(name)) return [];
-    if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
-    const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
-    const standIn = value === '' ? '' : serial(digest ?? value);
-    return `${copiedName}=${standIn}\n`;
-  });
+  }
   return lines.join('');
 };
 
-/** Writes a unit for a simulated host, which launches and stops weave as the real unit does. */
-const unitText = (facts: HostFacts, path: string, { serial, variant, range }: Substitutes): string => {
-  const { options, list, peers, mode, stops, resets, password, directives } = analyzeStartup(facts);
-  const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
-  const inUnit = options.filter(({ holder }) => !holder || list.kind !== 'file');
-  const words = [...optionWords(inUnit, serial(password?.digest ?? ''))];
+/** Returns the launch command for the unit of the copy, such as `/usr/local/bin/weave launch --no-dns $PEERS`. */
+const launchCommand = (facts: HostFacts, { serial, range }: Substitutes): string => {
+  const { options, list, peers, password } = analyzeStartup(facts);
+  const arePeersInFile = list.kind === 'file';
+  const optionsInUnit = arePeersInFile ? options.filter((option) => !isFromVariable(option)) : options;
+  const words = [...optionWords(optionsInUnit, serial(password?.digest ?? ''))];
   if (facts.start.isRangeGiven) words.push(`--ipalloc-range ${range}`);
-  if (list.kind === 'file') words.push(`$${listVariable(facts)}`);
+  if (arePeersInFile) words.push(`$${listVariable(facts)}`);
   else words.push(...safeEntries(peers ?? []));
-  const launch = `${SCRIPT} launch ${words.join(' ')}`;
+  return `${SCRIPT} launch ${words.join(' ')}`;
+};
+
+/** Writes a unit for a simulated host, which launches and stops weave as the real unit does. */
+const unitText = (facts: HostFacts, path: string, substitutes: Substitutes): string => {
+  const { variant } = substitutes;
+  const { list, mode, stops, resets, directives } = analyzeStartup(facts);
+  const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
+  const launch = launchCommand(facts, substitutes);
   const exposed = findWeaveCalls(directives, 'expose').flatMap((call) =>
     call.words.map(({ text }) => text).filter(isCidrRange),
   );

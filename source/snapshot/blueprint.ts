@@ -40,7 +40,7 @@ export type HostBlueprint = {
   readonly docker: Docker | null;
   readonly startup: StartupBlueprint;
   readonly unit: { readonly isEnabled: boolean; readonly isActive: boolean } | null;
-  /** The text of its file of tombstones. */
+  /** The text of its file of tombstones, which record the peers that were removed as dead. */
   readonly marks: string;
   /** The weave that runs or ran there. The files may have changed since its start. */
   readonly weave: {
@@ -53,7 +53,9 @@ export type HostBlueprint = {
     /** Whether Docker restarts the container. */
     readonly restarts: boolean;
     readonly ring: readonly Omit<RingEntry, 'known'>[];
+    /** Whether parts of the cluster have divided the address range independently, and so refuse each other. */
     readonly isSeededApart: boolean;
+    /** Whether it leads the election that first divides the address range. */
     readonly isPriming: boolean;
   } | null;
   readonly path: ReturnType<typeof pathBlueprint>;
@@ -68,6 +70,7 @@ export type HostBlueprint = {
 /** The description from which a copy of a cluster is simulated for a rehearsal. */
 export type Blueprint = readonly HostBlueprint[];
 
+/** Formats a tombstone, the record of a peer that was removed as dead, as a line of its file. */
 const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
   const words = [name, address, nickname, String((at ?? 0) / 1000), run];
   if (executor !== null) words.push(executor, begun ? 'begun' : 'marked');
@@ -77,13 +80,21 @@ const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: To
 const hasFault = ({ report }: Host, ...faults: readonly (ConnectionFault | null)[]): boolean =>
   report?.connections.some(({ fault }) => faults.includes(fault)) ?? false;
 
-/**
- * Whether a link is missing because of the network.
- * Peers that refuse each other do so in the simulation by themselves.
- */
-const lacksLink = (from: Host, to: Host): boolean =>
-  from.report?.connections.every(({ peer }) => peer?.name !== to.report?.name) === true &&
-  !hasFault(from, 'seeded-apart', 'range-mismatch', 'name-collision', 'password', 'ring-conflict');
+/** Whether a link is missing because of the network. */
+const lacksLink = (from: Host, to: Host): boolean => {
+  if (from.report === null) return false;
+  const hasLink = from.report.connections.some(({ peer }) => peer?.name === to.report?.name);
+  // Peers that refuse each other do so in the simulation by themselves.
+  const isRefused = hasFault(
+    from,
+    'seeded-apart',
+    'range-mismatch',
+    'name-collision',
+    'password',
+    'ring-conflict',
+  );
+  return !hasLink && !isRefused;
+};
 
 const simulatedState = ({ report, facts, unit }: Host, peer?: PeerView): HostBlueprint['state'] => {
   if (peer?.state === 'hung') return 'hung';
@@ -106,13 +117,30 @@ const resolvedNames = (hosts: readonly Host[]): ReadonlyMap<string, string> => {
   return resolved;
 };
 
-/** Collects what the blueprints of all hosts share. */
-const surveyCluster = (view: ClusterView) => {
+/** What the blueprints of all hosts share. */
+type Cluster = {
+  readonly view: ClusterView;
+  readonly hosts: readonly Host[];
+  /** Of the peers that were read, the one whose config differs least from the others. */
+  readonly typicalPeer: Host | undefined;
+  /** Where the typical peer has its environment file. */
+  readonly environmentPath: string;
+  /** The IPv4 address of each name in PEERS. */
+  readonly resolved: ReadonlyMap<string, string>;
+  readonly usualMtu: number | null;
+  /** Numbers distinct values from 1 on, so that the copies are equal where the real hosts are. */
+  readonly numberOf: (value: string) => number;
+  /** Returns the stand-in for a value that must not be copied, such as `value-3`. */
+  readonly serial: (value: string) => string;
+  /** Numbers the distinct systemd units by their digests. */
+  readonly variantOf: (unitDigest: string) => number;
+};
+
+const surveyCluster = (view: ClusterView): Cluster => {
   const numberOf = createNumbering();
   const serial = (value: string) => `value-${numberOf(value)}`;
   const variantOf = createNumbering();
   const hosts = allHosts(view).map(currentHost);
-  // The typical peer is the one with the least config drift among those that were read.
   const typicalPeer = view.peers
     .toSorted((a, b) => a.drift.length - b.drift.length)
     .map(({ host }) => currentHost(host))
@@ -135,8 +163,6 @@ const surveyCluster = (view: ClusterView) => {
     variantOf,
   };
 };
-
-type Cluster = ReturnType<typeof surveyCluster>;
 
 /** A real host that is to be copied. */
 type Original = {
@@ -172,25 +198,35 @@ const copyUnitState = ({ host, fileSource }: Original): HostBlueprint['unit'] =>
   };
 };
 
+/** Returns the stand-in for the password with which a host's weave runs; null if it doesn't encrypt. */
+const copyPassword = ({ host, fileSource }: Original, { typicalPeer, serial }: Cluster): string | null => {
+  const { facts } = fileSource;
+  const passwordInFiles = facts && analyzeStartup(facts).password;
+  const report = host.report ?? typicalPeer?.report;
+  const isEncrypted = report?.encryption ?? Boolean(passwordInFiles?.value);
+  if (!isEncrypted) return null;
+  const digest = facts?.file.runningPasswordDigest ?? passwordInFiles?.digest;
+  // All hosts without a digest share one stand-in.
+  return serial(digest ?? '');
+};
+
 /** Returns the blueprint of a host's weave: its identity, its peers and its address data. */
-const copyWeave = (
-  { host, peer, fileSource, range, scriptVersion }: Original,
-  { view, hosts, typicalPeer, serial }: Cluster,
-): HostBlueprint['weave'] => {
+const copyWeave = (original: Original, cluster: Cluster): HostBlueprint['weave'] => {
+  const { host, peer, fileSource, range, scriptVersion } = original;
+  const { view, hosts } = cluster;
   const { report, container } = host;
+  // The host's own report is the best source. Without it, the other peers and the files fill in.
   const name = report?.name ?? peer?.name ?? '';
-  const password = fileSource.facts && analyzeStartup(fileSource.facts).password;
-  const passwordDigest = fileSource.facts?.file.runningPasswordDigest ?? password?.digest ?? '';
-  const isEncrypted = (report ?? typicalPeer?.report)?.encryption ?? Boolean(password?.value);
   const ring = report?.ipam?.entries ?? view.space.rings[0]?.entries ?? [];
+  const restartPolicy = container?.restartPolicy || 'no';
   return {
     name: isPeerName(name) ? name : null,
     nickname: [report?.nickname, peer?.nickname].find(isSafeWord) ?? null,
     version: report?.version ?? scriptVersion,
     peers: safeEntries(report?.targets ?? launchPeers(fileSource.facts) ?? []),
-    password: isEncrypted ? serial(passwordDigest) : null,
+    password: copyPassword(original, cluster),
     range,
-    restarts: (container?.restartPolicy || 'no') !== 'no',
+    restarts: restartPolicy !== 'no',
     ring: ring
       .filter(({ token, owner }) => isIpv4(token) && isPeerName(owner))
       .map((entry) => ({ ...entry, nickname: isSafeWord(entry.nickname) ? entry.nickname : '' })),
@@ -199,6 +235,7 @@ const copyWeave = (
   };
 };
 
+/** Whether all links of a host have their TCP connection, but get no UDP heartbeat. */
 const isUdpBlocked = ({ report }: Host): boolean => {
   const links = report?.connections.filter((link) => link.peer !== null) ?? [];
   return (
@@ -208,6 +245,12 @@ const isUdpBlocked = ({ report }: Host): boolean => {
 
 /** Returns an address for a host that is known only by name. It is from the range that is reserved for benchmarks. */
 const madeUpAddress = (index: number): string => `198.19.${Math.floor(index / 128)}.${(index % 128) + 1}`;
+
+/** Returns a host's Docker if it can be simulated: it is not Podman, and its version is safe in a file. */
+const copyDocker = (docker: Docker | 'podman' | null): Docker | null => {
+  if (docker === null || docker === 'podman') return null;
+  return /^[\w.+~-]+$/.test(docker.version ?? '') ? docker : null;
+};
 
 /** Returns the blueprint of one host. Facts that could not be read are taken from a typical peer. */
 const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint => {
@@ -230,6 +273,7 @@ const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint =>
   // A host that could not be read is assumed to have weave's data if it is a member.
   const mayHaveWeaveData = facts ? facts.leftovers.volume !== false : peer !== undefined;
   const hadWeave = report !== null || mayHaveWeaveData;
+  const machineIdentity = facts?.machineId.known ? facts.machineId.value : id;
   return {
     address: id,
     ip,
@@ -237,10 +281,10 @@ const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint =>
     isPeer: peer !== undefined,
     state: simulatedState(host, peer),
     hasSsh: facts !== null || report !== null,
-    machineId: String(numberOf(facts?.machineId.known ? facts.machineId.value : id)).padStart(32, '0'),
+    machineId: String(numberOf(machineIdentity)).padStart(32, '0'),
     scriptVersion: original.scriptVersion,
     isBare: !hadWeave && facts?.scriptVersion.known === false,
-    docker: docker !== 'podman' && /^[\w.+~-]+$/.test(docker?.version ?? '') ? docker : null,
+    docker: copyDocker(docker),
     startup: copyStartup(original, cluster),
     unit: copyUnitState(original),
     marks: facts?.reclaimed.known ? facts.reclaimed.value.map(tombstoneLine).join('') : '',

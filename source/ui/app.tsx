@@ -142,7 +142,7 @@ function useSaveCluster(props: AppProps) {
 /** The root component of the console. It reads the models, draws the current screen and handles the keys. */
 export function App(props: AppProps) {
   const { session, options, faults, shownFrame, questions, testTraffic } = props;
-  const { state, current, set } = useLatest(initialStateAt(props.opening));
+  const { state, current: currentState, set: setState } = useLatest(initialStateAt(props.opening));
   const { at } = state;
   // A dialog lies on top of the screen that opened it.
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
@@ -153,14 +153,20 @@ export function App(props: AppProps) {
 
   /** Returns the context that would be drawn now. Keys act on this, not on the last rendered frame. */
   const currentContext = () =>
-    buildContext(session.snapshot(), maintenance.current(), changeSnapshot(maintenance.current()), current());
+    buildContext(
+      session.snapshot(),
+      maintenance.current(),
+      changeSnapshot(maintenance.current()),
+      currentState(),
+    );
   const drawing = () => memoizedDraw(currentContext());
-  const update = (next: Update) => set(next({ ...current(), notice: null }, drawing()));
+  const update = (next: Update) => setState(next({ ...currentState(), notice: null }, drawing()));
+  /** The handle through which key bindings and hooks read and control the console. */
   const ui: Ui = {
     session,
     maintenance,
     shownFrame,
-    state: current,
+    state: currentState,
     context: currentContext,
     drawing,
     update,
@@ -194,30 +200,30 @@ export function App(props: AppProps) {
   const allItems = useMemo(() => menuItems(at.screen, currentContext(), faults), [at.screen]);
   const menuFilter = fieldText(state);
   const items = useMemo(() => allItems && filterItems(allItems, menuFilter), [allItems, menuFilter]);
-  const frame = useFrame(
-    session,
-    maintenance.state.change,
-    useCallback(
-      (model: Model): Frame => {
-        const context = buildContext(model, maintenance.state, changeSnapshot(maintenance.state), state);
-        const { change } = context;
-        const drawn = memoizedDraw(context);
-        const isWholeQuestionShown = baseScreen === 'change' && change !== null && !drawn.cut;
-        return {
-          content: screenContent(context, drawn),
-          confirmationId: isWholeQuestionShown ? pendingQuestionKey(change, context.panel) : null,
-          ask: at.screen === 'dialog' ? at.dialog : null,
-          need: neededAttention(context),
-          menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
-        };
-      },
-      [buildContext, state, at, baseScreen, maintenance.state, items, faults],
-    ),
+
+  /** Draws the screen for a model, and notes which question a key may answer on it. */
+  const buildFrame = useCallback(
+    (model: Model): Frame => {
+      const context = buildContext(model, maintenance.state, changeSnapshot(maintenance.state), state);
+      const { change } = context;
+      const drawn = memoizedDraw(context);
+      const isWholeQuestionShown = baseScreen === 'change' && change !== null && !drawn.cut;
+      return {
+        content: screenContent(context, drawn),
+        confirmationId: isWholeQuestionShown ? pendingQuestionKey(change, context.panel) : null,
+        ask: at.screen === 'dialog' ? at.dialog : null,
+        need: neededAttention(context),
+        menu: items === null ? [] : refreshLabels(items, menuItems(at.screen, context, faults) ?? []),
+      };
+    },
+    [buildContext, state, at, baseScreen, maintenance.state, items, faults],
   );
+  const frame = useFrame(session, maintenance.state.change, buildFrame);
   shownFrame.drawn(frame);
   useEffect(() => props.onNeed(frame.need), [props.onNeed, frame.need]);
 
   useLoginQuestions(ui, at, questions);
+  // The prime screen shows live progress, so the hosts are polled faster while it is open.
   useEffect(() => (baseScreen === 'prime' ? session.pollFast() : undefined), [session, baseScreen]);
   useOpening(ui, props);
   useFollowChange(ui, at, changeSnapshot(maintenance.state));

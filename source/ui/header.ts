@@ -12,15 +12,15 @@ import { severityGlyph } from './text/glyphs.ts';
 import { badgeTone } from './text/palette.ts';
 import { fitText, type Line, lineWidth, span, withRight } from './text/spans.ts';
 
+// The header is one line of parts: health, quorum, lock and traffic. A part has `texts` from longest to shortest, and
+// its level is the index of the one that is shown. A repeated text lasts one level longer; an empty one hides the part.
+
 /** The widest that the name of the cluster, or of the lock's owner, may be. */
 const maxNameWidth = 24;
 
 const truncateName = (name: string): string => fitText(name, Math.min(width(name), maxNameWidth));
 
-/**
- * Returns the part that says who may change the cluster now: this console, another one, or nobody. The `texts` of a
- * part go from longest to shortest; an empty one hides it in a narrow terminal.
- */
+/** Returns the part that says who may change the cluster now: this console, another one, or nobody. */
 function lockPart(context: ScreenContext): Part {
   const { lock, can, change, model } = context;
   const run = change?.run;
@@ -30,8 +30,11 @@ function lockPart(context: ScreenContext): Part {
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
   }
   const part = otherLockPart(isReleasingOwnLock(context) ? null : lock.view);
-  if (can.change) return part;
-  // The SNAPSHOT badge implies READ-ONLY, so that word may be dropped.
+  return can.change ? part : withReadOnlyNote(part, model);
+}
+
+/** Puts READ-ONLY before the lock's part. The SNAPSHOT badge implies that word, so a snapshot may drop it. */
+function withReadOnlyNote(part: Part, model: ScreenContext['model']): Part {
   const isSnapshot = model.inventory.copy?.kind === 'snapshot';
   const isLockUnremarkable = part.tone === 'plain';
   if (isLockUnremarkable) return { tone: 'strong', texts: isSnapshot ? ['READ-ONLY', ''] : ['READ-ONLY'] };

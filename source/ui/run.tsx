@@ -96,12 +96,12 @@ function createRepainter({
 }
 
 /**
- * Shows the screen that `first` returns until somebody quits or `leave` is aborted. The terminal is restored however it
- * ends. Rejects after an error in a screen.
+ * Shows the screen that `firstScreen` returns until somebody quits or `leave` is aborted. The terminal is restored
+ * however it ends. Rejects after an error in a screen.
  */
 export async function runInTerminal(
   { stdout, stdin, screenReader, suspend, leave, now }: TerminalProps,
-  first: (display: Display) => ReactNode,
+  firstScreen: (display: Display) => ReactNode,
 ): Promise<void> {
   const hasScreenReader = screenReader ?? process.env.INK_SCREEN_READER === 'true';
   const terminal = stdout ?? process.stdout;
@@ -113,12 +113,12 @@ export async function runInTerminal(
     terminal,
     keyboard,
     hasScreenReader,
-    clearFrame: () => instance.clear(),
+    clearFrame: () => ink.clear(),
   });
 
   // Raw mode stops the echo. The first frame would otherwise begin behind keys that were typed ahead.
   keyboard.setRawMode(true);
-  const unguard = guardPastes(keyboard);
+  const stopGuardingPastes = guardPastes(keyboard);
   const inTerminal = (screen: ReactNode) => (
     <>
       {!hasScreenReader && <EmptyScreen />}
@@ -128,10 +128,10 @@ export async function runInTerminal(
   const display: Display = {
     suspend: () => whileSuspended(suspend ?? stopThisJob),
     repair,
-    onQuit: () => instance.unmount(),
+    onQuit: () => ink.unmount(),
     show: (screen) => {
       onNeed?.(null);
-      instance.rerender(inTerminal(screen));
+      ink.rerender(inTerminal(screen));
     },
     consoleFor: ({ bell, ...props }, onClusters) => {
       shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
@@ -150,7 +150,7 @@ export async function runInTerminal(
       );
     },
   };
-  const instance = render(inTerminal(first(display)), {
+  const ink = render(inTerminal(firstScreen(display)), {
     stdout: terminal,
     stdin: keyboard,
     exitOnCtrlC: false,
@@ -167,19 +167,19 @@ export async function runInTerminal(
   process.on('SIGWINCH', redraw);
   // After `kill -STOP` the shell had the terminal.
   process.on('SIGCONT', repair);
-  const unmount = (): void => instance.unmount();
+  const unmount = (): void => ink.unmount();
   leave?.addEventListener('abort', unmount);
   if (leave?.aborted === true) unmount();
   try {
-    await instance.waitUntilExit();
+    await ink.waitUntilExit();
   } finally {
     process.removeListener('SIGWINCH', redraw);
     process.removeListener('SIGCONT', repair);
-    unguard();
+    stopGuardingPastes();
     leave?.removeEventListener('abort', unmount);
     cancelRedraw();
     onNeed?.(null);
-    instance.cleanup();
+    ink.cleanup();
   }
 }
 

@@ -41,7 +41,7 @@ type Notice = {
   readonly text: string;
   /** When it was shown; infinite for one that stays until a key is pressed. */
   readonly at: Millis;
-  /** The `changeStateKey` at that time. The notice disappears when that key changes. */
+  /** The state of the change at that time, as its `changeStateKey`. The notice disappears when that state ends. */
   readonly during: string;
 };
 
@@ -215,7 +215,8 @@ export const editField =
   (change: (text: string) => string): Update =>
   (state, viewport) => {
     const { at } = state;
-    const text = change(fieldText(state)).slice(0, fieldLength[at.screen === 'dialog' ? 'dialog' : 'filter']);
+    const maxLength = at.screen === 'dialog' ? fieldLength.dialog : fieldLength.filter;
+    const text = change(fieldText(state)).slice(0, maxLength);
     if (at.screen === 'filter') return { ...state, filter: text, top: 0 };
     if (at.screen === 'actions' || at.screen === 'faults') return { ...state, at: { ...at, filter: text } };
     return updateDialog(() => ({ text, wrong: undefined }))(state, viewport);

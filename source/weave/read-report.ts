@@ -35,6 +35,7 @@ const MAX_ERROR = 200;
  * It can't match inside a string, where quotes are escaped.
  */
 const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
+const quoteUids = (json: string): string => json.replace(UID, '"UID":"$1"');
 
 let compiled: z.ZodType<WeaveReport> | undefined;
 
@@ -52,7 +53,7 @@ const reportSchema = () => (compiled ??= compile(createReportSchema()));
 
 /** Parses and validates the answer to GET /report. Never throws. */
 export function readReport(bytes: string): ReadReport {
-  const json = tryParseJson(bytes.replace(UID, '"UID":"$1"'));
+  const json = tryParseJson(quoteUids(bytes));
   if (json === undefined)
     return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
   const { success, data, error } = reportSchema().safeParse(json);
@@ -65,7 +66,7 @@ export function readReport(bytes: string): ReadReport {
 }
 
 /** The lists of the short report that weave makes from Go maps, by the text around and between their rows. */
-const UNORDERED = [
+const UNORDERED_LISTS = [
   { begin: '"Targets":["', between: '","', end: '"],"Connections":' },
   { begin: '"Connections":[{"Address":', between: '},{"Address":', end: '}],"Peers":' },
   { begin: '"Peers":[{"Name":', between: '},{"Name":', end: '}]},"IPAM":' },
@@ -73,32 +74,35 @@ const UNORDERED = [
 
 /**
  * Sorts the rows in the JSON text of a short report, so that equal reports have equal text.
- * Weave's own order is random.
+ * Weave's own order is random. A short report has only the fields that the console reads, in a fixed layout.
  */
 export const sortReportRows = (bytes: string): string => {
   const parts: string[] = [];
-  let done = 0;
-  for (const { begin, between, end } of UNORDERED) {
-    const listStart = bytes.indexOf(begin, done);
-    const from = listStart + begin.length;
-    const to = bytes.indexOf(end, from);
-    if (listStart < 0 || to < 0) continue;
-    const rows = bytes.slice(from, to).split(between, MAX_PEER_ROWS + 1);
+  let copiedUpTo = 0;
+  for (const { begin, between, end } of UNORDERED_LISTS) {
+    const listStart = bytes.indexOf(begin, copiedUpTo);
+    const rowsStart = listStart + begin.length;
+    const rowsEnd = bytes.indexOf(end, rowsStart);
+    if (listStart < 0 || rowsEnd < 0) continue;
+    const rows = bytes.slice(rowsStart, rowsEnd).split(between, MAX_PEER_ROWS + 1);
     if (rows.length > MAX_PEER_ROWS) return bytes;
-    parts.push(bytes.slice(done, from), rows.sort().join(between));
-    done = to;
+    parts.push(bytes.slice(copiedUpTo, rowsStart), rows.sort().join(between));
+    copiedUpTo = rowsEnd;
   }
-  return [...parts, bytes.slice(done)].join('');
+  return [...parts, bytes.slice(copiedUpTo)].join('');
 };
 
 /**
  * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers.
  * Throws if the text is not a valid report.
  */
-export const stripUnusedFields = (bytes: string): string =>
-  JSON.stringify(reportSchema().parse(JSON.parse(bytes.replace(UID, '"UID":"$1"'))), (key, value) =>
+export const stripUnusedFields = (bytes: string): string => {
+  const usedFields = reportSchema().parse(JSON.parse(quoteUids(bytes)));
+  // PendingClaims and PendingAllocates name containers, so they keep only their lengths.
+  return JSON.stringify(usedFields, (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,
   );
+};
 
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
@@ -112,10 +116,10 @@ const toCount = (value: number | null | undefined): number =>
   Number.isSafeInteger(value) ? Math.max(0, value ?? 0) : 0;
 
 /** The peer in `encrypted fastdp NAME(NICKNAME)`, `sleeve NAME(NICKNAME)` and the like. */
-const LIVE = /^(?:(?:un)?encrypted\s+)?\S+\s+([^\s(]+)\((.*)\)$/;
+const PEER_IN_LIVE_INFO = /^(?:(?:un)?encrypted\s+)?\S+\s+([^\s(]+)\((.*)\)$/;
 
 /** The peer in `no working forwarders to NAME(NICKNAME)` and in `remote "NAME(NICKNAME)" peer names collision`. */
-const NAMED = /(?:no working forwarders to |remote ")([^\s("]+)\((.*)\)(?:$|" peer names collision)/;
+const PEER_IN_ERROR = /(?:no working forwarders to |remote ")([^\s("]+)\((.*)\)(?:$|" peer names collision)/;
 
 const RETRY = ', retry: ';
 
@@ -132,16 +136,23 @@ const classifyError = (error: string): Connection['fault'] => {
 export function readConnection(state: string, info: string): Omit<Connection, 'address' | 'outbound'> {
   const parsedState = CONNECTION_STATES.find((name) => name === state) ?? 'unknown';
   if (state === 'established' || state === 'pending')
-    return { state: parsedState, info, peer: matchedPeer(LIVE.exec(info)), fault: null, retry: null };
-  const at = info.lastIndexOf(RETRY);
-  const error = at < 0 ? info : info.slice(0, at);
+    return {
+      state: parsedState,
+      info,
+      peer: matchedPeer(PEER_IN_LIVE_INFO.exec(info)),
+      fault: null,
+      retry: null,
+    };
+  // The Info of any other connection is `ERROR` or `ERROR, retry: TIME`.
+  const retryIndex = info.lastIndexOf(RETRY);
+  const error = retryIndex < 0 ? info : info.slice(0, retryIndex);
   return {
     state: parsedState,
     info,
-    peer: matchedPeer(NAMED.exec(error)),
+    peer: matchedPeer(PEER_IN_ERROR.exec(error)),
     fault: classifyError(error),
     // Without the monotonic clock that Go prints behind the time.
-    retry: at < 0 ? null : info.slice(at + RETRY.length).replace(/ m=[+-][\d.]+$/, ''),
+    retry: retryIndex < 0 ? null : info.slice(retryIndex + RETRY.length).replace(/ m=[+-][\d.]+$/, ''),
   };
 }
 

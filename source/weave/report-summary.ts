@@ -8,9 +8,16 @@ export const IS_SLEEVE = 'eq (printf "%v" .Attrs.name) "sleeve"';
 /**
  * A Go text/template with which weave prints a short summary of its report.
  * If the summary is unchanged, so is the report, and it need not be fetched again.
- * Counts are enough for links, because weave also counts each link that ends. Each `s` is one with sleeve.
- * The last line has the usage: the addresses in use, and the version of each range.
- * Nothing else changes when containers stop and start.
+ * Its lines are:
+ *
+ *     READY VERSION NAME NICKNAME ENCRYPTION ENDED-LINKS LINKS PEERS sss   one `s` for each link that uses sleeve
+ *     TARGET                                                               for each address that it dials
+ *     ADDRESS STATE INFO                                                   for each link that is not established
+ *     RANGE SUBNET CLAIMS ALLOCATES [ELECTION] TOKEN=OWNER...              who owns which addresses
+ *     ACTIVE-IPS VERSION...                                                the usage, with a version for each token
+ *
+ * Counts are enough for established links, because weave also counts each link that ends. When containers stop and
+ * start, only the usage changes.
  */
 export const SUMMARY_TEMPLATE: string = [
   '{{.Ready}} {{.Version}}',
@@ -112,19 +119,19 @@ export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSum
   };
   const text = renderSummary(raw);
   const original = split(text);
-  let summaryLines: ReadonlySet<string> | undefined;
+  let originalLines: ReadonlySet<string> | undefined;
+  /** Whether a state has the lines of the original one. They come in any order, and each only once. */
+  const isSameState = (state: string): boolean => {
+    originalLines ??= new Set(original.state.split('\n'));
+    if (state.length !== original.state.length) return false;
+    return state.split('\n').every((line) => originalLines?.has(line));
+  };
   let latest: { readonly usage: string; readonly report: PeerReport } = { usage: original.usage, report };
   return {
     repeats: (earlier) => earlier.reportAt(text) !== null,
     reportAt: (later) => {
       const { state, usage } = split(later);
-      summaryLines ??= new Set(original.state.split('\n'));
-      // The lines come in any order, and each only once.
-      if (
-        state.length !== original.state.length ||
-        !state.split('\n').every((line) => summaryLines?.has(line))
-      )
-        return null;
+      if (!isSameState(state)) return null;
       const current = usage === latest.usage ? latest.report : withUsage(latest.report, usage);
       if (current !== null) latest = { usage, report: current };
       return current;

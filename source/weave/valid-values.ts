@@ -1,8 +1,8 @@
 import { OPTIONS_WITH_VALUE, SHOWN_OPTION } from './harmless-patterns.ts';
 
-// What weave can start with, as its script, `weaveutil run-container` and the router read it.
-// The same in 2.8.1 and 2.9.0.
-// The values may have secrets, so no sentence here repeats one.
+// Validates launch options and environment variables before they are set, since weave doesn't start with a wrong one.
+// The rules are those of the `weave` script, `weaveutil run-container` and the router, in both 2.8.1 and 2.9.0.
+// The values may have secrets, so no message here repeats one.
 
 /** The valid values of a setting: a pattern for the whole value, and a description for people. */
 type Form = { readonly pattern: RegExp; readonly description: string };
@@ -67,8 +67,8 @@ const nameOption = (word: string): string =>
 export const whyOptionInvalid = (option: string, value: string | null): string | undefined => {
   const takesValue = OPTIONS_WITH_VALUE.has(option);
   const flag = option === 'H' ? '-H' : `--${option}`;
-  if (!takesValue && !new RegExp(SHOWN_OPTION).test(flag))
-    return `weave launch doesn't know ${nameOption(flag)}`;
+  const isKnownOption = takesValue || new RegExp(SHOWN_OPTION).test(flag);
+  if (!isKnownOption) return `weave launch doesn't know ${nameOption(flag)}`;
   const expected = takesValue ? OPTION_FORMS.get(option) : SWITCH;
   if (value === null || expected === undefined || expected.pattern.test(value)) return undefined;
   return `${flag} must be ${expected.description}`;
@@ -83,7 +83,7 @@ export const SCRIPT_OPTION = /^(?:password|port|ipalloc-range|no-restart|no-dete
 type Options = Readonly<Record<string, Form | null>>;
 
 const ANY = form('.+', 'followed by a value');
-/** A variable that weave or the script sets itself would get past the checks of its own setting. */
+/** The value of `--env`. Weave's own variables are refused here, because they would bypass their validation. */
 const VARIABLE = form(
   String.raw`(?!(?:WEAVE_\w+|DOCKER_(?:BRIDGE|HOST)|EXEC_IMAGE|HOST_ROOT|COVERAGE|PATH)=)[^=]+(?:=.*)?`,
   "followed by NAME or NAME=VALUE, and can't set a variable of weave itself",
@@ -132,6 +132,7 @@ const whyWordsInvalid = (
   options: Options,
   { checksValues = true } = {},
 ): string | undefined => {
+  // An iterator, so that an option can take its value out of the loop.
   const words = all.values();
   for (const word of words) {
     if (!Object.hasOwn(options, word)) {
@@ -171,7 +172,9 @@ const whyRunArgsInvalid = (value: string): string | undefined => {
   const words = dockerWords(value);
   const harmful = words.find((word) => BREAKS_SCRIPT.test(word));
   if (harmful) return `can't have ${harmful}, with which the weave script doesn't work`;
-  if (words.some((word, at) => !word.startsWith('-') && !words[at - 1]?.startsWith('-')))
+  const isOptionOrValue = (word: string, at: number) =>
+    word.startsWith('-') || words[at - 1]?.startsWith('-');
+  if (!words.every(isOptionOrValue))
     return 'has a word that belongs to no option, which Docker takes for the name of the image';
   const variablesAndLabels = words.flatMap((word, at) =>
     /^(?:-[el]|--(?:env|label))$/.test(word) ? words.slice(at, at + 2) : [],

@@ -24,14 +24,18 @@ const aroundDifference = (names: readonly string[]): readonly string[] => {
   return letters.map((name) => wordsOf(name.slice(from, from + SHORT_ENOUGH).join('')).join('-'));
 };
 
-/** Shortens names that have the same number of words to those words that tell them apart. */
+/**
+ * Shortens names that have the same number of words to those words that tell them apart, and keeps their order.
+ * In `prod-docker-worker-01` and `prod-docker-worker-02` only position 3 varies. With its noun, that is `worker-01`.
+ */
 const shortenAlike = (names: readonly string[]): readonly string[] => {
-  const rows = names.map(wordsOf);
-  const [first = []] = rows;
+  const splitNames = names.map(wordsOf);
+  const [first = []] = splitNames;
   /** Returns the names with only the words at these positions. */
   const keepWords = (positions: readonly number[]) =>
-    rows.map((words) => words.filter((_, at) => positions.includes(at)).join('-'));
-  const varying = [...first.keys()].filter((at) => rows.some((words) => words[at] !== first[at]));
+    splitNames.map((words) => words.filter((_, at) => positions.includes(at)).join('-'));
+  const varying = [...first.keys()].filter((at) => splitNames.some((words) => words[at] !== first[at]));
+  // If nothing varies, as for a single name, the last word is kept.
   const distinguishing = varying.length > 0 ? varying : [first.length - 1];
   // Drop each word that is not needed to keep the names distinct.
   let needed = distinguishing;
@@ -42,7 +46,7 @@ const shortenAlike = (names: readonly string[]): readonly string[] => {
   // A number alone is no name, so it keeps the word beside it.
   const withNouns = (positions: readonly number[]) =>
     positions.flatMap((at) => {
-      const isWord = rows.every((words) => /\p{L}{3}/u.test(words[at] ?? ''));
+      const isWord = splitNames.every((words) => /\p{L}{3}/u.test(words[at] ?? ''));
       if (isWord) return [at];
       const neighbour = at === 0 ? 1 : at - 1;
       return [neighbour, at];
@@ -52,12 +56,24 @@ const shortenAlike = (names: readonly string[]): readonly string[] => {
   return choices.find((short) => short.every(fits)) ?? aroundDifference(keepWords(needed));
 };
 
+/** Puts a word of `name` that the other names lack before its short form; null if it has no such word. */
+const withUniqueWord = (name: string, shortForm: string, otherNames: readonly string[]): string | null => {
+  const otherWords = otherNames.flatMap(wordsOf);
+  const uniqueWord = wordsOf(name).find((word) => !otherWords.includes(word));
+  if (uniqueWord === undefined) return null;
+  const suffix = `-${shortForm}`;
+  const room = Math.max(1, MAX_SHORT_NAME - width(suffix));
+  return uniqueWord.slice(0, room) + suffix;
+};
+
 /**
  * Returns a short form for each of these host names, which leaves out what they share: `worker-01` for
  * `prod-frankfurt-docker-worker-01`. A name is missing in the result if it has no unique short form.
  */
 export const shortNames = (given: readonly string[]): ReadonlyMap<string, string> => {
   const names = [...new Set(given)];
+
+  // 1. Drop the domain where the rest, the stem, is unique.
   const byStem = Map.groupBy(names, withoutDomain);
   const stemOf = (name: string) => {
     if (width(name) <= SHORT_ENOUGH) return name;
@@ -66,25 +82,24 @@ export const shortNames = (given: readonly string[]): ReadonlyMap<string, string
     return isUnique ? stem : name;
   };
   const short = new Map(names.map((name) => [name, stemOf(name)]));
+
+  // 2. Shorten the stems that are still too long, in groups with the same number of words.
   const long = names.filter((name) => !fits(stemOf(name)));
   for (const alike of Map.groupBy(long, (name) => wordsOf(stemOf(name)).length).values()) {
     const forms = shortenAlike(alike.map(stemOf));
     for (const [at, name] of alike.entries()) short.set(name, forms[at] ?? name);
   }
-  // Names of two patterns may end alike. Each then keeps a word that the others lack.
-  for (const [form, clashing] of Map.groupBy(long, (name) => short.get(name))) {
+
+  // 3. Names from different groups may now have the same form. Each of them gets back a word that the others lack.
+  for (const [form, clashing] of Map.groupBy(long, (name) => short.get(name) ?? name)) {
     if (clashing.length === 1) continue;
     for (const name of clashing) {
       const others = clashing.filter((other) => other !== name);
-      const uniqueWord = wordsOf(name).find((word) =>
-        others.every((other) => !wordsOf(other).includes(word)),
-      );
-      if (uniqueWord === undefined) continue;
-      const suffix = `-${form}`;
-      const room = Math.max(1, MAX_SHORT_NAME - width(suffix));
-      short.set(name, uniqueWord.slice(0, room) + suffix);
+      short.set(name, withUniqueWord(name, form, others) ?? form);
     }
   }
+
+  // 4. Leave out the forms that are still too long or ambiguous.
   const occurrences = Map.groupBy(short.values(), (form) => form);
   const isUnambiguous = (name: string, form: string) => form === name || occurrences.get(form)?.length === 1;
   return new Map([...short].filter(([name, form]) => fits(form) && isUnambiguous(name, form)));
@@ -111,8 +126,9 @@ export const foldNames = (names: readonly string[]): readonly string[] => {
   for (const name of names) {
     const [, before = name, number = '', after = ''] = NUMBERED.exec(name) ?? [];
     const last = runs.at(-1);
-    if (number !== '' && last?.numbers[0] && last.before === before && last.after === after)
-      last.numbers.push(number);
+    const areBothNumbered = number !== '' && Boolean(last?.numbers[0]);
+    const hasSamePattern = last?.before === before && last.after === after;
+    if (areBothNumbered && hasSamePattern) last.numbers.push(number);
     else runs.push({ before, after, numbers: [number] });
   }
   return runs.map(

@@ -91,16 +91,17 @@ const parseRequest = ({ request }: PlanDocument, files: LocalFiles): TypedChange
  * select another one.
  */
 const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
-  const typed = typedOptions(given);
+  const explicit = typedOptions(given);
   const isClusterAmbiguous =
-    typed.cluster === undefined && typed.peers === undefined && configuredEntries(typed).length > 1;
-  const options = isClusterAmbiguous ? { ...typed, cluster: clean(plan.cluster, 100) } : given;
+    explicit.cluster === undefined && explicit.peers === undefined && configuredEntries(explicit).length > 1;
+  const options = isClusterAmbiguous ? { ...explicit, cluster: clean(plan.cluster, 100) } : given;
   const cluster = await loadCluster(options);
   const { cluster: name, hosts } = cluster.inventory;
   const refuse = (why: string) =>
     new UsageProblem(`The plan is for ${clean(why, 300)}. Nothing was changed.`);
   if (name !== plan.cluster) throw refuse(`the cluster ${plan.cluster}, and this is ${name}`);
-  if (!plan.hosts.some((host) => hosts.some(({ address }) => address === host.address)))
+  const hasCommonHost = plan.hosts.some((host) => hosts.some(({ address }) => address === host.address));
+  if (!hasCommonHost)
     throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
   // The order of hosts decides which peer primes or reclaims, and each config may have its own.
   const order = plan.hosts.map(({ address }) => address);
@@ -150,10 +151,10 @@ const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, o
     const blocks = currentPlan.checks.filter(({ level }) => level === 'block' || level === 'unknown');
     const lines = ['The plan is the same, and is still blocked:', ...blocks.map(({ text }) => `  ${text}`)];
     return { code: exitCode.degraded, holds: true, lines };
+  }).catch((error: unknown) => {
     // The request was possible when it was planned, so a refusal is a difference, too.
-  }).catch((error: unknown) =>
-    error instanceof UsageProblem ? stale([error.message]) : Promise.reject(error),
-  );
+    return error instanceof UsageProblem ? stale([error.message]) : Promise.reject(error);
+  });
 };
 
 /** Whether the hosts can be read without asking for a password or about a host key, which only the console does. */
@@ -175,10 +176,12 @@ const runApply = async (given: Options & { readonly words: readonly string[] }):
   const typed = parseRequest(plan, options);
   const { kind, args } = typed;
   const [target = null, ...newHosts] = hostWords(typed, configured.inventory);
+
   const instead = `To compare the plan: ${formatCommandLine(['apply', file, '--check'], options)}`;
   const terminal = options.check ? null : requireTerminal(options, 'apply', instead);
   if (terminal) refuseReadOnly(configured, options);
   const cluster = await clusterForChange(kind, typed.hosts, configured);
+
   const isCheckOnly = terminal === null;
   if (isCheckOnly || (await canReadWithoutQuestions(cluster))) {
     const { code, holds, lines } = await comparePlan(plan, typed, configured, options);
@@ -188,6 +191,7 @@ const runApply = async (given: Options & { readonly words: readonly string[] }):
       return code;
     }
   }
+
   const { openConsole } = await import('../console/open-console.tsx');
   const request = { kind, target, newHosts, args, reason: options.reason, reviewed: plan };
   return openConsole(cluster, terminal, {

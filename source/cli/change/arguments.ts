@@ -18,6 +18,10 @@ import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import type { CommonOptions } from '../options.ts';
 import { scriptReader } from './resolve-params.ts';
 
+// Several procedures may share a command: `restart h2` and `restart --all`. Here `verb` is the kind of change that the
+// command's name stands for, and `kind` the one that its flags select. A procedure's `scope` says what it acts on: the
+// whole `cluster`, a `member`, a `spare` (a host that is no peer yet), or any `host`.
+
 /** A change as it was typed on the command line. */
 export type TypedChange = {
   readonly kind: ChangeKind;
@@ -34,9 +38,19 @@ export const commandKinds = changeKinds.filter(
   (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
 );
 
+const createsCluster = (kind: ChangeKind): boolean => procedures[kind].members === 'new';
+
 /** Returns all kinds of change that have the same CLI command as `kind`, including `kind` itself. */
 export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
   changeKinds.filter((other) => procedures[other].command === procedures[kind].command);
+
+/** Whether any procedure with the command of `kind` takes this many new hosts after its target. */
+const commandTakesNewHosts = (kind: ChangeKind, count: number): boolean =>
+  kindsOfCommand(kind).some((candidate) => takesNewHosts(procedures[candidate], count));
+
+/** Returns the syntax of a change's target: one word, or none if it is for the whole cluster. */
+const targetSyntax = (kind: ChangeKind): readonly string[] =>
+  procedures[kind].scope === 'cluster' ? [] : ['<PEER>'];
 
 /** Returns the options that these procedures declare, by their keys, with the flags that select variants. */
 export const declaredOptions = (kinds: readonly ChangeKind[]): ReadonlyMap<string, ArgumentSpec> => {
@@ -71,13 +85,26 @@ export const splitClusterFromChange = <Options extends CommonOptions>(
   words: readonly string[],
   options: Options,
 ) => {
-  const spec = procedures[selectedKind(verb, options)];
+  const kind = selectedKind(verb, options);
   // An optional peer counts as needed: `upgrade --back PEER` must never become a rollback of all peers.
-  const singleWordArguments = positionalSpecs(spec.params?.args).filter(
+  const singleWordArguments = positionalSpecs(procedures[kind].params?.args).filter(
     ([, { syntax }]) => !syntax.includes('...'),
   );
-  const needed = (spec.scope === 'cluster' ? 0 : 1) + singleWordArguments.length;
-  return splitClusterWord(words, options, { needed, takesHosts: needed > 0 || spec.members === 'new' });
+  const needed = targetSyntax(kind).length + singleWordArguments.length;
+  return splitClusterWord(words, options, { needed, takesHosts: needed > 0 || createsCluster(kind) });
+};
+
+/** Throws UsageProblem if a required argument, `<NAME>`, is missing, and no given option replaces it. */
+const refuseMissingArgument = (kind: ChangeKind, words: readonly string[], options: Arguments): void => {
+  const { command, params } = procedures[kind];
+  const argumentSyntax = positionalSpecs(params?.args)
+    .filter(([, { replacedBy }]) => replacedBy === undefined || options[replacedBy] === undefined)
+    .map(([, { syntax }]) => syntax);
+  const requiredCount = argumentSyntax.filter((syntax) => syntax.startsWith('<')).length;
+  if (requiredCount > 0 && words.length < targetSyntax(kind).length + requiredCount) {
+    const usage = [command, ...targetSyntax(kind), ...argumentSyntax].join(' ');
+    throw new UsageProblem(`An argument is missing. Usage: ${usage}`);
+  }
 };
 
 /**
@@ -87,34 +114,25 @@ export const splitClusterFromChange = <Options extends CommonOptions>(
 export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
   const given = options as Arguments;
   const kind = selectedKind(verb, options);
-  const { scope, params, command, members } = procedures[kind];
+  const { scope, params, command } = procedures[kind];
   if (params === undefined) return { kind, hosts: words, args: {} };
-  const takesSeveralHosts =
-    members === 'new' || kindsOfCommand(kind).some((candidate) => takesNewHosts(procedures[candidate], 1));
-  const peerForms = scope === 'cluster' ? [] : ['<PEER>'];
-  const hosts = takesSeveralHosts ? words : words.slice(0, peerForms.length);
+
+  // The hosts come first, and the other words are the procedure's own arguments.
+  const takesSeveralHosts = createsCluster(kind) || commandTakesNewHosts(kind, 1);
+  const hosts = takesSeveralHosts ? words : words.slice(0, targetSyntax(kind).length);
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
   if (rest.length > 0) {
     const usage = params.usage ?? `${command} takes no further argument.`;
+    // With `hidesWords`, a surplus word may be a secret.
     throw new UsageProblem(params.hidesWords ? usage : `${usage} Leave out ${rest.join(' ')}.`);
   }
+  refuseMissingArgument(kind, words, given);
 
-  const forms = positionalSpecs(params.args)
-    .filter(([, { replacedBy }]) => replacedBy === undefined || given[replacedBy] === undefined)
-    .map(([, { syntax }]) => syntax);
-  // The syntax of a required argument is `<NAME>`.
-  const required = forms.filter((form) => form.startsWith('<')).length;
-  if (required > 0 && words.length < peerForms.length + required) {
-    const usage = [command, ...peerForms, ...forms].join(' ');
-    throw new UsageProblem(`An argument is missing. Usage: ${usage}`);
-  }
-
-  const args = {
-    ...positional,
-    ...Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]])),
-  };
+  const optionValues = Object.fromEntries(optionSpecs(params.args).map(([key]) => [key, given[key]]));
+  const args = { ...positional, ...optionValues };
   params.validate?.(args, scriptReader, passwordSource);
-  const newHostCount = hosts.length - (scope === 'member' ? 1 : 0);
+  const isFirstHostPeer = scope === 'member';
+  const newHostCount = isFirstHostPeer ? hosts.length - 1 : hosts.length;
   if (newHostCount > 0) params.checkNewHostCount?.(args, newHostCount);
   return { kind, hosts, args };
 };
@@ -146,16 +164,12 @@ export const hostWords = (
 ): readonly string[] => {
   const spec = procedures[kind];
   const { command } = spec;
-  const [host = null, ...more] =
-    spec.members === 'new' ? [] : hosts.map((word) => parseDestination(word).host);
+  const [host = null, ...more] = createsCluster(kind) ? [] : hosts.map((word) => parseDestination(word).host);
   if (spec.scope !== 'cluster' && host === null)
     throw new UsageProblem(missingHostText(kind, configuredHosts, spec.targetQuestion));
   if (spec.scope === 'cluster' && host !== null)
     throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
-  const acceptsHostCount = kindsOfCommand(kind).some((candidate) =>
-    takesNewHosts(procedures[candidate], more.length),
-  );
-  if (acceptsHostCount) return host === null ? [] : [host, ...more];
+  if (commandTakesNewHosts(kind, more.length)) return host === null ? [] : [host, ...more];
   throw new UsageProblem(
     takesNewHosts(spec, 1)
       ? `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`

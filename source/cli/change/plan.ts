@@ -6,7 +6,7 @@ import type { CheckContext } from '../../change/checks/check.ts';
 import { isPlanBlocked, planPage, planScripts } from '../../change/describe/plan.ts';
 import type { Arguments, Lookups, StoredParams } from '../../change/params.ts';
 import { planChange } from '../../change/planning.ts';
-import type { Procedure } from '../../change/procedure.ts';
+import type { NamedHosts, Procedure } from '../../change/procedure.ts';
 import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../change/procedures/index.ts';
 import { restartAllPeers } from '../../change/procedures/restart-all.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
@@ -89,39 +89,45 @@ export const planCommand = ({ program, start }: CommandLine): void => {
 /** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
 const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
   const allowed = declaredOptions(kindsOfCommand(verb));
-  for (const kind of changeKinds.filter((candidate) => candidate !== restartAllPeers.kind))
-    for (const [key, { syntax }] of declaredOptions([kind]))
+  for (const kind of changeKinds) {
+    if (kind === restartAllPeers.kind) continue;
+    for (const [key, { syntax }] of declaredOptions([kind])) {
+      const [flag] = syntax.split(' ');
       if (key in options && !allowed.has(key))
-        throw new UsageProblem(`${syntax.split(' ')[0]} is only for ${procedures[kind].command}.`);
+        throw new UsageProblem(`${flag} is only for ${procedures[kind].command}.`);
+    }
+  }
 };
 
+/** The options of `plan`. `word` is its first positional argument, and `hosts` are all further ones. */
 type PlanOptions = Options & { readonly word: string; readonly hosts: readonly string[] };
 
 /**
- * Returns the change that the words of `plan` name, and its arguments. A cluster may stand before or after
- * the change.
+ * Parses the words after `plan`, where a cluster may stand before or after the change: `prod restart h2`, or
+ * `restart prod h2`. Both give the `word` restart, its kind as `verb`, the `words` [h2], and `options` for prod.
  */
 const readPlanWords = (given: PlanOptions) => {
-  const all = [given.word, ...given.hosts];
-  const first = changeKindsByCommand.has(given.word)
-    ? { options: given, words: all }
-    : splitClusterWord(all, given);
-  const [word = given.word, ...rest] = first.words;
+  const allWords = [given.word, ...given.hosts];
+  const startsWithChange = changeKindsByCommand.has(given.word);
+  const { options, words } = startsWithChange
+    ? { options: given, words: allWords }
+    : splitClusterWord(allWords, given);
+  const [word = given.word, ...rest] = words;
   const verb = changeKindsByCommand.get(word);
   if (verb === undefined)
     throw new UsageProblem(
       `There is no change "${word}". The changes are: ${changeCommandNames.join(', ')}.`,
     );
-  return { word, verb, ...splitClusterFromChange(verb, rest, first.options) };
+  return { word, verb, ...splitClusterFromChange(verb, rest, options) };
 };
 
-function planExitCode({ procedure, context, lock }: ReadPlan): number {
+function planExitCode({ procedure, context, lock }: PlanWithLock): number {
   if (isLocked(lock)) return exitCode.locked;
   return isPlanBlocked(procedure, context) ? exitCode.degraded : exitCode.done;
 }
 
 /** Returns a plan as `--json` prints it and `--out` saves it. */
-const planDocument = ({ procedure, context, lock, request }: ReadPlan) =>
+const planDocument = ({ procedure, context, lock, request }: PlanWithLock) =>
   withChecksum({
     schema: 1,
     request,
@@ -132,7 +138,7 @@ const planDocument = ({ procedure, context, lock, request }: ReadPlan) =>
   });
 
 /** Returns the lines of a plan as people read it. */
-function planLines({ procedure, context }: ReadPlan) {
+function planLines({ procedure, context }: PlanWithLock) {
   const view = withLabels(context.view);
   return planPage(
     procedure,
@@ -144,9 +150,9 @@ function planLines({ procedure, context }: ReadPlan) {
 
 /** Returns the advice that ends a plan, and the line below it: the command to run next, or who has the lock. */
 function nextStep(
-  { procedure, context, lock }: ReadPlan,
+  { procedure, context, lock }: PlanWithLock,
   typed: TypedChange,
-  { naming }: Inventory,
+  { naming: clusterOptions }: Inventory,
   options: Options,
 ): { readonly advice: string; readonly line: string } {
   const { view } = context;
@@ -157,7 +163,7 @@ function nextStep(
 
   const command = (words: readonly string[]) => {
     const line = formatCommandLine(words, {});
-    return naming === undefined ? line : `${line} ${naming}`;
+    return clusterOptions === undefined ? line : `${line} ${clusterOptions}`;
   };
   const { out } = options;
   const change = typedWords({ ...typed, hosts: typed.hosts.map((word) => lastingName(view, word)) });
@@ -181,6 +187,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   const parsed = parseChange(verb, changeWords, options);
   const since = options.since === undefined ? null : loadSnapshot(options.since);
   const cluster = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
+  // `align`, the former name of `sync`, needs no host to copy from.
   const needsDefaultSource = word === syncConfig.alias && changeWords.length === 0;
   const hosts = needsDefaultSource ? await withPoll(cluster.inventory, findMostTypicalPeer) : parsed.hosts;
   const typed = { ...parsed, hosts };
@@ -215,9 +222,18 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
  * A plan on one reading of the hosts, with the lock. `request` has the words of its command, with addresses
  * for the hosts.
  */
-type ReadPlan = Awaited<ReturnType<typeof preparePlan>> & {
+type PlanWithLock = Awaited<ReturnType<typeof preparePlan>> & {
   readonly lock: LockView;
   readonly request: string[];
+};
+
+/**
+ * Returns the typed hosts with their addresses, and keeps the users: `anna@h6` becomes `anna@10.0.0.16`. The hosts of a
+ * change without a target, such as those of a new cluster, stay as they were typed.
+ */
+const withAddresses = (typedHosts: readonly string[], { target, newHosts = [] }: NamedHosts) => {
+  if (target === null) return typedHosts;
+  return [target, ...newHosts].map((address, index) => withUserOf(typedHosts[index] ?? address, address));
 };
 
 /**
@@ -227,17 +243,14 @@ type ReadPlan = Awaited<ReturnType<typeof preparePlan>> & {
 export const withPlan = async <T>(
   typed: TypedChange,
   cluster: Cluster,
-  work: (plan: ReadPlan) => T | Promise<T>,
+  work: (plan: PlanWithLock) => T | Promise<T>,
 ): Promise<T> => {
   const { kind, hosts, args } = typed;
   const words = hostWords(typed, cluster.inventory);
-  const { inventory, params } = await followMovedHost(
-    kind,
-    args,
-    await clusterForChange(kind, hosts, cluster),
-  );
+  const clusterWithNewHosts = await clusterForChange(kind, hosts, cluster);
+  const { inventory, params } = await followMovedHost(kind, args, clusterWithNewHosts);
   const connections = await connect(inventory);
-  const plan = async (view: ClusterView, read: PlanParts['read']) => {
+  const planAndWork = async (view: ClusterView, read: PlanParts['read']) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
     const prepared = await preparePlan(inventory, view, {
       kind,
@@ -248,12 +261,10 @@ export const withPlan = async <T>(
       reachHost: outsideHostReacher(connections, cluster.hostAt),
       clock: systemClock,
     });
-    const { target, newHosts = [] } = resolveHosts(kind, words, inventory, view);
-    const addresses =
-      target === null ? hosts : [target, ...newHosts].map((id, index) => withUserOf(hosts[index] ?? id, id));
+    const addresses = withAddresses(hosts, resolveHosts(kind, words, inventory, view));
     return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
-  return withPoll(connections, plan, ...words);
+  return withPoll(connections, planAndWork, ...words);
 };
 
 /**
@@ -311,7 +322,10 @@ export const preparePlan = async (
       procedure.hosts.map(async ({ address }) => [address, await readHost(address, { view })] as const),
     ),
   );
-  // Each host is polled once. The wait for a slow one must not make the reports of the others too old.
-  const now = Math.min(clock.now(), ...allHosts(view).flatMap(({ poll }) => poll?.at ?? []));
+  // The checks run at the time of the earliest poll, or the wait for a slow host would make the other reports too old.
+  const pollTimes = allHosts(view)
+    .map(({ poll }) => poll?.at)
+    .filter((at) => at !== undefined);
+  const now = Math.min(clock.now(), ...pollTimes);
   return { procedure, context: { now, view, readings, saved: procedure.initialState } };
 };

@@ -21,15 +21,38 @@ type Exit = { readonly code: number; readonly lines?: readonly string[] };
 /** How long a state that needs a person may take to pass by itself, in ms. */
 const graceTimes = { absent: 2_000, blocked: 10_000, uncertain: 30_000 };
 
-/** Returns the peer that this check warns of as not answering, if it is such a warning. */
+/** Returns the peer that this check warns of as not answering, if it is such a warning: its id is `seen:PEER`. */
 const absentPeer = ({ check, level }: CheckRecord): HostAddress | undefined =>
   level === 'warn' ? /^seen:(.*)/.exec(check)?.[1] : undefined;
 
-/** Decides what to do next: send an event, exit, or wait (null). Nothing is overridden, skipped, typed or repeated. */
-const nextMove = (
-  { run, now }: ChangeState,
+/** Accepts a warning about a peer that was named as absent. Other checks get time to pass, and then end the run. */
+const moveWhenBlocked = (
+  run: ChangeState['run'],
+  blockedFor: number,
   { absent, formatCommand }: UnattendedOptions,
 ): HumanEvent | Exit | null => {
+  const checks = currentUnresolvedChecks(run);
+  if (checks.length === 0) return null;
+  for (const record of checks) {
+    const peer = absentPeer(record);
+    if (peer !== undefined && absent.includes(peer)) return { kind: 'acknowledged', check: record.check };
+  }
+
+  const otherAbsentPeers = checks.map(absentPeer).filter((peer) => peer !== undefined);
+  const areAllAbsences = otherAbsentPeers.length === checks.length;
+  const graceTime = areAllAbsences ? graceTimes.absent : graceTimes.blocked;
+  if (blockedFor < graceTime) return null;
+
+  const advice = areAllAbsences
+    ? ['If you know that they are away, name them:', `  ${formatCommand([...absent, ...otherAbsentPeers])}`]
+    : ['This needs your decision. Run the same command in a terminal.'];
+  const reasons = checks.flatMap(({ because, details = [] }) => [because, ...details]);
+  const reasonLines = reasons.flatMap((text) => renderLines(text, runNames(run)).map(formatLine));
+  return { code: exitCode.failed, lines: [...reasonLines, ...advice] };
+};
+
+/** Decides what to do next: send an event, exit, or wait (null). Nothing is overridden, skipped, typed or repeated. */
+const nextMove = ({ run, now }: ChangeState, options: UnattendedOptions): HumanEvent | Exit | null => {
   const phase = run.phases[run.at];
   if (run.ended !== null)
     return { code: run.ended.how === 'finished' ? exitCode.done : exitCode.resultUnknown };
@@ -40,33 +63,8 @@ const nextMove = (
       return { code: exitCode.failed };
     case 'uncertain':
       return now - phase.since > graceTimes.uncertain ? { code: exitCode.resultUnknown } : null;
-    case 'blocked': {
-      const checks = currentUnresolvedChecks(run);
-      const acceptedWarning = checks.find((record) => {
-        const peer = absentPeer(record);
-        return peer !== undefined && absent.includes(peer);
-      });
-      if (acceptedWarning !== undefined) return { kind: 'acknowledged', check: acceptedWarning.check };
-      const otherAbsentPeers = checks.map(absentPeer).filter((peer) => peer !== undefined);
-      const areAllAbsences = otherAbsentPeers.length === checks.length;
-      const graceTime = areAllAbsences ? graceTimes.absent : graceTimes.blocked;
-      if (checks.length === 0 || now - phase.since < graceTime) return null;
-      const advice = areAllAbsences
-        ? [
-            'If you know that they are away, name them:',
-            `  ${formatCommand([...absent, ...otherAbsentPeers])}`,
-          ]
-        : ['This needs your decision. Run the same command in a terminal.'];
-      return {
-        code: exitCode.failed,
-        lines: [
-          ...checks
-            .flatMap(({ because, details = [] }) => [because, ...details])
-            .flatMap((text) => renderLines(text, runNames(run)).map(formatLine)),
-          ...advice,
-        ],
-      };
-    }
+    case 'blocked':
+      return moveWhenBlocked(run, now - phase.since, options);
     default:
       return null;
   }

@@ -27,6 +27,7 @@ const listClusterNames = (entries: readonly ConfigEntry[]) =>
 const configOverrides = (options: CommonOptions): Overrides => {
   const { user, port, jump, identity, interval, readOnly, timeout } = options;
   const timeoutMs = timeout && Math.round(timeout * 1000);
+  // `naming`: the options with which printed commands select this cluster, such as `--cluster prod`.
   const naming = options.isDemo ? undefined : formatClusterOptions(options) || undefined;
   const given = Object.entries({ user, port, jump, identity, interval, timeoutMs, readOnly, naming });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
@@ -77,7 +78,7 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
   const config = requireClusters(options);
   const { path, entries } = config;
   if (name === undefined && entries.length > 1) return { kind: 'several', config };
-  const entry = entries.find((entry) => name === undefined || entry.name === name);
+  const entry = name === undefined ? entries[0] : entries.find((entry) => entry.name === name);
   if (entry !== undefined)
     return { kind: 'one', cluster: await clusterFromEntry(path, entry, options), config };
   const origin = options.isClusterFromEnvironment ? ' The name comes from WEAVE_CONSOLE_CLUSTER.' : '';
@@ -92,7 +93,9 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
 export const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
   const [host] = choice.kind === 'one' ? choice.cluster.inventory.hosts : [];
-  if (host === undefined || host.jump.length > 0 || host.ssh?.hasProxyCommand || host.unresolved) return true;
+  if (host === undefined || host.unresolved) return true;
+  const isBehindProxy = host.jump.length > 0 || host.ssh?.hasProxyCommand;
+  if (isBehindProxy) return true;
   return lookup(host.host).then(Boolean, () => false);
 };
 
@@ -131,7 +134,8 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
       `Which cluster? Add --cluster NAME: ${listClusterNames(choice.config.entries)}. ` +
         `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
     );
-  if (choice.cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
+  const hasUnresolvedHosts = choice.cluster.late.length > 0;
+  if (hasUnresolvedHosts) printWaitNotice('Still reading ssh_config.');
   const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
@@ -174,6 +178,7 @@ const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => 
   if (wasAlreadyListed) return extended;
   const [existingHost, secondMatch] = await findHostsNamed(host, cluster.inventory);
   if (existingHost === undefined) return extended;
+  // The word is another name of a listed host, so at most its user is new.
   const isAmbiguous = secondMatch !== undefined;
   if (user === undefined || isAmbiguous) return cluster;
   return withHost(cluster, `${user}@${existingHost.address}`);
@@ -195,9 +200,11 @@ export const clusterForChange = async (
 ): Promise<Cluster> => {
   const { scope, members } = procedures[kind];
   let extended = cluster;
-  if (members !== 'new') {
+  const createsCluster = members === 'new';
+  if (!createsCluster) {
     // The first word names a peer, unless the change only adds hosts.
-    const added = scope === 'spare' ? addresses : addresses.slice(1);
+    const onlyAddsHosts = scope === 'spare';
+    const added = onlyAddsHosts ? addresses : addresses.slice(1);
     // IP addresses come first, so that a name can be found among them.
     for (const word of added.toSorted((a, b) => isIP(b) - isIP(a)))
       extended = await withNewHost(extended, word);

@@ -11,6 +11,9 @@ import type { HostState } from '../../host/host-state.ts';
 import { formatHostPort, type Route } from '../../host/inventory.ts';
 import type { SshConfig, SshTarget } from '../../ssh/ssh-config.ts';
 
+// `weave-console HOST` opens a cluster without a config. That host, the named one, lists its peers in PEERS, often by
+// private addresses that this machine can't reach. Discovery plans which SSH logins to try for each of them.
+
 /** A way to reach a host, as a config entry that is not yet resolved against ssh_config. */
 export type PlannedRoute = Omit<Route, 'login'> & { readonly entry: HostEntry };
 
@@ -31,6 +34,7 @@ export type Discovery = {
 /** A host name that only matches `Host *` in ssh_config, and so gives the settings that all hosts share. */
 const ANY_HOST = 'nobody.invalid';
 
+/** Looks a name up on this machine. Returns no address if that fails. */
 const resolveHere = (name: string): Promise<readonly string[]> =>
   lookup(name, { all: true }).then(
     (found) => found.map(({ address }) => address),
@@ -60,8 +64,11 @@ const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) 
       sshConfig.learn([...hosts, ANY_HOST].map((host) => ({ ...given, host }))),
     specificSettings,
     hasSpecificSettings,
-    hasEntry: (host: string) =>
-      hasHostName(host) || hasSpecificSettings(host) || (hasProxyCommand(host) && !hasProxyCommand(ANY_HOST)),
+    /** Whether ssh_config says more about this host than about any other. */
+    hasEntry: (host: string) => {
+      if (hasHostName(host) || hasSpecificSettings(host)) return true;
+      return hasProxyCommand(host) && !hasProxyCommand(ANY_HOST);
+    },
     /** Whether this machine itself looks the name up. */
     isDirect: (host: string) =>
       !hasHostName(host) && resolvedLogin(host)?.proxyJump === undefined && !hasProxyCommand(host),
@@ -81,6 +88,7 @@ const possibleAliases = ({ entry, nickname }: ListedPeer): readonly string[] => 
 const hasSeparateLogin = async (named: HostState, listed: ListedMembers): Promise<boolean> => {
   const loginIps = await resolveHere(named.peer.host);
   const clusterIps = ownClusterAddresses(named, listed);
+  // Without IP addresses to compare, the login's host is compared with the host's own entry in PEERS.
   if (loginIps.length === 0 || clusterIps.length === 0) return named.peer.host !== listed.itself;
   return !loginIps.some((ip) => clusterIps.includes(ip));
 };
@@ -99,9 +107,8 @@ export const planLogins = async (
   const ssh = sshConfigQueries(sshConfig, given);
   const peers = describeListedPeers(named, listed).filter(({ entry }) => isAddress(entry));
   await ssh.learn([typedHost, ...peers.flatMap((peer) => [peer.entry, ...possibleAliases(peer)])]);
-  const inherited = peers.some(({ entry }) => ssh.hasSpecificSettings(entry))
-    ? {}
-    : ssh.specificSettings(typedHost);
+  const arePeersInSshConfig = peers.some(({ entry }) => ssh.hasSpecificSettings(entry));
+  const inherited = arePeersInSshConfig ? {} : ssh.specificSettings(typedHost);
   const hasSeparateLoginAddress = await hasSeparateLogin(named, listed);
 
   // To go through the named host, it becomes the last jump host.
@@ -123,12 +130,16 @@ export const planLogins = async (
     return { address, ...(resolvesOnlyOnPeers && { host: ip }), ...inherited };
   };
 
+  /** Plans the routes to another peer, the most promising first. */
   const planPeer = async (peer: ListedPeer): Promise<PlannedHost> => {
     const { entry: address, name, ip } = peer;
     const entry = await directEntry(peer);
+    if (ssh.hasEntry(address)) return { entry };
     const isLinked = name !== null;
     // On one network, a peer that has no link and doesn't answer is down. Further routes would only cost time.
-    if (ssh.hasEntry(address) || (!hasSeparateLoginAddress && !isLinked)) return { entry };
+    if (!hasSeparateLoginAddress && !isLinked) return { entry };
+
+    // A route with `expected` may lead to another machine, which must then prove to be this peer.
     const expected = { name, ip };
     const alias = possibleAliases(peer).find(ssh.hasEntry);
     const byAlias: PlannedRoute[] = alias
@@ -144,6 +155,7 @@ export const planLogins = async (
   const planMember = (address: string): PlannedHost | Promise<PlannedHost> => {
     const peer = peers.find(({ entry }) => entry === address);
     if (peer !== undefined) return planPeer(peer);
+    // This is the named host itself, which keeps the login that was typed.
     return { entry: { address, ...(address !== typedHost && { host: typedHost }), ...inherited } };
   };
 

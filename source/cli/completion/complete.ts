@@ -43,11 +43,15 @@ const readWords = (program: Command, words: readonly string[]): Typed => {
     const namedSubcommand = command.commands.find((subcommand) =>
       [subcommand.name(), ...subcommand.aliases()].includes(word),
     );
-    if (pendingOption) options.set(pendingOption.long ?? '', word);
-    else if (option) options.set(option.long ?? '', '');
-    else if (namedSubcommand && args.length === 0) command = namedSubcommand;
+    if (pendingOption) {
+      options.set(pendingOption.long ?? '', word);
+      pendingOption = undefined;
+    } else if (option) {
+      options.set(option.long ?? '', '');
+      // To Commander, `required` means that the option takes a value.
+      if (option.required) pendingOption = option;
+    } else if (namedSubcommand && args.length === 0) command = namedSubcommand;
     else args.push(word);
-    pendingOption = !pendingOption && option?.required ? option : undefined;
   }
   return { command, args, options, pendingOption };
 };
@@ -73,6 +77,16 @@ function configuredHosts(
   return entry.config.hosts.map(({ address }) => address);
 }
 
+/** Splits `restart prod h2`, or `plan restart prod h2`, into the verb, the cluster if one is named, and the rest. */
+function splitArguments({ command, args: words, options }: Typed, clusterNames: readonly string[]) {
+  const [verb = '', ...args] = command.name() === 'plan' ? words : [command.name(), ...words];
+  const acceptsClusterWord = !options.has('--cluster') && !options.has('--peers');
+  if (acceptsClusterWord && args[0] !== undefined && clusterNames.includes(args[0]))
+    return { verb, args: args.slice(1), typedCluster: args[0], mayClusterFollow: false };
+  const isForAllClusters = verb === 'status' && options.has('--all');
+  return { verb, args, mayClusterFollow: acceptsClusterWord && args.length === 0 && !isForAllClusters };
+}
+
 /** Returns the names that may be the next argument or value: of clusters, hosts or changes. */
 const offerNames = (
   typed: Typed,
@@ -81,26 +95,24 @@ const offerNames = (
 ): readonly string[] => {
   const { command, options, pendingOption } = typed;
   const entries = local.clusters(options.get('--config'));
-  const names = entries.map(({ name }) => name);
-  if (pendingOption !== undefined) return pendingOption.long === '--cluster' ? names : [];
+  const clusterNames = entries.map(({ name }) => name);
+  if (pendingOption !== undefined) return pendingOption.long === '--cluster' ? clusterNames : [];
   const isPlan = command.name() === 'plan';
   if (isPlan && typed.args.length === 0) return [];
   const parent = command.parent?.name();
-  if (parent === 'config') return command.name() === 'remove' && typed.args.length === 0 ? names : [];
-  if (!command.options.some(({ long }) => long === '--cluster')) return [];
+  if (parent === 'config') return command.name() === 'remove' && typed.args.length === 0 ? clusterNames : [];
+  const worksOnCluster = command.options.some(({ long }) => long === '--cluster');
+  if (!worksOnCluster) return [];
 
-  const [verb = '', ...args] = isPlan ? typed.args : [command.name(), ...typed.args];
-  const acceptsClusterWord = !options.has('--cluster') && !options.has('--peers');
-  const startsWithCluster = acceptsClusterWord && names.includes(args[0] ?? '');
-  const typedCluster = startsWithCluster ? args.shift() : undefined;
+  const { verb, args, typedCluster, mayClusterFollow } = splitArguments(typed, clusterNames);
   const cluster = typedCluster ?? options.get('--cluster') ?? defaultCluster;
-  const isAll = verb === 'status' && options.has('--all');
-  const mayClusterFollow = acceptsClusterWord && typedCluster === undefined && args.length === 0 && !isAll;
-  const clusters = mayClusterFollow ? names : [];
   if (parent === 'history') {
     const logs = selectLogs(local.logs(), { cluster, demo: options.has('--demo') });
     return args.length === 0 && logs.length > 0 ? [LAST_CHANGE, ...logs.map(({ run }) => run)] : [];
   }
+
+  // Hosts are offered if the command takes another one and its cluster is known, and otherwise clusters.
+  const clusters = mayClusterFollow ? clusterNames : [];
   if (args.length >= countHostWords(verb, typed)) return clusters;
   const hosts = options.get('--peers')?.split(',') ?? configuredHosts(entries, cluster);
   return hosts?.filter((host) => !args.includes(host)) ?? clusters;

@@ -26,6 +26,7 @@ type ExitState = {
   readonly lock?: ObservedLock;
   /** How the last change that was asked for differed from its reviewed plan. */
   readonly differences?: readonly string[];
+  /** The peers' audit logs, which tell if somebody else has ended the change. */
   readonly audits?: ChangeEvidence['audits'];
 };
 
@@ -38,19 +39,19 @@ export const trackLastChange = (service: ChangeService) => {
   let lock: ObservedLock | undefined;
   let pendingOperations = 0;
   let differences: ExitState['differences'];
-  const track = async <T>(work: Promise<T>): Promise<T> => {
+  const countAsPending = async <T>(work: Promise<T>): Promise<T> => {
     pendingOperations += 1;
     return work.finally(() => {
       pendingOperations -= 1;
     });
   };
-  const start = async (answer: ReturnType<ChangeService['begin']>) => {
-    const started = await track(answer);
+  const trackStart = async (answer: ReturnType<ChangeService['begin']>) => {
+    const started = await countAsPending(answer);
     differences = started.ok ? undefined : started.differences;
     if (started.ok) {
       lastChange = started.maintenance;
       lock = undefined;
-      void track(lastChange.ended);
+      void countAsPending(lastChange.ended);
     }
     return started;
   };
@@ -63,10 +64,10 @@ export const trackLastChange = (service: ChangeService) => {
         if (lastChange === changeAtStart) lock = view;
         return view;
       },
-      begin: (...args) => start(service.begin(...args)),
-      resume: (...args) => start(service.resume(...args)),
+      begin: (...args) => trackStart(service.begin(...args)),
+      resume: (...args) => trackStart(service.resume(...args)),
       breakLock: async (...args) => {
-        const answer = await track(service.breakLock(...args));
+        const answer = await countAsPending(service.breakLock(...args));
         // Without a lock there is nothing to resume.
         if (answer.ok) {
           lastChange = null;
@@ -144,6 +145,14 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   return { lines, code: isDegraded ? exitCode.degraded : exitCode.done };
 }
 
+/** Names the current step, as `step 3 of 5, TITLE`. In a stage on several hosts, the step's own title is used. */
+function stepHeading(run: Run, step: Step): Message {
+  const position = formatStepPosition(stagePosition(buildStages(run), run.at));
+  const stage = currentStage(run);
+  const title = stage && hostCount(stage.steps) === 1 ? stage.title : step.title;
+  return position === '' ? title : msg`${position}, ${title}`;
+}
+
 /** Summarizes a change that was left before its end: how far it got, and what to do next. */
 function summarizeInterrupted(
   { run, steps }: ChangeState,
@@ -151,30 +160,29 @@ function summarizeInterrupted(
   clusterOptions: ClusterOptions,
 ): ExitSummary {
   const step = steps[run.at];
-  const state = step && describeInterruptedStep(run, step);
-  const stages = buildStages(run);
+  const interruption = step && describeInterruptedStep(run, step);
   const { done, notDone } = summarizeProgress(run);
-  const place = formatStepPosition(stagePosition(stages, run.at));
-  const stillRuns = (run.context && step?.wait.progress?.(run.context).stillRuns) ?? null;
+  const progress = run.context && step?.wait.progress?.(run.context);
+  const stillRuns = progress?.stillRuns ?? null;
 
   const lines: OutputLine[] = [`${fullTitle(run)}: not finished.`];
   const add = (line: Message) => lines.push(renderForRun(run, line));
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
-  const stage = currentStage(run);
-  const title = stage && hostCount(stage.steps) === 1 ? stage.title : step?.title;
-  const prefix = place === '' ? '' : `${place}, `;
-  if (state) add(msg`  ${prefix}${title}: ${state.text}`);
+  if (interruption) add(msg`  ${stepHeading(run, step)}: ${interruption.text}`);
   if (stillRuns !== null) add(msg`  ${stillRuns}`);
   if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
   add(hasChangedNothing(run) ? 'Nothing was changed.' : logAdvice(run));
 
-  const isLost = run.ended?.how === 'lost-lock';
-  if (isLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
+  const isLockLost = run.ended?.how === 'lost-lock';
+  if (isLockLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
   else if (run.ended?.how === 'paused' && needsNoResume(run))
     add(isLocking ? lockAdvice(clusterOptions) : 'The lock is free.');
   else if (clusterOptions === null) add('The demo is over, so there is nothing to resume.');
   else lines.push(...resumeAdvice(clusterOptions));
-  return { lines, code: isLost || state?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished };
+  return {
+    lines,
+    code: isLockLost || interruption?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished,
+  };
 }
 
 /** Returns the lines to print when the console exits, and its exit code. */

@@ -29,8 +29,11 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
   if (secondMatch)
     throw new UsageProblem(`${quoted} is more than one host: ${list(found)}. Use the address.`);
   if (match) return match;
+
+  // No host matches, so the rest only picks the most helpful error.
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
-  if (ownersNamed(word, view).length > 0 && nameless.length > 0)
+  const namesOwnerOfAddresses = ownersNamed(word, view).length > 0;
+  if (namesOwnerOfAddresses && nameless.length > 0)
     throw new UsageProblem(
       `${quoted} is unreachable. It may be any of ${nameless.join(', ')}. Use the address.`,
     );
@@ -55,10 +58,11 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
  * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
  */
 export const resolveTarget = (kind: ChangeKind, word: string, inventory: Inventory, view: ClusterView) => {
-  const oldNames = findOldNames(view).filter(
-    ({ name, nickname, isSure }) =>
-      targetsOldName(kind, name) && (name === word.toLowerCase() || (isSure && nickname === word)),
-  );
+  // An old name is a weave peer name that no member has any more. Without `isSure`, an unidentified member may have it.
+  const oldNames = findOldNames(view).filter(({ name, nickname, isSure }) => {
+    if (!targetsOldName(kind, name)) return false;
+    return name === word.toLowerCase() || (isSure && nickname === word);
+  });
   // A host of that name wins, unless the word is certainly an old peer name.
   const isOldName = oldNames.some(({ name, isSure }) => isSure && name === word);
   const isHost = !isOldName && hostsNamed(word, inventory.hosts, view).length > 0;

@@ -72,6 +72,7 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
 /** Asks a host what `status` asks, and for its history. `stored` has its answers as they came. */
 const recordHost = async (peer: HostConfig, { parts, read }: Connections) => {
   const { address, user, unit, weave, environmentFile } = peer;
+  // The poller writes the unparsed answers into this object.
   const raw = { report: '', facts: '' };
   const poller = parts.pollerOf(peer, raw);
   const [poll, reading, lock] = await Promise.all([
@@ -98,21 +99,25 @@ const recordHost = async (peer: HostConfig, { parts, read }: Connections) => {
 export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise<Snapshot> => {
   const { inventory } = await loadCluster(options);
   const connections = await connect(inventory);
-  const change = buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
+  const lastChange = buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
   const session = seconds > 0 ? openSession(connections.parts) : null;
   if (session) printWaitNotice(`Collecting events for ${seconds} s.`);
   await sleep(seconds * 1000);
   const seen = session?.snapshot().events ?? [];
+  const disconnect = session?.stop ?? connections.parts.close;
   const recorded = await Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections))).finally(
-    session?.stop ?? connections.parts.close,
+    disconnect,
   );
+
   const { clock } = connections.parts;
   const states = recorded.map(({ state }) => state);
   const view = buildView(inventory.cluster, states, { now: clock.now() });
   const wall = clock.wall();
-  const answers = new Map(recorded.map(({ stored }) => [stored.address, restoreLockOutcome(stored)]));
-  const lock = await readLock(inventory, view, (id) => ({ read: async () => answers.get(id) as Outcome }));
-  const records = change ? [change] : [];
+  // The lock is judged from the recorded answers, without asking the hosts again.
+  const lockAnswers = new Map(recorded.map(({ stored }) => [stored.address, restoreLockOutcome(stored)]));
+  const replayingShell = (id: string) => ({ read: async () => lockAnswers.get(id) as Outcome });
+  const lock = await readLock(inventory, view, replayingShell);
+  const records = lastChange ? [lastChange] : [];
   const traffic = loadLastTraffic(inventory);
   return removeSecrets({
     format: SNAPSHOT_FORMAT,

@@ -1,15 +1,11 @@
 import { Option } from 'commander';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { viewNames } from '../../cluster/describe/names.ts';
-import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
+import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { systemClock } from '../../disk/clock.ts';
-import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { formatMetrics } from '../../findings/metrics.ts';
-import { type LockView, lockDocument, lockLine } from '../../session/change/lock-view.ts';
-import { createFirstReadCheck } from '../../session/first-read.ts';
-import type { ClusterEvent, Session } from '../../session/model.ts';
+import { lockDocument } from '../../session/change/lock-view.ts';
 import { summarizeCluster, summarizeTimeout } from '../../session/overview/summary.ts';
 import { loadCluster, withClusterArgument } from '../cluster/choose-cluster.ts';
 import { typedOptions } from '../cluster/cluster-argument.ts';
@@ -17,7 +13,6 @@ import { type Connections, connect } from '../cluster/connect.ts';
 import { withSession } from '../cluster/session.ts';
 import { print, untilStopped } from '../console/terminal.ts';
 import { exitCode, statusExitCode } from '../exit-code.ts';
-import { readLock } from '../lock.ts';
 import {
   addClusterArgument,
   addCommonOptions,
@@ -30,15 +25,8 @@ import { replaySnapshot, snapshotOption } from '../snapshot/replay.ts';
 import { printAllClusters } from './all-clusters.ts';
 import { checkResult, DEFAULT_TIME_LIMIT, printPluginResult, withinTimeLimit } from './nagios.ts';
 import { earlyStatusLines, statusPage } from './page.ts';
-import {
-  readStatus,
-  refuseTestIfReadOnly,
-  runningAdd,
-  type Status,
-  toDocument,
-  toMeasured,
-  withRunningChange,
-} from './read-status.ts';
+import { readStatus, refuseTestIfReadOnly, type Status, toDocument, toMeasured } from './read-status.ts';
+import { watchStatus } from './watch.ts';
 
 const formats = ['text', 'json', 'prometheus', 'nagios'] as const;
 
@@ -89,7 +77,7 @@ export const statusCommand = ({ program, start }: CommandLine): void => {
 /** Throws UsageProblem for options that contradict each other. Commander can't: some may stand before the command. */
 const refuseContradictions = (options: Options): void => {
   const { all, watch, format, target, cluster, peers, snapshot } = typedOptions(options);
-  const namesOneCluster = (target ?? cluster ?? peers ?? snapshot) !== undefined;
+  const namesOneCluster = [target, cluster, peers, snapshot].some((value) => value !== undefined);
   if (all && namesOneCluster)
     throw new UsageProblem(
       '--all is for all clusters of the config. Name either one cluster or --all, not both.',
@@ -111,8 +99,11 @@ const refuseContradictions = (options: Options): void => {
 /** What `status` says first if it keeps running only because it has a terminal. Without it, it seems to hang. */
 const WATCHING = 'Watching for changes until you press Ctrl-C. To check only once, add --once.\n';
 
+/** The request for a traffic test without restrictions: it covers all peers. */
+const DEFAULT_TRAFFIC_TEST = {};
+
 /** Whether a traffic test was asked for, and could not test all hosts. */
-const isUnproved = ({ view }: Status, withTest = false): boolean =>
+const isTestIncomplete = ({ view }: Status, withTest = false): boolean =>
   withTest && view.traffic !== undefined && trafficVerdict(view.traffic) === 'unknown';
 
 const loadInventory = async (given: Options) => {
@@ -122,9 +113,10 @@ const loadInventory = async (given: Options) => {
 };
 
 /** Runs `status --format nagios`. It ends within its time limit, since a monitor would kill it and show no reason. */
-const runPlugin = async (given: Options): Promise<number> => {
+const runNagiosPlugin = async (given: Options): Promise<number> => {
   const { timeLimit = DEFAULT_TIME_LIMIT, snapshot, traffic } = given;
   if (given.all) return printAllClusters(typedOptions(given), 'nagios', timeLimit);
+  // The name for a timeout message, which may be needed before the config is loaded.
   let name = given.target ?? given.cluster ?? 'the cluster';
   const check = async () => {
     const connections =
@@ -132,8 +124,12 @@ const runPlugin = async (given: Options): Promise<number> => {
         ? await connect(await loadInventory(given))
         : replaySnapshot(loadSnapshot(snapshot));
     name = connections.parts.inventory.cluster;
-    const status = await readStatus(connections, traffic ? {} : undefined);
-    return { summary: summarizeCluster(status), view: status.view, isUnproved: isUnproved(status, traffic) };
+    const status = await readStatus(connections, traffic ? DEFAULT_TRAFFIC_TEST : undefined);
+    return {
+      summary: summarizeCluster(status),
+      view: status.view,
+      isUnproved: isTestIncomplete(status, traffic),
+    };
   };
   const checked = await withinTimeLimit(timeLimit, check(), null);
   return printPluginResult(checkResult([checked ?? { summary: summarizeTimeout(name, timeLimit) }]));
@@ -142,7 +138,7 @@ const runPlugin = async (given: Options): Promise<number> => {
 const runStatus = async (given: Options): Promise<number> => {
   refuseContradictions(given);
   const { once = false, format = given.json ? 'json' : 'text', snapshot } = given;
-  if (format === 'nagios') return runPlugin(given);
+  if (format === 'nagios') return runNagiosPlugin(given);
   if (given.all) return printAllClusters(typedOptions(given), format);
   if (snapshot !== undefined) return printStatus(replaySnapshot(loadSnapshot(snapshot)), format);
   const inventory = await loadInventory(given);
@@ -179,7 +175,7 @@ const printStatus = async (
 ): Promise<number> => {
   const { copy } = connections.parts.inventory;
   const onReports = format === 'text' ? createEarlyPrinter() : undefined;
-  const status = await readStatus({ ...connections, onReports }, withTest ? {} : undefined);
+  const status = await readStatus({ ...connections, onReports }, withTest ? DEFAULT_TRAFFIC_TEST : undefined);
   const { view, lock } = status;
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
@@ -188,61 +184,6 @@ const printStatus = async (
     print(...statusPage(status, process.stdout.columns));
   }
   const code = statusExitCode(view, lockDocument(lock).state);
-  if (code === exitCode.done && isUnproved(status, withTest)) return exitCode.resultUnknown;
+  if (code === exitCode.done && isTestIncomplete(status, withTest)) return exitCode.resultUnknown;
   return code;
-};
-
-/** Formats an event: `2026-11-22T12:00:00.000Z 10.0.0.11: ...` */
-const eventText = ({ wall, peer, text }: ClusterEvent): string =>
-  `${new Date(wall).toISOString()} ${peer ?? 'cluster'}: ${text}`;
-
-/** How often `status --watch` reads the lock and the last traffic test, in ms. */
-const lockInterval = 10_000;
-
-/**
- * Prints a line of JSON for each interval; or the state once, and then a line for each event. Returns a function that
- * stops it.
- */
-const watchStatus = (session: Session, read: Connections['read'], asJson: boolean): (() => void) => {
-  const isRead = createFirstReadCheck();
-  let lock: LockView | null = null;
-  let lockReadAt = Number.NEGATIVE_INFINITY;
-  let lastTraffic: TrafficTest | null = null;
-  let printedAt: number | null = null;
-  let lastEventAt = 0;
-  const describeLock = (view: LockView) => lockLine(view, viewNames(session.snapshot().view));
-  const onLockRead = (next: LockView): void => {
-    if (lock !== null && !asJson && describeLock(next) !== describeLock(lock)) print(describeLock(next));
-    lock = next;
-    session.setChange(runningAdd(next));
-    update();
-  };
-
-  const update = (): void => {
-    const { inventory, view, events, now } = session.snapshot();
-    if (printedAt === null && !isRead(view, now)) return;
-    if (now - lockReadAt >= lockInterval) {
-      lockReadAt = now;
-      if (asJson || printedAt === null) lastTraffic = loadLastTraffic(inventory);
-      void readLock(inventory, view, read).then(onLockRead);
-    }
-    if (lock === null) return;
-    if (asJson && printedAt !== null && now - printedAt < inventory.interval) return;
-
-    const status = {
-      view: withRunningChange({ ...view, traffic: lastTraffic ?? undefined }, lock),
-      lock,
-      clock: systemClock,
-    };
-    if (asJson) print(JSON.stringify(toDocument(status)));
-    else if (printedAt === null) print(...statusPage(status, process.stdout.columns));
-    else {
-      // The session lists its events newest first.
-      const newEvents = events.filter((event) => event.at > lastEventAt);
-      print(...newEvents.map(eventText).reverse());
-    }
-    printedAt = now;
-    lastEventAt = events[0]?.at ?? lastEventAt;
-  };
-  return session.subscribe(update);
 };

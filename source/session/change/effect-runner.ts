@@ -70,10 +70,11 @@ const leaveLock = async (
   log: ChangeLog,
 ): Promise<void> => {
   const how = run.ended?.how;
-  const isDone = how === 'finished' || (how === 'paused' && needsNoResume(run));
-  if (isDone || how === 'lost-lock') announcer.cancel();
+  const releasesLock = how === 'finished' || (how === 'paused' && needsNoResume(run));
+  // Only a lock that stays on the peers needs the latest step.
+  if (releasesLock || how === 'lost-lock') announcer.cancel();
   else await announcer.flush();
-  if (isDone) await changing?.lock.leave('release', changeEnding(run, log.entries()));
+  if (releasesLock) await changing?.lock.leave('release', changeEnding(run, log.entries()));
   else await changing?.lock.leave('keep');
 };
 
@@ -89,7 +90,9 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const emitter = createEmitter();
   const ending = Promise.withResolvers<void>();
   const log = createChangeLog(changing, clock, currentRun);
+  // The announcer writes the current step into the lock records on the peers, so that anybody can resume there.
   const announcer = createStepAnnouncer(changing?.lock, clock, () => ({ run, entries: log.entries() }));
+  // The inspector polls and reads the hosts, and hands the results to the engine's checks.
   const inspector = startInspector(parts, currentRun, (context) => dispatch({ kind: 'context', context }));
 
   const publish = (): void => {
@@ -147,6 +150,7 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     }
   };
 
+  /** Passes an event to the engine, a pure state machine, and performs the effects that it asks for. */
   const dispatch = createSerialHandler((event: RunEvent) => {
     const [after, effects] = transition(run, event, clock.now());
     run = after;

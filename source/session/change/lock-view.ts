@@ -36,7 +36,10 @@ type NotFreeLock =
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly whose: LockOwner }
   /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
   | { readonly kind: 'broken'; readonly why: string; readonly isNewer?: true }
-  /** `summary`: `why` without the reason of each peer. */
+  /**
+   * No majority of the peers can be locked. It is `unknown` if some of the missing peers may be alive.
+   * `summary`: `why` without the reason of each peer.
+   */
   | {
       readonly kind: 'too-few' | 'unknown';
       readonly why: string;
@@ -57,11 +60,14 @@ export const unreadLock = (error: unknown): LockView => ({
 /** Formats messages about hosts as lines such as `h1 h2: MESSAGE`. Hosts with the same message share a line. */
 export const groupMessagesByText = (
   messages: readonly (readonly [host: string, text: string])[],
-  list = (hosts: readonly string[]) => hosts.join(' '),
-) =>
-  [...Map.groupBy(messages, ([, what]) => what)].map(
-    ([what, same]) => `${list(same.map(([host]) => host))}: ${what}`,
-  );
+  formatHosts = (hosts: readonly string[]) => hosts.join(' '),
+) => {
+  const messagesByText = Map.groupBy(messages, ([, text]) => text);
+  return [...messagesByText].map(([text, group]) => {
+    const hosts = group.map(([host]) => host);
+    return `${formatHosts(hosts)}: ${text}`;
+  });
+};
 
 /** Turns the lock's status into what is shown. `me`: this console's `user@host`, and its lock session if it has one. */
 export const buildLockView = (
@@ -111,8 +117,10 @@ export const followLock = (
   session: Pick<Session, 'setChange' | 'setLockState'>,
   view: LockView,
 ): LockView => {
+  // The session only compares this text with the last one, to notice that the lock has changed hands.
   if (view.kind === 'free') session.setLockState('free');
   else if (hasKnownOwner(view)) session.setLockState(`${view.record.id} ${view.record.epoch}`);
+
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))
     session.setChange(runningChange(record.procedure, record.target, record.newHosts));
@@ -187,11 +195,10 @@ export const lockLine = (view: LockView, names: Names & { readonly host: HostNam
       return `UNFINISHED CHANGE ${details(view)}`;
     case 'broken':
       return `LOCK UNREADABLE, it counts as locked: ${view.why}`;
-    default:
-      return render(
-        msg`lock not known${view.timedOut ? ': it ran out of time' : ''} (to see why: ${consoleCommand('lock')})`,
-        names,
-      );
+    default: {
+      const cause = view.timedOut ? ': it ran out of time' : '';
+      return render(msg`lock not known${cause} (to see why: ${consoleCommand('lock')})`, names);
+    }
   }
 };
 
@@ -208,6 +215,7 @@ const isAboutChangedHost = (
 ): boolean => {
   const { target, step } = record;
   if (target !== null) return aliases.some((name) => changedHosts(record).includes(name));
+  // In a change of the whole cluster, only the advice to restart the peer of the current step counts.
   if (step === null || suggestedChange?.kind !== restartPeer.kind) return false;
   return peers.some((peer) => isPerPeerStepId(step.id, peer));
 };
@@ -245,7 +253,8 @@ export const adviceGivenLock = (lock: LockView | null, finding: Finding, how: Lo
   const change = target === null ? 'A change' : msg`A change of ${hostRef(target)}`;
   const resume = msg`${change} is unfinished. Resume it first: ${how.resume}.`;
   if (isAffected) return resume;
-  return severity === 'info' && !suggestedChange ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
+  const isOnlyNote = severity === 'info' && !suggestedChange;
+  return isOnlyNote ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };
 
 /**

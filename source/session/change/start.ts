@@ -50,7 +50,8 @@ const needsFastPolling = ({ run, steps, now }: ChangeState): boolean => {
   if (run.ended !== null || step === undefined || phase === undefined) return false;
   if (step.wait.progress !== undefined) return ['running', 'verifying', 'uncertain'].includes(phase.phase);
   if (phase.phase !== 'verifying' || commandOf(step)?.weave === undefined) return false;
-  return phase.heldSince === null && now - phase.since < linkingTime;
+  const awaitsPostconditions = phase.heldSince === null;
+  return awaitsPostconditions && now - phase.since < linkingTime;
 };
 
 /** Whether the current step's command is restarting weave. Containers have no weave network during that time. */
@@ -89,30 +90,23 @@ const reportNewPeers = (
   for (const host of procedure.hosts) {
     const id = host.address;
     if (!isCreation && !added.includes(id)) continue;
-    const entry = isCreation ? peerList.find((peer) => hostOf(peer) === id) : savedEntry(saved, id);
-    if (entry && !isLoginAddress(host, entry)) onAdded(id, hostPart(entry));
+    const peersEntry = isCreation ? peerList.find((peer) => hostOf(peer) === id) : savedEntry(saved, id);
+    if (peersEntry && !isLoginAddress(host, peersEntry)) onAdded(id, hostPart(peersEntry));
     else if (added.includes(id)) onAdded(id);
   }
 };
 
-/**
- * Opens the log and starts a change whose lock is already held. If the log can't be written, ends the lock session,
- * leaves the lock record on the peers, and returns a `Refusal`. `resumedRecord`: the lock record of the unfinished
- * change to resume.
- */
-export const startLockedChange = async (
-  parts: ChangeServiceParts,
-  lock: HeldLock,
-  firstUpdate: RunUpdate,
-  resumedRecord?: LockRecord,
-) => {
-  const { session, clock, who, host, version } = parts;
+/** Builds the log entry that says who starts or resumes which change, under the lock `record`. */
+const buildOpenedEntry = (
+  { session, clock, who, host, version }: ChangeServiceParts,
+  { id, procedure, saved }: Run,
+  record: LockRecord,
+  resumedRecord: LockRecord | undefined,
+): OpenedEntry => {
   const { view } = session.snapshot();
-  const { record } = lock.report();
-  const [{ id, procedure, saved }] = firstUpdate;
   const { kind, target, newHosts } = procedure;
   const missing = excludedPeers(record);
-  const opened: OpenedEntry = {
+  return {
     kind: 'opened',
     at: new Date(clock.wall()).toISOString(),
     run: id,
@@ -133,6 +127,27 @@ export const startLockedChange = async (
     ...(missing.length === 0 ? {} : { missing: [...missing] }),
     handover: resumedRecord && handoverFromLock(resumedRecord),
   };
+};
+
+/**
+ * Opens the log and starts a change whose lock is already held. If the log can't be written, ends the lock session,
+ * leaves the lock record on the peers, and returns a `Refusal`. `resumedRecord`: the lock record of the unfinished
+ * change to resume.
+ */
+export const startLockedChange = async (
+  parts: ChangeServiceParts,
+  lock: HeldLock,
+  firstUpdate: RunUpdate,
+  resumedRecord?: LockRecord,
+) => {
+  const { session, clock } = parts;
+  const { view } = session.snapshot();
+  const { record } = lock.report();
+  const [run] = firstUpdate;
+  const { id, procedure } = run;
+  const { kind, target, newHosts } = procedure;
+
+  const opened = buildOpenedEntry(parts, run, record, resumedRecord);
   let journal: Journal | undefined;
   try {
     journal = parts.openJournal(id);
@@ -142,6 +157,7 @@ export const startLockedChange = async (
     journal?.close();
     return refuse(`The log can't be written (${errorMessage(error)}). Fix that, or set XDG_STATE_HOME.`);
   }
+
   const running = runningChange(kind, target, newHosts);
   const changesMembership = running.effect === 'adds' || running.effect === 'removes';
   session.setChange(running);
@@ -162,7 +178,8 @@ export const startLockedChange = async (
       resume: parts.resume ?? renderForView(view, consoleCommand('resume')),
       append: journal.append,
       onFinished: () => {
-        session.setChange({ ...running, isPeer: changesMembership ? running.effect === 'adds' : undefined });
+        const isTargetPeerNow = changesMembership ? running.effect === 'adds' : undefined;
+        session.setChange({ ...running, isPeer: isTargetPeerNow });
         reportNewPeers(parts, maintenance.snapshot().run, addedHosts(running));
         if (procedure.addressChange) parts.onMoved?.(procedure.addressChange);
       },

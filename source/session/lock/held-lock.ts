@@ -23,7 +23,7 @@ type Fence =
   | { readonly ok: true; readonly wrap: (command: Command<'changes'>) => Command<'changes'> }
   | { readonly ok: false; readonly why: string };
 
-/** How long quick hosts may take to store a step. */
+/** How long the peers may take to write a step into their lock records, unless they are known to be slow. */
 export const ANNOUNCE_TIMEOUT: Millis = 15_000;
 
 /** The handle of a cluster lock that this session has taken. */
@@ -82,9 +82,9 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
   const now = suspendAwareClock(clock);
   const channels = new Map<number, LiveChannel>();
   const reports = createEmitter<LockReport>();
-  const events = createEmitter();
+  const transitions = createEmitter();
   let state = initialState(options);
-  let kind = buildLockReport(state, now()).kind;
+  let lastKind = buildLockReport(state, now()).kind;
   let cancelTick = () => {};
   let ending: ChangeEnding | undefined;
   const formatNote: NoteFormatter = (did, record) => formatLockNote(did, record, clock.wall(), ending);
@@ -96,10 +96,10 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     for (const effect of effects) runLockEffect(effect, state, channels, ports, dispatch, formatNote);
     if (after.phase.kind === 'over') cancelTick();
     const report = buildLockReport(state, now());
-    const isNews = report.kind !== kind && ['held', 'suspended', 'over'].includes(report.kind);
-    kind = report.kind;
+    const isNews = report.kind !== lastKind && ['held', 'suspended', 'over'].includes(report.kind);
+    lastKind = report.kind;
     if (isNews) reports.emit(report);
-    events.emit();
+    transitions.emit();
   });
 
   const tick = (): void => {
@@ -114,14 +114,14 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
   dispatch({ kind: 'start' });
 
   return {
-    taken: waitUntil<LockResult | 'held'>(events, () => (kind === 'held' ? kind : result())),
+    taken: waitUntil<LockResult | 'held'>(transitions, () => (lastKind === 'held' ? lastKind : result())),
     report: () => buildLockReport(state, now()),
     subscribe: reports.subscribe,
     announce: (step, limit = ANNOUNCE_TIMEOUT) => {
       const deadline = now() + limit;
       dispatch({ kind: 'step', step });
       const stepRevision = state.revision;
-      return waitUntil(events, () => {
+      return waitUntil(transitions, () => {
         const isSuperseded = state.revision !== stepRevision;
         if (isSuperseded || now() >= deadline) return false;
         if (buildLockReport(state, now()).kind !== 'held') return false;
@@ -133,7 +133,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
       const deadline = now() + limit;
       dispatch({ kind: 'prove' });
       const { beat } = state;
-      return waitUntil(events, () => {
+      return waitUntil(transitions, () => {
         if (peers.every((peer) => hasAnsweredHeartbeat(state, peer, beat))) return true;
         if (state.phase.kind !== 'held' || now() >= deadline) return false;
         return null; // Keep waiting.
@@ -150,7 +150,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     leave: (how, given) => {
       ending = given;
       dispatch({ kind: 'leave', how });
-      return waitUntil(events, result);
+      return waitUntil(transitions, result);
     },
   };
 };

@@ -114,7 +114,8 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
     // The header of a console counts the findings if a title is too long for it. Here the title is wanted.
     const title = health.isCount ? worst.title : health.text;
     const text = others.length > 0 ? `${title} (and ${others.length} more)` : title;
-    if (verdict !== 'no-quorum' || quorum.tone === 'plain') return { tone: health.tone, text };
+    const mentionsQuorum = verdict === 'no-quorum' && quorum.tone !== 'plain';
+    if (!mentionsQuorum) return { tone: health.tone, text };
     return {
       tone: quorum.tone === 'critical' ? 'critical' : health.tone,
       text: `${quorum.short ?? quorum.text}; ${text}`,

@@ -10,6 +10,9 @@ import { launchVariable } from '../../host/startup/startup.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { readHistoryCommand } from '../../remote/history.ts';
 
+// A host's history feeds the timeline. It has parts that are read separately, each when its key (`partKeys`) changes.
+// The part `changes` is the audit log, in which consoles note when they take and release the cluster's lock.
+
 type FactsReading = Extract<HostReading, { kind: 'facts' }>;
 
 /** Reads parts of the history of a host whose facts were just read. Never rejects: a failure is its `problem`. */
@@ -52,13 +55,13 @@ type LastRequest = {
   notBefore: Millis;
 };
 
-const partKeys = ({ since }: HostState, { facts }: FactsReading, lock = ''): PartKeys => {
+const partKeys = ({ since }: HostState, { facts }: FactsReading, auditKey = ''): PartKeys => {
   const access = `${facts.root} ${facts.sudo}`;
   return {
     past: `${access} ${facts.bootId.known && facts.bootId.value}`,
     // Without access to Docker, only the polls show a quick restart.
     unit: `${access} ${runKey(facts)} ${since}`,
-    changes: `${access} ${lock}`,
+    changes: `${access} ${auditKey}`,
   };
 };
 
@@ -83,15 +86,25 @@ export const watchHistories = (
     const before = lastRequests.get(id);
     const parts = historyParts.filter((part) => keys[part] !== before?.keys?.[part]);
     if (parts.length === 0 || clock.now() < (before?.notBefore ?? 0)) return;
-    const state: LastRequest = { keys, notBefore: Number.POSITIVE_INFINITY };
-    lastRequests.set(id, state);
+    const request: LastRequest = { keys, notBefore: Number.POSITIVE_INFINITY };
+    lastRequests.set(id, request);
     void queue(async () => {
       if (isStopped) return;
       const history = await read(host.peer, reading, parts);
-      if (history.problem !== undefined) state.keys = null;
-      state.notBefore = clock.now() + (history.problem === undefined ? minGap : retryGap);
+      if (history.problem !== undefined) request.keys = null;
+      request.notBefore = clock.now() + (history.problem === undefined ? minGap : retryGap);
       if (!isStopped) emit(id, history);
     });
+  };
+
+  /**
+   * Decides when a host's audit log is read again. `position`: its place among the hosts with a readable log, or null.
+   * The first few are read when the lock changes, the very first also periodically. All others keep their first key.
+   */
+  const updateAuditKey = (id: HostAddress, position: number | null, lockChanges: number): void => {
+    const followsLock = position !== null && position < maxAuditedHosts;
+    const period = position === 0 ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
+    if (followsLock || !auditKeys.has(id)) auditKeys.set(id, `${lockChanges} ${period}`);
   };
 
   return {
@@ -99,19 +112,14 @@ export const watchHistories = (
       let hostsWithLog = 0;
       for (const { id, host } of peers) {
         const reading = currentReading(host);
-        const state = lastRequests.get(id);
+        const request = lastRequests.get(id);
         // Anything may happen while a host can't be reached.
-        if (reading?.kind === 'none' && state) state.keys = null;
+        if (reading?.kind === 'none' && request) request.keys = null;
         if (reading?.kind !== 'facts') continue;
 
-        // The first few hosts with a readable audit log are read when the lock changes, the very first also
-        // periodically.
         const isLogUnreadable = host.history?.changes?.known === false;
-        const isAudited = !isLogUnreadable && hostsWithLog < maxAuditedHosts;
-        const isAuditedPeriodically = isAudited && hostsWithLog === 0;
+        updateAuditKey(id, isLogUnreadable ? null : hostsWithLog, lockChanges);
         if (!isLogUnreadable) hostsWithLog += 1;
-        const period = isAuditedPeriodically ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
-        if (isAudited || !auditKeys.has(id)) auditKeys.set(id, `${lockChanges} ${period}`);
         refresh(host, reading, partKeys(host, reading, auditKeys.get(id)));
       }
     },

@@ -13,9 +13,12 @@ import { readHost, readHostLog } from '../read-host.ts';
 import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
 import type { HostPoller } from './polling.ts';
 
+// Weave can answer in three sizes: its full report, a short report with only the fields that the console reads, and a
+// summary, which is just enough to tell that the last report still holds. The poller asks for the smallest it can.
+
 const timeout = USUAL_TIMEOUT;
 /** How long a failure of curl is cached, since running it again would be costly and say the same. */
-const reuseTime: Millis = 30_000;
+const curlFailureLifetime: Millis = 30_000;
 /** With fewer peers, a summary saves too little. */
 const peersForSummary = 8;
 /** The longest time for which summaries may stand in for a report. Weave resets its counters at a restart. */
@@ -27,10 +30,22 @@ const summaryTime: Millis = 60_000;
  */
 type SteadyReport = { readonly summary: ReportSummary; readonly until: Millis };
 
-/** The result of a poll, or why nobody answered. */
-type PollAttempt =
-  | Extract<PollResult, { kind: 'report' | 'garbled' }>
-  | Exclude<ReportAnswer, { kind: 'answer' }>;
+type Answered = Extract<PollResult, { kind: 'report' | 'garbled' }>;
+/** `refused`: nothing listens there. `barred`: this account can't ask in that way. `failed`: SSH or weave is broken. */
+type Unanswered = Exclude<ReportAnswer, { kind: 'answer' }>;
+/** The result of asking in one way: at the status port, or by curl. */
+type PollAttempt = Answered | Unanswered;
+
+const hasAnswered = (attempt: PollAttempt): attempt is Answered =>
+  attempt.kind === 'report' || attempt.kind === 'garbled';
+
+/** Returns the problem to show if neither the status port nor curl gave an answer. */
+const explainSilence = (byPort: Unanswered, byCurl: Unanswered): Unanswered['why'] => {
+  if (byCurl.kind !== 'barred') return byCurl.why;
+  if (byPort.kind === 'refused') return byPort.why;
+  // Both ways are barred, so the state of weave is unknown. It must not look like a stopped weave.
+  return { ...byCurl.why, layer: 'ssh', text: `${byPort.why.text} ${byCurl.why.text}` };
+};
 
 /** An object into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
 export type RawAnswers = { report: string; facts: string };
@@ -47,12 +62,12 @@ export const createHostPoller = (
   raw?: RawAnswers,
 ): HostPoller => {
   /** Whether this weave can only send its whole report. */
-  let needsFull = false;
-  let cachedCurl: { readonly until: Millis; readonly attempt: PollAttempt } | null = null;
+  let needsFullReport = false;
+  let cachedCurlFailure: { readonly until: Millis; readonly attempt: PollAttempt } | null = null;
   let lastParsed = { text: '', read: readReport('') };
   let steady: SteadyReport | null = null;
   /** The host with the unit and script of its last reading. The next one need not search for them. */
-  let detected = peer;
+  let detectedConfig = peer;
   const parse = createFactsReader();
 
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
@@ -66,14 +81,15 @@ export const createHostPoller = (
   const ask = async (transport: typeof askStatusPort): Promise<PollAttempt> => {
     const started = clock.now();
     const request = async (full: boolean) => {
-      const answer = await transport(link, detected, { full, timeout });
+      const answer = await transport(link, detectedConfig, { full, timeout });
       const isReadable = answer.kind === 'answer' && answer.problem === null;
       return { answer, read: isReadable ? parseCached(answer.body) : null };
     };
-    let { answer, read } = await request(needsFull);
-    if (!needsFull && answer.kind === 'answer' && read?.kind !== 'report') {
+    let { answer, read } = await request(needsFullReport);
+    const isGarbled = answer.kind === 'answer' && read?.kind !== 'report';
+    if (isGarbled && !needsFullReport) {
       ({ answer, read } = await request(true));
-      needsFull = read?.kind === 'report';
+      needsFullReport = read?.kind === 'report';
     }
     if (answer.kind !== 'answer') return answer;
     if (raw) raw.report = answer.body;
@@ -87,7 +103,8 @@ export const createHostPoller = (
   const askSummary = async ({ summary }: SteadyReport): Promise<PollAttempt | null> => {
     const started = clock.now();
     const answer = await askStatusPort(link, peer, { full: false, timeout }, summaryPath);
-    const report = answer.kind === 'answer' && answer.problem === null && summary.reportAt(answer.body);
+    const isReadable = answer.kind === 'answer' && answer.problem === null;
+    const report = isReadable ? summary.reportAt(answer.body) : null;
     const at = clock.now();
     if (report) return { kind: 'report', at, took: at - started, via: answer.via, report };
     steady = null;
@@ -104,7 +121,7 @@ export const createHostPoller = (
     const attempt = await ask(askStatusPort);
     const summary = lastSummary();
     const mayUseSummary =
-      attempt.kind === 'report' && !needsFull && attempt.report.peers.length >= peersForSummary;
+      attempt.kind === 'report' && !needsFullReport && attempt.report.peers.length >= peersForSummary;
     if (mayUseSummary && before && summary?.repeats(before)) {
       // The jitter keeps the peers from all sending their next report at the same time.
       steady = { summary, until: clock.now() + summaryTime * (1 - clock.random() / 2) };
@@ -112,28 +129,28 @@ export const createHostPoller = (
     return attempt;
   };
 
+  /** `onlyWatching`: no change depends on this poll, so a summary is good enough. */
   const poll = async (onlyWatching: boolean): Promise<PollResult> => {
     if (!onlyWatching) steady = null;
     const byPort = await (onlyWatching ? askSummaryOrReport() : ask(askStatusPort));
-    if (byPort.kind === 'report' || byPort.kind === 'garbled') return byPort;
+    if (hasAnswered(byPort)) return byPort;
     if (byPort.kind === 'failed') return { kind: 'silent', at: clock.now(), why: byPort.why };
-    let byCurl = cachedCurl !== null && clock.now() < cachedCurl.until ? cachedCurl.attempt : null;
+
+    // The port is closed or forwarding is prohibited, so curl on the host gets a try.
+    let byCurl =
+      cachedCurlFailure !== null && clock.now() < cachedCurlFailure.until ? cachedCurlFailure.attempt : null;
     if (byCurl === null) {
       byCurl = await ask(askByCurl);
-      // `barred`: this account can't use curl. If both were refused, the port will tell when weave is back.
-      const mayCache = byCurl.kind === 'barred' || (byCurl.kind === 'refused' && byPort.kind === 'refused');
-      cachedCurl = mayCache ? { until: clock.now() + reuseTime, attempt: byCurl } : null;
+      // If both were refused, the port will tell when weave is back.
+      const areBothRefused = byCurl.kind === 'refused' && byPort.kind === 'refused';
+      const mayCache = byCurl.kind === 'barred' || areBothRefused;
+      cachedCurlFailure = mayCache ? { until: clock.now() + curlFailureLifetime, attempt: byCurl } : null;
     }
-    if (byCurl.kind === 'report' || byCurl.kind === 'garbled') return byCurl;
-    if (byCurl.kind !== 'barred') return { kind: 'silent', at: clock.now(), why: byCurl.why };
-    // If forwarding is prohibited, too, the state of weave is unknown. It must not look like a stopped weave.
-    const why =
-      byPort.kind === 'refused'
-        ? byPort.why
-        : { ...byCurl.why, layer: 'ssh' as const, text: `${byPort.why.text} ${byCurl.why.text}` };
-    return { kind: 'silent', at: clock.now(), why };
+    if (hasAnswered(byCurl)) return byCurl;
+    return { kind: 'silent', at: clock.now(), why: explainSilence(byPort, byCurl) };
   };
 
+  /** Adds to an answer how slow the host is, if the connection has found it to be slow. */
   const withSlowness = <T>(answer: T, slowness = link.slowness?.()): T =>
     slowness ? { ...answer, slowness } : answer;
 
@@ -146,11 +163,11 @@ export const createHostPoller = (
       return { ...result, bySystemSsh, route };
     },
     read: async () => {
-      const command = readHostCommand({ ...peer, unit: detected.unit }, salt());
+      const command = readHostCommand({ ...peer, unit: detectedConfig.unit }, salt());
       const reading = await readHost(link.shell, peer, command, clock, { raw, parse });
-      if (reading.kind === 'facts') detected = withDetectedSetup(peer, reading.facts);
+      if (reading.kind === 'facts') detectedConfig = withDetectedSetup(peer, reading.facts);
       return withSlowness(reading);
     },
-    log: (lines) => readHostLog(link.shell, detected, lines),
+    log: (lines) => readHostLog(link.shell, detectedConfig, lines),
   };
 };

@@ -3,6 +3,11 @@ import type { Clock, Millis } from '../../base/time.ts';
 import { answerKind, type HostEvent, type HostReading, type PollResult } from '../../host/host-state.ts';
 import { type HostAddress, type HostConfig, isNewlyResolved } from '../../host/inventory.ts';
 import type { LogLines } from '../model.ts';
+import { createReadingQueue } from './reading-queue.ts';
+import { repeat } from './repeat.ts';
+
+// A poll fetches weave's report, which is cheap. A reading runs a script that collects the host's facts, which is not.
+// A spare is a host of the config that is no member of the cluster.
 
 /** Fetches weave's report, the facts and the log of one host. No method rejects: a failure is returned as a result. */
 export interface HostPoller {
@@ -24,16 +29,6 @@ type HostPace = Pace & { readonly onlyWatching: boolean };
 const slowInterval: Millis = 30_000;
 /** The polling interval while a person waits for something. Each change is then visible within about a second. */
 const fastInterval: Millis = 700;
-/** How long the first readings wait until all hosts were polled. They would compete with the other logins. */
-const readingsWait: Millis = 1500;
-/** What that wait is reset to after each host's first answer. Hosts that are later than this probably hang. */
-const stragglersWait: Millis = 500;
-/** The pause between the starts of two readings. */
-const readingsGap: Millis = 20;
-/**
- * The time limit of `postponeReadings`. It lets the dashboard show the state of the unit if a restart of weave hangs.
- */
-const maxPostponement: Millis = 15_000;
 /** A host is read again soon while its unit starts or stops, but only so many times in a row. */
 const transitionInterval: Millis = 2000;
 const maxTransitionReadings = 5;
@@ -48,46 +43,6 @@ const isInTransition = (reading: HostReading): boolean =>
   reading.facts.unit.known &&
   ['activating', 'deactivating', 'reloading'].includes(reading.facts.unit.value.active);
 
-/**
- * Returns a loop that calls `ask` again and again, one call at a time. `onAnswer` returns the delay until the next
- * call. `start` makes a call at once, and `now` as soon as the queue allows.
- */
-const repeat = <T>(
-  ask: () => Promise<T>,
-  onAnswer: (answer: T) => Millis,
-  queue: Queue,
-  clock: Clock,
-): Readonly<Record<'start' | 'now' | 'stop', () => void>> => {
-  let isAsking = false;
-  let isRequestedAgain = false;
-  let stopped = false;
-  let cancel = () => {};
-  const run = async (): Promise<void> => {
-    if (stopped) return;
-    if (isAsking) {
-      isRequestedAgain = true;
-      return;
-    }
-    isAsking = true;
-    cancel();
-    const answer = await ask();
-    isAsking = false;
-    if (stopped) return;
-    const delay = onAnswer(answer);
-    cancel = clock.after(isRequestedAgain ? 0 : delay, now);
-    isRequestedAgain = false;
-  };
-  const now = (): void => void queue(run);
-  return {
-    start: () => void run(),
-    now,
-    stop: () => {
-      stopped = true;
-      cancel();
-    },
-  };
-};
-
 /** Polls a host at each interval. Reads it less often, and whenever its weave stops or comes back. */
 const watchHost = (
   peer: HostConfig,
@@ -98,34 +53,35 @@ const watchHost = (
   emit: (event: HostEvent) => void,
 ) => {
   const id = peer.address;
-  let transitions = 0;
+  let readingsInTransition = 0;
   const readings = repeat(
     () => poller.read(),
     (reading) => {
       emit({ kind: 'read', id, reading });
-      transitions = isInTransition(reading) ? transitions + 1 : 0;
+      readingsInTransition = isInTransition(reading) ? readingsInTransition + 1 : 0;
       const { readInterval } = pace();
-      const isSoon = transitions > 0 && transitions <= maxTransitionReadings;
+      const isSoon = readingsInTransition > 0 && readingsInTransition <= maxTransitionReadings;
       const delay = isSoon ? Math.min(transitionInterval, readInterval) : readInterval;
-      return delay * (0.9 + 0.2 * clock.random());
+      const jitter = 0.9 + 0.2 * clock.random();
+      return delay * jitter;
     },
     queues.readings,
     clock,
   );
-  let started: Millis = 0;
+  let pollStartedAt: Millis = 0;
   let lastAnswerKind: string | null = null;
   const polls = repeat(
     () => {
-      started = clock.now();
-      emit({ kind: 'polling', id, at: started });
+      pollStartedAt = clock.now();
+      emit({ kind: 'polling', id, at: pollStartedAt });
       return poller.poll(pace().onlyWatching);
     },
     (result) => {
       emit({ kind: 'polled', id, result });
-      const isReachable = result.kind !== 'silent' || result.why.layer === 'weave';
-      if (isReachable && lastAnswerKind !== answerKind(result)) readings.now();
+      const doesSshWork = result.kind !== 'silent' || result.why.layer === 'weave';
+      if (doesSshWork && lastAnswerKind !== answerKind(result)) readings.askSoon();
       lastAnswerKind = answerKind(result);
-      return Math.max(0, started + pace().interval - clock.now());
+      return Math.max(0, pollStartedAt + pace().interval - clock.now());
     },
     queues.polls,
     clock,
@@ -133,8 +89,8 @@ const watchHost = (
   return {
     peer,
     start: polls.start,
-    poll: polls.now,
-    read: readings.now,
+    poll: polls.askSoon,
+    read: readings.askSoon,
     stop: () => {
       polls.stop();
       readings.stop();
@@ -142,10 +98,7 @@ const watchHost = (
   };
 };
 
-/**
- * Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. `Session` documents most
- * methods.
- */
+/** Starts to poll and read all hosts, each at its own pace, and passes every answer to `emit`. */
 export const startPolling = (
   hosts: readonly HostConfig[],
   pollerOf: (peer: HostConfig) => HostPoller,
@@ -153,22 +106,14 @@ export const startPolling = (
   clock: Clock,
   emit: (event: HostEvent) => void,
 ) => {
-  const unpolled = new Set(hosts.map(({ address }) => address));
-  const { promise: canRead, resolve: startReadings } = Promise.withResolvers<void>();
-  let cancelWait = clock.after(readingsWait, startReadings);
+  const readingQueue = createReadingQueue(hosts, clock);
+  const queues = {
+    polls: createQueue(pollsAtOnce, { clock, gap: pollsGap }),
+    readings: readingQueue.enqueue,
+  };
   const onEvent = (event: HostEvent): void => {
     emit(event);
-    if (event.kind !== 'polled' || !unpolled.delete(event.id)) return;
-    cancelWait();
-    cancelWait = clock.after(unpolled.size === 0 ? readingsGap : stragglersWait, startReadings);
-  };
-  const polls = createQueue(pollsAtOnce, { clock, gap: pollsGap });
-  const spaced = createQueue(1, { clock, gap: readingsGap });
-  const postponements = new Set<Promise<void>>();
-  const readings: Queue = async (task) => {
-    await canRead;
-    if (postponements.size > 0) await Promise.all(postponements);
-    return spaced(task);
+    if (event.kind === 'polled') readingQueue.onPolled(event.id);
   };
 
   const fastPollRequests = new Set<symbol>();
@@ -192,6 +137,7 @@ export const startPolling = (
   ): void => {
     for (const id of ids) watched.get(id)?.poll();
   };
+  /** Watches exactly these hosts from now on. A host starts anew once its ssh_config is read, or with a new user. */
   const setHosts = (wanted: readonly HostConfig[]): void => {
     const peers = new Map(wanted.map((peer) => [peer.address, peer]));
     for (const [id, host] of watched) {
@@ -204,7 +150,7 @@ export const startPolling = (
     for (const peer of added) {
       const id = peer.address;
       const pace = () => paceOf(id);
-      watched.set(id, watchHost(peer, pollerOf(peer), pace, { polls, readings }, clock, onEvent));
+      watched.set(id, watchHost(peer, pollerOf(peer), pace, queues, clock, onEvent));
     }
     // The first polls bypass the queue, so that each sshd can prepare its login while the screens load.
     for (const { address } of added) watched.get(address)?.start();
@@ -217,23 +163,15 @@ export const startPolling = (
     readNow: (ids: readonly HostAddress[] = [...watched.keys()]) => {
       for (const id of ids) watched.get(id)?.read();
     },
+    /** Polls the members at `fastInterval` until the returned function is called. */
     pollFast: () => {
       const watcher = Symbol();
       fastPollRequests.add(watcher);
       pollNow();
       return () => void fastPollRequests.delete(watcher);
     },
-    postponeReadings: () => {
-      const { promise, resolve } = Promise.withResolvers<void>();
-      const end = (): void => {
-        cancelLimit();
-        postponements.delete(promise);
-        resolve();
-      };
-      const cancelLimit = clock.after(maxPostponement, end);
-      postponements.add(promise);
-      return end;
-    },
+    postponeReadings: readingQueue.postpone,
+    /** Notes that a change needs these hosts, spares included, until the returned function is called. */
     pollForChange: (ids: readonly HostAddress[]) => {
       hostsOfOpenChanges.add(ids);
       pollNow(ids);
@@ -242,7 +180,7 @@ export const startPolling = (
     /** Whether a plan or a change is open. */
     isForChange: () => hostsOfOpenChanges.size > 0,
     stop: () => {
-      cancelWait();
+      readingQueue.stop();
       for (const host of watched.values()) host.stop();
     },
   };

@@ -28,7 +28,7 @@ export type Endpoint = {
   readonly isStandIn: boolean;
 };
 
-/** The ends of a test that are ready, and for each other host a clause that says why it has none. */
+/** The endpoints of a test that are ready, and for each other host a clause that says why it has none. */
 type Endpoints = {
   readonly ready: readonly Endpoint[];
   readonly missing: ReadonlyMap<HostAddress, string>;
@@ -36,7 +36,7 @@ type Endpoints = {
   readonly close: () => Promise<unknown>;
 };
 
-/** Why an end that has started was not there for the whole test. */
+/** Why an endpoint that has started was not there for the whole test. */
 export const BROKE_OFF = 'its end of the test broke off';
 
 /** How long a test waits for a person to type sudo's password, and how often it checks. */
@@ -63,20 +63,24 @@ const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promi
 const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, slowness: number) => {
   const { change, clock } = ports;
   for (let attempt = 1; ; attempt += 1) {
-    const test = Math.floor(clock.random() * MOST_TESTS);
+    const testNumber = Math.floor(clock.random() * MOST_TESTS);
     const scripts = await Promise.all(
       hosts.map(async ({ config, report }) => {
-        const command = { ...trafficEndpointCommand(config, test), slowness };
+        const command = { ...trafficEndpointCommand(config, testNumber), slowness };
         const channel = openChannel(change(config.address), command, clock, startTimeout(hosts.length));
         return { id: config.address, report, channel, start: await channel.started };
       }),
     );
     const close = () => Promise.all(scripts.map(({ channel }) => channel.close()));
-    const refused =
-      attempt === 1 ? scripts.filter(({ start }) => start.kind === 'failed' && start.wantsPassword) : [];
-    const hasRootNow = (await Promise.all(refused.map(({ id }) => askForRoot(id, ports)))).includes(true);
-    const isTaken = attempt < 2 * MOST_TESTS && scripts.some(({ start }) => start.kind === 'taken');
-    if (!hasRootNow && !isTaken) return { test, scripts, close };
+    const needPassword = scripts.filter(({ start }) => start.kind === 'failed' && start.wantsPassword);
+    // A person is asked only once.
+    const hostsToAsk = attempt === 1 ? needPassword : [];
+    const sudoResults = await Promise.all(hostsToAsk.map(({ id }) => askForRoot(id, ports)));
+    const hasRootNow = sudoResults.includes(true);
+
+    const isNumberTaken = scripts.some(({ start }) => start.kind === 'taken');
+    const triesAnotherNumber = isNumberTaken && attempt < 2 * MOST_TESTS;
+    if (!hasRootNow && !triesAnotherNumber) return { testNumber, scripts, close };
     await close();
   }
 };
@@ -84,37 +88,38 @@ const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, 
 const withoutPrefixLength = (cidr: string): string => cidr.replace(/\/.*/, '');
 
 /**
- * Starts an end of a test on every host, and gives each its addresses. All get the same `slowness`, since they wait for
- * each other.
+ * Starts an endpoint of a test on every host, and gives each its addresses. All get the same `slowness`, since they
+ * wait for each other.
  */
 export const openEndpoints = async (
   hosts: readonly Participant[],
   ports: TrafficPorts,
   slowness: number,
 ): Promise<Endpoints> => {
-  const { test, scripts, close } = await startScripts(hosts, ports, slowness);
-  const up = [];
+  const { testNumber, scripts, close } = await startScripts(hosts, ports, slowness);
+  const started = [];
   const missing = new Map<HostAddress, string>();
   for (const { start, ...script } of scripts) {
-    if (start.kind === 'up') up.push({ ...script, ...parseEndpointFacts(start.lines) });
+    if (start.kind === 'up') started.push({ ...script, ...parseEndpointFacts(start.lines) });
     else if (start.kind === 'failed') missing.set(script.id, start.because);
     else missing.set(script.id, 'too many other tests run there');
   }
-  const withTcp = up.every(({ hasTcp }) => hasTcp);
+  const withTcp = started.every(({ hasTcp }) => hasTcp);
+  // One address for each started script, in the same order; null where weave's range has none to spare.
   const addresses = chooseWeaveAddresses(
     // Take no address from the range of a peer that has not told which ones are in use.
-    up.map(({ report, isUseKnown }) => (isUseKnown ? report : { ...report, ipam: null })),
-    up.flatMap(({ used }) => used),
-    test,
+    started.map(({ report, isUseKnown }) => (isUseKnown ? report : { ...report, ipam: null })),
+    started.flatMap(({ used }) => used),
+    testNumber,
   );
-  const joining = up.map(async ({ id, channel, gateway, used, dnsPort, dnsAddress }, at) => {
-    const address = addresses[at] ?? standInAddress(test, at);
-    const dockerAddress = gateway ? chooseDockerAddress(gateway, used, test) : null;
+  const joining = started.map(async ({ id, channel, gateway, used, dnsPort, dnsAddress }, index) => {
+    const address = addresses[index] ?? standInAddress(testNumber, index);
+    const dockerAddress = gateway ? chooseDockerAddress(gateway, used, testNumber) : null;
     const request = ['join', withTcp ? 'tcp' : 'icmp', address];
     if (dockerAddress) request.push(dockerAddress);
     const answer = await channel.ask(request.join(' '));
     if (answer === null) return null;
-    const isStandIn = addresses[at] === null;
+    const isStandIn = addresses[index] === null;
     const asker = dockerAddress ? withoutPrefixLength(dockerAddress) : undefined;
     return { id, channel, dnsPort, dnsAddress, isStandIn, address: withoutPrefixLength(address), asker };
   });

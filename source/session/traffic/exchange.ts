@@ -9,6 +9,9 @@ import { type Direction, requestTimeout } from './direction.ts';
 import { BROKE_OFF, type Endpoint, openEndpoints, type Participant } from './endpoints.ts';
 import { searchFirewalls } from './search-firewalls.ts';
 
+// An endpoint is a script on a host that is attached to weave as a container is. A direction is the way from one
+// endpoint to another, with its latest result.
+
 type Pair = readonly [from: HostAddress, to: HostAddress];
 
 /** What the endpoints of one test have found, before it is judged. */
@@ -40,8 +43,8 @@ type TestState = {
   readonly lookups: Map<Endpoint, DnsResult>;
 };
 
-const initialState = (ends: readonly Endpoint[], pairs: readonly Pair[]): TestState => {
-  const alive = new Map(ends.map((end) => [end.id, end]));
+const initialState = (endpoints: readonly Endpoint[], pairs: readonly Pair[]): TestState => {
+  const alive = new Map(endpoints.map((endpoint) => [endpoint.id, endpoint]));
   const directions = new Map<Pair, Direction>();
   for (const pair of pairs) {
     const [from, to] = pair.map((id) => alive.get(id));
@@ -58,18 +61,18 @@ const failedDirections = (state: TestState): readonly Direction[] =>
     (direction) => hasBothEnds(state, direction) && isFailure(direction.reach.result),
   );
 
-const endsWithoutDns = ({ alive, lookups }: TestState): readonly Endpoint[] =>
-  [...alive.values()].filter((end) => isDnsFailure(lookups.get(end) ?? 'unknown'));
+const endpointsWithoutDns = ({ alive, lookups }: TestState): readonly Endpoint[] =>
+  [...alive.values()].filter((endpoint) => isDnsFailure(lookups.get(endpoint) ?? 'unknown'));
 
 const hasFailure = (state: TestState): boolean =>
-  failedDirections(state).length > 0 || endsWithoutDns(state).length > 0;
+  failedDirections(state).length > 0 || endpointsWithoutDns(state).length > 0;
 
 /**
  * Has one endpoint test these directions, and stores the results. An endpoint that doesn't answer is no longer alive.
  */
 const testFrom = async (
   state: TestState,
-  end: Endpoint,
+  endpoint: Endpoint,
   directions: readonly Direction[],
   withLookup: boolean,
 ): Promise<void> => {
@@ -78,29 +81,29 @@ const testFrom = async (
   if (withLookup) targets.unshift('dns');
   // A request without targets only checks that the endpoint is alive, within the default time limit.
   const limit = targets.length > 0 ? requestTimeout : undefined;
-  const lines = await end.channel.ask(['test', ...targets].join(' '), limit);
+  const lines = await endpoint.channel.ask(['test', ...targets].join(' '), limit);
   if (lines === null) {
-    state.alive.delete(end.id);
+    state.alive.delete(endpoint.id);
     return;
   }
   const { reach, dns } = parseTestAnswer(lines);
   for (const direction of batch) direction.reach = reach.get(direction.to.address) ?? UNKNOWN;
-  if (dns) state.lookups.set(end, dns);
-  if (directions.length > batchSize) await testFrom(state, end, directions.slice(batchSize), false);
+  if (dns) state.lookups.set(endpoint, dns);
+  if (directions.length > batchSize) await testFrom(state, endpoint, directions.slice(batchSize), false);
 };
 
-/**
- * Tests these directions, and the lookups of the `askers`. Every endpoint must answer, even if it has nothing to test.
- */
+/** Tests these directions, and DNS from `dnsClients`. Every endpoint must answer, even with nothing to test. */
 const testRound = async (
   state: TestState,
   directions: readonly Direction[],
-  askers: readonly Endpoint[],
+  dnsClients: readonly Endpoint[],
 ): Promise<void> => {
   const directionsFrom = Map.groupBy(directions, ({ from }) => from);
-  const ends = [...state.alive.values()];
+  const endpoints = [...state.alive.values()];
   await Promise.all(
-    ends.map((end) => testFrom(state, end, directionsFrom.get(end) ?? [], askers.includes(end))),
+    endpoints.map((endpoint) =>
+      testFrom(state, endpoint, directionsFrom.get(endpoint) ?? [], dnsClients.includes(endpoint)),
+    ),
   );
 };
 
@@ -113,16 +116,19 @@ const testEverything = (state: TestState) =>
  */
 const retestFailures = (state: TestState) => {
   const doubtful = failedDirections(state).filter(({ reach }) => reach.result !== 'none');
-  return testRound(state, doubtful, endsWithoutDns(state));
+  return testRound(state, doubtful, endpointsWithoutDns(state));
 };
 
+/** Searches the firewalls for the rules behind the failures, except for directions with a substitute address. */
 const findCauses = (state: TestState, view: ClusterView, ports: TrafficPorts) => {
   const directions = failedDirections(state).filter(({ from, to }) => !from.isStandIn && !to.isStandIn);
-  const askers = endsWithoutDns(state).filter((end) => state.lookups.get(end) === 'silent');
-  return searchFirewalls(view, directions, askers, ports);
+  const dnsClients = endpointsWithoutDns(state).filter(
+    (endpoint) => state.lookups.get(endpoint) === 'silent',
+  );
+  return searchFirewalls(view, directions, dnsClients, ports);
 };
 
-const checkEndsAreAlive = (state: TestState) => testRound(state, [], []);
+const checkEndpointsAreAlive = (state: TestState) => testRound(state, [], []);
 
 const resultOfPair = (state: TestState, pair: Pair): Exchange['pairs'][number] => {
   const [from, to] = pair;
@@ -149,20 +155,20 @@ export const exchangePackets = async (
   if (hasFailure(state)) await retestFailures(state);
   if (hasFailure(state)) {
     searches = await findCauses(state, view, ports);
-    await checkEndsAreAlive(state);
+    await checkEndpointsAreAlive(state);
   }
   await close();
 
   const resultOfHost = (id: HostAddress): Exchange['hosts'][number] => {
-    const end = state.alive.get(id);
+    const endpoint = state.alive.get(id);
     const search = searches.get(id);
-    if (end === undefined)
+    if (endpoint === undefined)
       return { id, notTested: missing.get(id) ?? BROKE_OFF, dns: 'unknown', isStandIn: false, search };
     return {
       id,
       notTested: null,
-      dns: state.lookups.get(end) ?? 'unknown',
-      isStandIn: end.isStandIn,
+      dns: state.lookups.get(endpoint) ?? 'unknown',
+      isStandIn: endpoint.isStandIn,
       search,
     };
   };

@@ -4,10 +4,13 @@ import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { Drop, DropSearch } from '../../cluster/traffic/drop.ts';
 import { routersOf } from '../../cluster/traffic/repair.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type CountedDrop, parseDrops, traceCommand } from '../../remote/trace.ts';
 import { describeFailedProgram, linesOfKind, TEST_PORT } from '../../remote/traffic.ts';
-import { type ChannelStart, openChannel, startTimeout, type TrafficPorts } from './channel.ts';
+import { type Channel, type ChannelStart, openChannel, startTimeout, type TrafficPorts } from './channel.ts';
+
+// Finds the firewall rules that drop test packets. A script on each host watches the kernel's packet trace, or the
+// counters of the rules. Other traffic raises counters, too, so that noise is measured first.
 
 /** The packets to look for. */
 type WatchedPackets = {
@@ -32,6 +35,7 @@ const packetsPerTrial = 10;
 const quietTime: Millis = 1_000;
 /** How long a report may take. It lists rules, and may ask firewalld. */
 const reportTimeout: Millis = 15_000;
+const maxDropsPerHost = 10;
 
 const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
   `${tool} ${table} ${chain} ${rule}`;
@@ -42,7 +46,9 @@ const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
  */
 const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean => {
   if (packets === 'link') return false;
-  if (packets === 'lookup' || isTarget) return family === 'bridge' && hook === 'forward';
+  const isMeantForHost = packets === 'lookup' || isTarget;
+  if (isMeantForHost) return family === 'bridge' && hook === 'forward';
+  // A packet between containers is only forwarded, so the host's own chains don't decide on it.
   return hook === 'input' || hook === 'output';
 };
 
@@ -88,6 +94,87 @@ const describeFailure = (start: ChannelStart): string | undefined => {
   return start.kind === 'failed' ? start.because : undefined;
 };
 
+/** The script that watches the firewall of one host, and what it has found so far. */
+type Watcher = {
+  readonly id: HostAddress;
+  readonly channel: Channel;
+  /** How it sees drops. Null if the host can't watch, or has stopped answering: it is then asked no more. */
+  method: DropSearch['method'];
+  failure: string | undefined;
+  /** Where the watched DNS queries go, if there are any. */
+  readonly resolver: Drop['resolver'];
+  /** Whether the packets are for this host itself, and not for a container. */
+  readonly isTarget: boolean;
+  readonly usesCounters: boolean;
+  /** What the counters showed while none of our packets were sent. */
+  noise: readonly CountedDrop[];
+  /** The drops that were found, by their JSON, so that each is there once. */
+  readonly drops: Map<string, Drop>;
+};
+
+const startWatcher = async (
+  view: ClusterView,
+  config: HostConfig,
+  { ends, lookups, targetHost, tcpPort = TEST_PORT, dnsPort = 53 }: WatchedPackets,
+  { change, clock }: TrafficPorts,
+  timeout: Millis,
+): Promise<Watcher> => {
+  const id = config.address;
+  const lookup = lookups.get(id);
+  const { peers, port: weavePort } = routersOf(view, id);
+  const command = traceCommand(config, { ends, tcpPort, asker: lookup?.asker, dnsPort, peers, weavePort });
+  const channel = openChannel(change(id), { ...command, slowness: waitFactor(view) }, clock, timeout);
+  const start = await channel.started;
+
+  // At its start the script prints `method METHOD`, and where they apply `counts` and `resolver LINK NETWORK`.
+  const startLines = start.kind === 'up' ? start.lines : [];
+  const wordsAfter = (keyword: string) => linesOfKind(startLines, keyword)[0];
+  const [method] = wordsAfter('method') ?? [];
+  const [link, network] = wordsAfter('resolver') ?? [];
+  return {
+    id,
+    channel,
+    method: method === 'trace' || method === 'counters' ? method : null,
+    failure: describeFailure(start),
+    resolver: link ? { link, network, port: dnsPort, address: lookup?.server } : undefined,
+    isTarget: id === targetHost,
+    usesCounters: wordsAfter('counts') !== undefined,
+    noise: [],
+    drops: new Map(),
+  };
+};
+
+/** Asks a watcher for the drops since its last report. Notes in the watcher if it fails or doesn't answer. */
+const askForReport = async (watcher: Watcher, sent: Trial['packets']) => {
+  const answer = watcher.method === null ? null : await watcher.channel.ask('report', reportTimeout);
+  if (answer === null) watcher.method = null;
+  const lines = answer ?? [];
+  watcher.failure ??= describeFailedProgram(lines);
+  const report = parseDrops(lines, sent, watcher).filter(({ drop }) => !isStray(drop, watcher.isTarget));
+  return { watcher, report };
+};
+
+const collectReports = (watchers: readonly Watcher[], sent: Trial['packets']) =>
+  Promise.all(watchers.map((watcher) => askForReport(watcher, sent)));
+
+/** Sends the packets of a trial, and adds their drops to the watchers. Returns whether there were any. */
+const runTrial = async (watchers: readonly Watcher[], { packets, send }: Trial): Promise<boolean> => {
+  await send();
+  let hasFoundDrops = false;
+  for (const { watcher, report } of await collectReports(watchers, packets)) {
+    for (const drop of causedDrops(report, watcher.noise, packets)) {
+      watcher.drops.set(JSON.stringify(drop), drop);
+      hasFoundDrops = true;
+    }
+  }
+  return hasFoundDrops;
+};
+
+const searchResult = ({ method, failure, drops }: Watcher): DropSearch => {
+  const found = [...drops.values()].slice(0, maxDropsPerHost);
+  return failure ? { method: null, failure, drops: found } : { method, drops: found };
+};
+
 /**
  * Watches the firewalls of these hosts during each trial, and returns for each host the rules that have dropped its
  * packets.
@@ -95,87 +182,31 @@ const describeFailure = (start: ChannelStart): string | undefined => {
 export const findDrops = async (
   view: ClusterView,
   hosts: readonly HostAddress[],
-  { ends, lookups, targetHost, tcpPort = TEST_PORT, dnsPort = 53 }: WatchedPackets,
+  watched: WatchedPackets,
   trials: readonly Trial[],
-  { change, clock }: TrafficPorts,
+  ports: TrafficPorts,
 ): Promise<ReadonlyMap<HostAddress, DropSearch>> => {
   const configs = allHosts(view)
     .map(({ peer }) => peer)
     .filter(({ address }) => hosts.includes(address));
+  const timeout = startTimeout(hosts.length);
   const watchers = await Promise.all(
-    withDetectedSetups(view, configs).map(async (config) => {
-      const id = config.address;
-      const { peers, port } = routersOf(view, id);
-      const command = traceCommand(config, {
-        ends,
-        tcpPort,
-        asker: lookups.get(id)?.asker,
-        dnsPort,
-        peers,
-        weavePort: port,
-      });
-      const channel = openChannel(
-        change(id),
-        { ...command, slowness: waitFactor(view) },
-        clock,
-        startTimeout(hosts.length),
-      );
-      const start = await channel.started;
-      const startupLine = (kind: string) => linesOfKind(start.kind === 'up' ? start.lines : [], kind)[0];
-      const method =
-        (['trace', 'counters'] as const).find((name) => name === startupLine('method')?.[0]) ?? null;
-      const [link, network] = startupLine('resolver') ?? [];
-      const resolver = link ? { link, network, port: dnsPort, address: lookups.get(id)?.server } : undefined;
-      return {
-        id,
-        channel,
-        method,
-        failure: describeFailure(start),
-        resolver,
-        isTarget: id === targetHost,
-        counts: startupLine('counts') !== undefined,
-        drops: new Map<string, Drop>(),
-      };
-    }),
+    withDetectedSetups(view, configs).map((config) => startWatcher(view, config, watched, ports, timeout)),
   );
-  const collectReports = (sent: Trial['packets']) =>
-    Promise.all(
-      watchers.map(async (watcher) => {
-        // `method` is null for a host that can't watch, or has stopped answering. It is not asked again.
-        const lines = watcher.method && (await watcher.channel.ask('report', reportTimeout));
-        if (lines === null) watcher.method = null;
-        watcher.failure ??= describeFailedProgram(lines ?? []);
-        return parseDrops(lines ?? [], sent, watcher).filter(({ drop }) => !isStray(drop, watcher.isTarget));
-      }),
-    );
 
-  let noise: readonly (readonly CountedDrop[])[] = [];
-  const usesCounters = watchers.some(({ counts }) => counts);
+  const usesCounters = watchers.some((watcher) => watcher.usesCounters);
   if (usesCounters) {
     // Each report counts from the one before, so this one only marks the start of the quiet time.
-    await collectReports('ping');
-    await new Promise<void>((resolve) => clock.after(quietTime * waitFactor(view), resolve));
-    noise = await collectReports('ping');
+    await collectReports(watchers, 'ping');
+    await new Promise<void>((resolve) => ports.clock.after(quietTime * waitFactor(view), resolve));
+    for (const { watcher, report } of await collectReports(watchers, 'ping')) watcher.noise = report;
   }
-  const runTrial = async ({ packets, send }: Trial): Promise<boolean> => {
-    await send();
-    const found = (await collectReports(packets)).map((report, at) =>
-      causedDrops(report, noise[at] ?? [], packets),
-    );
-    for (const [at, drops] of found.entries())
-      for (const drop of drops) watchers[at]?.drops.set(JSON.stringify(drop), drop);
-    return found.flat().length > 0;
-  };
-  // A counter proves a drop only if enough packets arrive, and a busy host may send too few in time.
+
   for (const trial of trials) {
-    const hasFoundDrops = await runTrial(trial);
-    if (!hasFoundDrops && usesCounters) await runTrial(trial);
+    const hasFoundDrops = await runTrial(watchers, trial);
+    // A counter proves a drop only if enough packets arrive, and a busy host may send too few in time.
+    if (!hasFoundDrops && usesCounters) await runTrial(watchers, trial);
   }
   await Promise.all(watchers.map(({ channel }) => channel.close()));
-  return new Map(
-    watchers.map(({ id, method, failure, drops }) => {
-      const found = [...drops.values()].slice(0, 10);
-      return [id, failure ? { method: null, failure, drops: found } : { method, drops: found }];
-    }),
-  );
+  return new Map(watchers.map((watcher) => [watcher.id, searchResult(watcher)]));
 };

@@ -1,5 +1,4 @@
-import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { allHosts } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { hostsWithFault, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { choosePairs, type PairChoice } from '../../cluster/traffic/sample.ts';
@@ -43,6 +42,31 @@ const whyNotTestable = (id: HostAddress, view: ClusterView): string | null => {
   return kind === 'refused' ? NOT_TESTED.stopped : NOT_TESTED.silent;
 };
 
+const untestedHost = (id: HostAddress, view: ClusterView): TestedHost => ({
+  id,
+  notTested: whyNotTestable(id, view),
+  dns: 'unknown',
+  faults: [],
+});
+
+/** Returns the pairs of hosts that failed the previous test. */
+const pairsThatFailedLast = ({ traffic }: ClusterView) => {
+  const failed = traffic?.pairs.filter(({ result }) => isFailure(result)) ?? [];
+  return failed.map(({ from, to }) => [from, to] as const);
+};
+
+/** Returns the config and the weave report of each of these hosts that has a report. */
+const participantsAmong = (view: ClusterView, ids: readonly HostAddress[]): Participant[] => {
+  const participants: Participant[] = [];
+  for (const host of allHosts(view)) {
+    if (!ids.includes(host.peer.address)) continue;
+    const report = currentReport(host);
+    if (report === null) continue;
+    for (const config of withDetectedSetups(view, [host.peer])) participants.push({ config, report });
+  }
+  return participants;
+};
+
 /** Returns the hosts to read again: those with a failure in the test, and `involved` ones whose facts suggest one. */
 const findSuspects = (
   view: ClusterView,
@@ -75,35 +99,21 @@ export const testTraffic = async (
   const wall = clock.wall();
   const wanted = request.hosts ?? view.peers.map(({ id }) => id);
   const testable = wanted.filter((id) => whyNotTestable(id, view) === null);
-  const lastPairs = view.traffic?.pairs ?? [];
-  const failedLastTime = lastPairs
-    .filter(({ result }) => isFailure(result))
-    .map(({ from, to }) => [from, to] as const);
-  const pairs = choosePairs(testable, { ...request, also: failedLastTime }, () => clock.random());
+  const pairs = choosePairs(testable, { ...request, also: pairsThatFailedLast(view) }, () => clock.random());
+  // With `only`, the test covers just that host and its partners.
   const involved = new Set(request.only === undefined ? wanted : [request.only, ...pairs.flat()]);
-  const participants: Participant[] = [];
-  for (const host of allHosts(view)) {
-    if (!involved.has(host.peer.address) || !testable.includes(host.peer.address)) continue;
-    const report = currentReport(host);
-    if (report === null) continue;
-    for (const config of withDetectedSetups(view, [host.peer])) participants.push({ config, report });
-  }
-  const found = await exchangePackets(view, participants, pairs, ports);
+  const participants = participantsAmong(
+    view,
+    testable.filter((id) => involved.has(id)),
+  );
+  const exchange = await exchangePackets(view, participants, pairs, ports);
 
-  const suspects = findSuspects(view, found, involved);
+  const suspects = findSuspects(view, exchange, involved);
   const currentView = suspects.length > 0 ? await readAgain(suspects) : view;
-  const judged = judgeExchange(currentView, found);
+  const judged = judgeExchange(currentView, exchange);
   const hosts = wanted
     .filter((id) => involved.has(id))
-    .map(
-      (id): TestedHost =>
-        judged.hosts.find((host) => host.id === id) ?? {
-          id,
-          notTested: whyNotTestable(id, view),
-          dns: 'unknown',
-          faults: [],
-        },
-    );
+    .map((id) => judged.hosts.find((host) => host.id === id) ?? untestedHost(id, view));
   // The hosts that failed the last test, and could not be tested this time.
   const failedBefore = failedHosts(view.traffic).filter((id) =>
     hosts.some((host) => host.id === id && host.notTested),
@@ -112,7 +122,7 @@ export const testTraffic = async (
     wall,
     tookMs: Math.round(clock.now() - began),
     isSample: pairs.length < testable.length * (testable.length - 1),
-    withTcp: found.withTcp,
+    withTcp: exchange.withTcp,
     hosts,
     pairs: judged.pairs,
     ...(failedBefore.length > 0 && { failedBefore }),

@@ -15,10 +15,18 @@ import { listPeers, type PeerList, smallClusterSize } from './peer-list.ts';
 import { fullTableHeight, peerTable } from './peer-table.ts';
 import { findProblem } from './problem-pane.ts';
 
+// The layout of the dashboard. Widths are in terminal columns, heights and `room` in lines.
+//
+//     banner:  who holds the lock
+//     top:     a question, a finding or the summary | links | traffic     side: for a large cluster
+//     peers:   the table                                                        in a very wide terminal
+//     bottom:  search results, or the selected peer | the timeline
+
 /** The terminal width from which a row has three panes, and a large cluster a column of panes beside its peers. */
 const veryWideColumns = 170;
 /** The width of the panes of links and traffic, which is that of their legend. */
 const networkWidth = 45;
+const minNetworkWidth = networkWidth - 3;
 /** The width, in terminal columns, of the panes that stand to the right of the table of peers in a large cluster. */
 const sideWidth = 64;
 /** The fewest lines of a pane that is worth its frame. */
@@ -27,6 +35,10 @@ const minPaneHeight = frameHeight + 1;
 const minTableHeight = 9;
 /** The lines that the dashboard needs to show both a finding and the result of a search. */
 const roomForProblemAndSearch = 30;
+/** The lines that the result of a search leaves to the table. */
+const minTableHeightInSearch = 4;
+/** The free lines from which a long table gives up a quarter of them to the bottom row. */
+const roomForTableAndDetails = 22;
 
 /** The input of the dashboard's layout. `width` and `height` are those of the column with the peers. */
 type Layout = {
@@ -70,7 +82,7 @@ const networkPaneCount = ({ context: { columns, model }, width }: Layout): numbe
 function topRow(layout: Layout, first: PaneContent, room: number): readonly PaneContent[] {
   const { context, width } = layout;
   const freeWidth = width - first.width;
-  const count = Math.min(networkPaneCount(layout), Math.floor(freeWidth / (networkWidth - 3)));
+  const count = Math.min(networkPaneCount(layout), Math.floor(freeWidth / minNetworkWidth));
   if (count <= 0) return [first];
   if (count === 1) return [first, linksOrTraffic(context, freeWidth, room)];
   const half = Math.floor(freeWidth / 2);
@@ -114,8 +126,8 @@ function sideColumn({ context, list, height }: Layout): readonly PaneContent[] {
 
 /** Returns how many of the free lines are reserved for the bottom row, even if the table could use them. */
 function reservedBelow({ context, list }: Layout, freeLines: number): number {
-  if (list.search !== null) return Math.min(freeLines - 4, Math.ceil(freeLines / 2));
-  if (context.columns < wideColumns || freeLines < 22) return 0;
+  if (list.search !== null) return Math.min(freeLines - minTableHeightInSearch, Math.ceil(freeLines / 2));
+  if (context.columns < wideColumns || freeLines < roomForTableAndDetails) return 0;
   return Math.floor(freeLines / 4) + 1;
 }
 
@@ -176,8 +188,9 @@ export function dashboardScreen(context: ScreenContext, question: PaneContent | 
   };
 
   const keys = keyHints(context, target).filter(({ key }) => key !== offeredKey);
-  const row = peers.rows.find(({ id }) => id === target)?.line ?? [];
-  const text = () => clipboardText([row]).slice('▸ '.length);
+  // The copy key takes the selected row, without its cursor.
+  const selectedRow = peers.rows.find(({ id }) => id === target)?.line ?? [];
+  const text = () => clipboardText([selectedRow]).slice('▸ '.length);
   return createDrawing(body, keys, {
     page: Math.max(1, peers.rows.length),
     ids: list.peers.map(({ id }) => id),

@@ -22,6 +22,9 @@ import type { Session } from '../../session/model.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { useLatest } from './use-latest.ts';
 
+// A plan is an `ActiveChange` that only runs checks and holds no lock. `change` holds either a plan or a real change,
+// and `planned` tells them apart. The event `pause` ends both.
+
 /**
  * An operation that takes the lock: to start or resume a change, or to force unlock. `consent`: to do so without a
  * majority.
@@ -143,9 +146,9 @@ function planControls(
     cancelPlan: () => cancelPlan(),
     plan: async (typedRequest: ChangeRequest) => {
       const hostRequest = withoutUsers(typedRequest);
-      let request = hostRequest;
       if (service === null) return 'This console is read-only.';
       questions?.allowSudo();
+
       const { change } = current();
       if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
       // The change before may still be releasing its lock, which would keep the new one from starting.
@@ -155,16 +158,17 @@ function planControls(
         for (const host of changedHosts(hostRequest)) service.forget(host);
         return why;
       };
+      let request: ChangeRequest;
       try {
-        for (const host of [typedRequest.target, ...(typedRequest.newHosts ?? [])])
-          await service.prepare(host);
-        request = {
-          ...hostRequest,
-          kind: chooseKind(hostRequest.kind, hostRequest, session.snapshot().view),
-        };
-        const { kind, args } = request;
-        if (procedures[kind].params)
-          request = { ...request, params: await whenLoggedIn(() => service.resolveParams(kind, args)) };
+        const typedHosts = [typedRequest.target, ...(typedRequest.newHosts ?? [])];
+        for (const host of typedHosts) await service.prepare(host);
+        // The state of the hosts may select another procedure of the same command.
+        const kind = chooseKind(hostRequest.kind, hostRequest, session.snapshot().view);
+        request = { ...hostRequest, kind };
+        if (procedures[kind].params) {
+          const params = await whenLoggedIn(() => service.resolveParams(kind, hostRequest.args));
+          request = { ...request, params };
+        }
       } catch (error) {
         return abandonPlan(errorMessage(error));
       }
@@ -194,7 +198,8 @@ function lockControls(
     const { earlier, change, planned } = current();
     const shown = change?.snapshot().run;
     const isChangeRunning = shown?.ended === null && planned === null;
-    if (shown?.id === newest.opened.run || isChangeRunning) return;
+    const isAlreadyShown = shown?.id === newest.opened.run;
+    if (isAlreadyShown || isChangeRunning) return;
     const others = earlier.filter(({ opened }) => opened.run !== newest.opened.run);
     setEarlier([...others, newest]);
   };
@@ -208,6 +213,7 @@ function lockControls(
         updateLock({ busy: null, refused: { ...answer, busy, retry: work }, view: answer.lock });
         return 'refused';
       }
+      // The started change, `answer.maintenance`, replaces the plan. A forced unlock starts none.
       const { planned, change } = current();
       if (planned !== null) change?.send({ kind: 'pause' });
       update({ change: answer.maintenance ?? null, planned: null, lock: unknownLock });
@@ -251,8 +257,9 @@ export function useChange(sources: ChangeSources, onLockScreen: boolean): Change
 
 /** Returns how old the shown lock may get before it is read again, which costs a sudo on every peer. */
 function maxLockAge(view: LockView | null, cluster: { peerCount: number; hasNewEvents: boolean }): Millis {
-  // Somebody is just taking or releasing it.
-  if (view?.kind === 'held' && (view.record === null || view.whose === 'this-console')) return 1_000;
+  const isBeingTakenOrReleased =
+    view?.kind === 'held' && (view.record === null || view.whose === 'this-console');
+  if (isBeingTakenOrReleased) return 1_000;
   if (cluster.hasNewEvents) return 2_000;
   if (view?.kind === 'unknown') return 30_000;
   const forClusterSize = Math.max(5_000, cluster.peerCount * 1_000);
@@ -268,7 +275,8 @@ function mayPollInBackground(
   // A read-only console doesn't ask for a sudo password until the lock screen is opened.
   const wouldAskPassword =
     service === null && peers.some(({ host }) => sudoModeFor(host.peer) === 'password');
-  if (wouldAskPassword && (lock.view === null || lock.view.kind === 'unknown')) return false;
+  const isLockUnread = lock.view === null || lock.view.kind === 'unknown';
+  if (wouldAskPassword && isLockUnread) return false;
   if (planned !== null) return true;
   // The hosts are read first. While a change runs here, it watches the lock itself.
   const isReadingHosts = peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
@@ -292,7 +300,8 @@ function useLockPolling(
       const state = controls.current();
       const hasNewEvents = events.some(({ at }) => at > checkedAt);
       const maxAge = maxLockAge(state.lock.view, { peerCount: view.peers.length, hasNewEvents });
-      if (now - checkedAt < (onLockScreen ? Math.min(maxAge, 5_000) : maxAge)) return;
+      const interval = onLockScreen ? Math.min(maxAge, 5_000) : maxAge;
+      if (now - checkedAt < interval) return;
       if (!onLockScreen && !mayPollInBackground({ service, session }, state)) return;
       checkedAt = now;
       isChecking = true;

@@ -13,11 +13,22 @@ import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
 import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
-import { goTo, type KeyBinding, type KeyContext, type Label, runUpdate, type Ui } from './key-binding.ts';
+import {
+  DISABLED,
+  goTo,
+  type KeyBinding,
+  type KeyContext,
+  type Label,
+  runUpdate,
+  type Ui,
+} from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
 import { runLockOperation } from './lock.ts';
 import { openChangePlan } from './open-plan.ts';
 import { copyShown } from './pages.ts';
+
+// The keys of the change screen. Its panel (the box) asks about the current step, `run.at`, and offers actions. The
+// change goes on while a person reads or types, so a confirmation first checks that its question is still the same.
 
 const screenChangedNotice = 'The screen changed. Read it again: nothing was done.';
 
@@ -32,10 +43,11 @@ export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
  * run's id, because a plan and the change that starts from it use the same confirmation ids.
  */
 export const pendingQuestionKey = (model: ChangeState, panel: Panel | null): string | null => {
-  const questionKey = panel?.accepts
-    ? `${panel.accepts.length} ${openWarningsKey(model.run)}`
-    : pendingConfirmationId(model);
-  return questionKey === null ? null : `${model.run.id} ${questionKey}`;
+  const { run } = model;
+  const warningsToAccept = panel?.accepts;
+  if (warningsToAccept) return `${run.id} ${warningsToAccept.length} ${openWarningsKey(run)}`;
+  const confirmationId = pendingConfirmationId(model);
+  return confirmationId === null ? null : `${run.id} ${confirmationId}`;
 };
 
 /** What the handler of a key on the change screen gets: the change, its state and its current step. */
@@ -72,15 +84,15 @@ const sendIfStillCurrent = (
     ui.say('The hosts are checked once more. Press the key again in a moment.');
 };
 
-/**
- * Confirms the current `step`, the `group` of steps in its question, or also the `rest` of the peers. Asks for the
- * typed word if the step needs one.
- */
-const confirm = (current: StepKeyContext, scope: 'step' | 'group' | 'rest') => {
+/** The fields that a `confirmed` event needs to cover one step, all steps of its question, or the other peers too. */
+const scopeFields = { step: {}, group: { group: true }, rest: { rest: true } } as const;
+
+/** Confirms the current question. If its step demands a typed word, asks for that first. */
+const confirm = (current: StepKeyContext, scope: keyof typeof scopeFields) => {
   const { ui, model, step } = current;
   const confirmationId = pendingConfirmationId(model);
   if (confirmationId === null) return;
-  const event = { kind: 'confirmed', confirmationId, ...(scope !== 'step' && { [scope]: true }) } as const;
+  const event = { kind: 'confirmed', confirmationId, ...scopeFields[scope] } as const;
   if (step.confirmWord === undefined) return sendIfStillCurrent(current, event);
   const isStillAsked = (newest: ChangeState) => pendingConfirmationId(newest) === confirmationId;
   const onAnswer = (typed: string) => sendIfStillCurrent(current, { ...event, typed }, isStillAsked);
@@ -96,28 +108,34 @@ const override = (current: StepKeyContext) => {
   if (overridable === undefined) return;
   const { check, because } = overridable;
   const cluster = model.run.context?.view.cluster ?? '';
-  const quotes = renderForRun(model.run, because);
-  const question = `Override this check? ${quotes}`;
+  const checkText = renderForRun(model.run, because);
+  const question = `Override this check? ${checkText}`;
   const isStillOpen = (newest: ChangeState) =>
     currentUnresolvedChecks(newest.run).some(
       (result) => result.check === check && messageKey(result.because) === messageKey(because),
     );
-  const askName = (reason: string) =>
+  const askClusterName = (reason: string) =>
     ui.ask({
       about: [question],
-      quotes,
+      quotes: checkText,
       ...confirmWordField(cluster, 'override it'),
       onAnswer: (typed) =>
         sendIfStillCurrent(current, { kind: 'overridden', check, reason, typed }, isStillOpen),
     });
-  ui.ask({ about: [question, 'The log keeps your reason.'], quotes, ...reasonField, onAnswer: askName });
+  ui.ask({
+    about: [question, 'The log keeps your reason.'],
+    quotes: checkText,
+    ...reasonField,
+    onAnswer: askClusterName,
+  });
 };
 
+/** Asks whether to skip the current step, and the steps that are skipped together with it. */
 const skip = (current: StepKeyContext) => {
   const { run } = current.model;
   const skipped = stepsSkippedTogether(run, current.step);
   const reason = skipReason(run, current.step) ?? '';
-  const why = renderForRun(withFullNames(run), reason);
+  const loggedReason = renderForRun(withFullNames(run), reason);
   current.ui.ask({
     about: [
       `Skip this step: ${renderForRun(run, stepsTitle(run, skipped))}?`,
@@ -126,7 +144,7 @@ const skip = (current: StepKeyContext) => {
     prompt: 'skip it',
     yes: true,
     decides: true,
-    onAnswer: () => sendIfStillCurrent(current, { kind: 'skip', reason: why }),
+    onAnswer: () => sendIfStillCurrent(current, { kind: 'skip', reason: loggedReason }),
   });
 };
 
@@ -181,7 +199,7 @@ export const isShownChangeOver = ({ on, context }: KeyContext): boolean =>
 const labelUntilEnded =
   (label: string) =>
   (where: KeyContext): Label =>
-    isShownChangeOver(where) ? null : label;
+    isShownChangeOver(where) ? DISABLED : label;
 
 /** Starts the plan that is shown, or confirms the question of a started change. */
 const confirmOrStart = (current: StepKeyContext) => {
@@ -192,23 +210,25 @@ const confirmOrStart = (current: StepKeyContext) => {
   );
 };
 
-const accept = ({ ui, change }: StepKeyContext) => {
+const acceptWarnings = ({ ui, change }: StepKeyContext) => {
   for (const { check } of ui.context().panel?.accepts ?? []) change.send({ kind: 'acknowledged', check });
 };
 
-const showLog = ({ ui, step: { on } }: StepKeyContext) => {
-  if (on === null) return;
-  ui.session.readLog(on);
-  ui.update(showScreen({ screen: 'peer', id: on, scroll: lastPage }));
+const showLog = ({ ui, step: { on: host } }: StepKeyContext) => {
+  if (host === null) return;
+  ui.session.readLog(host);
+  ui.update(showScreen({ screen: 'peer', id: host, scroll: lastPage }));
 };
 
 /** Opens the plan to start the stopped peer that the current step waits for. */
-const startMissing = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
-  const stopped = run.context && step.wait.progress?.(run.context).help?.start;
-  if (stopped) void openChangePlan(ui, { kind: restartPeer.kind, target: stopped, reason });
+const startStoppedPeer = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
+  if (!run.context) return;
+  const progress = step.wait.progress?.(run.context);
+  const stoppedPeer = progress?.help?.start;
+  if (stoppedPeer) void openChangePlan(ui, { kind: restartPeer.kind, target: stoppedPeer, reason });
 };
 
-/** Opens the plan again, with the choice that it offers. */
+/** Opens the plan again, with the alternative arguments that its procedure offers as `choice`. */
 const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
   const { planned } = ui.maintenance.current();
   const { choice } = run.procedure;
@@ -226,12 +246,12 @@ const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
  * Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer
  * opens.
  */
-const rollBack = ({ ui, change, step: { on }, model: { reason, run } }: StepKeyContext) => {
+const rollBack = ({ ui, change, step: { on: host }, model: { reason, run } }: StepKeyContext) => {
   if (run.procedure.rollback) return change.send({ kind: 'roll-back' });
   change.send({ kind: 'give-up' });
-  if (on === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
+  if (host === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
   void change.ended.then(() =>
-    openChangePlan(ui, { kind: rollBackUpgrade.kind, reason, args: { peer: on } }),
+    openChangePlan(ui, { kind: rollBackUpgrade.kind, reason, args: { peer: host } }),
   );
 };
 
@@ -243,8 +263,8 @@ const rollBackKey: KeyBinding = {
   ...stepKey('back', 'b', 'roll back a setting, a password, or the upgrade of a peer', rollBack),
   label: (where) => {
     const run = where.context.change?.run;
-    const isTooEarly =
-      run?.procedure.rollback && run.lock.kind === 'held' && !run.ended && hasChangedNothing(run);
+    const isRunning = run?.lock.kind === 'held' && !run.ended;
+    const isTooEarly = isRunning && run.procedure.rollback && hasChangedNothing(run);
     return isTooEarly ? { no: 'Nothing has changed yet. p ends the change.' } : panelLabel('back', where);
   },
 };
@@ -268,10 +288,10 @@ export const changeKeys: readonly KeyBinding[] = [
     onlyIfQuestionWasRead((current) => confirm(current, 'rest')),
   ),
   stepKey('choice', 'm', 'modify the plan, as the box offers', modifyPlan),
-  stepKey('accept', 'a', 'accept the warnings in the box', onlyIfQuestionWasRead(accept)),
+  stepKey('accept', 'a', 'accept the warnings in the box', onlyIfQuestionWasRead(acceptWarnings)),
   stepKey('override', 'o', 'override the failed check', override),
   stepKey('log', 'o', 'after a failed start: the log', showLog),
-  stepKey('start', 'R', 'start a peer that prime waits for', startMissing),
+  stepKey('start', 'R', 'start a peer that prime waits for', startStoppedPeer),
   rollBackKey,
   stepKey('check', 'r', 'check again', ({ change }) => change.send({ kind: 'retry' })),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),

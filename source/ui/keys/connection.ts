@@ -14,7 +14,7 @@ import {
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { type Screen, showScreen } from '../ui-state.ts';
-import type { KeyBinding, Ui } from './key-binding.ts';
+import { type KeyBinding, NOT_ON_BAR, type Ui } from './key-binding.ts';
 
 /** Asks until `parse` accepts the answer, and passes on its result. */
 const askFor = <T>(
@@ -97,8 +97,7 @@ export const connectionKey: KeyBinding = {
     if (!can.testTraffic) return { no: "This console can't test: it is read-only, or shows a snapshot." };
     if (state.at.screen === 'connection')
       return state.at.report ? 'test again' : { no: 'The test is still running.' };
-    // With an empty label the key works, but isn't on the key bar.
-    return shownContainers(context).length > 0 ? 'test connection' : '';
+    return shownContainers(context).length > 0 ? 'test connection' : NOT_ON_BAR;
   },
   run: (ui) => {
     const { at } = ui.state();

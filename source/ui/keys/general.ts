@@ -20,11 +20,13 @@ import {
 import { isShownChangeOver } from './change.ts';
 import {
   browseScreens,
+  DISABLED,
   filteredMenus,
   goTo,
   inputScreens,
   type KeyBinding,
   menuScreens,
+  NOT_ON_BAR,
   runUpdate,
   type Ui,
   watchScreens,
@@ -33,6 +35,7 @@ import {
 /** Keeps the typed filter, or answers the open dialog if it is the one that was on the terminal when the key came. */
 const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   const { at } = state();
+  // Going back from the filter screen would restore the former filter, so that screen is replaced first.
   if (at.screen === 'filter')
     return update((before, viewport) => goBack({ ...before, at: initialUiState.at }, viewport));
   if (at.screen !== 'dialog') return;
@@ -61,7 +64,8 @@ const quitNow = ({ maintenance, say, quit }: Ui) => {
   const hasStartedChange = change !== null && planned === null;
   if (!hasStartedChange || quitRequested.has(change)) return quit();
   const { run } = change.snapshot();
-  if (run.ended === null && !needsNoResume(run)) return quit();
+  const isHalfDone = run.ended === null && !needsNoResume(run);
+  if (isHalfDone) return quit();
   if (run.ended === null) change.send({ kind: 'pause' });
   quitRequested.add(change);
   // The shown lock can't tell whether the release is over, because it isn't read during the console's own change.
@@ -119,7 +123,7 @@ export const typingKeys: readonly KeyBinding[] = [
     help: 'yes',
     label: ({ context }) => {
       const dialog = currentDialog(context);
-      return dialog?.yes ? dialog.prompt : null;
+      return dialog?.yes ? dialog.prompt : DISABLED;
     },
     decides: true,
     run: submitAnswer,
@@ -129,7 +133,7 @@ export const typingKeys: readonly KeyBinding[] = [
     on: inputScreens,
     help: 'take what was typed',
     label: ({ context, on }) => {
-      if (currentDialog(context)?.yes) return null;
+      if (currentDialog(context)?.yes) return DISABLED;
       return on === 'filter' ? 'keep' : 'done';
     },
     decides: true,
@@ -139,7 +143,7 @@ export const typingKeys: readonly KeyBinding[] = [
     keys: ['tab'],
     on: ['dialog'],
     help: 'at a login: use the answer for all hosts that ask',
-    label: ({ context }) => currentDialog(context)?.tab?.label ?? null,
+    label: ({ context }) => currentDialog(context)?.tab?.label ?? DISABLED,
     run: runUpdate(updateDialog(({ dialog }) => ({ dialog: dialog.tab?.dialog() ?? dialog }))),
   },
   {
@@ -174,7 +178,7 @@ export const generalKeys: readonly KeyBinding[] = [
       const { on, context } = where;
       if (inputScreens.includes(on)) return 'cancel';
       if (on === 'dashboard' && context.state.filter !== '') return 'clear filter';
-      if (on === 'dashboard' || isShownChangeOver(where)) return '';
+      if (on === 'dashboard' || isShownChangeOver(where)) return NOT_ON_BAR;
       return context.state.back.length > 1 ? 'back' : 'dashboard';
     },
     run: ({ state, update, say, showClusters }) => {
@@ -191,9 +195,9 @@ export const generalKeys: readonly KeyBinding[] = [
     help: 'the overview of all clusters',
     requires: 'clusters',
     label: ({ context: { can, change }, on }) => {
-      if (!can.clusters) return null;
+      if (!can.clusters) return DISABLED;
       if (isChangeOpen(change)) return { no: 'A change is open here. Finish, pause or cancel it first: w.' };
-      return on === 'dashboard' ? 'clusters' : '';
+      return on === 'dashboard' ? 'clusters' : NOT_ON_BAR;
     },
     run: ({ showClusters }) => showClusters?.(),
   },
@@ -201,7 +205,7 @@ export const generalKeys: readonly KeyBinding[] = [
     keys: [':'],
     on: watchScreens,
     help: 'all actions, in a list that filters as you type',
-    label: ({ on }) => (on === 'dashboard' ? 'actions' : ''),
+    label: ({ on }) => (on === 'dashboard' ? 'actions' : NOT_ON_BAR),
     run: goTo({ screen: 'actions' }),
   },
   {
@@ -216,8 +220,10 @@ export const generalKeys: readonly KeyBinding[] = [
     keys: ['q'],
     on: browseScreens,
     help: 'quit',
-    label: (where) =>
-      where.on === 'dashboard' || (where.on === 'change' && !isShownChangeOver(where)) ? 'quit' : '',
+    label: (where) => {
+      const showsOpenChange = where.on === 'change' && !isShownChangeOver(where);
+      return where.on === 'dashboard' || showsOpenChange ? 'quit' : NOT_ON_BAR;
+    },
     run: askToQuit,
   },
   { keys: ['ctrl-c'], on: allScreens, help: 'quit', run: askToQuit },

@@ -58,10 +58,12 @@ export type KeyContext = {
   readonly isNameless?: true;
 };
 
-/**
- * The label of a key on the key bar, and whether the key works. An empty text: it works, but isn't on the bar. Null: it
- * means nothing here. `no`: it is refused with this message.
- */
+/** The label of a key that works, but is not shown on the key bar. */
+export const NOT_ON_BAR = '';
+/** The label of a key that means nothing in this situation. */
+export const DISABLED = null;
+
+/** The text of a key on the key bar, `NOT_ON_BAR`, `DISABLED`, or `{ no }` to refuse the key with that message. */
 export type Label = string | null | { readonly no: string };
 
 /** A key, the screens on which it works, and what it does. */

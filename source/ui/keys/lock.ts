@@ -4,7 +4,7 @@ import { confirmWordField, reasonField } from '../dialogs.ts';
 import type { LockOperation } from '../hooks/use-change.ts';
 import { isChangeOpen } from '../screen-context.ts';
 import { goHome, showChange, showScreen } from '../ui-state.ts';
-import { goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
+import { DISABLED, goTo, type KeyBinding, NOT_ON_BAR, type Ui, watchScreens } from './key-binding.ts';
 import { whyReadOnly } from './refusals.ts';
 
 /**
@@ -93,8 +93,8 @@ export const resumeChange = (ui: Ui): void => {
 const nothingToResume = { no: 'There is no change to resume.' };
 
 /**
- * The key bindings for the lock: resume, force unlock, go on without a majority, and check again. An empty label
- * keeps a working key off the key bar, null disables it, and `{ no }` refuses it with that message.
+ * The key bindings for the lock: resume, force unlock, go on without a majority, and check again.
+ * A label `{ no }` refuses its key with that message.
  */
 export const lockKeys: readonly KeyBinding[] = [
   {
@@ -102,7 +102,7 @@ export const lockKeys: readonly KeyBinding[] = [
     on: [...watchScreens, 'change'],
     help: 'show the unfinished change; there u resumes it',
     label: ({ context }) =>
-      context.lock.view?.kind === 'free' || isChangeOpen(context.change) ? nothingToResume : '',
+      context.lock.view?.kind === 'free' || isChangeOpen(context.change) ? nothingToResume : NOT_ON_BAR,
     run: goTo({ screen: 'lock' }),
   },
   {
@@ -112,7 +112,7 @@ export const lockKeys: readonly KeyBinding[] = [
     offer: 'resume: checks everything first, runs nothing twice',
     label: ({ context: { can, lock, model } }) => {
       if (!can.change) return { no: whyReadOnly(model) };
-      if (lock.view === null) return null;
+      if (lock.view === null) return DISABLED;
       return lock.view.kind === 'left-behind' ? 'resume' : nothingToResume;
     },
     decides: true,
@@ -125,7 +125,7 @@ export const lockKeys: readonly KeyBinding[] = [
     offer: "force unlock: only after a repair by hand, or if it can't finish",
     label: ({ context: { can, lock, model } }) => {
       if (!can.change) return { no: whyReadOnly(model) };
-      return canUnlock(lock.view) ? 'force unlock' : null;
+      return canUnlock(lock.view) ? 'force unlock' : DISABLED;
     },
     decides: true,
     run: askToUnlock,
@@ -137,7 +137,7 @@ export const lockKeys: readonly KeyBinding[] = [
     offer: 'go on without the missing peers: only if they are dead',
     label: ({ context }) => {
       const shortage = context.lock.refused?.shortage;
-      if (!shortage) return null;
+      if (!shortage) return DISABLED;
       return shortage.whyNot === null ? 'go on without them' : { no: shortage.whyNot };
     },
     decides: true,

@@ -9,7 +9,15 @@ import { recordSubject } from '../drawing.ts';
 import { isChangeOpen, watchedEvidence } from '../screen-context.ts';
 import { goHome, showChange, showScreen, toEnd } from '../ui-state.ts';
 import { connectionKey } from './connection.ts';
-import { browseScreens, goTo, type KeyBinding, type Ui, watchScreens } from './key-binding.ts';
+import {
+  browseScreens,
+  DISABLED,
+  goTo,
+  type KeyBinding,
+  NOT_ON_BAR,
+  type Ui,
+  watchScreens,
+} from './key-binding.ts';
 import { trafficKey } from './traffic.ts';
 
 /** Returns a `run` that acts on the peer that is shown or under the cursor, if there is one. */
@@ -41,8 +49,8 @@ const showLastChange = ({ maintenance, update }: Ui) => {
 
 /**
  * The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy,
- * filter, open a shell. An empty label keeps a working key off the key bar, null disables it, and `{ no }` refuses
- * it with that message.
+ * filter, open a shell.
+ * A label `{ no }` refuses its key with that message.
  */
 export const pageKeys: readonly KeyBinding[] = [
   {
@@ -52,7 +60,7 @@ export const pageKeys: readonly KeyBinding[] = [
     label: ({ context }) => {
       const { space, quorum } = context.model.view;
       if (space.rings.length > 0) return { no: 'The cluster is primed. To see its addresses: i.' };
-      if (quorum.ipam.phase === 'unknown') return null;
+      if (quorum.ipam.phase === 'unknown') return DISABLED;
       return quorum.ipam.phase === 'awaiting-consensus' ? 'why prime waits' : 'prime';
     },
     run: goTo({ screen: 'prime' }),
@@ -62,7 +70,7 @@ export const pageKeys: readonly KeyBinding[] = [
     on: watchScreens,
     help: 'findings: what is wrong, and what to do',
     label: ({ context, on }) =>
-      on !== 'findings' && collectFindings(context.model.view).length > 0 ? 'findings' : '',
+      on !== 'findings' && collectFindings(context.model.view).length > 0 ? 'findings' : NOT_ON_BAR,
     run: goTo({ screen: 'findings' }),
   },
   {
@@ -70,7 +78,7 @@ export const pageKeys: readonly KeyBinding[] = [
     on: [...watchScreens, 'lock', 'command'],
     help: 'the change in progress, or the last one',
     label: ({ context: { change, earlier, lock }, on }) => {
-      if (isOtherConsolesChange(change, lock.view) || on === 'record' || on === 'command') return '';
+      if (isOtherConsolesChange(change, lock.view) || on === 'record' || on === 'command') return NOT_ON_BAR;
       if (isChangeOpen(change)) return 'back to change';
       if (change !== null || earlier.length > 0) return 'last change';
       return { no: 'No change of this cluster was made from this machine yet.' };
@@ -83,7 +91,7 @@ export const pageKeys: readonly KeyBinding[] = [
     keys: ['m'],
     on: watchScreens,
     help: 'links between all peers',
-    label: ({ on }) => (on === 'links' ? '' : 'links'),
+    label: ({ on }) => (on === 'links' ? NOT_ON_BAR : 'links'),
     run: goTo({ screen: 'links' }),
   },
   {
@@ -105,7 +113,7 @@ export const pageKeys: readonly KeyBinding[] = [
     on: [...watchScreens, 'change'],
     help: 'the lock: who is changing the cluster',
     label: ({ context: { lock } }) => {
-      if (lock.view === null || lock.view.kind === 'free') return '';
+      if (lock.view === null || lock.view.kind === 'free') return NOT_ON_BAR;
       return lock.view.kind === 'left-behind' ? 'unfinished change' : 'lock';
     },
     run: goTo({ screen: 'lock' }),
@@ -125,8 +133,8 @@ export const pageKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'peer'],
     help: 'open an ssh shell on the peer',
     label: ({ on, target }) => {
-      if (target === null) return null;
-      return on === 'peer' ? 'shell' : '';
+      if (target === null) return DISABLED;
+      return on === 'peer' ? 'shell' : NOT_ON_BAR;
     },
     run: withPeer(({ shell }, id) => shell(id)),
   },
@@ -154,8 +162,8 @@ export const pageKeys: readonly KeyBinding[] = [
     help: 'demo: break or repair something',
     requires: 'faults',
     label: ({ context, on }) => {
-      if (!context.can.faults) return null;
-      return on === 'dashboard' ? 'break something' : '';
+      if (!context.can.faults) return DISABLED;
+      return on === 'dashboard' ? 'break something' : NOT_ON_BAR;
     },
     run: goTo({ screen: 'faults' }),
   },
@@ -168,7 +176,7 @@ export const dashboardKeys: readonly KeyBinding[] = [
     on: ['dashboard'],
     help: 'details of the peer',
     label: ({ context, target, isNameless }) => {
-      if (target === null) return null;
+      if (target === null) return DISABLED;
       return isNameless ? 'details' : `${displayName(context.model.view, target)} details`;
     },
     run: withPeer(({ update }, id) => {
@@ -180,7 +188,7 @@ export const dashboardKeys: readonly KeyBinding[] = [
     on: ['dashboard'],
     help: 'save these hosts as a cluster',
     requires: 'save',
-    label: ({ context }) => (context.can.save ? 'save cluster' : null),
+    label: ({ context }) => (context.can.save ? 'save cluster' : DISABLED),
     run: ({ save, say }) => say(save()),
   },
 ];

@@ -18,7 +18,15 @@ import { isPartition } from '../../findings/addresses/unreachable-owners.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { argumentsPrompt, askArguments } from './ask-arguments.ts';
-import { goTo, type KeyBinding, type KeyContext, type Ui } from './key-binding.ts';
+import {
+  DISABLED,
+  goTo,
+  type KeyBinding,
+  type KeyContext,
+  type Label,
+  NOT_ON_BAR,
+  type Ui,
+} from './key-binding.ts';
 import type { KeyName } from './key-names.ts';
 import { askAddressToAdd, askReplacement, openChangePlan } from './open-plan.ts';
 import {
@@ -33,6 +41,9 @@ import {
 
 /** Whether there is no cluster yet. */
 const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view.isFresh;
+
+/** Takes a working key off the key bar. A disabled or refused key stays as it is. */
+const hideFromBar = (label: Label): Label => (typeof label === 'string' ? NOT_ON_BAR : label);
 
 function procedureKeys(kind: ChangeKind): readonly KeyName[] {
   const { key } = procedures[kind];
@@ -56,9 +67,10 @@ const planKeyFields = (
 
 /** Returns what the findings suggest for this kind of change, the most severe first. */
 const suggestions = (view: ClusterView, kind: ChangeKind) =>
-  collectFindings(view).flatMap(({ suggestedChange }) =>
-    suggestedChange?.kind === kind ? suggestedChange : [],
-  );
+  collectFindings(view)
+    .map(({ suggestedChange }) => suggestedChange)
+    .filter((change) => change !== undefined)
+    .filter((change) => change.kind === kind);
 
 /** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
@@ -77,7 +89,8 @@ const removableOldName = (view: ClusterView): string | null => {
 
 /**
  * The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before
- * removing it. An empty label keeps a working key off the key bar, null disables it, and `{ no }` refuses it.
+ * removing it.
+ * A label `{ no }` refuses its key with that message.
  */
 const stateDependentKeys: readonly KeyBinding[] = [
   {
@@ -86,8 +99,8 @@ const stateDependentKeys: readonly KeyBinding[] = [
     label: (where) => {
       const { view } = where.context.model;
       const stale = staleHost(view, where.target);
-      if (stale === null) return null;
-      if (where.on === 'peer' && stale !== where.target) return null;
+      if (stale === null) return DISABLED;
+      if (where.on === 'peer' && stale !== where.target) return DISABLED;
       const label = where.isNameless ? 'reset' : `reset ${hostDisplayName(view, stale)}`;
       return clusterChangeLabel(label)(where);
     },
@@ -98,15 +111,19 @@ const stateDependentKeys: readonly KeyBinding[] = [
     starts: addPeer.kind,
     on: ['dashboard'],
     help: 'add a peer',
-    label: (where) => (hasNoClusterYet(where) ? null : clusterChangeLabel('add')(where)),
-    run: (ui) =>
-      ui.session.snapshot().view.outside.length === 0 ? askAddressToAdd(ui) : goTo({ screen: 'add' })(ui),
+    label: (where) => (hasNoClusterYet(where) ? DISABLED : clusterChangeLabel('add')(where)),
+    run: (ui) => {
+      const hasHostsToOffer = ui.session.snapshot().view.outside.length > 0;
+      return hasHostsToOffer ? goTo({ screen: 'add' })(ui) : askAddressToAdd(ui);
+    },
   },
   {
     on: ['dashboard', 'peer', 'findings', 'traffic', 'prime'],
     help: 'restart a peer, or start a stopped one',
-    label: (where) =>
-      peerChangeLabel(selectedPeer(where)?.state === 'stopped' ? 'start' : 'restart', restartRefusals)(where),
+    label: (where) => {
+      const isStopped = selectedPeer(where)?.state === 'stopped';
+      return peerChangeLabel(isStopped ? 'start' : 'restart', restartRefusals)(where);
+    },
     ...planKeyFields(restartPeer.kind),
   },
   {
@@ -120,7 +137,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
       const isAlive =
         selectedPeer(where)?.state === 'stopped' ||
         findMoves(where.context.model.view).some(({ host }) => host === where.target);
-      return typeof label === 'string' && isAlive ? '' : label;
+      return isAlive ? hideFromBar(label) : label;
     },
     ...planKeyFields(removeDeadPeer.kind, (view, cursor) => removableOldName(view) ?? cursor),
   },
@@ -131,7 +148,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
       const label = peerChangeLabel('remove', removalRefusals)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
       const isSplit = collectFindings(where.context.model.view).some(isPartition);
-      return typeof label === 'string' && isSplit ? '' : label;
+      return isSplit ? hideFromBar(label) : label;
     },
     ...planKeyFields(removePeer.kind),
   },
@@ -141,18 +158,18 @@ const stateDependentKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'peer', 'findings'],
     help: 'replace a peer with another host',
     label: (where) => {
-      if (hasNoClusterYet(where) || !selectedPeer(where)) return null;
+      if (hasNoClusterYet(where) || !selectedPeer(where)) return DISABLED;
       // The bar offers it only for a peer that is down. The key works for any.
       const { view } = where.context.model;
       const isDown = view.peers.some((peer) => peer.id === where.target && peerStatus(peer, view) === 'down');
-      return clusterChangeLabel(isDown ? 'replace' : '')(where);
+      return clusterChangeLabel(isDown ? 'replace' : NOT_ON_BAR)(where);
     },
     run: askReplacement,
   },
   {
     on: ['dashboard', 'findings', 'traffic'],
     help: 'create a cluster of new hosts',
-    label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : null),
+    label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : DISABLED),
     ...planKeyFields(createCluster.kind),
     run: (ui) => bindingFromSpec(createCluster.kind).run?.(ui),
   },
@@ -170,7 +187,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'findings', 'traffic'],
     help: 'adopt a cluster whose list of peers is in no file',
     label: (where) => {
-      if (suggestions(where.context.model.view, adoptCluster.kind).length === 0) return null;
+      if (suggestions(where.context.model.view, adoptCluster.kind).length === 0) return DISABLED;
       return clusterChangeLabel('adopt')(where);
     },
     ...planKeyFields(adoptCluster.kind),
@@ -179,7 +196,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     on: ['prime'],
     help: 'run weave prime',
     label: (where) => {
-      if (where.context.model.view.quorum.ipam.phase === 'awaiting-consensus') return null;
+      if (where.context.model.view.quorum.ipam.phase === 'awaiting-consensus') return DISABLED;
       return peerChangeLabel('prime', unreachable)(where);
     },
     ...planKeyFields(primePeer.kind),
@@ -210,7 +227,8 @@ const bindingFromSpec = (kind: ChangeKind): KeyBinding => {
     help: description,
     label: (where) => {
       if (scope !== 'cluster') return peerChangeLabel(command, unreachable)(where);
-      return clusterChangeLabel(key?.isOffered?.(where.context.model.view) ? command : '')(where);
+      const isOffered = key?.isOffered?.(where.context.model.view);
+      return clusterChangeLabel(isOffered ? command : NOT_ON_BAR)(where);
     },
   };
   const prompt = argumentsPrompt(spec);

@@ -1,8 +1,7 @@
 import { isBeingChecked } from '../../host/peer-state.ts';
-import type { ScreenContext } from '../screen-context.ts';
-import { isChangeOpen } from '../screen-context.ts';
+import { isChangeOpen, type ScreenContext } from '../screen-context.ts';
 import { showScreen } from '../ui-state.ts';
-import { type KeyBinding, watchScreens } from './key-binding.ts';
+import { type KeyBinding, NOT_ON_BAR, watchScreens } from './key-binding.ts';
 
 /** Returns the sentence that says why no traffic test can start now; null if one can. */
 export const whyNoTrafficTest = ({ can, change, model }: ScreenContext): string | null => {
@@ -24,9 +23,8 @@ export const trafficKey: KeyBinding = {
     const canTest = whyNoTrafficTest(context) === null;
     const hasResult = context.model.view.traffic !== undefined;
     if (on === 'traffic' && canTest) return hasResult ? 'test again' : 'test';
-    // With an empty label the key works, but isn't on the key bar.
-    if (on !== 'dashboard' && on !== 'findings') return '';
-    return context.can.testTraffic || hasResult ? 'traffic' : '';
+    if (on !== 'dashboard' && on !== 'findings') return NOT_ON_BAR;
+    return context.can.testTraffic || hasResult ? 'traffic' : NOT_ON_BAR;
   },
   run: ({ context, update, say, testTraffic }) => {
     const why = whyNoTrafficTest(context());

@@ -97,6 +97,7 @@ const tablePane = (
   filter: string,
 ): PaneContent => {
   const { header, drawRow } = layOutTable(clusterColumns(rows, textWidth(width)), rows);
+  // The selected row stays in the middle, except at both ends of the list.
   const top = Math.max(0, Math.min(selected - Math.floor(page / 2), rows.length - page));
   const shown = rows.slice(top, top + page);
   const lines = shown.map((row, index) => {
@@ -133,18 +134,19 @@ const peerColumns: readonly Column<PeerRow>[] = [
 const detailPanes = (row: OverviewRow | undefined, columns: number, room: number): readonly PaneContent[] => {
   if (row === undefined || room <= frameHeight) return [];
   const peers = row.peers.length > 0 ? drawTable(peerColumns, row.peers) : [];
-  const sideWidth = columns >= wideColumns && peers.length > 0 ? Math.floor(usableWidth(columns) * 0.45) : 0;
+  const hasSidePane = columns >= wideColumns && peers.length > 0;
+  const sideWidth = hasSidePane ? Math.floor(usableWidth(columns) * 0.45) : 0;
   const width = usableWidth(columns) - sideWidth;
-  const fitted = (lines: readonly Line[]) =>
-    firstLines(lines, room - frameHeight, row.canOpen ? 'Enter' : 'weave-console status --all');
+  const howToSeeAll = row.canOpen ? 'Enter' : 'weave-console status --all';
+  const fitted = (lines: readonly Line[]) => firstLines(lines, room - frameHeight, howToSeeAll);
   const details = detailLines(row, textWidth(width));
   const { tone } = row.headline;
   const needsAttention = tone === 'critical' || tone === 'warning' || tone === 'unknown';
   const main: PaneContent = {
-    ...thinPane(printableName(row), width, fitted(separated(details, sideWidth > 0 ? [] : peers))),
+    ...thinPane(printableName(row), width, fitted(separated(details, hasSidePane ? [] : peers))),
     ...(needsAttention && { frame: 'heavy', tone }),
   };
-  return sideWidth > 0 ? [main, thinPane(`peers: ${row.ready} ready`, sideWidth, fitted(peers))] : [main];
+  return hasSidePane ? [main, thinPane(`peers: ${row.ready} ready`, sideWidth, fitted(peers))] : [main];
 };
 
 const help = [
@@ -194,11 +196,13 @@ export const overviewContent = (
   columns: number,
   height: number,
 ) => {
-  const field = filter.former === null ? [] : [span(`Filter: ${filter.text}`), span('_', 'strong')];
+  const isTypingFilter = filter.former !== null;
+  const field = isTypingFilter ? [span(`Filter: ${filter.text}`), span('_', 'strong')] : [];
   const fieldWidth = field.length === 0 ? 0 : widthOf(plainText(field)) + 2;
   const row = rows[selected];
   const table = tablePane(rows, selected, usableWidth(columns), pageSize(height), filter.text);
-  const room = height - table.lines.length - frameHeight - 2;
+  const headerAndKeyBarHeight = 2;
+  const room = height - table.lines.length - frameHeight - headerAndKeyBarHeight;
   return {
     header: [
       span(` ${plural(all.length, 'cluster')} `, 'inverse'),

@@ -65,6 +65,7 @@ function paneWriters(context: ScreenContext) {
 function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held' }): LockText {
   const { room, headline, detail, lockedChange } = paneWriters(context);
   const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
+  const [currentStep] = [...mayHaveRun, ...notDone];
   const advice =
     view.whose === 'this-console'
       ? 'You hold the lock: w shows your change'
@@ -75,7 +76,7 @@ function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held
     lines: [
       ...headline(advice),
       ...lockedChange(view.record),
-      ...[...mayHaveRun, ...notDone].slice(0, 1).flatMap((title) => detail(`now: ${title}`)),
+      ...(currentStep === undefined ? [] : detail(`now: ${currentStep}`)),
       ...detail(`active ${lastActive(view.evidence)}`),
       blank,
       ...paragraph('This screen tells you when the lock is free.', room),

@@ -1,0 +1,126 @@
+import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
+import { type Overrides, readInventory } from '../../disk/inventory.ts';
+import { parseDestination, parseHostPort } from '../../host/address.ts';
+import {
+  type AddressChange,
+  type HostConfig,
+  type Inventory,
+  type Route,
+  withNewAddress,
+} from '../../host/inventory.ts';
+import { createSshConfig } from '../../ssh/ssh-config.ts';
+import { requireDestination } from './destination.ts';
+import type { Discovery, PlannedHost } from './discovery.ts';
+
+// Works out how to log in to hosts. A `HostEntry` is a host as the config file has it. A `PlannedHost` adds the routes
+// to try, such as directly or through a peer. A `HostConfig` is complete, with ssh_config and the defaults applied.
+
+/** The reader of ssh_config. It is shared, so that each host is looked up only once. */
+export const sshConfig = createSshConfig();
+
+const wholeInventory = async (
+  name: string,
+  config: ClusterConfig,
+  overrides: Overrides,
+): Promise<Inventory> => (await readInventory(name, config, overrides, sshConfig)).whole();
+
+/** Returns the settings of planned hosts and of their routes. `cluster` has the settings that they share. */
+export const resolvePlanned = (
+  cluster: ClusterConfig,
+  planned: readonly PlannedHost[],
+  overrides: Overrides,
+): Promise<readonly HostConfig[]> => {
+  // An entry is resolved as a nameless cluster of that one host.
+  const resolveEntry = async (entry: HostEntry) =>
+    (await wholeInventory('', { ...cluster, hosts: [entry] }, overrides)).hosts[0] as HostConfig;
+  const resolveHost = async ({ entry, routes }: PlannedHost): Promise<HostConfig> => {
+    const host = await resolveEntry(entry);
+    if (routes === undefined) return host;
+    const resolved = routes.map(async ({ entry: routeEntry, ...route }) => ({
+      ...route,
+      login: await resolveEntry(routeEntry),
+    }));
+    return { ...host, routes: await Promise.all(resolved) };
+  };
+  return Promise.all(planned.map(resolveHost));
+};
+
+/**
+ * Returns the entry to save for a host: that of the route that has worked, or else of the first one that
+ * needs no check of the host's identity (`expected`).
+ */
+export const entryToSave = (
+  { entry, routes = [] }: PlannedHost,
+  workingRoute: Route['kind'] | undefined,
+): HostEntry => {
+  const route = workingRoute
+    ? routes.find(({ kind }) => kind === workingRoute)
+    : routes.find(({ expected }) => expected === undefined);
+  return route?.entry ?? entry;
+};
+
+/**
+ * Returns a config entry for this address with the settings of the first host that is not reached through
+ * another one.
+ */
+const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry => {
+  const isBehindPeer = ({ jump = '' }: HostEntry) => {
+    const lastDestination = parseDestination(jump.split(',').at(-1) ?? '');
+    const lastHop = parseHostPort(lastDestination.host).host;
+    return hosts.some((host) => (host.host ?? host.address) === lastHop);
+  };
+  const example = hosts.find((host) => !isBehindPeer(host)) ?? hosts[0];
+  return { ...example, host: undefined, address };
+};
+
+const withUser = ({ entry, routes }: PlannedHost, user: string): PlannedHost => ({
+  entry: { ...entry, user },
+  routes: routes?.map((route) => ({ ...route, entry: { ...route.entry, user } })),
+});
+
+/**
+ * Returns the functions that find out how to reach a host that the config lacks. `currentConfig` returns the config
+ * as it is now.
+ */
+export const hostFinders = (
+  currentConfig: () => ClusterConfig,
+  overrides: Overrides,
+  discovery: () => Discovery | null = () => null,
+) => {
+  const plannedByAddress = new Map<string, PlannedHost>();
+  const planLogin = async (address: string): Promise<PlannedHost> => {
+    const entry = currentConfig().hosts.find((host) => host.address === address);
+    if (entry !== undefined) return { entry };
+    return (await discovery()?.newHost(address)) ?? { entry: entryLikeOthers(currentConfig(), address) };
+  };
+  const resolveOne = async (planned: PlannedHost, options = overrides) =>
+    (await resolvePlanned(currentConfig(), [planned], options))[0] as HostConfig;
+  return {
+    /** Returns the config for `[USER@]HOST`, and remembers its routes for `newEntry`. */
+    hostAt: async (destination: string) => {
+      const { address, user } = requireDestination(destination);
+      const usual = await planLogin(address);
+      const planned = user === undefined ? usual : withUser(usual, user);
+      plannedByAddress.set(address, planned);
+      return resolveOne(planned, user === undefined ? overrides : { ...overrides, user });
+    },
+    /** Returns the config of a host, and of its routes, at its new address. */
+    movedHost: (change: AddressChange) => {
+      const configured = currentConfig().hosts.find(({ address }) => address === change.from);
+      const entry = configured ?? entryLikeOthers(currentConfig(), change.from);
+      const discovered = discovery()?.hosts.find((host) => host.entry.address === change.from);
+      const routes = discovered?.routes?.map((route) => ({
+        ...route,
+        entry: withNewAddress(route.entry, change),
+        expected: route.expected && { ...route.expected, ip: change.to },
+      }));
+      return resolveOne({ entry: withNewAddress(entry, change), routes });
+    },
+    /** Returns the entry to save for a host that `hostAt` has found. */
+    newEntry: (address: string, route?: Route['kind']): HostEntry =>
+      entryToSave(
+        plannedByAddress.get(address) ?? { entry: entryLikeOthers(currentConfig(), address) },
+        route,
+      ),
+  };
+};

@@ -1,0 +1,92 @@
+import type { NamedHosts } from '../../change/procedure.ts';
+import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
+import { changedHosts } from '../../cluster/cluster-view.ts';
+import { lockMembers } from '../../cluster/members/members.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { isPeerName } from '../../remote/weave.ts';
+import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
+import { findHostConfig, untilFilesRead } from './change-hosts.ts';
+import { buildLockView } from './lock-view.ts';
+import type { ChangeRequest, ChangeServiceParts } from './model.ts';
+import { type MinorityPolicy, takeLock } from './take-lock.ts';
+
+/**
+ * Says that a change needs a majority of the peers; null if it can run without. `instead`: what to do if there is none.
+ */
+export const majorityRequirement = (kind: ChangeKind, instead: string): string | null =>
+  procedures[kind].runsWithoutMajority
+    ? null
+    : `To ${describeChangeKind(kind, null)}, a majority of the peers must answer. ${instead}`;
+
+/** Returns the hosts that a change names. A target that is only a weave peer name is left out. */
+const targetHosts = (named: NamedHosts): readonly HostAddress[] =>
+  changedHosts(named).filter((id) => !isPeerName(id));
+
+type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason'>;
+
+/**
+ * Creates a console's access to the cluster's lock, which is stored on the peers and needs a majority of their votes.
+ * `onTaken` is called whenever this console has taken it.
+ */
+export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void) => {
+  const { session, clock, who, host, version } = parts;
+  const me = `${who}@${host}`;
+  const lockClient = parts.lockClient({
+    get: (id) => {
+      const peer = findHostConfig(session, id);
+      return peer === null ? undefined : { read: parts.read(id), change: parts.change(id), folders: peer };
+    },
+  });
+  const members = () => lockMembers(session.snapshot().view);
+
+  /** The session name in the lock that this console took last; null before the first. */
+  let ownSession: string | null = null;
+  const toLockView = (status: LockStatus) => buildLockView(status, { who: me, session: ownSession });
+
+  /** Reads the lock on all members, and on the hosts that a change names. */
+  const read = async (named: NamedHosts = { target: null }) => {
+    await untilFilesRead(session, clock);
+    const status = await lockClient.status([...members(), ...targetHosts(named)], members());
+    return { status, view: toLockView(status) };
+  };
+
+  /** Takes the lock, or returns why it was refused. */
+  const take = async (request: LockRequest, minority: MinorityPolicy) => {
+    const taken = await takeLock(lockClient, clock, request, minority, toLockView);
+    if (taken.ok) {
+      ownSession = taken.lock.report().record.session;
+      onTaken();
+    }
+    return taken;
+  };
+
+  /** Builds the request for a change that works on `hosts`, in that order. They vote, as do members and targets. */
+  const buildRequest = (
+    procedure: string,
+    hosts: readonly HostConfig[],
+    { target, newHosts, reason }: TargetAndReason,
+  ): LockRequest => {
+    const order = hosts.map(({ address }) => address);
+    const voters = [...new Set([...members(), ...order])];
+    const mainHost = findHostConfig(session, target) ?? hosts[0];
+    return {
+      cluster: session.snapshot().view.cluster,
+      who: me,
+      // The SSH user. A forced unlock names no host, and so has none.
+      user: mainHost?.user ?? '',
+      version,
+      procedure,
+      target,
+      ...(newHosts?.length ? { newHosts } : {}),
+      reason,
+      peers: [...voters, ...targetHosts({ target, newHosts })],
+      members: voters,
+      order,
+    };
+  };
+
+  return { read, take, buildRequest };
+};
+
+/** A console's access to the cluster's lock. */
+export type ClusterLock = ReturnType<typeof createClusterLock>;

@@ -1,0 +1,175 @@
+import { resumeRun } from '../../change/engine/open-run.ts';
+import type { StoredParams } from '../../change/params.ts';
+import { buildProcedureForCluster } from '../../change/planning.ts';
+import { takesNewHosts } from '../../change/procedure.ts';
+import { type ChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
+import type { SavedState } from '../../change/saved-state.ts';
+import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
+import { minorityRecordWarning } from '../../lock/consent.ts';
+import { inRecordedOrder, type LockRecord } from '../../lock/record.ts';
+import { mergeVoters } from '../../lock/votes.ts';
+import { isPeerName } from '../../remote/weave.ts';
+import type { LockRequest } from '../lock/lock-client.ts';
+import type { Session } from '../model.ts';
+import { addressChangeOf } from './address-change.ts';
+import { findHostConfig, participatingHosts } from './change-hosts.ts';
+import { type ClusterLock, majorityRequirement } from './cluster-lock.ts';
+import {
+  type ChangeRequest,
+  type ChangeService,
+  type ChangeServiceParts,
+  refuse,
+  type StartResult,
+  type TypedConsent,
+} from './model.ts';
+import { adoptRecordedNames } from './recorded-names.ts';
+import { startLockedChange } from './start.ts';
+import { lockChangedMessage } from './take-lock.ts';
+
+/** What resuming a change needs from the change service. */
+type ResumeContext = {
+  readonly parts: ChangeServiceParts;
+  readonly clusterLock: ClusterLock;
+  /** Makes the session watch a host, also one that the config lacks. */
+  readonly prepareHost: ChangeService['prepare'];
+  /** Makes the session watch a moved host at its new address. Does nothing without a move. */
+  readonly followMovedHost: (change: AddressChange | undefined) => Promise<void>;
+};
+
+/** Ends a refusal with the only way out of a change that can't be resumed. */
+const withUnlockAdvice = (why: string): string => `${why} Force unlock, then start the change again.`;
+
+/** Whether this release's procedure takes such a target and this many new hosts. */
+const acceptsHosts = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  newHosts: readonly HostAddress[],
+): boolean => {
+  const needsTarget = procedures[kind].scope !== 'cluster';
+  const hasTarget = target !== null;
+  return hasTarget === needsTarget && takesNewHosts(procedures[kind], newHosts.length);
+};
+
+/**
+ * Returns the parameters of an unfinished change, and resolves again those that are not in its lock record: a secret,
+ * and the host to copy from.
+ */
+const resumedParams = async (
+  { resolveParams }: ChangeServiceParts,
+  kind: ChangeKind,
+  saved: SavedState,
+): Promise<StoredParams> => {
+  const { substituteFrom, sourceHostFrom } = procedures[kind].params ?? {};
+  const substitute = substituteFrom && (await resolveParams(kind, substituteFrom))?.secret;
+  const args = sourceHostFrom?.(saved);
+  // The change may no longer need that host. If it does, its step says what is missing.
+  const source = args && (await resolveParams(kind, args).catch(() => undefined));
+  return { saved, substitute, sourceHost: source?.sourceHost };
+};
+
+/**
+ * Returns `USER@HOST` for a target outside the config that this same person named with a special SSH user, and
+ * otherwise `id` unchanged. A colleague who resumes the change logs in with their own user.
+ */
+const withRecordedUser = (
+  { session, who, host }: ChangeServiceParts,
+  id: HostAddress | null,
+  record: LockRecord,
+): string | null => {
+  if (id === null || id !== record.target) return id;
+  const isSamePerson = record.who === `${who}@${host}`;
+  const isOutsideConfig = !isPeerName(id) && findHostConfig(session, id) === null;
+  const isUserInConfig = session.snapshot().inventory.hosts.some(({ user }) => user === record.user);
+  const hasSpecialUser = record.user !== '' && !isUserInConfig;
+  return isSamePerson && isOutsideConfig && hasSpecialUser ? `${record.user}@${id}` : id;
+};
+
+/** Returns why the change can't go on with `hosts`, if any of them was not there at its start; otherwise null. */
+const whyHostsDiffer = (
+  session: Session,
+  hosts: readonly HostConfig[],
+  record: LockRecord,
+): string | null => {
+  const notInRecord = hosts.map(({ address }) => address).filter((peer) => !record.peers.includes(peer));
+  if (notInRecord.length === 0) return null;
+  const notInConfig = record.peers.filter((peer) => findHostConfig(session, peer) === null);
+  if (notInConfig.length > 0)
+    return `This change has ${notInConfig.join(' ')}, and the config here has ${notInRecord.join(' ')} instead. If that host has moved, correct its address in the config, and then resume.`;
+  return withUnlockAdvice(
+    `${notInRecord.join(' ')} became a peer after ${record.who} started this, and was not checked.`,
+  );
+};
+
+/** Adds the peers that voted at the start of the change to a request for its lock. */
+const withRecordedVoters = (request: LockRequest, kind: ChangeKind, record: LockRecord): LockRequest => {
+  const { target, newHosts = [] } = record;
+  // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for
+  // one host only: majorities of two lists that differ by one host always overlap.
+  const isRemoval = procedures[kind].effect === 'removes' && newHosts.length === 0;
+  const leaving = isRemoval ? record.peers.filter((peer) => peer === target) : [];
+  return {
+    ...request,
+    peers: [...request.peers, ...record.peers],
+    members: mergeVoters(request.members ?? request.peers, leaving),
+  };
+};
+
+/**
+ * Takes over the lock of an unfinished change, and continues that change from its lock record. `shown`: the record that
+ * the person saw. `consent`: theirs to go on without a majority of the peers.
+ */
+export const resumeUnfinishedChange = async (
+  { parts, clusterLock, prepareHost, followMovedHost }: ResumeContext,
+  shown: LockRecord,
+  consent?: TypedConsent,
+): Promise<StartResult> => {
+  const { session, clock } = parts;
+
+  // 1. The lock must still be the one that was shown. Each takeover raises its epoch.
+  const { status, view } = await clusterLock.read(shown);
+  const { takeover } = status;
+  if (view.kind !== 'left-behind' || takeover === null) return refuse(lockChangedMessage, view);
+  const { record } = view;
+  if (record.id !== shown.id || record.epoch !== shown.epoch) return refuse(lockChangedMessage, view);
+
+  // 2. Its record must describe a change that this release can rebuild.
+  const { id, procedure: kind, target, newHosts = [], reason } = record;
+  const cannotResume = (why: string) => refuse(withUnlockAdvice(why), view);
+  const minorityWarning = minorityRecordWarning(record, status.evidence);
+  if (minorityWarning !== null) return cannotResume(`${minorityWarning} So it can't be resumed.`);
+  if (!isChangeKind(kind) || !acceptsHosts(kind, target, newHosts))
+    return cannotResume(
+      `${record.who} began this with another version, and this one can't resume it. Nothing was changed now.`,
+    );
+  const params = await resumedParams(parts, kind, record.step?.notes ?? {});
+  if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
+    return cannotResume(
+      `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed.`,
+    );
+
+  // 3. Watch the hosts of the change, under the addresses that the record has for them.
+  await followMovedHost(addressChangeOf(kind, params));
+  await adoptRecordedNames(session, record);
+  // Before weave runs, only the lock record says which hosts the new cluster has.
+  const isCreation = procedures[kind].members === 'new';
+  const namedHosts = isCreation ? record.peers : [target, ...newHosts];
+  for (const peer of namedHosts) await prepareHost(withRecordedUser(parts, peer, record));
+  const participants = isCreation
+    ? record.peers.map((peer) => findHostConfig(session, peer)).filter((config) => config !== null)
+    : participatingHosts(session, kind);
+  const hosts = inRecordedOrder(participants, record);
+  const hostProblem = whyHostsDiffer(session, hosts, record);
+  if (hostProblem !== null) return refuse(hostProblem, view);
+
+  // 4. Take the lock over, and go on at the recorded step.
+  const request = withRecordedVoters(clusterLock.buildRequest(kind, hosts, record), kind, record);
+  const forbidden = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
+  const taken = await clusterLock.take(
+    { ...request, takeover: { consent: takeover, step: record.step } },
+    { forbidden, consent },
+  );
+  if (!taken.ok) return taken;
+  const change: ChangeRequest = { kind, target, newHosts, reason, params };
+  const procedure = buildProcedureForCluster(session.snapshot(), change, id, hosts);
+  return startLockedChange(parts, taken.lock, resumeRun(record, procedure, clock.now()), record);
+};
