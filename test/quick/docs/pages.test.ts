@@ -41,7 +41,7 @@ describe('the manual', () => {
 
   it('stays within its budget of words', () => {
     const written = pages.filter((page) => page.startsWith('docs/') && page !== 'docs/reference.md');
-    expect(written.flatMap((page) => read(page).match(/\S+/g) ?? []).length).toBeLessThanOrEqual(31_000);
+    expect(written.flatMap((page) => read(page).match(/\S+/g) ?? []).length).toBeLessThanOrEqual(29_000);
   });
 
   it('lists each page in an index', () => {
