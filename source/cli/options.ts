@@ -78,10 +78,8 @@ export const addDisplayOptions = (command: Command): Command =>
     .option('--no-color', 'no colour (or set NO_COLOR)')
     .option('--ascii', 'use only ASCII characters')
     .option('--no-bell', 'do not ring the bell after a long step')
-    .option(
-      '--interval <SECONDS>',
-      'how often to check each peer (default 2)',
-      (text) => numberParser('SECONDS', 0.2, 3600)(text) * 1000,
+    .option('--interval <SECONDS>', 'how often to check each peer (default 2)', (text) =>
+      Math.round(numberParser('SECONDS', 0.2, 3600)(text) * 1000),
     );
 
 /** Creates the option for how fast a simulated cluster runs. */

@@ -15,6 +15,7 @@ import {
   type StatusText,
 } from '../cluster/describe/peer-status.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
+import { countSides } from '../cluster/ipam/sides.ts';
 import { findMoves } from '../cluster/members/moves.ts';
 import { uncheckedPeers, untestedFilters } from '../cluster/traffic/path-faults.ts';
 import { currentHost } from '../host/host-state.ts';
@@ -218,7 +219,8 @@ const describeWithoutProblems = (view: ClusterView): StatusText => {
  * `isCount`: it only counts the findings, or their hosts.
  */
 export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
-  if (view.quorum.ipam.phase === 'split') return { tone: 'critical', text: 'SPLIT: 2 clusters' };
+  if (view.quorum.ipam.phase === 'split')
+    return { tone: 'critical', text: `SPLIT: ${countSides(view)} clusters` };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
   const open = collectFindings(view).filter(({ severity }) => severity !== 'info');
   const split = open.find(isPartition)?.title;

@@ -3,6 +3,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled } from '../../host/peer-state.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } from '../ipam/election.ts';
+import { countSides } from '../ipam/sides.ts';
 import { detectPartition, type LinkFault } from '../link-states.ts';
 import { createEntryResolver } from '../members/entry-resolver.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
@@ -18,7 +19,9 @@ const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, 
 export const describeElection = (view: ClusterView, election: Election): readonly StatusText[] => {
   const { peer, allocated, missing, pending: withoutUdp, stopped, split: hasSeveralClusters } = election;
   if (hasSeveralClusters)
-    return [styled('critical', "There are 2 clusters, which can't merge. Don't run weave prime.")];
+    return [
+      styled('critical', `There are ${countSides(view)} clusters, which can't merge. Don't run weave prime.`),
+    ];
   const udpWarnings = withoutUdp.map((id) =>
     styled(
       'warning',

@@ -71,6 +71,9 @@ export const findSides = memoize((view: SplitView): readonly Side[] => {
   return groups.map((group) => (members.get(group) ?? []).map(({ id }) => id)).sort(largestFirst);
 });
 
+/** Returns how many clusters a split has made. It is at least 2, even if only one side answers. */
+export const countSides = (view: SplitView): number => Math.max(2, findSides(view).length);
+
 /** Returns the side that is the largest even if all peers of no known side belong to the next one; null if none is. */
 export const findLargestSide = (view: SplitView): Side | null => {
   const sides = findSides(view);

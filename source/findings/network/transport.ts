@@ -9,6 +9,7 @@ import {
 } from '../../cluster/describe/fallbacks.ts';
 import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { hasFastdp, lastingFallbacks, loggedFallback, staleFlows } from '../../cluster/transport.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { parseLaunchArguments } from '../../weave/launch-arguments.ts';
 import { type FindingContext, findingAbout, inConfigOrder, repairOn } from '../finding.ts';
 
@@ -70,9 +71,31 @@ const reportFallbacks = (context: FindingContext) => {
 const clearFlows = (datapath: string): string =>
   `docker exec weave sh -c 'ip link add vethwcflows type veth && weaveutil add-datapath-interface ${datapath} vethwcflows; ip link del vethwcflows'`;
 
+/** Returns the name of a host's datapath. On a host without a bridge, it has the bridge's name. */
+const datapathName = (context: FindingContext, host: HostAddress): string => {
+  const isBridgeless = trafficPaths(context).some(({ id, kind }) => id === host && kind === 'fastdp');
+  return isBridgeless ? 'weave' : 'datapath';
+};
+
+const adviseClearingFlows = (context: FindingContext, hosts: readonly HostAddress[]) => {
+  const repairs = groupsBy(hosts, (host) => datapathName(context, host)).map((group) =>
+    repairOn(group, {
+      advice: msg`Until fast datapath works again, clear the flows on ${listHosts(group)}, which interrupts nothing:`,
+      commands: [clearFlows(datapathName(context, group[0]))],
+    }),
+  );
+  const remedies = joinMessages(
+    repairs.map(({ remedy }) => remedy),
+    '',
+  );
+  return {
+    remedy: msg`${remedies}To check one connection: ${consoleCommand('traffic', 'FROM', 'TO')}`,
+    repair: repairs.flatMap(({ repair = [] }) => repair),
+  };
+};
+
 const reportStaleFlows = (context: FindingContext) => {
   const stale = staleFlows(context);
-  const isBridgeless = trafficPaths(context).some(({ id, kind }) => kind === 'fastdp' && id === stale[0]?.id);
   const affected = stale.flatMap(({ id, containers }) =>
     containers ? msg`${listNames(containers)} on ${hostRef(id)}` : [],
   );
@@ -89,11 +112,10 @@ const reportStaleFlows = (context: FindingContext) => {
     subject: [],
     title: msg`Running containers are cut off ${between}`,
     because: msg`These links fell back to sleeve. New containers work, but running ones keep flows that send through VXLAN: ${joinMessages(affected.slice(0, 6), '; ')}${affected.length > 6 ? ', and more' : ''}.`,
-    ...repairOn(stale, {
-      advice: msg`Until fast datapath works again, clear the flows on ${listHosts(stale)}, which interrupts nothing:`,
-      commands: [clearFlows(isBridgeless ? 'weave' : 'datapath')],
-      afterwards: msg`To check one connection: ${consoleCommand('traffic', 'FROM', 'TO')}`,
-    }),
+    ...adviseClearingFlows(
+      context,
+      stale.map(({ id }) => id),
+    ),
   });
 };
 

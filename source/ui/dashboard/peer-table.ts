@@ -31,7 +31,8 @@ function describeSpares(view: ClusterView, room: number): string {
   if (ids.length === 0) return '';
   const nameAndAddress = (id: string) => {
     const name = hostDisplayName(view, id);
-    return name === id ? id : `${name} ${id}`;
+    const addressShowsName = id === name || id.startsWith(`${name}.`);
+    return addressShowsName ? id : `${name} ${id}`;
   };
   const long = `spare hosts: ${ids.map(nameAndAddress).join(', ')}`;
   if (width(long) <= room) return long;

@@ -20,6 +20,7 @@ describe('a command line', () => {
     ['--config /a.json --jump ops@b status', 'status', { config: '/a.json', jump: 'ops@b' }],
     ['--no-color status --identity a --identity b', 'status', { identity: ['a', 'b'], color: false }],
     ['status --no-color --interval 0.5', 'status', { color: false, interval: 500 }],
+    ['status --interval 1.001', 'status', { color: true, interval: 1001 }],
     ['config add x --peers a,b --spares c', 'config add', { hosts: ['a', 'b', 'c'] }],
     ['demo --scenario partition --peers 7', 'demo', { scenario: 'partition', peers: 7, speed: 1 }],
     ['add 10.0.0.16 --reason T-1', 'add', { verb: 'add-peer', hosts: ['10.0.0.16'], reason: 'T-1' }],

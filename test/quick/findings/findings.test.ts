@@ -1005,3 +1005,8 @@ it('takes no member for an unknown peer while its first answer is on its way', (
   ]);
   expect(collectFindings(opening).map(({ id }) => id)).not.toContain('not-in-config');
 });
+
+it('counts the clusters of peers that were each started alone', () => {
+  const alone = (index: number) => ({ sees: [index], connections: [], ipam: firstOf(index) });
+  expect(describeHealth(peers(3, { 0: alone(0), 1: alone(1), 2: alone(2) })).text).toBe('SPLIT: 3 clusters');
+});

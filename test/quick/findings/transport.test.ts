@@ -36,6 +36,12 @@ it.each<[string, Parameters<typeof fastdpHosts>, string[]]>([
   expect(found(viewOf(...given))).toEqual(expected);
 });
 
+it("clears the flows of each host by the name of that host's datapath", () => {
+  const [finding] = collectFindings(viewOf('udp6784-both-ways', { h3: { kind: 'fastdp' } }));
+  const names = finding?.repair?.map(({ command }) => /add-datapath-interface (\w+)/.exec(command)?.[1]);
+  expect(names).toEqual(['datapath', 'datapath', 'weave']);
+});
+
 it('names the containers that have stale flows', () => {
   const paths = { ...NO_CONTAINERS, h3: { containerMacs: new Map([['52:39:85:41:56:25', 'c3']]) } };
   expect(collectFindings(viewOf('udp6784-both-ways', paths))[0]?.because).toContain('VXLAN: c3 on h3.');
