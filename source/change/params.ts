@@ -33,8 +33,8 @@ type ArgumentSpecs = Readonly<Record<string, ArgumentSpec>>;
 export type Arguments = Readonly<Record<string, string | readonly string[] | boolean | Secret | undefined>>;
 
 /**
- * The type of an argument's value, by its syntax: a list, an option with a value, a flag, or a required or
- * optional word.
+ * The type of an argument's value, by its syntax. The cases, in order: `<NAME...>` is a list, `--name <VALUE>` an
+ * optional string, `--name` a boolean, `<NAME>` a string, and `[NAME]` an optional string.
  */
 type ValueOf<Syntax> = Syntax extends `${string}...${string}`
   ? readonly string[]
@@ -202,12 +202,16 @@ export const formatArguments = (specs: ArgumentSpecs | undefined, args: Argument
 /** Returns the bare name in a syntax: `--from` for `--from <FILE>`, and `HOST` for `<HOST...>`. */
 const argumentName = (syntax: string): string => syntax.replace(/ .*|[<>[\].]/g, '');
 
+/** Returns the key under which the saved state has the words of an argument. */
+const savedKey = (argumentKey: string): string => `arg:${argumentKey}`;
+
 /** The longest value that a lock record keeps whole. */
 const MAX_LENGTH = 255;
 
 /** Throws UsageProblem if a required argument is missing, or if a lock record can't store a value as it is. */
 function validateWords({ syntax }: ArgumentSpec, words: readonly string[]): void {
-  if (syntax.startsWith('<') && words.length === 0)
+  const isRequired = syntax.startsWith('<');
+  if (isRequired && words.length === 0)
     throw new UsageProblem(`The argument ${syntax.slice(1, -1)} is missing.`);
   const wrong = words.find((word) => clean(word, MAX_LENGTH) !== word);
   if (wrong === undefined) return;
@@ -232,20 +236,21 @@ export const defineParams = <const Specs extends ArgumentSpecs, Params>(declared
 }): ParamsSpec<Params> => {
   const specs = Object.entries(declared.args);
   const save = (args: Arguments): SavedState =>
-    Object.fromEntries(specs.map(([key]) => [`arg:${key}`, toWords(args[key])]));
+    Object.fromEntries(specs.map(([key]) => [savedKey(key), toWords(args[key])]));
   const toArguments = (saved: SavedState): Arguments =>
-    Object.fromEntries(specs.map(([key, spec]) => [key, fromWords(spec, saved[`arg:${key}`] ?? [])]));
+    Object.fromEntries(specs.map(([key, spec]) => [key, fromWords(spec, saved[savedKey(key)] ?? [])]));
   const parse = (saved: SavedState): Params => {
-    for (const [key, spec] of specs) validateWords(spec, saved[`arg:${key}`] ?? []);
+    for (const [key, spec] of specs) validateWords(spec, saved[savedKey(key)] ?? []);
     return declared.parse(toArguments(saved) as Parameters<typeof declared.parse>[0]);
   };
   const resolve = (args: Arguments): StoredParams => {
+    // Parsing throws if the arguments are invalid. Its result is not needed until `restore`.
     parse(save(args));
     return { saved: save(args) };
   };
   const restore = ({ saved }: StoredParams): Params | undefined => {
     // A lock record drops values for which it has no room. A missing option must not read as one that was not given.
-    if (specs.some(([key]) => saved[`arg:${key}`] === undefined)) return undefined;
+    if (specs.some(([key]) => saved[savedKey(key)] === undefined)) return undefined;
     try {
       return parse(saved);
     } catch (error) {

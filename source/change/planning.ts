@@ -24,18 +24,18 @@ import { requireHost } from './steps/step.ts';
 type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
 
 /**
- * Whether a host outside the cluster has neither weave's container nor its volume, and only current peers own
- * addresses.
+ * Whether nothing of weave is left of a host outside the cluster: it has neither weave's container nor its volume, and
+ * it can't own addresses, since every share of the rings (the peers' tables of who owns which) is a current peer's.
  */
 const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView): boolean => {
   const host = outside.find(({ peer }) => peer.address === id);
   if (host?.reading?.kind !== 'facts') return false;
-  const names = peers.map(({ name }) => name);
+  const peerNames = peers.map(({ name }) => name);
   return (
     currentHost(host).container?.status === 'absent' &&
     host.reading.facts.leftovers.volume === false &&
     space.rings.length > 0 &&
-    space.rings.every(({ shares }) => shares.every(({ name }) => names.includes(name)))
+    space.rings.every(({ shares }) => shares.every(({ name }) => peerNames.includes(name)))
   );
 };
 
@@ -114,6 +114,7 @@ const findImpossibleReason = (
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
+  // The target may be a peer name that no host has any more, but that still owns addresses.
   if (targetsOldName(kind, target)) {
     if (findOldNames(view).some(({ name }) => name === target)) return null;
     return msg`${hostRef(target)} is in use, or owns no addresses.`;
@@ -200,7 +201,7 @@ const polledContext = memoize((view: ClusterView): CheckContext => {
 /**
  * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. An
  * unknown result counts only if the check is mandatory and its host was read. Without a target, the
- * procedure's default target is used.
+ * procedure's default target is used. `words` are the positional arguments of its command.
  */
 export const preCheckBlockReason = (
   view: ClusterView,
@@ -210,8 +211,8 @@ export const preCheckBlockReason = (
 ): Message | null => {
   const hosts = allHosts(view).map(({ peer }) => peer);
   const spec = procedures[kind];
-  let id = target;
-  if (id === null && spec.scope !== 'cluster') id = spec.defaultTarget?.(view) ?? null;
+  let chosenTarget = target;
+  if (chosenTarget === null && spec.scope !== 'cluster') chosenTarget = spec.defaultTarget?.(view) ?? null;
   let params: StoredParams | undefined;
   try {
     params = spec.params?.resolveFromView?.(assignWords(spec.params.args, words).args, view);
@@ -220,8 +221,9 @@ export const preCheckBlockReason = (
     throw error;
   }
   const cluster = { inventory: { cluster: view.cluster, hosts }, view };
-  const plan = planChange(kind, id, cluster, params);
-  if (typeof plan === 'string') return findImpossibleReason(kind, id, cluster);
+  const plan = planChange(kind, chosenTarget, cluster, params);
+  // The change is impossible. `plan` has the reason as plain text, but the caller needs it as a Message.
+  if (typeof plan === 'string') return findImpossibleReason(kind, chosenTarget, cluster);
   const [preCheck] = plan.steps(plan.initialState);
   const results = runChecks(
     preCheck?.preconditions.filter((condition) => !condition.onlyInPlan) ?? [],

@@ -9,6 +9,9 @@ import type { ArgumentSpec, Arguments, ParamsSpec } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
 
+// A procedure is one kind of change to a cluster, such as adding a peer. A `ProcedureSpec` declares it. Its `build`
+// turns hosts and parameters into a `Checklist` of steps, which `buildProcedure` completes to a `Procedure`.
+
 /** The hosts, parameters and run id from which a procedure builds its steps. */
 export type ProcedureInput<Params = unknown> = {
   /** The id of the run. It names the backups of replaced files. */
@@ -96,6 +99,7 @@ export type NamedHosts = {
   readonly newHosts?: readonly HostAddress[];
 };
 
+/** What every procedure declares, whether it changes one host or the whole cluster. */
 type Declaration<Kind extends string, Params> = {
   /** The name under which logs, lock records and JSON store this procedure. It must never change. */
   readonly kind: Kind;
@@ -139,13 +143,17 @@ type Declaration<Kind extends string, Params> = {
   readonly isIncremental?: true;
 };
 
+/** The part of the declaration for a procedure that changes the whole cluster, and so has no target. */
 type ClusterScope<Params> = {
   readonly scope: 'cluster';
   build(input: ProcedureInput<Params>): Checklist;
 };
 
+/** The part of the declaration for a procedure that is about one host, its target. */
 type HostScope<Params> = {
-  /** What its target is: a host that is no peer yet, a peer, or any host of the config. */
+  /**
+   * What its target is: a host that is no peer yet (`spare`), a peer (`member`), or any host of the config (`host`).
+   */
   readonly scope: 'spare' | 'member' | 'host';
   /** How many hosts the command names after the target. They are no peers yet, and need not be in the config. */
   readonly newHosts?: 'one' | 'several';

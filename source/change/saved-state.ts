@@ -52,6 +52,7 @@ type Values<Fields> = {
 export const defineState = <Fields extends Readonly<Record<string, Omit<Field<unknown>, 'encode'>>>>(
   fields: Fields,
 ) => {
+  // The constraint omits `encode`, whose parameter type would reject every typed field. The cast brings it back.
   const entries = Object.entries(fields) as [keyof Fields, Field<unknown>][];
   const keyFor = (key: string, host?: HostAddress) => (host === undefined ? key : `${key}:${host}`);
   return {

@@ -23,6 +23,10 @@ import {
 import { describeOutage, isIrreversible } from './risks.ts';
 import { renderForRun, withFullNames } from './titles.ts';
 
+/**
+ * The phase in which a step waits for confirmation. Its question may also ask about later steps of the same group, such
+ * as the same edit on other hosts. The keys of `shown` are the ids of all steps that it asks about.
+ */
 type Ready = PhaseOf<'ready'>;
 
 /** Returns the steps that one question covers. */
@@ -44,14 +48,15 @@ const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message => {
  * the ids of the steps that the answer covers, or is null if it covers only the first.
  */
 export const buildConfirmation = (
-  given: Run,
+  originalRun: Run,
   step: Step,
   phase: Ready,
   covered: Ready['shown'] | null,
 ): Confirmation => {
-  const run = withFullNames(given);
+  const run = withFullNames(originalRun);
   const asked = askedSteps(run, phase);
   const confirmed = covered ? allSteps(run).filter(({ id }) => covered.has(id)) : [step];
+  // The answer "all the rest" also confirms steps on hosts that the question did not name.
   const later = confirmed.filter((confirmedStep) => !asked.includes(confirmedStep));
   const rest = later.length > 0 ? `, then ${formatStepHosts(run, later)} without asking` : '';
   return {
@@ -62,8 +67,11 @@ export const buildConfirmation = (
   };
 };
 
-/** Says why these steps are needed, if they are the fallback of steps that have failed. */
-const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
+/**
+ * Says why these steps are needed, if they are a fallback: another way to do the work of steps that have failed. Hosts
+ * with the same failure share a line.
+ */
+const fallbackReasonLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
   const failures: { id: string; text: Message }[] = [];
   for (const [index, step] of allSteps(run).entries()) {
     const phase = run.phases[index];
@@ -82,6 +90,7 @@ const failureLines = (run: Run, steps: readonly Step[]): readonly Message[] => {
 /** Says in which order these steps on several hosts run. */
 const describeOrder = (steps: readonly Step[]): string => {
   const batched = steps.filter((step) => commandOf(step)?.batch !== undefined);
+  // A batch goes to one host first, then to the others together. With two hosts, that is one after the other.
   return batched.length > 2 ? 'all at once after the first' : 'one after the other';
 };
 
@@ -92,22 +101,24 @@ function answerActions(
   phase: Ready,
   outage: ReturnType<typeof describeOutage>,
 ): readonly PanelAction[] {
-  const group = askedSteps(run, phase);
-  const hasSeveralHosts = isHostByHost(group) && group.every(({ on }) => on !== null);
+  const asked = askedSteps(run, phase);
+  const hasSeveralHosts = isHostByHost(asked) && asked.every(({ on }) => on !== null);
   const actions: PanelAction[] = [];
   if (step.action.kind === 'human') {
     actions.push(panelAction('yes', step.action.when, step.label ?? step.action.when));
   } else {
-    const order = hasSeveralHosts ? `, ${describeOrder(group)}` : '';
-    const does = msg`${lowerFirst(questionTitle(run, step, group))}${order}`;
-    actions.push(panelAction('yes', does, answerLabel(run, step, group)));
+    const order = hasSeveralHosts ? `, ${describeOrder(asked)}` : '';
+    const does = msg`${lowerFirst(questionTitle(run, step, asked))}${order}`;
+    actions.push(panelAction('yes', does, answerLabel(run, step, asked)));
   }
 
   if (hasSeveralHosts) {
     const host = hostRef(step.on);
     const onlyFirst = panelAction('first', msg`only ${host}, then ask again`, msg`only ${host}`);
+    // `nameless` is the label for a key bar that has no room for the host's name.
     actions.push({ ...onlyFirst, nameless: 'first' });
   }
+  // In a rolling change each peer has a turn, and the operator may confirm all later turns in advance.
   const laterHosts = formatStepHosts(run, laterTurns(run, step, phase.shown));
   if (laterHosts) {
     const cost = outage ? ', cutting off each alike' : '';
@@ -130,12 +141,13 @@ function undoLines(run: Run, steps: readonly Step[]) {
 /** Builds the panel that asks to confirm a step or a group of steps, with their effects and how to undo them. */
 export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel => {
   const needsTypedWord = step.confirmWord !== undefined;
-  const group = askedSteps(run, phase);
-  const title = questionTitle(run, step, group);
-  const outage = describeOutage(run, group);
+  const asked = askedSteps(run, phase);
+  const title = questionTitle(run, step, asked);
+  const outage = describeOutage(run, asked);
+  // If a failure has started a rollback, the question begins with it, unless this step is being retried.
   const rollbackCause = run.sent.has(step.id) ? undefined : run.rollbackCause;
-  const groupReason = hasGroupTitle(run, group) ? step.group?.why : undefined;
-  const isHighRisk = needsTypedWord || isIrreversible(run, group);
+  const groupReason = hasGroupTitle(run, asked) ? step.group?.why : undefined;
+  const isHighRisk = needsTypedWord || isIrreversible(run, asked);
   const caution = step.action.kind === 'human' ? 'only you can check this' : "can't be undone";
   return panel(
     'decision',
@@ -144,12 +156,12 @@ export const questionPanel = (run: Run, step: Step, phase: Ready): DraftPanel =>
       ...(rollbackCause ? [line(rollbackCause, { tone: 'critical', label: '✖ ' }), ''] : []),
       renderForRun(isHighRisk ? withFullNames(run) : run, msg`${title}?`),
       '',
-      ...failureLines(run, group),
-      ...effectLines(run, group),
+      ...fallbackReasonLines(run, asked),
+      ...effectLines(run, asked),
       indentedLine(groupReason || step.why),
       ...(outage ? [indentedLine(outage, 'warning', '▲ ')] : []),
     ],
     answerActions(run, step, phase, outage),
-    needsTypedWord ? [] : undoLines(run, group),
+    needsTypedWord ? [] : undoLines(run, asked),
   );
 };

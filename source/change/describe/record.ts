@@ -7,11 +7,14 @@ import type { Handover } from '../../journal/handover.ts';
 import { buildChangeRecord, type ChangeRecord } from '../history/record.ts';
 import type { RecordedStep } from '../history/steps.ts';
 
+// Formats the record of a change for a terminal or as Markdown: summary rows ("facts"), a timeline, and the undo.
+// Each machine has its own log, so the record may cover only part of a change that somebody else began or ended.
+
 /** A row in the summary of a change, such as `['Who', 'anna@desk']`. */
 export type LabeledValue = readonly [name: string, value: string];
 
-const withoutEmptyValues = (facts: readonly LabeledValue[]): readonly LabeledValue[] =>
-  facts.filter(([, value]) => value !== '');
+const withoutEmptyValues = (rows: readonly LabeledValue[]): readonly LabeledValue[] =>
+  rows.filter(([, value]) => value !== '');
 
 /** Formats an ISO time as `2026-11-23 03:02`. */
 export const formatIsoMinute = (iso: string): string => iso.slice(0, 16).replace('T', ' ');
@@ -26,7 +29,7 @@ function formatRecordTime({ opened }: ChangeRecord, iso: string): string {
 /** Formats a summary row as two aligned columns. */
 export const formatLabeledValue = ([name, value]: LabeledValue): string => `${name.padEnd(14)}${value}`;
 
-/** Returns the summary rows of a handover: which steps are done, skipped, not done, or may have run. */
+/** Returns the summary rows of a handover, which tells whoever resumes a change how far it has come. */
 export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover): readonly LabeledValue[] =>
   withoutEmptyValues([
     ['Done', done.join(', ') || 'nothing'],
@@ -67,7 +70,7 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
 const heading = ({ title, result, opened }: ChangeRecord): string =>
   `${title} in ${opened.cluster}: ${result}`;
 
-/** Returns the steps of a change, with its pauses and resumes, in order of time. */
+/** Returns the steps of a change, with its pauses and resumes, in order of time. Only the latter have a `text`. */
 const timeline = ({ steps, turns, opened }: ChangeRecord) => {
   // The first entry of a new change is its start, which the summary rows have already.
   const pausesAndResumes = opened.how === 'new' ? turns.slice(1) : turns;
@@ -90,7 +93,8 @@ const describeConfirmation = (
 /** Returns the diffs and commands that were shown with a confirmed question. */
 const shownLines = ({ shown }: Confirmed): readonly string[] =>
   shown.flatMap(({ hosts, file, lines }) => {
-    if (!hosts.some(Boolean)) return lines;
+    const namesAnyHost = hosts.some(Boolean);
+    if (!namesAnyHost) return lines;
     const colon = lines.length > 0 ? ':' : '';
     const place = `${file ?? ''} on ${hosts.join(' ')}${colon}`;
     return [place.trim(), ...lines];
@@ -116,7 +120,10 @@ const verificationLines = (step: RecordedStep): readonly string[] => {
 export const managedFilesAdvice = ({ managed }: ChangeRecord): readonly string[] =>
   managed ? ['', `${managed.advice}:`, ...managed.lines.map((line) => `  ${line}`)] : [];
 
-/** Returns a row for a log without an end, unless the lock has shown that the change must be resumed. */
+/**
+ * Returns a row that says how to find out whether a change still runs, if its log has no end. The row is left out if
+ * the record already has a command to resume the change.
+ */
 const openEndFacts = ({ end, resume, opened: { clusterOptions } }: ChangeRecord): readonly LabeledValue[] => {
   const advice = msg`This log has no end. To see if the change still runs or must be resumed: ${consoleCommand('lock')}`;
   return end === 'open' && resume === undefined ? [['Now', render(advice, { clusterOptions })]] : [];
@@ -161,6 +168,7 @@ const codeSpan = (text: string): string => {
   const backtickRuns = line.match(/`+/g) ?? [];
   const longestRun = Math.max(0, ...backtickRuns.map((run) => run.length));
   const fence = '`'.repeat(longestRun + 1);
+  // A backtick at either end would merge with the fence. Markdown strips the spaces that keep them apart.
   const space = /^`|`$/.test(line) ? ' ' : '';
   return `${fence}${space}${line}${space}${fence}`;
 };
@@ -178,8 +186,8 @@ const escapeMarkdown = (text: string): string =>
   text.replace(/[\\`*_{}[\]<>#~!$]/g, '\\$&').replace(ENTITY, '\\&');
 
 /**
- * Formats a URL so that Markdown shows it byte for byte. It isn't escaped: a backslash would become part of
- * the link.
+ * Formats a URL so that Markdown shows it byte for byte. It isn't escaped: a backslash would become part of the link. A
+ * `<link>` needs a scheme and must have no entity, so any other URL is shown as code.
  */
 const markdownLink = (url: string): string =>
   /^www\./i.test(url) || url.search(ENTITY) >= 0 ? codeSpan(url) : `<${url}>`;
@@ -218,6 +226,9 @@ function markdownTimeline(record: ChangeRecord): readonly string[] {
   return ['| time | step | result |', '|---|---|---|', ...rows, ''];
 }
 
+const MAX_COMMAND_LINES = 1000;
+const MAX_COMMAND_COLUMNS = 4000;
+
 /** Formats the record of a change as lines of Markdown, for a ticket. */
 export function changeMarkdown(record: ChangeRecord): readonly string[] {
   const { resume, undo, problems, managed } = record;
@@ -234,14 +245,18 @@ export function changeMarkdown(record: ChangeRecord): readonly string[] {
   for (const answer of record.steps.flatMap(({ confirmed }) => confirmed)) {
     lines.push(...markdownBlock(describeConfirmation(record, answer), shownLines(answer)));
   }
+  // Only the record of an old log, which has no step titles, lists the commands exactly as they were sent.
   for (const { at, on, command } of record.exact) {
     const title = `${formatRecordTime(record, at)}, sent to ${on}`;
-    lines.push(...markdownBlock(title, cleanLines(command, 1000, 4000)));
+    lines.push(...markdownBlock(title, cleanLines(command, MAX_COMMAND_LINES, MAX_COMMAND_COLUMNS)));
   }
 
   const { run, host, version } = record.opened;
   lines.push(`Log ${codeSpan(run)} on ${markdownText(host)}, weave-console ${markdownText(version)}.`);
-  if (managed) lines.push('', ...markdownBlock(managed.advice, managed.lines).slice(0, -1));
+  if (managed) {
+    const blockWithoutBlankEnd = markdownBlock(managed.advice, managed.lines).slice(0, -1);
+    lines.push('', ...blockWithoutBlankEnd);
+  }
   return lines;
 }
 

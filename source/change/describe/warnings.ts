@@ -18,37 +18,38 @@ import {
 } from './panel.ts';
 import { titleOfChange } from './titles.ts';
 
-/**
- * One warning as a person sees it: a sentence, the other hosts of which it is true, and all results that it
- * stands for.
- */
+/** One warning as a person sees it. It may stand for the results of several checks. */
 type Warning = {
+  /** The result whose text is displayed. */
   readonly shown: CheckRecord;
+  /** The other hosts of which the same is true. */
   readonly alsoOf: readonly string[];
+  /** All results that are accepted with this warning. */
   readonly results: readonly CheckRecord[];
 };
 
 /** Returns the warnings among `checks`. Results that say the same, or differ only in one host, are one warning. */
 export const groupWarnings = (checks: readonly CheckRecord[]): readonly Warning[] => {
-  const distinct = groupsBy(
+  const identicalSets = groupsBy(
     checks.filter(({ level }) => level === 'warn'),
     (result) => resultKey(result),
   );
-  // Each distinct warning has one pattern for each host that it names: its text with that host blanked out.
-  const variants = distinct.flatMap((results) => {
+  // A variant is a set's text with one host blanked out: "h1 can't reach h3" has the patterns "_ can't reach h3" and
+  // "h1 can't reach _". Sets that share a pattern differ only in that host.
+  const variants = identicalSets.flatMap((results) => {
     const hosts = new Set(resultTexts(results[0]).flatMap(hostsIn));
     return [...hosts].map((host) => ({ results, host, pattern: resultKey(results[0], host) }));
   });
   const byPattern = Map.groupBy(variants, ({ pattern }) => pattern);
 
   const warnings: Warning[] = [];
-  const ungrouped = new Set(distinct);
+  const ungrouped = new Set(identicalSets);
   const ungroupedWith = (pattern: string) =>
     (byPattern.get(pattern) ?? []).filter((variant) => ungrouped.has(variant.results));
-  for (const results of distinct) {
+  for (const results of identicalSets) {
     if (!ungrouped.has(results)) continue;
     ungrouped.delete(results);
-    // Of its patterns, the one that most other warnings share wins.
+    // Merge this set with the remaining sets that share one of its patterns. Take the pattern that merges most.
     const ownVariants = variants.filter((variant) => variant.results === results);
     const [alike = []] = ownVariants.map(({ pattern }) => ungroupedWith(pattern)).sort(largestFirst);
     for (const variant of alike) ungrouped.delete(variant.results);

@@ -47,7 +47,7 @@ export const stepCommand = (step: Step, context: CheckContext): Command<'changes
 
 /**
  * Runs the preconditions of a step, plus its `retryChecks` if its command may have been `sent` before. If the command
- * can't be built, a mandatory unknown result is added.
+ * can't be built, it adds a result that blocks the step and is `mandatory`, so that nobody can override it.
  */
 export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
   const retryChecks = commandOf(step)?.retryChecks ?? [];
@@ -75,12 +75,12 @@ const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const { check, about: fileContent, mandatory } = warning;
   // A warning about a file's content is accepted once for all hosts that get this content.
   if (fileContent !== undefined) return run.accepted.some((content) => content.same(fileContent));
-  const keyInStep = stepCheckKey(step, check);
+  const ownKey = stepCheckKey(step, check);
   const [preCheck = step] = allSteps(run);
-  // The pre-check may have had the same check, or have foreseen this step's warning as `STEP/CHECK`.
-  const keys = mandatory
-    ? [keyInStep]
-    : [keyInStep, stepCheckKey(preCheck, check), stepCheckKey(preCheck, keyInStep)];
+  const sameCheckInPreCheck = stepCheckKey(preCheck, check);
+  // The pre-check shows a later step's warning under the name `STEP/CHECK`, so that key has three parts.
+  const foreseenByPreCheck = stepCheckKey(preCheck, ownKey);
+  const keys = mandatory ? [ownKey] : [ownKey, sameCheckInPreCheck, foreseenByPreCheck];
   return keys.some((key) => {
     const accepted = run.acknowledged.get(key);
     return accepted !== undefined && warningKey(accepted) === warningKey(warning);
@@ -159,6 +159,7 @@ export const executeStep = (
   if (action.kind === 'human') return startVerifyingManualStep(run, step, now, action.when, confirmed);
   const [on] = receivingHosts(step, run.context);
   if (command === null || on === undefined) return withEffects(run);
+  // Attempts and confirmation ids share one counter. An outcome counts only if it carries the current attempt.
   const attempt = run.lastNumber + 1;
   const saveBefore = commandOf(step)?.saveBefore;
   const saved = run.context && saveBefore ? { ...run.saved, ...saveBefore(run.context) } : run.saved;
@@ -175,8 +176,8 @@ export const executeStep = (
 };
 
 /**
- * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check
- * objects.
+ * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects.
+ * `shown` is what the operator would see of the step now. It is a Secret because it may contain passwords.
  */
 const isCoveredByGroup = (
   run: Run,
@@ -300,6 +301,7 @@ export const evaluateStep = (
   const readEffects = renewReadingsEffects(step, context, since, readIntervals[phase.phase]);
   if (!isReadyToEvaluate(run, step, context, since)) return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
+  // A blocked step also cancels the confirmation of its group, so the operator is asked again.
   const blocked: RunUpdate = [
     withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
     readEffects,
@@ -319,9 +321,11 @@ export const evaluateStep = (
   if (operatorSkipReason !== undefined) return skipStep(run, step, context, operatorSkipReason);
 
   if (unresolvedChecks(run, step, checks).length > 0) return blocked;
-  // Nobody has to confirm checks alone.
-  if (step.action.kind === 'check-only' && run.lock.kind === 'held')
-    return markStepVerified(run, step, context, false, checks);
+  // A step that only runs checks needs no confirmation. A plan holds no lock, and so stays at its pre-check.
+  if (step.action.kind === 'check-only' && run.lock.kind === 'held') {
+    const wasAlreadyDone = false;
+    return markStepVerified(run, step, context, wasAlreadyDone, checks);
+  }
 
   // The step is ready. Start it if its group's confirmation covers it, otherwise wait for the operator.
   const ready = nextReadyPhase(run, step, context, phase, checks);

@@ -13,6 +13,9 @@ import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 import { enterStep, journalEffect, markStepUncertain, type RunUpdate, withEffects } from './run-steps.ts';
 
+// Creates a run, the state of a change in progress: as a plan, as a new change, or from the record in the cluster's
+// lock, which names the step that an interrupted change had reached. The first step is always the pre-check.
+
 /** Returns a run before its first step, with the lock held. */
 const newRun = (id: string, procedure: Run['procedure'], saved: Run['saved']): Run => ({
   id,
@@ -49,7 +52,7 @@ export const openRun = (
   decided?: CheckDecisions,
 ): RunUpdate => {
   const fresh = newRun(id, procedure, procedure.initialState);
-  // `decided` may be the whole run of the plan.
+  // Copy only these fields: a caller may pass the plan's whole run as `decided`.
   const { acknowledged, accepted, overridden, context: planContext } = decided ?? fresh;
   const [run, effects] = enterStep({ ...fresh, acknowledged, accepted, overridden, planContext }, now);
   // A decision's key is `STEP/CHECK`, where CHECK may have further slashes.
@@ -88,6 +91,7 @@ export const plannedState = (procedure: Procedure, context: CheckContext | null)
  */
 export const withPlannedState = (run: Run): Run => {
   if (run.at > 0) return run;
+  // Until the run has read every host itself, show the steps by the readings of the approved plan.
   const areAllRead = run.procedure.hosts.every(({ address }) => run.context?.readings.has(address));
   const context = areAllRead ? run.context : (run.planContext ?? run.context);
   const saved = plannedState(run.procedure, context);
@@ -107,25 +111,27 @@ const resumedPhases = (steps: readonly Step[], at: number, recorded: SavedState)
 };
 
 /**
- * Returns the steps whose command may have been sent before a resume. `lastStep` is the step in the lock record, and
- * `recordedIndex` its index in `steps`, or -1. `startsAgain`: the change goes back to its first step.
+ * Returns the steps whose command may have been sent before a resume. `recordedStep` is the step in the lock record,
+ * and `recordedIndex` its index in `steps`, or -1. `startsAgain`: the change goes back to its first step.
  */
 const possiblySentSteps = (
   steps: readonly Step[],
   phases: readonly StepPhase[],
-  lastStep: LockStep,
+  recordedStep: LockStep,
   { recordedIndex, startsAgain }: { readonly recordedIndex: number; readonly startsAgain: boolean },
 ): readonly Step[] => {
   const commandsBefore = (end: number) =>
     steps.filter(
       ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
     );
-  const wasLastStepSent = lastStep.sent === 'this';
-  const reached = commandsBefore(wasLastStepSent ? recordedIndex + 1 : recordedIndex);
-  // If the step is unknown, or the change started again before, nobody knows which commands were sent. Assume all.
-  const isUnknown = startsAgain && reached.length === 0 && lastStep.sent !== 'nothing';
-  if (isUnknown) return commandsBefore(steps.length);
-  return [...reached, ...recordedBatch(steps, recordedIndex, lastStep.notes ?? {})];
+  // `sent` is `this` if the recorded step's own command may have run, and `nothing` if no command of the change has.
+  const wasRecordedStepSent = recordedStep.sent === 'this';
+  const reached = commandsBefore(wasRecordedStepSent ? recordedIndex + 1 : recordedIndex);
+  // The record may say that something was sent although no command precedes its step: the step id is unknown here, or
+  // an earlier resume went back to the pre-check. Then any command may have been sent.
+  const mayHaveSentAny = startsAgain && reached.length === 0 && recordedStep.sent !== 'nothing';
+  if (mayHaveSentAny) return commandsBefore(steps.length);
+  return [...reached, ...recordedBatch(steps, recordedIndex, recordedStep.notes ?? {})];
 };
 
 /**
@@ -134,22 +140,23 @@ const possiblySentSteps = (
  * unknown, or if it or a later step copies files from another host.
  */
 export const resumeRun = (
-  { id, who, step: lastStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,
+  { id, who, step: recordedStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,
   procedure: Run['procedure'],
   now: Millis,
 ): RunUpdate => {
-  if (lastStep === null) return openRun(id, procedure, now);
-  const { notes: recorded = {} } = lastStep;
+  if (recordedStep === null) return openRun(id, procedure, now);
+  const { notes: recorded = {} } = recordedStep;
   const steps = procedure.steps(recorded);
-  const recordedIndex = steps.findIndex((step) => step.id === lastStep.id);
+  const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
+  const isStepUnknown = recordedIndex < 0;
   // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
   const startsAgain =
-    recordedIndex < 0 || steps.slice(recordedIndex).some((later) => commandOf(later)?.file?.isCopy);
+    isStepUnknown || steps.slice(recordedIndex).some((later) => commandOf(later)?.file?.isCopy);
   const withoutCopySource = withoutFields(recorded, changeState.write({ copySource: null }));
   const at = startsAgain ? 0 : recordedIndex;
   const saved = startsAgain ? withoutCopySource : recorded;
   const phases = resumedPhases(steps, at, recorded);
-  const sent = possiblySentSteps(steps, phases, lastStep, { recordedIndex, startsAgain });
+  const sent = possiblySentSteps(steps, phases, recordedStep, { recordedIndex, startsAgain });
   const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map(({ id }) => id)) };
   const step = steps[at];
   const why = `${who} may have sent the command of this step. Its result is not known here.`;

@@ -154,14 +154,14 @@ export const stateToRecord = (run: Run): SavedState => {
   const before = changeState.read(saved);
   const idsWhere = (
     matches: (phase: StepPhase | undefined) => boolean,
-    old: readonly string[] | undefined,
+    previousIds: readonly string[] | undefined,
   ) => {
     const ids = procedure
       .steps(saved)
       .filter((_, index) => matches(phases[index]))
       .map(({ id }) => id);
-    // An empty list is saved only to overwrite the old ids of a change that has started again.
-    return ids.length === 0 && old === undefined ? undefined : ids;
+    // An empty list is saved only to overwrite the ids of a change that a resume has sent back to its first step.
+    return ids.length === 0 && previousIds === undefined ? undefined : ids;
   };
   return {
     ...saved,
@@ -173,6 +173,7 @@ export const stateToRecord = (run: Run): SavedState => {
   };
 };
 
+/** Returns the effect that writes the step and the saved state into the cluster's lock, so that anybody can resume. */
 const recordEffect = (run: Run, step: Step): RunEffect => ({
   kind: 'record',
   step: step.id,
@@ -216,23 +217,31 @@ const canReuseReadings = (run: Run, step: Step, context: CheckContext, since: Mi
   return writesFile && !readsExtraFacts(step);
 };
 
+/** Begins to check a step: with the readings that verified the previous one if possible, otherwise with new ones. */
+const arriveAtWaitingStep = (
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  previousPhase: StepPhase | undefined,
+): RunUpdate => {
+  if (previousPhase?.phase === 'verifying' && canReuseReadings(run, step, context, previousPhase.since)) {
+    const checking = withPhase(run, { phase: 'checking', since: previousPhase.since });
+    return withEffects(checking, recordEffect(run, step), { kind: 'evaluate' });
+  }
+  return enterStep(run, context.now);
+};
+
 /**
- * Goes on to the step at `run.at`, from one whose last phase was `before`. A step that was sent in a batch keeps
+ * Goes on to the step at `run.at`, from one whose last phase was `previousPhase`. A step that was sent in a batch keeps
  * the phase that its outcome has given it.
  */
-const arriveAtStep = (run: Run, context: CheckContext, before: StepPhase | undefined): RunUpdate => {
+const arriveAtStep = (run: Run, context: CheckContext, previousPhase: StepPhase | undefined): RunUpdate => {
   const { now } = context;
   const step = currentStep(run);
   const phase = run.phases[run.at];
   if (step === undefined || phase === undefined) return enterStep(run, now);
-  if (phase.phase === 'waiting') {
-    if (before?.phase !== 'verifying' || !canReuseReadings(run, step, context, before.since))
-      return enterStep(run, now);
-    return withEffects(withPhase(run, { phase: 'checking', since: before.since }), recordEffect(run, step), {
-      kind: 'evaluate',
-    });
-  }
-  // This step was sent in a batch. If its timeout ran out while an earlier step held the run up, restart it.
+  if (phase.phase === 'waiting') return arriveAtWaitingStep(run, step, context, previousPhase);
+  // This step was sent in a batch. If its timeout ran out while an earlier step held the run up, wait anew.
   if (phase.phase === 'verifying' && now - phase.since > step.wait.timeout)
     return withEffects(
       withPhase(run, { ...phase, since: now }),
@@ -346,7 +355,10 @@ export const hasChangedNothing = (run: Run): boolean =>
     return action.kind === 'check-only' || notStarted.includes(phase.phase) || hadNothingToDo;
   });
 
-/** Whether the run can stop at its current step with nothing half done. `before` means: until its command is sent. */
+/**
+ * Whether the run can stop at its current step with nothing half done. A step declares that to be safe `always`, only
+ * `before` its command is sent, or not at all.
+ */
 export const isSafeToAbandon = (run: Run): boolean => {
   const step = currentStep(run);
   if (step?.abandon?.safe === 'always') return true;
@@ -356,13 +368,14 @@ export const isSafeToAbandon = (run: Run): boolean => {
 
 /**
  * Whether the operator may end the run in order to roll back an upgrade: the step allows it, the lock is held, and no
- * command is running. At a step that is safe to abandon `before` its command, that must have been sent.
+ * command is running.
  */
 export const canRollBack = (run: Run): boolean => {
   const step = currentStep(run);
   if (!step?.abandon?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running')
     return false;
-  return step.abandon.safe !== 'before' || run.sent.has(step.id);
+  const isStillUntouched = step.abandon.safe === 'before' && !run.sent.has(step.id);
+  return !isStillUntouched;
 };
 
 /** Whether a pause leaves nothing half done. Then the lock is released, and there is nothing to resume. */

@@ -11,6 +11,9 @@ import type { HostCommand } from '../steps/action.ts';
 import type { Step } from '../steps/step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 
+// The types of the engine that carries out a change. The pure function `transition` takes a `Run` and a `RunEvent`, and
+// returns the next `Run` with the `RunEffect`s to perform. Their results come back as further events.
+
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {
   readonly phase: Name;
@@ -39,6 +42,7 @@ export type StepPhase =
   | {
       readonly phase: 'running';
       readonly since: Millis;
+      /** The number of this sending of the command. Outcomes and progress with another number are ignored. */
       readonly attempt: number;
       readonly progress?: Progress;
     }
@@ -53,6 +57,7 @@ export type StepPhase =
       /** Since when the postconditions pass without a break. Null if they don't pass. */
       readonly heldSince: Millis | null;
     })
+  /** The step did not reach its result. `changed` says whether its host may have been changed. */
   | (CheckedPhase<'failed'> & { readonly why: Message; readonly changed: 'no' | 'maybe' })
   /** `already`: nothing had to run. `took`: from the command to its verified result. */
   | { readonly phase: 'done'; readonly already: boolean; readonly took?: Millis }
@@ -134,13 +139,16 @@ export type RunEvent =
   | {
       readonly kind: 'confirmed';
       readonly confirmationId: number;
+      /** What the operator typed. It must match the step's `confirmWord`, if there is one. */
       readonly typed?: string;
       /** Also confirms the rest of its group. */
       readonly group?: boolean;
       /** Also confirms the later turns of a rolling change, as far as they do the same. */
       readonly rest?: boolean;
     }
+  /** Accept the warning of this check. */
   | { readonly kind: 'acknowledged'; readonly check: string }
+  /** Go on despite a failed check. `typed` must be the cluster's name. */
   | { readonly kind: 'overridden'; readonly check: string; readonly reason: string; readonly typed: string }
   | {
       readonly kind: 'outcome';
@@ -152,6 +160,7 @@ export type RunEvent =
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
   | { readonly kind: 'pause' }
+  /** End the run and release the lock, so that a separate change can roll an upgrade back. */
   | { readonly kind: 'give-up' }
   /** Go on with the steps of the procedure's `rollback` instead of its own. */
   | { readonly kind: 'roll-back' }
@@ -199,7 +208,7 @@ export type RunEffect =
 /** The variant of `RunEffect` of this kind. */
 export type EffectOf<Kind extends RunEffect['kind']> = Extract<RunEffect, { kind: Kind }>;
 
-/** A journal entry without its time and the id of its run. */
+/** A journal entry without its time and the id of its run. The condition applies `Omit` to each variant separately. */
 type Unstamped<Entry> = Entry extends unknown ? Omit<Entry, 'at' | 'run'> : never;
 
 /**

@@ -49,8 +49,8 @@ export const isHostByHost = (steps: readonly Step[]): boolean =>
   hostCount(steps.filter(({ on }) => on !== null)) > 1;
 
 /**
- * Whether these steps go by their group's title: not if the group has only one step, or they cover one of its
- * several hosts.
+ * Whether these steps go by their group's title. They keep their own if the group has only one step, if they cover one
+ * of its several hosts, or if they begin with restoring what a restart has lost (`isRestore`).
  */
 export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
   if (steps[0]?.isRestore) return false;
@@ -77,6 +77,7 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
     .filter((state) => state.phase === 'done')
     .reduce((sum, done) => sum + (done.took ?? 0), 0);
   if (took > 0 && finishedCount === steps.length) return formatDuration(Math.max(1_000, took));
+  // If `optional` is a function, the step is optional only in some states of the hosts.
   const areAlwaysOptional = steps.every(
     ({ optional }) => optional !== undefined && typeof optional !== 'function',
   );
@@ -89,13 +90,14 @@ const hostsAffectedBy = (step: Step): readonly HostAddress[] => {
   const onlyPrepares = Boolean(action?.file) || step.abandon?.safe === 'always';
   const hosts: HostAddress[] = [];
   if (step.on !== null && !onlyPrepares) hosts.push(step.on);
+  // A step that restarts several hosts at once has no single host `on`.
   if (action?.weave === 'restarts') hosts.push(...stepHosts(step));
   return hosts;
 };
 
 /**
- * Returns the steps that had something to do, or will have. A step counts if an earlier one changes its host,
- * because its need can't be judged yet.
+ * Returns the steps that had something to do, or will have. A step whose result already holds still counts if an
+ * earlier one changes its host: "start weave" looks needless only until "stop weave" has run.
  */
 const stepsWithWork = ({ procedure, phases, saved, context, sent }: Run): readonly Step[] => {
   // The context lags behind the saved state until the next poll.
@@ -117,6 +119,7 @@ const stepsWithWork = ({ procedure, phases, saved, context, sent }: Run): readon
     if (phase.phase === 'waiting' || phase.phase === 'checking') {
       const isHostAway = currentContext !== null && isLeftOut(step, currentContext);
       if (isHostAway) continue;
+      // Its command went out along with that of an earlier step, so it had work even if its result holds by now.
       const wasSentInBatch = commandOf(step)?.batch !== undefined && sent.has(step.id);
       if (wasSentInBatch) {
         withWork.push(step);
@@ -190,15 +193,16 @@ export const currentStage = (run: Run): Stage | undefined =>
   buildStages(run).find(({ first, last }) => first <= run.at && run.at <= last);
 
 /**
- * Returns the position of the step with index `at` as "stage `index` of `of`", counting the stages that the operator
- * confirms. The index is 0 at the pre-check, and `of + 1` after the last of them.
+ * Returns the position of the step with index `at` among the stages that the operator confirms: `{ index: 2, of: 5 }`
+ * in the second of five. The index is 0 at the pre-check, and `of + 1` after the last stage.
  */
 export const stagePosition = (stages: readonly Stage[], at: number): StepPosition => {
   const toConfirm = stagesToConfirm(stages);
   // A step that has nothing to do belongs to the next stage.
-  const stage = toConfirm.findIndex(({ last }) => at <= last);
+  const stageIndex = toConfirm.findIndex(({ last }) => at <= last);
   const of = toConfirm.length;
   const isAtPreCheck = at === 0 && toConfirm[0]?.first !== 0;
   if (isAtPreCheck) return { index: 0, of };
-  return { index: stage < 0 ? of + 1 : stage + 1, of };
+  const isPastLastStage = stageIndex < 0;
+  return { index: isPastLastStage ? of + 1 : stageIndex + 1, of };
 };

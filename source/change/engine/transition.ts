@@ -27,10 +27,16 @@ import {
 } from './run-steps.ts';
 import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
 
+// The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,
+// with the current step. The check context holds the latest readings of the hosts.
+
+/** Returns the update for an event that changes nothing. */
+const ignoreEvent = (run: Run): RunUpdate => withEffects(run);
+
 /** Stores a new check context, unless it is older than the last one, and evaluates the current step with it. */
 const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): RunUpdate => {
-  if (before.context !== null && given.now < before.context.now) return withEffects(before);
-  const gap = before.context === null ? 0 : given.now - before.context.now;
+  if (before.context !== null && given.now < before.context.now) return ignoreEvent(before);
+  const sinceLastContext = before.context === null ? 0 : given.now - before.context.now;
   const context = { ...given, saved: before.saved, doneByHand: before.doneByHand };
   const run = { ...before, context };
   const phase = run.phases[run.at];
@@ -40,7 +46,7 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
     case 'ready':
       return evaluateStep(run, step, context, phase, now);
     case 'verifying':
-      return offerRollback(verifyStep(run, step, context, phase, gap), step);
+      return offerRollback(verifyStep(run, step, context, phase, sinceLastContext), step);
     case 'uncertain':
       return recheckUncertain(run, step, context, phase);
     default:
@@ -51,11 +57,11 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
 /** Starts a ready step if the confirmation matches what is shown, the lock is held, and the readings are fresh. */
 const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
-  if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return withEffects(run);
+  if (phase?.phase !== 'ready' || phase.confirmationId !== event.confirmationId) return ignoreEvent(run);
   if (run.lock.kind !== 'held' || run.context === null || now - run.context.now > maxContextAge)
-    return withEffects(run);
-  if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return withEffects(run);
-  // If any reading is too old, ignore the confirmation and read again.
+    return ignoreEvent(run);
+  if (step.confirmWord !== undefined && event.typed !== step.confirmWord) return ignoreEvent(run);
+  // If any reading is too old, ignore the confirmation and read again. `waitFactor` allows more time for slow hosts.
   const renewals = renewReadingsEffects(
     step,
     { ...run.context, now },
@@ -81,8 +87,9 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const phase = run.phases[run.at];
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((result) => result.check === check && result.level === 'warn');
-  if (warning === undefined || run.context === null) return withEffects(run);
+  if (warning === undefined || run.context === null) return ignoreEvent(run);
   const reason = render(warning.because);
+  // A warning about a file's content is also stored by that content, so that it is accepted for all hosts that get it.
   const { about: fileContent } = warning;
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
   const accepted = fileContent === undefined ? run.accepted : [...run.accepted, fileContent];
@@ -94,13 +101,13 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
 /** Overrides a failed check that isn't mandatory. The operator must give a reason and type the cluster's name. */
 const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: Millis): RunUpdate => {
   const phase = run.phases[run.at];
-  if (phase?.phase !== 'blocked' || run.context === null) return withEffects(run);
+  if (phase?.phase !== 'blocked' || run.context === null) return ignoreEvent(run);
   const { check } = event;
   const found = phase.checks.find((result) => result.check === check);
   const reason = event.reason.trim();
   if (found === undefined || found.mandatory || found.level === 'pass' || found.level === 'warn')
-    return withEffects(run);
-  if (reason === '' || event.typed !== run.context.view.cluster) return withEffects(run);
+    return ignoreEvent(run);
+  if (reason === '' || event.typed !== run.context.view.cluster) return ignoreEvent(run);
   const overridden = new Map(run.overridden).set(stepCheckKey(step, check), {
     because: found.because,
     reason,
@@ -112,11 +119,11 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
 const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
   const reason = given.trim();
-  if (reason === '' || run.context === null || run.lock.kind !== 'held') return withEffects(run);
-  if (optionalReason(step, run.context) === null) return withEffects(run);
+  if (reason === '' || run.context === null || run.lock.kind !== 'held') return ignoreEvent(run);
+  if (optionalReason(step, run.context) === null) return ignoreEvent(run);
   // A manual step may be skipped while it is waited for: nothing was sent.
   const isVerifyingCommand = phase === 'verifying' && step.action.kind !== 'human';
-  if (phase === 'running' || isVerifyingCommand) return withEffects(run);
+  if (phase === 'running' || isVerifyingCommand) return ignoreEvent(run);
   const skipping = new Map(stepsSkippedTogether(run, step).map(({ id }) => [id, reason]));
   return skipStep({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
 };
@@ -124,20 +131,20 @@ const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => 
 /** Enters a failed or uncertain step anew. Any other step that isn't running only has its hosts read again. */
 const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
-  if (phase === 'running') return withEffects(run);
+  if (phase === 'running') return ignoreEvent(run);
   if (phase !== 'failed' && phase !== 'uncertain') return withEffects(run, readHostsEffect(step));
-  return run.lock.kind === 'held' ? enterStep({ ...run, confirmedGroup: null }, now) : withEffects(run);
+  return run.lock.kind === 'held' ? enterStep({ ...run, confirmedGroup: null }, now) : ignoreEvent(run);
 };
 
 /** Applies a new state of the lock. A lost lock ends the run. */
 const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate => {
-  if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return withEffects(run);
-  const locked = { ...run, lock, confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null };
+  if (lock.kind === run.lock.kind || run.lock.kind === 'lost') return ignoreEvent(run);
+  const withNewLock = { ...run, lock, confirmedGroup: lock.kind === 'held' ? run.confirmedGroup : null };
   const entry: RunJournalEntry = { kind: 'lock', state: lock.kind, why: 'why' in lock ? lock.why : '' };
   // A running command is not killed. The run ends with its outcome.
   if (lock.kind !== 'lost' || run.phases[run.at]?.phase === 'running')
-    return logAndRecheck(locked, step, entry, now);
-  return endAfter(withEffects(locked, journalEffect(entry)), now, 'lost-lock');
+    return logAndRecheck(withNewLock, step, entry, now);
+  return endAfter(withEffects(withNewLock, journalEffect(entry)), now, 'lost-lock');
 };
 
 /**
@@ -146,7 +153,7 @@ const onLock = (run: Run, step: Step, lock: LockState, now: Millis): RunUpdate =
  */
 export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate => {
   const step = currentStep(run);
-  if (run.ended !== null || step === undefined) return withEffects(run);
+  if (run.ended !== null || step === undefined) return ignoreEvent(run);
   switch (event.kind) {
     case 'context':
       return onContext(run, step, event.context, now);
@@ -166,10 +173,11 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
       return run.phases[run.at]?.phase === 'running'
         ? withEffects({ ...run, confirmedGroup: null, pausing: true })
         : endRun(run, now, 'paused');
+    // `give-up` ends the run so that a separate change can roll back. `roll-back` undoes the work within this run.
     case 'give-up':
-      return canRollBack(run) ? endRun({ ...run, isGivenUp: true }, now, 'paused') : withEffects(run);
+      return canRollBack(run) ? endRun({ ...run, isGivenUp: true }, now, 'paused') : ignoreEvent(run);
     case 'roll-back':
-      return canRestore(run) ? startRollback(run, step, now) : withEffects(run);
+      return canRestore(run) ? startRollback(run, step, now) : ignoreEvent(run);
     case 'progress': {
       const phase = run.phases[run.at];
       const isCurrent = phase?.phase === 'running' && phase.attempt === event.attempt;

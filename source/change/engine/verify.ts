@@ -79,7 +79,10 @@ const withOneReading = (effects: readonly RunEffect[]): readonly RunEffect[] => 
   return [...effects.filter(({ kind }) => kind !== 'inspect'), { kind: 'inspect', hosts }];
 };
 
-/** Moves a later step of the batch on by its own outcome. One whose command was not sent waits for its turn again. */
+/**
+ * Applies the outcome of a later step whose command was to be sent in one batch with that of the current step. If it
+ * was not sent, that step waits for its turn again.
+ */
 const addBatchOutcome = (
   [run, effects]: RunUpdate,
   { step: id, outcome }: BatchOutcome,
@@ -97,6 +100,21 @@ const addBatchOutcome = (
   return [{ ...next, at: run.at }, withOneReading([...effects, ...more])];
 };
 
+/** Fails a step whose command changed nothing. If the fence did not find our lock record, the lock is lost as well. */
+const failUnchanged = (
+  before: Run,
+  step: Step,
+  outcome: StepOutcome,
+  why: Message,
+  now: Millis,
+): RunUpdate => {
+  const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
+  const isLockRecordGone = fenceRefusal(outcome) === 'record';
+  if (!isLockRecordGone || run.lock.kind === 'lost') return [run, effects];
+  const entry = journalEffect({ kind: 'lock', state: 'lost', why: render(why) });
+  return withEffects({ ...run, lock: { kind: 'lost', why: render(why) } }, ...effects, entry);
+};
+
 /** Moves the step on by its command's outcome: to failed, uncertain, skipped or verifying. */
 const applyOutcome = (
   before: Run,
@@ -106,25 +124,23 @@ const applyOutcome = (
   now: Millis,
 ): RunUpdate => {
   const why = unchangedReason(outcome, step, before.context);
-  if (why !== null) {
-    const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
-    const isLockRecordGone = fenceRefusal(outcome) === 'record';
-    if (!isLockRecordGone || run.lock.kind === 'lost') return [run, effects];
-    const entry = journalEffect({ kind: 'lock', state: 'lost', why: render(why) });
-    return withEffects({ ...run, lock: { kind: 'lost', why: render(why) } }, ...effects, entry);
-  }
+  if (why !== null) return failUnchanged(before, step, outcome, why, now);
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
   if (outcome.kind === 'lost')
     return markStepUncertain(run, step, now, {
+      // A step on several hosts has `doubts`, which say where its command may not have run.
       why: 'doubts' in outcome ? outcome.doubts : outcome.why.text,
     });
   // At this exit code the step is skipped, because a later step does its work in another way.
   const fallbackCode = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
-  if (outcome.kind === 'exited' && outcome.code === fallbackCode && run.context !== null)
-    return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', true);
+  if (outcome.kind === 'exited' && outcome.code === fallbackCode && run.context !== null) {
+    const hasFailed = true;
+    return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', hasFailed);
+  }
   const hasSucceeded = succeeded(outcome);
   const noEffectReason = hasSucceeded ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
   if (noEffectReason) return markStepFailed(run, step, now, { why: noEffectReason, changed: 'maybe' });
+  // The postconditions decide even after an error. But then the operator must confirm the later steps again.
   return withEffects(
     withPhase(
       { ...run, confirmedGroup: hasSucceeded ? run.confirmedGroup : null },
@@ -195,13 +211,16 @@ export const verifyStep = (
   const checks = runChecks(step.postconditions, context);
   if (isRead && allPass(checks)) {
     // `heldSince` is since when the checks pass. After a long gap nobody knows whether they did, so it starts again.
-    const heldBefore = gap > maxContextAge ? null : phase.heldSince;
-    const heldSince = heldBefore ?? now;
+    const passingSinceEarlier = gap > maxContextAge ? null : phase.heldSince;
+    const heldSince = passingSinceEarlier ?? now;
     const remaining = heldSince + stableTime(step, context) - now;
     const isStable = remaining <= 0;
-    if (isStable && run.lock.kind === 'held') return markStepVerified(run, step, context, false, checks);
+    if (isStable && run.lock.kind === 'held') {
+      const wasAlreadyDone = false;
+      return markStepVerified(run, step, context, wasAlreadyDone, checks);
+    }
     const watching = withPhase(run, { ...phase, checks, heldSince });
-    if (heldBefore !== null || isStable) return [watching, readEffects];
+    if (passingSinceEarlier !== null || isStable) return [watching, readEffects];
     // The checks have just begun to pass.
     const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
     return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);

@@ -45,7 +45,10 @@ const remainingProblems = ({ saved }: Run) => {
   return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
 };
 
-/** Returns what a person must restore by hand, because the change is given up while weave is stopped on a host. */
+/**
+ * Returns what a person must restore by hand, because the change is given up while weave is stopped on a host.
+ * Additions are what a running weave was told and forgets when it stops, such as DNS names and exposed addresses.
+ */
 const unrestoredAdditions = (run: Run): Message | undefined => {
   const host = currentStep(run)?.on;
   const lines = run.isGivenUp && run.context && host ? describeLostAdditions(run.context, host) : [];
@@ -61,6 +64,7 @@ const finishedDetails = (run: Run, { log }: EntryContext) => {
   const changesOnlyPeerList = effect === 'adds' || effect === 'removes';
   const remember = isRolledBack ? undefined : procedure.afterwards;
   const undo = wholeUndo(run, log);
+  // A test that found no fault saves an empty list.
   const wasTrafficTested = endState.read(run.saved).trafficFaults !== undefined;
   return {
     parts: entryParts({ remember, undo }),
@@ -97,6 +101,7 @@ const titleParts = (run: Run) => entryParts({ title: (currentStage(run) ?? curre
 
 /** Completes an entry from the engine with details that the log needs from the run. */
 const withDetails = (entry: RunJournalEntry, run: Run): RunJournalEntry => {
+  // The phase of the step that the entry is about, which need not be the current step.
   const phase = run.phases[allSteps(run).findIndex(({ id }) => 'step' in entry && id === entry.step)];
   if (entry.kind === 'not-verified' && phase?.phase === 'failed') return { ...entry, changed: phase.changed };
   // This entry needs a title, since it may be the first of a resumed change.
@@ -119,6 +124,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
     ...(names.length > 0 && { names: Object.fromEntries(names) }),
   };
   switch (effect.kind) {
+    // The run records each step in the cluster's lock when it arrives there.
     case 'record':
       return {
         kind: 'arrived',
@@ -130,6 +136,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
       };
     case 'journal':
       return { ...stamp, ...withDetails(effect.entry, run) };
+    // A command is logged as an intent before it is sent. Its outcome gets an entry of its own.
     case 'run': {
       const { step, attempt, on, command, confirmed } = effect;
       const host = run.procedure.hosts.find(({ address }) => address === on);
@@ -161,17 +168,17 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
 };
 
 /** Builds the log entry for an effect. `run`: the run after the transition that produced the effect. */
-export const buildLogEntry: typeof draftEntry = (effect, run, entryContext) => {
-  const { parts: given = {}, ...entry } = draftEntry(effect, run, entryContext);
-  const fields = Object.entries(given).map(([field, messages]) => [
+export const buildLogEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext): JournalEntry => {
+  const { parts: messagesByField = {}, ...entry } = draftEntry(effect, run, entryContext);
+  const fields = Object.entries(messagesByField).map(([field, messages]) => [
     field,
     messages.map((parts) => storedParts({ parts }, runNames(run))),
   ]);
   return fields.length === 0 ? entry : { ...entry, parts: Object.fromEntries(fields) };
 };
 
-const maxLines = 40;
-const maxColumns = 400;
+const maxOutputLines = 40;
+const maxOutputColumns = 400;
 
 /**
  * Returns the output of a command as lines to show: cleaned, truncated, and with every word redacted that is not known
@@ -180,7 +187,7 @@ const maxColumns = 400;
 export const redactedOutput = (outcome: Outcome): readonly string[] => {
   if (outcome.kind === 'unsent') return [];
   const text = outcome.kind === 'lost' ? outcome.stdout : `${outcome.stdout}${outcome.stderr}`;
-  return text.trim() === '' ? [] : cleanLines(text, maxLines, maxColumns).map(describeOutputLine);
+  return text.trim() === '' ? [] : cleanLines(text, maxOutputLines, maxOutputColumns).map(describeOutputLine);
 };
 
 /** Says why a command has no exit code; empty if it has one. */

@@ -18,6 +18,7 @@ import { type ChangeRecord, MOVED_ON, outcomeTexts, problemKinds } from './recor
 /** The state of the cluster's lock as it was last read; null if it wasn't read. */
 export type ObservedLock = { readonly kind: string; readonly record?: LockRecord | null } | null;
 
+/** Whether the lock is known to be free, or to belong to a certain change. */
 const isLockKnown = (lock: ObservedLock): boolean => lock?.kind === 'free' || Boolean(lock?.record);
 
 /** What the peers say about the changes of their cluster. */
@@ -39,6 +40,7 @@ export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 
 export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeEvidence) => {
   if (!endsEarly(record) || record.release) return record.release;
   const { lock: id } = record.opened;
+  // A release from an earlier epoch is not the end, since the change was resumed after it.
   const epochInLog = record.epoch ?? 1;
   const epochInLock = lock?.record?.id === id ? lock.record.epoch : 1;
   const latestEpoch = Math.max(epochInLog, epochInLock);
@@ -47,9 +49,9 @@ export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeE
     .filter((note) => note.id === id && note.did === 'released' && note.epoch >= latestEpoch);
   const last = notes.toSorted((a, b) => a.epoch - b.epoch).at(-1);
   // People run an undo as root, so a single peer must not be able to forge it.
-  const isAgreed = notes.every(({ undo }) => undo?.join('\n') === last?.undo?.join('\n'));
+  const doPeersAgreeOnUndo = notes.every(({ undo }) => undo?.join('\n') === last?.undo?.join('\n'));
   if (last === undefined) return undefined;
-  return isAgreed ? last : { ...last, undo: undefined };
+  return doPeersAgreeOnUndo ? last : { ...last, undo: undefined };
 };
 
 /** Returns the record with a sentence in place of its undo. */
@@ -59,7 +61,7 @@ const withoutUndo = (record: ChangeRecord, text: string): ChangeRecord => ({
   canBeUndone: false,
 });
 
-/** Returns the record of a change that is no longer where its log ends. */
+/** Returns the record of a change that went on after its log ended, without the advice that is now out of date. */
 const movedOn = (record: ChangeRecord, result: string): ChangeRecord => ({
   ...withoutUndo(record, 'Not offered: the change went on elsewhere. Undoing only these steps may do harm.'),
   end: 'moved-on',
@@ -70,7 +72,7 @@ const movedOn = (record: ChangeRecord, result: string): ChangeRecord => ({
 });
 
 /** Completes a record by the note with which another console ended the change. */
-const withRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
+const completeFromRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
   const { who, outcome = '', title = record.title, at = record.endedAt } = note;
   if (note.procedure === FORCE_UNLOCK)
     return withoutUndo(
@@ -85,6 +87,7 @@ const withRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
   };
   if (outcome === 'rolled-back')
     return withoutUndo(ended, render(nothingToUndo('the change was rolled back').text));
+  // These outcomes mean that all steps are over but something is still wrong, so the change counts as finished.
   const problem = problemKinds.find((kind) => kind === outcome);
   if (outcome !== 'finished' && problem === undefined) return ended;
   const problems = problem && { kind: problem, lines: [{ text: `The log of ${who} has the details.` }] };
@@ -101,7 +104,7 @@ const withRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
 };
 
 /** Completes a record from the current state of the lock, if no audit log has the end of its change. */
-const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): ChangeRecord => {
+const completeFromLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): ChangeRecord => {
   const { end, opened, epoch } = record;
   const { clusterOptions } = opened;
   const lockRecord = lock?.record;
@@ -110,6 +113,7 @@ const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): Ch
     return withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
   }
   const isSameChange = lockRecord?.id === opened.lock;
+  // A lock is left behind if its change is unfinished and no console works on it, so that it can be resumed.
   const isLeftBehind = isSameChange && lock?.kind === 'left-behind';
   let resume: string | undefined;
   if (isLeftBehind) resume = record.resume ?? render(consoleCommand('resume'), { clusterOptions });
@@ -118,6 +122,7 @@ const withLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): Ch
     if (!wasResumedSince) return { ...record, resume: resume ?? record.resume };
   }
 
+  // The change went on without this log: somebody resumed it, or its lock is gone.
   let sequel: string = MOVED_ON;
   if (isSameChange) sequel = `resumed by ${lockRecord?.who}`;
   if (isLeftBehind) sequel += ', not finished';
@@ -149,7 +154,7 @@ function findLaterChange(
 }
 
 /** Withholds the undo of a change that is over, unless the peers show that no other change has followed it. */
-const withCurrentUndo = (record: ChangeRecord, { lock, audits = [], isWatched }: ChangeEvidence) => {
+const withoutOutdatedUndo = (record: ChangeRecord, { lock, audits = [], isWatched }: ChangeEvidence) => {
   if (!record.canBeUndone) return record;
   const { lock: id, run } = record.opened;
   const auditsWithChange = audits.filter((notes) => notes.some((note) => note.id === id));
@@ -176,6 +181,6 @@ const withCurrentUndo = (record: ChangeRecord, { lock, audits = [], isWatched }:
  */
 export const reconcileRecord = (record: ChangeRecord, evidence: ChangeEvidence): ChangeRecord => {
   const release = findRelease(record, evidence);
-  if (release) return withCurrentUndo(withRelease(record, release), evidence);
-  return endsEarly(record) ? withLock(record, evidence) : withCurrentUndo(record, evidence);
+  if (release) return withoutOutdatedUndo(completeFromRelease(record, release), evidence);
+  return endsEarly(record) ? completeFromLock(record, evidence) : withoutOutdatedUndo(record, evidence);
 };

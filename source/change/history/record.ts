@@ -27,9 +27,12 @@ const resultTexts = {
   paused: 'paused, not finished',
   'moved-on': `paused, then ${MOVED_ON}`,
   untouched: 'stopped before anything was changed',
+  /** Paused after some work, with nothing half done. A new change of the same kind does the rest. */
   resting: 'paused, lock released',
+  /** Left after a command was sent, with nothing to resume, as while waiting for `weave prime`. */
   unwatched: 'stopped watching',
   'lost-lock': 'stopped: the lock was lost',
+  /** The last session has no `closed` entry: it still runs, or its console died. */
   open: 'not finished',
 } as const;
 
@@ -56,7 +59,7 @@ export type ChangeRecord = {
   readonly result: string;
   /** The entry that begins the log. */
   readonly opened: OpenedEntry;
-  /** The epoch of the lock when the last console in this log held it. */
+  /** The epoch of the lock in the last session of this log. It starts at 1, and rises with each resume. */
   readonly epoch?: number;
   /** The time of the last entry, as ISO. */
   readonly endedAt: string;
@@ -139,16 +142,16 @@ const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
   type SentUndo = Undo & { readonly on: HostAddress };
   const sent = new Set<SentUndo>();
   // An `intent` entry announces a command. Its undo is dropped again if a later entry of the step shows no effect.
-  const lastOfStep = new Map<string, SentUndo>();
+  const latestUndoByStep = new Map<string, SentUndo>();
   for (const entry of log) {
-    if (entry.kind === 'arrived') lastOfStep.clear();
+    if (entry.kind === 'arrived') latestUndoByStep.clear();
     const isRefused = entry.kind === 'not-verified' && entry.changed === 'no';
     const isUnsent = entry.kind === 'outcome' && entry.how === 'unsent';
-    const needless = isRefused || isUnsent ? lastOfStep.get(entry.step) : undefined;
+    const needless = isRefused || isUnsent ? latestUndoByStep.get(entry.step) : undefined;
     if (needless) sent.delete(needless);
     if (entry.kind === 'intent' && entry.undo !== undefined) {
       const undo = { on: entry.on, ...reader.undo(entry) };
-      lastOfStep.set(entry.step, undo);
+      latestUndoByStep.set(entry.step, undo);
       sent.add(undo);
     }
   }
@@ -187,6 +190,7 @@ function loggedEnd(
 ): ChangeRecord['end'] {
   if (closed === undefined) return 'open';
   const hasCommandOrManualStep = log.some(({ kind }) => kind === 'intent' || kind === 'said');
+  // If the entry doesn't say whether the lock was released, assume so for a new change that paused before any work.
   const wasLeftUnstarted =
     closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !hasCommandOrManualStep;
   const isLockReleased = closed.released ?? wasLeftUnstarted;
@@ -205,7 +209,8 @@ const PARTIAL_UNDO = 'Not offered: the first steps are in another log. Undoing o
 
 /**
  * Chooses the undo to show: that of the whole change if the `closed` entry has one, otherwise those of its commands.
- * The latter are withheld if some commands are in another machine's log.
+ * The latter are withheld if some commands are in another machine's log. `isManual` in the result says whether the
+ * texts tell a person to do something.
  */
 function chooseUndo(
   log: Log,

@@ -3,7 +3,10 @@ import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID } from '../steps/step.ts';
 import type { LogReader } from './log-reader.ts';
 
-/** One step in the record of a change. The same work on several hosts is one step. */
+/**
+ * One step in the record of a change. The log has a step id for each host, such as `stop:10.0.0.1`. Consecutive ids
+ * with the same title are merged into one recorded step.
+ */
 export type RecordedStep = {
   readonly title: string;
   readonly result: string;
@@ -24,14 +27,16 @@ export type RecordedStep = {
   readonly output: readonly string[];
   /** The checks that showed its result. */
   readonly verified: readonly string[];
-  /** The same checks, once and with `each` for the host, if all of its several hosts had the same. */
+  /**
+   * The short form of `verified` if all hosts had the same checks: each check once, with "each" in place of the host.
+   */
   readonly verifiedOnEach?: readonly string[];
 };
 
 /** A log entry, and who was at the console when it was written. */
 type AttributedEntry = JournalEntry & { readonly by: string };
 
-const unchanged = 'no change needed';
+const NO_CHANGE_NEEDED = 'no change needed';
 
 /** Returns the result that a log entry reports for its step, or null if it reports none. */
 const entryResult = (
@@ -40,7 +45,7 @@ const entryResult = (
 ): { readonly text: string; readonly fine: boolean } | null => {
   switch (entry.kind) {
     case 'verified':
-      return { text: entry.already ? unchanged : 'done', fine: true };
+      return { text: entry.already ? NO_CHANGE_NEEDED : 'done', fine: true };
     case 'skipped':
       if (entry.fellBack)
         return { text: `took another way after: ${reader.text(entry, 'reason')}`, fine: true };
@@ -51,6 +56,7 @@ const entryResult = (
       return { text: `result unknown: ${reader.text(entry, 'why')}`, fine: false };
     case 'intent':
       return { text: 'started, result unknown', fine: false };
+    // The operator said that they have done a manual step.
     case 'said':
       return { text: 'started by hand', fine: false };
     default:
@@ -75,10 +81,16 @@ function sentIntents(entries: readonly AttributedEntry[]) {
   const sent: Extract<JournalEntry, { kind: 'intent' }>[] = [];
   for (const [index, entry] of events.entries()) {
     if (entry.kind !== 'intent') continue;
-    // The intents of a parallel step share one outcome. Those of a batch each have their own.
+    // Find this intent's outcome. Entries of other steps, and this attempt's intents for other hosts, may come first.
+    // If another attempt comes first, no outcome was logged, and the command may have been sent.
     const ofSameStep = events.slice(index).filter(({ step }) => step === entry.step);
-    const next = ofSameStep.find((event) => event.kind === 'outcome' || event.attempt !== entry.attempt);
-    const isUnsent = next?.kind === 'outcome' && next.attempt === entry.attempt && next.how === 'unsent';
+    const outcomeOrRetry = ofSameStep.find(
+      (event) => event.kind === 'outcome' || event.attempt !== entry.attempt,
+    );
+    const isUnsent =
+      outcomeOrRetry?.kind === 'outcome' &&
+      outcomeOrRetry.attempt === entry.attempt &&
+      outcomeOrRetry.how === 'unsent';
     if (!isUnsent) sent.push(entry);
   }
   return sent;
@@ -143,8 +155,8 @@ const buildRecordedStep = (
     (entry) => entry.kind === 'arrived' && !latest.some(({ step }) => step === entry.step),
   );
   const fine = !isUnfinished && latest.every((result) => result.fine);
-  const isFinal = entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID);
-  const textWithoutResults = isFinal ? 'not passed' : 'not started';
+  const isFinalCheck = entries.some((entry) => 'step' in entry && entry.step === FINAL_CHECK_ID);
+  const textWithoutResults = isFinalCheck ? 'not passed' : 'not started';
   const sent = sentIntents(entries);
   const hosts = [...new Set(sent.map(({ on }) => on))];
   const verified = uniqueMessages(
@@ -190,5 +202,5 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
   // The plan leaves out what needs no change, too.
   return steps
     .map(({ title, entries }) => buildRecordedStep(title, entries, reader))
-    .filter(({ result, hosts }) => result !== unchanged || hosts.length > 0);
+    .filter(({ result, hosts }) => result !== NO_CHANGE_NEEDED || hosts.length > 0);
 };

@@ -48,14 +48,24 @@ import {
 import { nothingToUndo, undoByCommands } from '../steps/undo.ts';
 import { unitFileEdit } from '../steps/unit.ts';
 
+// Other changes edit the list of peers in each host's environment file. `adopt` prepares a cluster that was set up in
+// another way: `weave launch 10.0.0.1` in a systemd unit becomes `weave launch $PEERS`, and the file gets PEERS.
+
 /** One host to adopt, with the id of the run and the function that plans its new files. */
 type AdoptedHost = {
   readonly runId: string;
   readonly host: HostConfig;
+  /**
+   * Plans the host's new environment file and unit, and predicts its facts `after` they are written.
+   * `automaticAdoption` unwraps that plan, and gives null if the host was not read or must be changed by hand.
+   */
   readonly planAdoption: ReturnType<typeof hostAdoptionPlanner>;
 };
 
-/** Returns the fields that all steps on an adopted host share. A host that is away is skipped, or may be. */
+/**
+ * Returns the fields that all steps on an adopted host share. A host that was away at the pre-check is skipped without
+ * asking. One that can't be read later may be skipped by the operator.
+ */
 const adoptStepFields = (
   name: string,
   { host }: AdoptedHost,
@@ -77,6 +87,7 @@ const listFileStep = (adopted: AdoptedHost): Step => {
   const { written, action, undo } = environmentFileEdit(runId, host, {
     text: (context) => automaticAdoption(planAdoption(context))?.environment ?? null,
     isPrivate: (file, context) => exposesSecret(file, lookUpHost(context, host.address).facts?.file),
+    // The diff hides secrets by what the future unit passes to weave, not the present one.
     model: (context) => {
       const after = automaticAdoption(planAdoption(context))?.after;
       return after ? { facts: after } : null;
@@ -99,9 +110,11 @@ const listFileStep = (adopted: AdoptedHost): Step => {
 const writeUnitStep = (adopted: AdoptedHost): Step => {
   const { runId, host, planAdoption } = adopted;
   const id = host.address;
+  // `listIn` is set if a drop-in has the list of peers. That file is then shown in place of the unit.
   const { diff, ...edit } = unitFileEdit(runId, host, { path: host.layout?.listIn }, (context) => {
     const adoption = automaticAdoption(planAdoption(context));
     const currentUnit = lookUpHost(context, id).facts?.unitFile;
+    // If the unit needs no edit, its current text is the wanted one, and the step has nothing to write.
     const file = adoption?.unit ?? { path: null, text: currentUnit?.content?.reveal() ?? '' };
     return adoption && { mode: currentUnit?.mode, ...file };
   });
@@ -157,9 +170,9 @@ const takeOverStep = (adopted: AdoptedHost): Step => {
 /** Returns the entries of the saved peer list that the running weave on `id` doesn't have as connection targets. */
 const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
   answeringPeerReports(context, [id]).flatMap(({ report }) => {
-    const covered = [id, ...resolvePeerList(context, report.targets)];
+    const selfAndTargets = [id, ...resolvePeerList(context, report.targets)];
     return (changeState.read(context.saved).peerList ?? []).filter(
-      (entry) => !covered.includes(resolvePeerList(context, [entry])[0] ?? ''),
+      (entry) => !selfAndTargets.includes(resolvePeerList(context, [entry])[0] ?? ''),
     );
   });
 
@@ -207,6 +220,7 @@ const buildChecklist = ({ id: runId, members }: ProcedureInput): Checklist => {
         noPartition(ids),
         sameRing(ids, { orNone: true }),
         peerNamesUnique(ids),
+        // `precedesLookAhead`: if such a check fails, the plan omits the failures that it would cause in later steps.
         { ...setupUnderstood(ids), precedesLookAhead: true },
         { ...onlyInPlan(hostsAdoptable(planners)), precedesLookAhead: true },
       ],

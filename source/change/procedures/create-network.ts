@@ -28,6 +28,9 @@ import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './params/create.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
 
+// The part of `create` that applies a chosen IP range and password. All hosts get a copy of one host's environment
+// file. The range goes into its PEERS as the option `--ipalloc-range`, and the password into WEAVE_PASSWORD.
+
 /** Returns the facts of the host whose files all others get. */
 const sourceFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
   lookUpHost(context, hostWithMostSettings(context, ids) ?? ids[0] ?? UNKNOWN_HOST).facts;
@@ -49,7 +52,7 @@ const noConflict = (ids: readonly HostAddress[], { range, password }: NetworkCho
     const withOtherRange = range
       ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
       : [];
-    // After a resume, a password in the files is that of this change.
+    // Only a change that was not resumed has the `secret`. After a resume, a password in the files is its own.
     const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
     return mergeIssues([
       withOtherRange.length === 0
@@ -69,6 +72,7 @@ function describeEncryption({ password }: NetworkChoice, facts: SourceFacts): st
 
 /** Returns the lines of the plan that state range and encryption. */
 function describeNetwork(choice: NetworkChoice, facts: SourceFacts): readonly string[] {
+  // `BY_SCRIPT` has the defaults of the weave script.
   const range = choice.range ?? launchOption(facts, 'ipalloc-range') ?? BY_SCRIPT['ipalloc-range'];
   return [
     `IP range: ${range}. It can't be changed later.`,
@@ -92,6 +96,7 @@ function adaptChecks(
   choice: NetworkChoice,
 ): readonly Check[] {
   const { range, password } = choice;
+  // The chosen range is in no file yet, so the check for overlapping routes must be told of it.
   const checks = usual.map((original) =>
     range && original.id === 'range-free' ? { ...original, run: rangeIsFree(ids, range).run } : original,
   );
@@ -106,7 +111,7 @@ function adaptChecks(
 /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
 function withChoices(text: string, { range, password }: NetworkChoice, facts: SourceFacts): string | null {
   const options = facts ? analyzeStartup(facts).options : [];
-  // An option that came from PEERS is the one that this change has written there.
+  // `holder` is the variable that an option comes from. A range in PEERS is the one that this change has written.
   const isRangeInUnit = options.some(
     ({ option, holder }) => option === 'ipalloc-range' && holder !== 'PEERS',
   );
@@ -119,13 +124,13 @@ function withChoices(text: string, { range, password }: NetworkChoice, facts: So
 }
 
 /**
- * Returns the checks that the started peers run with what was chosen. They come before the prime, which fixes
- * the range.
+ * Returns the checks that the started peers run with what was chosen. They come before `weave prime`, which divides the
+ * range among the peers, after which it can't be changed.
  */
 function choicesInUse(ids: readonly HostAddress[], { range, password }: NetworkChoice): readonly Check[] {
   const checks: Check[] = [];
   if (range) checks.push(runsWithRange(ids, range));
-  if (password) checks.push(linksEncrypted(ids, true));
+  if (password) checks.push(linksEncrypted(ids, /* isOn */ true));
   return checks;
 }
 

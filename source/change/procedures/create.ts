@@ -118,12 +118,13 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
     chooseCopySource,
     given: chosenScript(params),
   });
-  const entries = entriesForCreation(members, params.hostNetwork);
+  // Chooses the address by which PEERS names each host.
+  const peerEntries = entriesForCreation(members, params.hostNetwork);
   return {
     title: 'Create cluster',
     aboutHosts: (context) => [
       ...network.describe(context),
-      ...entries.describe(context),
+      ...peerEntries.describe(context),
       ...install.describe(context),
     ],
     hosts: [...members, ...outsideSuppliers],
@@ -134,6 +135,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       args: { ask: 'range' },
     },
     steps: (saved) => {
+      // The steps are built again once the pre-check has saved these values. Until then, the defaults apply.
       const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
       const from = resolveCopySource(copySource, ids);
@@ -147,7 +149,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             weaveRunsNowhere(ids),
             peersComeFromFile(ids),
             mandatory(hasNoOldWeaveData(...ids)),
-            ...install.preconditions(readyForWeave(ids, chooseCopySource, [], entries)),
+            ...install.preconditions(readyForWeave(ids, chooseCopySource, [], peerEntries)),
             unitsReadEnvironmentFile(members),
             onlyInPlan(noSettingLost(ids)),
             noPeerEntryDropped(ids),
@@ -156,7 +158,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             ...install.saveState(context),
             ...changeState.write({
               absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
-              peerList: ids.map((id) => entries.chosen(context, id)),
+              peerList: ids.map((id) => peerEntries.chosen(context, id)),
               copySource: chooseCopySource(context),
             }),
           }),
@@ -222,7 +224,8 @@ const skipIfUnreachable = (
   const why = msg`${hostRef(id)} can't be reached; give it the same files before weave starts there`;
   if (away.includes(id)) return { optional: why };
   const isUnreachable = (context: CheckContext) => lookUpHost(context, id).problem !== null;
-  const leavesMajority = ids.length - away.length - 1 >= majorityOf(ids.length);
+  const presentWithoutHost = ids.length - away.length - 1;
+  const leavesMajority = presentWithoutHost >= majorityOf(ids.length);
   return {
     optional: (context) => (isUnreachable(context) && leavesMajority ? why : null),
     saveState: (context): SavedState =>
@@ -240,7 +243,7 @@ const firstStartStep = (
   return step({
     ...startWeaveFields(host),
     id: `start:${id}`,
-    // No link is certain before all hosts run, so only the final check tests traffic.
+    // Unlike the usual start action, this one is followed by no traffic test: no link is certain before all hosts run.
     action: commandAction(() => unitEnableNow(host)),
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: {
@@ -286,7 +289,7 @@ const waitForLinksStep = (
       combineChecks('all-run', 'Weave runs on every host and starts at boot', (context) =>
         readableHosts(context, ids).map((id) => unitRuns(id)),
       ),
-      // Another check names the hosts that can't be reached. If that is overridden, the rest goes on.
+      // Only readable hosts must answer. `hostsReachable` reports the others, so one override is enough to go on.
       { ...allPeersAnswer(ids), run: (context) => allPeersAnswer(readableHosts(context, ids)).run(context) },
       startedWithAllPeers(ids),
       noRingYet(ids),
@@ -298,6 +301,7 @@ const waitForLinksStep = (
       ...sameNetworkSettings(ids),
       ...networkChecks,
       sameEnvironmentFiles(ids),
+      // Units that differ, or that can't be compared, only give a warning.
       { ...checkRule(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
     saveState: (context) =>

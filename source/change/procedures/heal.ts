@@ -57,15 +57,18 @@ const sideFields = (name: string, verb: string, { address }: HostConfig) =>
     (who) => msg`${verb.toLowerCase()} ${who}`,
   );
 
-/** Returns the checks that the kept side has addresses, agrees on them, and is connected. */
+/**
+ * Returns the checks that the kept side has addresses, agrees on them, and is connected. `byTokens` compares only who
+ * owns which addresses. Without it, `sameRing` would fail because of the split itself.
+ */
 const keptSideChecks = (split: Split) => [
   keptSideHasAddresses(split),
   mandatory(sameRing(split.kept, { byTokens: true })),
   noPartition(split.kept),
 ];
 
-/** Returns the restart of a peer of the side to reset: it must join the kept side, while its own side is down. */
-const restartOf = (peer: HostConfig, { kept, reset }: Split) => ({
+/** Describes the start of a reset peer for the checks: it must link with the kept side, while its own side is down. */
+const rejoinPlan = (peer: HostConfig, { kept, reset }: Split) => ({
   peer,
   others: kept,
   absent: reset.filter((id) => id !== peer.address),
@@ -84,6 +87,7 @@ function healPreCheck(split: Split): Step {
       warnIfLargerSideIsReset(split),
       ...warnOfAbsentPeers(kept, () => 'It is left alone. If it has the old data, heal again later.'),
       mandatory(hostsReachable(reset)),
+      // `onlyInPlan` marks checks whose facts only a plan reads. They don't decide whether `heal` is suggested.
       ...canRunAsRoot(...reset).filter((check) => check.onlyInPlan),
       onlyInPlan(dockerRuns(...reset)),
       combineChecks('under-unit', msg`The unit runs weave on ${names}`, reset.map(managedBySystemd)),
@@ -134,10 +138,11 @@ function stopSideStep(peer: HostConfig, split: Split): Step {
         ...keptSideChecks(split),
         noStrangerOnResetSide(split),
         managedBySystemd(id),
-        ...joinAfterWipeChecks(restartOf(peer, split)),
+        ...joinAfterWipeChecks(rejoinPlan(peer, split)),
         ...willStillStart(id),
         lockHeldOn(id),
       ],
+      // A peer that reboots after its reset joins the kept side by itself, and must not be stopped again.
       postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, kept)].map((check) =>
         unlessJoined(id, split, check),
       ),
@@ -146,24 +151,24 @@ function stopSideStep(peer: HostConfig, split: Split): Step {
 }
 
 /** Returns the steps that delete weave's data on each peer of the side. */
-function wipeSideSteps(side: readonly HostConfig[], split: Split): readonly Step[] {
+function wipeSideSteps(resetSide: readonly HostConfig[], split: Split): readonly Step[] {
   const { kept, reset } = split;
   // After the first reset there is no way back, so that step also checks the rest of the side.
   const restOfSideComesBack = combineChecks(
     'side-comes-back',
     msg`Weave on ${listHosts(reset)} will start, and join the kept side`,
     [
-      ...side.slice(1).flatMap((peer) => comesBackAfterWipe(restartOf(peer, split))),
+      ...resetSide.slice(1).flatMap((peer) => comesBackAfterWipe(rejoinPlan(peer, split))),
       warningsAs('pass', reachesRunningPeers(reset, kept)),
     ],
   );
-  return side.map((peer, index) =>
+  return resetSide.map((peer, index) =>
     wipeStep(peer, {
       ...sideFields('wipe', 'Reset', peer),
       preconditions: [
         ...keptSideChecks(split),
         sideStopped(reset.slice(index), split),
-        ...comesBackAfterWipe(restartOf(peer, split)),
+        ...comesBackAfterWipe(rejoinPlan(peer, split)),
         ...(index === 0 ? [restOfSideComesBack] : []),
       ],
       postconditions: [unlessJoined(peer.address, split, weaveFullyRemoved(peer.address))],
@@ -181,7 +186,7 @@ function rejoinStep(peer: HostConfig, index: number, split: Split): Step {
     preconditions: [
       ...keptSideChecks(split),
       oldDataGone(reset.slice(index), split),
-      ...joinAfterWipeChecks(restartOf(peer, split)),
+      ...joinAfterWipeChecks(rejoinPlan(peer, split)),
     ],
     // Without `weave: 'starts'` no traffic test follows this step. The final check tests the whole side at once.
     action: { ...startWeaveFields(peer).action, weave: undefined },
@@ -200,25 +205,26 @@ const buildChecklist = ({
   params,
 }: ProcedureInput<HealParams>): Checklist => {
   const { reset } = params;
-  const side = reset.map((id) => requireHost([...members, ...knownHosts], id));
-  const staying = members.filter(({ address }) => !reset.includes(address));
-  const kept = hostAddresses(staying);
+  const resetSide = reset.map((id) => requireHost([...members, ...knownHosts], id));
+  const keptSide = members.filter(({ address }) => !reset.includes(address));
+  const kept = hostAddresses(keptSide);
   const all = [...kept, ...reset];
   const split = { kept, reset };
   const names = listHosts(reset);
   return {
     title: 'Heal the split',
     about: [msg`Reset ${names}. Keep ${listHosts(kept)}, where weave keeps running.`],
-    hosts: [...staying, ...side],
+    hosts: [...keptSide, ...resetSide],
     resetHosts: reset,
     steps: (saved) => [
       healPreCheck(split),
-      ...side.map((peer) => completePeerListStep(runId, peer, all)),
-      ...staying.map((peer) => completePeerListStep(runId, peer, all, 'it only dials fewer peers')),
+      ...resetSide.map((peer) => completePeerListStep(runId, peer, all)),
+      // On the kept side the step is optional. The text says what a skip means.
+      ...keptSide.map((peer) => completePeerListStep(runId, peer, all, 'it only dials fewer peers')),
       confirmResetStep(split, saved),
-      ...side.map((peer) => stopSideStep(peer, split)),
-      ...wipeSideSteps(side, split),
-      ...side.map((peer, index) => rejoinStep(peer, index, split)),
+      ...resetSide.map((peer) => stopSideStep(peer, split)),
+      ...wipeSideSteps(resetSide, split),
+      ...resetSide.map((peer, index) => rejoinStep(peer, index, split)),
       finalCheck({
         preconditions: [
           combineChecks(

@@ -67,7 +67,10 @@ export const isChangeKind = (word: string): word is ChangeKind => Object.hasOwn(
 export const findProcedure = (kind: string): ProcedureSpec<ChangeKind> | undefined =>
   isChangeKind(kind) ? procedures[kind] : undefined;
 
-/** Returns the procedure that the command of `kind` runs for these hosts, such as that for a dead peer. */
+/**
+ * Chooses among the procedures that share the command of `kind`. For example, `replace` has one for a running peer and
+ * one for a dead peer. The first whose `isChosen` applies wins, and otherwise `kind` itself.
+ */
 export const chooseKind = (
   kind: ChangeKind,
   hosts: NamedHosts & { readonly args?: Arguments },
@@ -78,7 +81,7 @@ export const chooseKind = (
       procedures[other].command === procedures[kind].command && procedures[other].isChosen?.(hosts, view),
   ) ?? kind;
 
-/** Whether the target of a change is an old peer name instead of a host. */
+/** Whether the target of a change is not a host, but a weave peer name that no host has any more. */
 export const targetsOldName = (kind: string, target: string | null): boolean => {
   const spec = findProcedure(kind);
   return spec?.scope !== 'cluster' && spec?.buildForOldName !== undefined && isPeerName(target ?? '');

@@ -47,14 +47,15 @@ const redialSteps = (peer: HostConfig, moved: MovedPeer): readonly Step[] => {
     needsWeave: true as const,
     preconditions: [weaveAnswers(on)],
   };
-  const port = (context: CheckContext) => portSuffix(targetsAt(context, on, from)[0] ?? '');
+  // If weave dialled the old address with a port, as in `10.0.0.5:6790`, the new one gets the same.
+  const oldPortSuffix = (context: CheckContext) => portSuffix(targetsAt(context, on, from)[0] ?? '');
   return [
     step({
       ...common,
       id: `connect:${on}`,
       title: msg`Connect ${hostRef(on)} to the new address`,
       label: msg`connect ${hostRef(on)}`,
-      action: commandAction((context) => weaveConnect(peer, to + port(context))),
+      action: commandAction((context) => weaveConnect(peer, to + oldPortSuffix(context))),
       postconditions: [dialsNewAddress(on, moved)],
       undo: undoByHand(msg`weave forget ${to} on ${hostRef(on)}.`),
     }),
@@ -84,23 +85,27 @@ const buildChecklist = ({
   params,
 }: ProcedureInput<MoveParams>): Checklist => {
   const { from, to, host: id } = params;
-  const rest = members.filter(({ address }) => address !== id && address !== from);
-  // A finding tries the pre-check while the console still has the host at its old address.
+  // `id` is the host's entry in the config after the move: the new address, unless the config knows it by a name.
+  const changesConfig = id === to;
+  const otherHosts = members.filter(({ address }) => address !== id && address !== from);
+  // The console also runs the pre-check to decide whether to suggest a move. It then has only the old address.
   const host =
     knownHosts.find(({ address }) => address === id) ?? withNewAddress(requireHost(knownHosts, from), params);
-  const hosts = [...rest, host];
-  const others = hostAddresses(rest);
+  const hosts = [...otherHosts, host];
+  const others = hostAddresses(otherHosts);
   const moved = { ...params, others };
   return {
     title: `Move ${from} to the new address ${to}`,
-    about: [`Nothing restarts.${id === to ? ' At the end, the config here has the new address, too.' : ''}`],
+    about: [
+      `Nothing restarts.${changesConfig ? ' At the end, the config here has the new address, too.' : ''}`,
+    ],
     aboutHosts: (context) => {
       const name = lookUpHost(context, id).facts?.hostname;
       return name ? [`The host at the new address is called ${clean(name, 80)}.`] : [];
     },
     undo: msg`If the host gets its old address back: ${consoleCommand('move', to, from)}`,
     hosts,
-    ...(id === to && { addressChange: { from, to } }),
+    ...(changesConfig && { addressChange: { from, to } }),
     steps: () => [
       preCheck({
         why: 'The same peer must answer at the new address, and the others must reach it there.',
@@ -134,7 +139,7 @@ export const movePeer = defineProcedure({
   phrase: () => 'move a peer to its new address',
   scope: 'cluster',
   key: { name: 'M', isOffered: (view) => findMoves(view).length > 0 },
-  // No PEERS names the host at its new address yet.
+  // Work with all linked hosts, since no PEERS names the moved host at its new address yet.
   members: 'linked',
   yieldsToCluster: true,
   params: moveParams,

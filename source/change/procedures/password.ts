@@ -46,13 +46,14 @@ const passwordState = defineState({
 });
 
 /**
- * Returns the functions that find the password to write. A resumed change lacks it, and reads it from the
- * first host.
+ * Returns the functions that find the password to write. It is never saved, so a resumed change reads it from the host
+ * whose files are written first. `password` is null if the change removes it.
  */
 function passwordLookup(runId: string, firstHost: string, password: NewPassword | null) {
   /** Whether the first host has the new password: by the saved state, or because its file differs from the backup. */
   const hasReachedFirstHost = (context: CheckContext): boolean => {
     const { facts } = lookUpHost(context, firstHost);
+    // `nextPassword` is the password that the files give weave at its next start: empty for none, null if unknown.
     const inBackup = facts && nextPassword(factsAfterEdit(facts, restoreBackup(runId)));
     const differsFromBackup = inBackup !== null && inBackup !== nextPassword(facts);
     return passwordState.read(context.saved).isOnFirstHost ?? differsFromBackup;
@@ -63,10 +64,10 @@ function passwordLookup(runId: string, firstHost: string, password: NewPassword 
     if (password.secret) return password.secret;
 
     // The change was resumed. It uses the password on the first host, or a generated one if that has not got it yet.
-    const written = nextPassword(lookUpHost(context, firstHost).facts);
-    if (written === null) return undefined;
+    const onFirstHost = nextPassword(lookUpHost(context, firstHost).facts);
+    if (onFirstHost === null) return undefined;
     if (!hasReachedFirstHost(context)) return password.substitute;
-    return written ? new Secret(written) : undefined;
+    return onFirstHost ? new Secret(onFirstHost) : undefined;
   });
   return { hasReachedFirstHost, passwordToWrite };
 }
@@ -151,7 +152,9 @@ const buildChecklist = (
           return secret === undefined ? null : assignPassword(secret);
         },
         ...(password && {
+          // A resumed change needs the first host's files and backups to find the password.
           editReads: password.secret ? [] : readsOn([firstHost], 'backups'),
+          // The file that gets the password also gets mode 600.
           isPrivate: (text, context) =>
             parseEnvironmentFile(text).entries.some(
               ({ value }) => value === passwordToWrite(context)?.reveal(),

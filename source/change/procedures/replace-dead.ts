@@ -15,9 +15,13 @@ import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 
+// Replacing a dead peer interleaves two changes. `dead` has the parts that give its container addresses to another peer
+// by `weave rmpeer`. `join` has those that configure and start the new host.
+
 /**
- * Version 0.2.0 ran `weave forget` before the start. A change that it began lacks `forgetsLate` and keeps that order,
- * because a resume would otherwise skip the start.
+ * Says when the peers run `weave forget` for the dead host. Version 0.2.0 of the console did so before starting the new
+ * host. A change that it began lacks `forgetsLate` and keeps that order. Otherwise a resume at a forget step would take
+ * the start for done.
  */
 const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 
@@ -29,9 +33,9 @@ const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   const { id: run, target, newHosts, others } = plan;
   const id = target.address;
-  const [next = ''] = hostAddresses(newHosts);
+  const [newHost = ''] = hostAddresses(newHosts);
   const ids = hostAddresses(others);
-  const isReinstalled = next === id;
+  const isReinstalled = newHost === id;
   const unlessReinstalled = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
   const join = joinCluster({
     run,
@@ -48,13 +52,13 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   return {
     title: isReinstalled
       ? msg`Replace ${hostRef(id)} with its new installation`
-      : msg`Replace dead peer ${hostRef(id)} with ${hostRef(next)}`,
+      : msg`Replace dead peer ${hostRef(id)} with ${hostRef(newHost)}`,
     aboutHosts: join.describe,
     hosts: [...others, ...unlessReinstalled([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
     steps: (saved) => [
       preCheck({
-        why: msg`Nobody may see the old peer any more, and ${hostRef(next)} must be clean and reachable.`,
+        why: msg`Nobody may see the old peer any more, and ${hostRef(newHost)} must be clean and reachable.`,
         preconditions: [
           ...dead.preconditions,
           majorityAnswers(ids),
@@ -73,9 +77,10 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       ...unlessReinstalled([...unlistSteps(plan, saved), ...forgetEarly(saved)]),
       ...join.start(saved, {
         preconditions: [noPeerSeesDeadHost(id, ids)],
-        saveState: (context) => captureReusedName(context, next),
+        saveState: (context) => captureReusedName(context, newHost),
       }),
-      ...others.map((peer) => unmarkReusedNameStep(peer, next)),
+      // The peers have marked the dead peer's name as removed. If the new host got that name, the mark must go.
+      ...others.map((peer) => unmarkReusedNameStep(peer, newHost)),
       ...unlessReinstalled([...tidyUp(forgetLate(saved), join.connect(saved)), dead.disableAgain]),
       finalCheck({
         preconditions: [
@@ -98,15 +103,15 @@ const shared = {
 } as const;
 
 /**
- * Replaces a dead peer with another host. It is chosen also while the others still see that peer: its
- * pre-check waits.
+ * Replaces a dead peer with another host. It is chosen even while other peers still see the dead one, so
+ * `polledLiveness` is given none of their reports. The pre-check then waits until they don't.
  */
 export const replaceDeadPeer = defineProcedure({
   ...shared,
   kind: 'replace-dead-peer',
   description: 'replace a dead peer with another host',
-  phrase: (host, [next]) =>
-    host === null ? 'replace a dead peer' : `replace dead peer ${host} with ${next}`,
+  phrase: (host, [newHost]) =>
+    host === null ? 'replace a dead peer' : `replace dead peer ${host} with ${newHost}`,
   isChosen: ({ target, newHosts }, { peers }) =>
     newHosts?.[0] !== target &&
     peers.some(({ id, host }) => id === target && polledLiveness(host, []).state === 'dead'),

@@ -56,14 +56,15 @@ import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
 // `reset` is for a host whose weave has stale address data, as when a peer that was removed as dead comes back. A
-// "tombstone" is the mark of that removal on the other peers.
+// "tombstone" is the mark of that removal on the other peers. The host is a "member" if they still list it in PEERS.
+// A member joins again after its reset, and any other host stays out.
 
 /** Returns the checks that the other peers form one healthy cluster, so that the target is the one to reset. */
-const otherPeersChecks = (stale: ResetTarget) => [
-  inNoOtherCluster(stale),
-  notLargerSide(stale),
-  othersAgreeOnRing(stale),
-  othersConnected(stale),
+const otherPeersChecks = (resetTarget: ResetTarget) => [
+  inNoOtherCluster(resetTarget),
+  notLargerSide(resetTarget),
+  othersAgreeOnRing(resetTarget),
+  othersConnected(resetTarget),
 ];
 
 /** Returns the checks that a member will start and join the others after its reset. */
@@ -79,21 +80,21 @@ function canRejoinChecks(target: HostConfig, { id, others }: ResetTarget) {
   ];
 }
 
-function resetPreCheck(target: HostConfig, stale: ResetTarget): Step {
-  const { id, others, member } = stale;
+function resetPreCheck(target: HostConfig, resetTarget: ResetTarget): Step {
+  const { id, others, member } = resetTarget;
   return preCheck({
     why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
     preconditions: [
-      ...otherPeersChecks(stale),
-      othersAreMajority(stale),
-      dataIsStale(stale),
-      noAddressesOrphaned(stale),
+      ...otherPeersChecks(resetTarget),
+      othersAreMajority(resetTarget),
+      dataIsStale(resetTarget),
+      noAddressesOrphaned(resetTarget),
       ...warnOfAbsentPeers(others, () => 'This change leaves it alone.'),
       ...canRunAsRoot(id),
       onlyInPlan(dockerRuns(id)),
       managedBySystemd(id),
       lockHeldOn(id),
-      ...(member ? canRejoinChecks(target, stale) : [warnIfNoUnit(id), dockerCompatible(id)]),
+      ...(member ? canRejoinChecks(target, resetTarget) : [warnIfNoUnit(id), dockerCompatible(id)]),
       warnOfContainersAtReset(id),
     ],
     saveState: (context) => ({
@@ -118,13 +119,13 @@ function rejoinedChecks({ id, others }: ResetTarget) {
 }
 
 /** Returns the final checks for a removed host, which must stay out. */
-function stayedOutChecks(stale: ResetTarget) {
-  const { id, others } = stale;
+function stayedOutChecks(resetTarget: ResetTarget) {
+  const { id, others } = resetTarget;
   return [
     weaveFullyRemoved(id),
     unitDisabled(id),
     stoppedPeerGoneFromMesh(id, others),
-    othersAgreeOnRing(stale),
+    othersAgreeOnRing(resetTarget),
     noPartition(others),
     fullMesh(others),
     noPendingAllocations(others),
@@ -141,22 +142,22 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const others = hostAddresses(otherHosts);
   // `otherHosts` is `members` without the target, so it is shorter only if the target is a member.
   const member = otherHosts.length < members.length;
-  const stale: ResetTarget = { id, others, member };
+  const resetTarget: ResetTarget = { id, others, member };
   const restart = { peer: target, others };
-  const othersAreSound = otherPeersChecks(stale);
+  const othersAreSound = otherPeersChecks(resetTarget);
   const disable = disableUnitStep(target, {
     why: 'Otherwise a reboot would bring it back once more.',
-    preconditions: [inNoOtherCluster(stale), lockHeldOn(id)],
+    preconditions: [inNoOtherCluster(resetTarget), lockHeldOn(id)],
   });
   return {
     title: msg`Reset stale peer ${hostRef(id)}`,
     steps: (saved) => [
-      resetPreCheck(target, stale),
+      resetPreCheck(target, resetTarget),
       stopStep(restart, {
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [
           ...othersAreSound,
-          noAddressesOrphaned(stale),
+          noAddressesOrphaned(resetTarget),
           managedBySystemd(id),
           ...(member ? [...willStillStart(id), startsWithSameRange(id)] : []),
           lockHeldOn(id),
@@ -166,7 +167,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       wipeStep(target, {
         preconditions: [
           ...othersAreSound,
-          noAddressesOrphaned(stale),
+          noAddressesOrphaned(resetTarget),
           weaveStillStopped(target),
           ...(member ? comesBackAfterWipe(restart) : [unitDisabled(id)]),
         ],
@@ -181,7 +182,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           })
         : retireEnvironmentFileStep(plan),
       ...otherHosts.map((peer) => removeTombstonesStep(peer, id)),
-      finalCheck({ preconditions: member ? rejoinedChecks(stale) : stayedOutChecks(stale) }),
+      finalCheck({ preconditions: member ? rejoinedChecks(resetTarget) : stayedOutChecks(resetTarget) }),
     ],
   };
 };
@@ -201,6 +202,7 @@ const removeTombstonesStep = (peer: HostConfig, id: HostAddress): Step => {
     preconditions: [...canRunAsRoot(on), lockHeldOn(on)],
     action: commandAction(
       (context) => {
+        // Tombstones go by peer name. Include the name that the host had before its reset, if the pre-check saved one.
         const savedNames = [hostState.read(context.saved, id).peerName ?? ''].filter(isPeerName);
         const names = [...new Set([...tombstonedNames(context, on, id), ...savedNames])];
         return names.length === 0 ? null : removeTombstones(peer, names);

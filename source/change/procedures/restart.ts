@@ -48,8 +48,9 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   const others = hostAddresses(plan.others);
   const restart = { peer: target, others };
   const absenceWarnings = warnOfAbsentPeers(others, () => 'This change leaves it alone.');
-  const connected = unlessOnlyPeer(others, noPartition(all));
-  const linked = unlessOnlyPeer(others, fullMesh(all));
+  const notPartitioned = unlessOnlyPeer(others, noPartition(all));
+  const allLinkedDirectly = unlessOnlyPeer(others, fullMesh(all));
+  // The ring is weave's table of who owns which addresses. A cluster that has none yet passes, too.
   const ringsAgree = sameRing(all, { orNone: true });
   const steps = (saved: SavedState) => [
     preCheck({
@@ -63,12 +64,12 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         managedBySystemd(id),
         lockHeldOn(id),
         ...absenceWarnings,
-        connected,
+        notPartitioned,
         ringsAgree,
         interruptsNoPrime(id, all),
         majorityRemainsWithout(id, others),
         notSoleAddressOwner(id, others),
-        linked,
+        allLinkedDirectly,
         peerNamesUnique(all),
         ...sameNetworkSettings(all),
         checkRule(passwordRule, all),
@@ -85,16 +86,16 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
       }),
     }),
     ...restartSteps(restart, saved, {
-      preconditions: [...absenceWarnings, connected, ringsAgree],
+      preconditions: [...absenceWarnings, notPartitioned, ringsAgree],
       pauseForReboot,
     }),
     finalCheck({
       preconditions: [
         unitRuns(id, { atBoot: false }),
         unlessOnlyPeer(others, linkedWithAllPeers(id, others)),
-        connected,
+        notPartitioned,
         ringsAgree,
-        linked,
+        allLinkedDirectly,
         interruptsNoPrime(id, all),
         ...sameNetworkSettings(all),
         addressesRestored(id, { exactly: true }),
@@ -104,6 +105,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   ];
   return {
     title: msg`Restart ${hostRef(id)}`,
+    // If weave is stopped already, the step `stop` has nothing to do, and the change gets this title.
     titleWithout: { step: 'stop', title: msg`Start ${hostRef(id)}` },
     choice: maintenanceChoice(pauseForReboot),
     undo: nothingToUndo().text,

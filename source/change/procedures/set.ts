@@ -36,7 +36,7 @@ import { type SettingsChange, setParams } from './params/set.ts';
 // a restart or reboot of one peer after the other, or by a restart of all peers together.
 
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
-const setState = defineState({ settled: listField('settled'), oldMtu: numberField('old-mtu') });
+const setState = defineState({ hostsWithNewValues: listField('settled'), oldMtu: numberField('old-mtu') });
 
 const ROLLOUT_TEXTS: Readonly<Record<Rollout, string>> = {
   restart: 'The peers get the value and are restarted, one at a time.',
@@ -44,6 +44,8 @@ const ROLLOUT_TEXTS: Readonly<Record<Rollout, string>> = {
   together: OUTAGE,
   mtu: OUTAGE,
 };
+
+const MAX_VALUE_LENGTH_IN_TITLE = 24;
 
 type SetInput = ProcedureInput<SettingsChange>;
 
@@ -57,7 +59,7 @@ function summarize({ values }: SettingsChange): string {
 /** Returns the title of the change. It has the new value, if there is only one and it is short. */
 function changeTitle(change: SettingsChange): string {
   const [value] = change.values.values();
-  const showsValue = change.values.size === 1 && value && value.length <= 24;
+  const showsValue = change.values.size === 1 && value && value.length <= MAX_VALUE_LENGTH_IN_TITLE;
   return showsValue ? `${summarize(change)} to ${value} on all peers` : `${summarize(change)} on all peers`;
 }
 
@@ -86,13 +88,14 @@ function undoAdvice(names: readonly string[]) {
 /** Returns the MTU that the bridges get; undefined if the change leaves it alone. */
 function newMtu({ values, rollout }: SettingsChange): number | 'default' | undefined {
   if (rollout !== 'mtu') return undefined;
+  // An unset WEAVE_MTU is null here, and means weave's default.
   return Number(values.get('WEAVE_MTU')) || 'default';
 }
 
 /** Returns an `autoSkipReason` that skips the restart if these peers already ran with the new values. */
 const skipIfValuesInUse = (ids: readonly HostAddress[]) => (saved: SavedState) => {
-  const { settled = [] } = setState.read(saved);
-  return ids.every((id) => settled.includes(id)) ? 'weave runs with these settings already' : null;
+  const { hostsWithNewValues = [] } = setState.read(saved);
+  return ids.every((id) => hostsWithNewValues.includes(id)) ? 'weave runs with these settings already' : null;
 };
 
 /** Returns the steps that write the new values into the files of one peer. */
@@ -196,16 +199,18 @@ const buildChecklist = (input: SetInput): Checklist => {
     why: 'Every peer must get the change, and be able to start with it.',
     preconditions: [
       warnOfDoubtfulValues(all, values),
+      // The present settings need not work: this change may be their repair. `valuesWork` judges the new ones.
       ...exceptPresentSettings(restart.preconditions),
       ...(isRolling ? [] : [checkRule(passwordRule, all)]),
       withReads(readsOn(all, 'launch'), valuesReachWeave(all, values)),
+      // `precedesLookAhead`: if such a check fails, the plan omits the failures that it would cause in later steps.
       { ...valuesWork(all, values), precedesLookAhead: true },
     ],
     saveState: (context) => ({
       ...restart.saveState(context),
       ...captureForRollback(context, all),
       ...setState.write({
-        settled: all.filter((id) => hasValuesInUse(context, id, values)),
+        hostsWithNewValues: all.filter((id) => hasValuesInUse(context, id, values)),
         oldMtu: mtu ? usualMtu(context) : undefined,
       }),
     }),

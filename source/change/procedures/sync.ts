@@ -37,6 +37,7 @@ const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly
       hostsReachable([from]),
       ...hostAddresses(others).map(warnIfUnreachable),
       peersComeFromFile([from]),
+      // `precedesLookAhead`: if such a check fails, the plan omits the failures that it would cause in later steps.
       { ...onlyInPlan(sourceHasFiles(from)), precedesLookAhead: true },
       systemdReadsCopiedFile(ids, () => from),
       copyFitsDocker(ids, from),
@@ -55,6 +56,7 @@ const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly
       const absentPeers = ids.filter((id) => lookUpHost(context, id).facts === null);
       return Object.assign(
         changeState.write({ absentPeers, peerList }),
+        // Save which peers each running weave must connect to or forget, to match its new PEERS.
         ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
       );
     },
@@ -68,26 +70,27 @@ const filesGroup = {
 };
 
 /**
- * Builds the steps of `sync`: copy the target's environment files and unit to the other peers, and enable
+ * Builds the steps of `sync`: copy the named peer's environment files and unit to the other peers, and enable
  * weave at boot.
  */
-const buildChecklist = (plan: TargetedInput): Checklist => {
-  const { id: runId, members } = plan;
-  const from = plan.target.address;
+const buildChecklist = (input: TargetedInput): Checklist => {
+  const { id: runId, members, target: source } = input;
+  const from = source.address;
   const ids = hostAddresses(members);
-  const others = plan.others.map((host) => withLayoutOf(host, plan.target));
+  // The other peers get the same paths as the source.
+  const others = input.others.map((host) => withLayoutOf(host, source));
   return {
     title: msg`Sync config from ${hostRef(from)}`,
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
     steps: (saved) => [
       syncPreCheck(from, others, ids),
       // Copying the source's file onto itself removes its byte order mark, if it has one.
-      copyEnvironmentFileStep(runId, plan.target, {
+      copyEnvironmentFileStep(runId, source, {
         from,
         title: msg`Remove the byte order mark on ${hostRef(from)}`,
         label: 'remove mark',
         why: 'It hides the first variable from systemd. Nothing restarts.',
-        optional: skipNote(plan.target, saved),
+        optional: skipNote(source, saved),
       }),
       ...others.map((host) =>
         copyEnvironmentFileStep(runId, host, {
@@ -123,7 +126,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       finalCheck({
         why: 'Nothing was restarted: running peers keep their old settings until then.',
         preconditions: [
-          // The plan has warned of a password that is not in use yet, and a finding says it from now on.
+          // A copied password is not in use until a restart. The plan has warned of that, so its rule is left out.
           ...consistencyRules
             .filter((rule) => rule !== passwordInUseRule)
             .map((rule) => checkRule(rule, ids, { level: warn, doubt: warn })),

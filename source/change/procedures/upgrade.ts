@@ -66,7 +66,10 @@ import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 // the new script beside it as `weave.new`. Then each peer has its "turn": stop weave, swap the scripts, start weave.
 // The replaced script stays as `weave.old`, which a rollback swaps back in.
 
-/** `wasTried`: several peers ran the new version at the pre-check, so nobody is asked to judge a trial. */
+/**
+ * The first upgraded peer is a trial, which the operator judges before the others follow. `wasTried` skips that
+ * question, because several peers already ran the new version at the pre-check.
+ */
 const upgradeState = defineState({ wasTried: flagField('tried') });
 
 /**
@@ -76,21 +79,21 @@ const upgradeState = defineState({ wasTried: flagField('tried') });
 type Turn = Restart & { readonly isDown: boolean };
 
 /** Returns the checks that the peer has the target's script installed and runs its version. */
-const onTargetChecks = (id: HostAddress, target: TargetRelease): readonly Check[] => [
+const targetReleaseChecks = (id: HostAddress, target: TargetRelease): readonly Check[] => [
   targetScriptInstalled(id, target),
   runsVersion(id, target),
 ];
 /** Whether the peer has the target's script installed and runs its version. */
-const isOnTarget = (context: CheckContext, id: HostAddress, target: TargetRelease): boolean =>
-  allPass(runChecks(onTargetChecks(id, target), context));
+const isOnTargetRelease = (context: CheckContext, id: HostAddress, target: TargetRelease): boolean =>
+  allPass(runChecks(targetReleaseChecks(id, target), context));
 
 /**
  * Wraps a check so that it passes for a peer that is on the target already. An upgrade can thus start anew at any time,
  * and does only the rest.
  */
-const unlessOnTarget = (id: HostAddress, target: TargetRelease, original: Check): Check =>
+const unlessOnTargetRelease = (id: HostAddress, target: TargetRelease, original: Check): Check =>
   checkOn([...(original.reads ?? []), ...readsOn([id], 'upgrade')], original.id, original.title, (context) =>
-    isOnTarget(context, id, target) ? null : original.run(context),
+    isOnTargetRelease(context, id, target) ? null : original.run(context),
   );
 
 /**
@@ -104,12 +107,18 @@ const targetStartChecks = (ids: readonly HostAddress[], target: TargetRelease): 
 
 /**
  * Returns the steps for one peer: stop, replace the script, start. One confirmation covers all three, so that the peer
- * doesn't wait for the operator while it is down. The hosts in `supplied` must have script and images before the stop.
+ * doesn't wait for the operator while it is down. The stop waits until the hosts `mustHaveRelease` have the script and
+ * images.
  */
-const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAddress[]): readonly Step[] => {
+const turnSteps = (
+  turn: Turn,
+  target: TargetRelease,
+  mustHaveRelease: readonly HostAddress[],
+): readonly Step[] => {
   const { peer, others, isDown } = turn;
   const id = peer.address;
   const isRollback = target.place === 'old';
+  // The pre-check has shown the warnings of these checks, so `warningsAs('pass')` keeps them from coming up again.
   const safeToStop = isDown
     ? strictHealthChecks(others)
     : [
@@ -122,8 +131,8 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     preconditions: [
       ...safeToStop,
       ...comeBackChecks(turn),
-      targetScriptPresent(supplied, target),
-      targetImagesPresent(supplied, imagesOfTarget(target)),
+      targetScriptPresent(mustHaveRelease, target),
+      targetImagesPresent(mustHaveRelease, imagesOfTarget(target)),
       ...targetStartChecks([id], target).map((check) => warningsAs('pass', check)),
       lockHeldOn(id),
     ],
@@ -141,7 +150,7 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
     ),
     postconditions: [
       targetScriptInstalled(id, target),
-      unlessOnTarget(id, target, weaveContainerRemoved(id)),
+      unlessOnTargetRelease(id, target, weaveContainerRemoved(id)),
     ],
     // Replaced below by the undo that the three steps share.
     undo: undoByHand(''),
@@ -152,10 +161,10 @@ const turnSteps = (turn: Turn, target: TargetRelease, supplied: readonly HostAdd
   return [
     {
       ...stop,
-      postconditions: stop.postconditions.map((condition) => unlessOnTarget(id, target, condition)),
+      postconditions: stop.postconditions.map((condition) => unlessOnTargetRelease(id, target, condition)),
     },
     swap,
-    { ...start, postconditions: [...start.postconditions, ...onTargetChecks(id, target)] },
+    { ...start, postconditions: [...start.postconditions, ...targetReleaseChecks(id, target)] },
   ].map((turnStep) => ({
     ...turnStep,
     group: restartGroup(turn, lowerFirst(what), msg`${what} to ${target.version}`),
@@ -229,6 +238,7 @@ function upgradePreCheck(
         'Every peer can be stopped, and comes back as it is',
         turns.flatMap((turn) => [
           ...(turn.isDown ? [] : stopChecks(turn)),
+          // Judge by the peers that run now. `turn` also expects those that earlier turns will have started.
           ...comeBackChecks(buildTurn(turn.peer, all, up)),
         ]),
       ),
@@ -242,14 +252,14 @@ function upgradePreCheck(
         readsOn(toUpgrade, 'upgrade'),
         warnOfContainerOutage(toUpgrade, {
           mayReboot: false,
-          isSpared: (context, id) => isOnTarget(context, id, target),
+          isSpared: (context, id) => isOnTargetRelease(context, id, target),
         }),
       ),
       // One peer stands for all, since only one is stopped at a time.
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],
     saveState: (context) => {
-      const upgraded = toUpgrade.filter((id) => isOnTarget(context, id, target));
+      const upgraded = toUpgrade.filter((id) => isOnTargetRelease(context, id, target));
       const wasTried = upgraded.length > 1 ? true : undefined;
       return { ...upgradeState.write({ wasTried }), ...captureBeforeRestarts(context, turns) };
     },

@@ -33,6 +33,7 @@ const startupFiles = (facts: HostFacts) => {
   const environment = [file, ...(setup?.otherFiles ?? [])].flatMap(({ path, content }) => {
     if (content === null) return [];
     const lines = shownLines(redactEnvironmentFile(content.reveal()));
+    // Knowing which variables the unit passes to weave may prove more lines to be no secret.
     const linesAsUsed = shownLines(redactEnvironmentFile(content.reveal(), passedVariables(facts)));
     return {
       path: displayPath(path),
@@ -79,6 +80,7 @@ function stepContent(
     file: shownPath(run, step) ?? null,
     diff: [...(stepDiff(step, context)?.lines ?? [])],
     irreversible: stepUndo(step, context).kind === 'impossible',
+    // What a restart loses depends on the containers of the moment, so the step that restores it is not compared.
     ...(step.isRestore && { varies: true }),
   };
 }
@@ -108,10 +110,11 @@ function hostContent(run: Run, context: CheckContext, address: string): PlanCont
 }
 
 /** Returns a plan as data, for a review and for the comparison before it is applied. */
-export const planContent = (procedure: Procedure, given: CheckContext): PlanContent => {
-  const run = plannedRun(procedure, given);
-  const context = run.context ?? given;
-  const checks = runFirstPreconditions(procedure, given);
+export const planContent = (procedure: Procedure, currentContext: CheckContext): PlanContent => {
+  const run = plannedRun(procedure, currentContext);
+  // The run's context also has the state that the pre-check would save, from which the later steps are built.
+  const context = run.context ?? currentContext;
+  const checks = runFirstPreconditions(procedure, currentContext);
   const warnings = checks.filter(({ level }) => level === 'warn');
   const addresses = new Set([...context.view.peers.map(({ id }) => id), ...hostAddresses(procedure.hosts)]);
   const stages = buildStages(run);

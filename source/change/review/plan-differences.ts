@@ -4,6 +4,9 @@ import { clean } from '../../base/text/clean.ts';
 import type { PlanContent } from './plan-schema.ts';
 import { createWarningKey } from './warning-key.ts';
 
+// Before a reviewed plan file is applied, the plan is made again from the hosts, and the two are compared here. Checks
+// and steps that are marked `varies` depend on the moment, such as on running containers, and are left out.
+
 /** A plan from a file, with the release that made it. */
 type Reviewed = PlanContent & { readonly version?: string };
 type Host = PlanContent['hosts'][number];
@@ -17,7 +20,11 @@ const MAX_LINES = 500;
 type Difference = { readonly what: string; readonly on?: string; readonly lines?: readonly string[] };
 
 /** Returns the items of `some` that `others` lacks. An item that comes twice must come twice there, too. */
-const without = <T>(some: readonly T[], others: readonly T[], keyOf: (item: T) => string): readonly T[] => {
+const onlyInFirst = <T>(
+  some: readonly T[],
+  others: readonly T[],
+  keyOf: (item: T) => string,
+): readonly T[] => {
   const unmatched = Map.groupBy(others, keyOf);
   const missing: T[] = [];
   for (const item of some) {
@@ -34,7 +41,7 @@ const labelPlannedAndNow = (before: readonly string[], now: readonly string[]): 
 
 /** Returns the lines that only one side has as one difference, or none. Their order doesn't count. */
 const compareLines = (place: Difference, before: readonly string[], now: readonly string[]) => {
-  const lines = labelPlannedAndNow(without(before, now, String), without(now, before, String));
+  const lines = labelPlannedAndNow(onlyInFirst(before, now, String), onlyInFirst(now, before, String));
   return lines.length === 0 ? [] : [{ ...place, lines }];
 };
 
@@ -80,7 +87,7 @@ function fileDifferences(on: string, before: Host['files'], now: Host['files']):
   if (!before) return [{ what: 'Can now be read', on }];
   if (!now) return [{ what: 'Can no longer be read', on }];
   return pairByKey(before, now, ({ path }) => path).flatMap(({ key: path, planned, current }) => {
-    // Like is compared with like: a saved plan may lack `linesAsUsed`.
+    // `linesAsUsed` is a less redacted form of `lines`. It is compared only if the reviewed plan has it.
     if (!planned?.linesAsUsed) return compareFile(path, on, planned?.lines ?? [], current?.lines ?? []);
     return compareFile(path, on, planned.linesAsUsed, current?.linesAsUsed ?? current?.lines ?? []);
   });
@@ -106,11 +113,12 @@ const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', p
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): readonly Difference[] => {
   const { checks: before, version = packageJson.version } = reviewed;
-  const warningKey = createWarningKey(reviewed, version === packageJson.version);
+  const isSameRelease = version === packageJson.version;
+  const warningKey = createWarningKey(reviewed, isSameRelease);
   const keyOf = (check: Check) =>
     `${check.id} ${check.level} ${check.level === 'warn' ? warningKey(check) : ''}`;
   const onlyIn = (some: readonly Check[], others: readonly Check[], what: string) => {
-    const notPassing = without(some, others, keyOf).filter(
+    const notPassing = onlyInFirst(some, others, keyOf).filter(
       ({ level, varies }) => level !== 'pass' && !varies,
     );
     const lines = [...new Set(notPassing.map(({ level, text }) => `${checkLabels[level]}: ${text}`))];
@@ -157,6 +165,7 @@ const stepDifferences = (before?: Step, now?: Step): readonly Difference[] => {
   }
   const compare = (detail: Detail) =>
     compareLines({ what: 'Step differs', on: now.title }, effectOf(before, detail), effectOf(now, detail));
+  // Report the difference as the reviewer saw the step. Only if that is equal, look at the exact commands.
   const shown = compare('shown');
   return shown.length > 0 ? shown : compare('exact');
 };

@@ -42,11 +42,14 @@ export type CommandAction = {
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
   readonly unchanged?: readonly number[];
-  /**
-   * The later `step` that does the work in another way if the command ends with `code`, and the verb for the
-   * message that the host "could not" do it, such as `pull`.
-   */
-  readonly fallback?: { readonly code: number; readonly step: string; readonly couldNot: string };
+  /** Another way to do the work, if the command fails with a certain exit code. */
+  readonly fallback?: {
+    readonly code: number;
+    /** The id of the later step that takes over. */
+    readonly step: string;
+    /** The verb that completes "HOST could not ...", such as `pull`. */
+    readonly couldNot: string;
+  };
   /** Returns a failure message if the output shows that the command did nothing despite exit code 0, or null. */
   readonly didNothing?: (stdout: string) => Message | null;
   /** Further preconditions that apply if the command may have been sent before. */
@@ -60,8 +63,8 @@ export type CommandAction = {
    */
   readonly predict?: (facts: HostFacts, context: CheckContext) => HostFacts | null;
   /**
-   * What it does to weave. Its question names the outage, the containers are saved at a stop or restart, and a
-   * traffic test follows a start.
+   * What the command does to weave. By this, the console warns of the outage, saves the list of containers before a
+   * stop or restart, and tests the traffic after a start.
    */
   readonly weave?: 'stops' | 'starts' | 'restarts' | 'resets';
   /** Set for a command that is seldom needed. Plans and progress hide its step while the postconditions pass. */
@@ -75,7 +78,7 @@ export type CommandAction = {
 export type StepTraffic = {
   readonly hosts: readonly HostAddress[];
   readonly only?: HostAddress;
-  /** Whether the pairs without that host are tested, too, so that the result can serve the final check. */
+  /** Whether the pairs without the host `only` are tested, too, so that the result can serve the final check. */
   readonly withOtherPairs?: boolean;
   /**
    * Whether an earlier test is enough if its result still holds. The test of one host then begins while its start

@@ -23,8 +23,8 @@ type EditOptions = Partial<Step> & {
   /** The values of the edit that are no secret, which the diff shows. */
   readonly typed?: Assignments;
   /**
-   * What must be read for the edit, besides the usual facts of the host. Its postcondition needs that before
-   * the step's turn.
+   * What must be read for the edit, besides the usual facts of the host. It is attached to the postcondition, which
+   * also runs in advance to tell whether the step has anything to do.
    */
   readonly editReads?: Check['reads'];
 };
@@ -33,7 +33,7 @@ type EditOptions = Partial<Step> & {
 export const editSettingsSteps = (
   runId: string,
   peer: HostConfig,
-  { name, edit, isPrivate, typed, editReads = [], preconditions = [], ...given }: EditOptions,
+  { name, edit, isPrivate, typed, editReads = [], preconditions = [], ...overrides }: EditOptions,
 ): readonly Step[] =>
   [peer.environmentFile, ...(peer.layout?.environmentFiles ?? [])].map((path, index) => {
     const id = peer.address;
@@ -57,10 +57,11 @@ export const editSettingsSteps = (
       msg`The file on ${hostRef(id)} can be edited`,
       (_, context) => {
         const file = fileOf(context);
+        // Check only that the file can be read and written. An `obstacle`, such as PEERS being set twice, is ignored.
         return file ? whyNotEditable(id, { ...file, obstacle: null }) : null;
       },
     );
-    const hasMode = hostCheck(
+    const hasPrivateMode = hostCheck(
       id,
       'private',
       msg`Only its owner can read the file on ${hostRef(id)}`,
@@ -76,8 +77,11 @@ export const editSettingsSteps = (
       undo,
       preconditions: [...canRunAsRoot(id), isEditable, ...preconditions],
       action,
-      postconditions: [withReads(editReads, fileWritten(id, path, written)), ...(isPrivate ? [hasMode] : [])],
-      ...given,
+      postconditions: [
+        withReads(editReads, fileWritten(id, path, written)),
+        ...(isPrivate ? [hasPrivateMode] : []),
+      ],
+      ...overrides,
     });
   });
 
@@ -88,7 +92,7 @@ export const editSettingsSteps = (
 export const restoreSettingsSteps = (
   runId: string,
   members: readonly HostConfig[],
-  given: Partial<Step>,
+  overrides: Partial<Step>,
 ): readonly Step[] =>
   members
     .flatMap((peer) =>
@@ -103,7 +107,7 @@ export const restoreSettingsSteps = (
           if (awayReason(context, peer.address, runId) === null) return {};
           return changeState.write({ absentPeers: [...acceptedAbsentPeers(context), peer.address] });
         },
-        ...given,
+        ...overrides,
       }),
     )
     // One question covers all hosts, so the first step reads them all.

@@ -31,6 +31,9 @@ import { type CommandAction, commandAction } from './action.ts';
 import { type Step, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands, undoByHand } from './undo.ts';
 
+// The steps that write, copy or rename an environment file, from which weave's systemd unit gets its settings and its
+// list of peers. Such a file may hold a password, so diffs are redacted. The old file is kept as a backup.
+
 /** A byte order mark as a part of a file, so that a diff shows its removal. */
 const BYTE_ORDER_MARK_PART: FilePart = { text: BYTE_ORDER_MARK, shown: '(byte order mark)', sets: null };
 
@@ -58,7 +61,7 @@ type FileEditOptions = {
   readonly typed?: Assignments;
   /**
    * Returns what the new file is modelled on, such as the source of a copy. The unit in its `facts` says which
-   * variables go to weave, which decides what the diff may show. Its `file` goes to `modeOfNewFile`.
+   * variables go to weave, which decides what the diff may show. A new file may inherit the mode of its `file`.
    */
   readonly model?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
@@ -78,7 +81,7 @@ function withModeChangeShown(file: WrittenFile, oldMode: string): WrittenFile {
   return { ...file, diff: { ...file.diff, lines } };
 }
 
-/** Returns the mode for a new file. It is readable by others only if its model is, and its diff hides nothing. */
+/** Returns the mode for a new file. Others may read it only if they may read its model, and it has no secret. */
 function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
   if (file.diff.hidden.length > 0) return '600';
   const mode = model?.mode;
@@ -119,9 +122,11 @@ export const environmentFileEdit = (
     const newFile = written(context);
     const current = currentFile(context);
     if (newFile === null || current === undefined) return null;
+    // A numeric mode applies only to a new file. `private` also gives an existing one mode 600.
     const mode = isPrivate?.(newFile, context) ? 'private' : modeOfNewFile(newFile, model?.(context)?.file);
     return writeEnvironmentFile(
       { environmentFile: current.name, hidesBackup: hidesBackup(context, current) },
+      // The host refuses the write if the file has changed since it was read.
       current.digest ?? 'missing',
       runId,
       newFile.text,

@@ -85,6 +85,7 @@ const savedNeeds = (saved: SavedState): Needs | null => {
 
 /** Returns the images that a host will start weave from, once it has its script and the copied settings. */
 const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet => {
+  // An image's owner is its Docker Hub account. The settings take precedence over the script's defaults.
   const [ownerSetting, versionSetting] = needs.imageSettings;
   return {
     version: versionSetting || needs.release.version,
@@ -139,13 +140,14 @@ const findNeeds = (
 /** Returns the facts of a host as they will be with the script of this release. */
 const withScript = (host: HostConfig, facts: HostFacts, { version }: Release): HostFacts => {
   const destination = scriptDestination(host, facts);
+  // `detect` lists the settings that the config leaves open.
   const isPathConfigured = !host.detect?.includes('weave');
   // The unit may reach a configured path through a symlink, as /bin/weave is /usr/bin/weave.
   const mayBeLinked = (path: string) => isPathConfigured && path.endsWith('/weave');
   return withWeaveScript(facts, version, (path) => path === destination || mayBeLinked(path));
 };
 
-/** Returns the step that installs the script on a new host, and keeps one that is there under another name. */
+/** Returns the step that installs the script on a new host. A script that is there already stays as a backup. */
 const installScriptStep = (host: HostConfig, release: Release, options: InstallOptions): Step => {
   const { run, given, peers, hosts } = options;
   const id = host.address;
@@ -170,6 +172,7 @@ const installScriptStep = (host: HostConfig, release: Release, options: InstallO
     preconditions: [
       ...canRunAsRoot(id),
       withReads(
+        // `mayBeOld`: the last readings of the hosts that may supply the script are good enough.
         donorReads(donors, { mayBeOld: true }),
         mandatoryCheck('script-source', 'The script is at hand', (context) => {
           if (source(context)) return null;
@@ -236,9 +239,9 @@ const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] 
 };
 
 /**
- * Returns the parts of a change that give new hosts weave's script and images. The steps must come before the
- * copy of the files. A change that is resumed there repeats its pre-check, so the script to install is chosen
- * anew, and not taken on trust from the saved state.
+ * Returns the parts of a change that give new hosts weave's script and images. Put the steps before those that copy the
+ * config files: a change that is resumed with such a copy ahead repeats its pre-check. The script to install is then
+ * chosen anew, and not taken on trust from the saved state.
  */
 export const installWeave = (options: InstallOptions) => {
   const { hosts, peers } = options;

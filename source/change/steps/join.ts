@@ -43,6 +43,9 @@ import { entriesForJoining } from './peer-entries.ts';
 import { connectStep, savedEntry } from './peer-lists.ts';
 import { asBatch, hostAddresses, requireHost, type Step } from './step.ts';
 
+// New hosts join a cluster by getting weave and a copy of one member's unit and environment files, and then starting.
+// PEERS, the list of peers in those files, has an "entry" for each host, which may differ from its SSH address.
+
 /** Who joins whom. `run` is the id of the run. */
 type Joining = {
   readonly run: string;
@@ -88,7 +91,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   const newIds = hostAddresses(hosts);
   const finalIds = [...memberIds, ...newIds].filter((id) => id !== leaving);
   const isSingle = hosts.length === 1;
-  const entries = entriesForJoining(memberIds, hosts, addressChoice);
+  const peerEntries = entriesForJoining(memberIds, hosts, addressChoice);
   /** Returns the first member whose weave answers and that has an environment file. Its files are copied. */
   const chooseCopySource = (context: CheckContext) =>
     memberIds.find((id) => {
@@ -109,6 +112,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     );
   /** Checks that a new host has all that the copied unit uses. A configured path of the script replaces the unit's. */
   const hasDependencies = (host: HostConfig): Check => {
+    // `detect` lists the settings that the config leaves open.
     const isScriptPathConfigured = !host.detect?.includes('weave');
     const isReplaced = (path: string) =>
       isScriptPathConfigured &&
@@ -119,9 +123,9 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
    * Returns the checks that the installed script is where the copied unit looks for it, which a plan can only
    * assume.
    */
-  const findsScript = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
+  const scriptLocationChecks = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
     install.steps(saved).length > 0 && !host.siteUnit ? [hasDependencies(host)] : [];
-  const canTakeCopy = (host: HostConfig): readonly Check[] => {
+  const copyChecks = (host: HostConfig): readonly Check[] => {
     // A `siteUnit` is a unit from the config, which the host gets in place of a copied one.
     const unitChecks = host.siteUnit
       ? [unitsReadEnvironmentFile([host])]
@@ -132,7 +136,8 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       canWriteCopiedFile(null, host.address, host.environmentFile),
     ];
   };
-  const newHost = (id: HostAddress, saved: SavedState): NewHost => {
+  /** Returns a new host with the member whose files it gets: the one that the pre-check saved, or else the first. */
+  const joinerFor = (id: HostAddress, saved: SavedState): NewHost => {
     const savedSource = memberIds.find((member) => member === changeState.read(saved).copySource);
     const source = savedSource ?? memberIds[0] ?? UNKNOWN_HOST;
     return { host: requireHost(hosts, id), source, isOneOfSeveral: !isSingle };
@@ -140,6 +145,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
   /** Returns the PEERS that a new host starts with. It omits the host itself if that is the style of the cluster. */
   const initialPeerList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) => {
     const finalList = changeState.read(saved).peerList ?? finalIds;
+    // A leaving member still runs when the new host starts, so it is listed for now.
     const leavingEntries = memberIds
       .filter((id) => id === leaving)
       .map((id) => listEntryFor(context.view, id));
@@ -175,17 +181,17 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       checkRule(passwordRule, memberIds),
       copyHasClusterPassword(chooseCopySource, memberIds),
       copyHasRunningSettings(chooseCopySource, memberIds),
-      ...readyForWeave(newIds, chooseCopySource, memberIds, entries),
-      ...onEachHost(canTakeCopy),
+      ...readyForWeave(newIds, chooseCopySource, memberIds, peerEntries),
+      ...onEachHost(copyChecks),
       allPeerListsEditable(memberIds),
     ]),
     /** Returns the lines of the plan that say which addresses the new hosts have, and what is installed. */
-    describe: (context: CheckContext) => [...entries.describe(context), ...install.describe(context)],
+    describe: (context: CheckContext) => [...peerEntries.describe(context), ...install.describe(context)],
     /** Returns what the pre-check saves. */
     saveState: (context: CheckContext): SavedState => {
       const memberFacts = factsOfHosts(context, memberIds);
       const entryOf = (id: HostAddress) =>
-        matchListStyle(context.view, entries.chosen(context, id), memberFacts);
+        matchListStyle(context.view, peerEntries.chosen(context, id), memberFacts);
       const added = new Map(newIds.map((id) => [id, entryOf(id)]));
       return Object.assign(
         changeState.write({
@@ -204,7 +210,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     configure: (saved: SavedState): readonly Step[] => [
       ...install.steps(saved),
       ...newIds
-        .map((id) => newHost(id, saved))
+        .map((id) => joinerFor(id, saved))
         .flatMap((joiner) =>
           configureNewHostSteps(
             run,
@@ -218,7 +224,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     startChecks: (saved: SavedState): readonly Check[] =>
       onEachHost(({ address }) => [
         checkOfHost(address, hostsReachable([address])),
-        ...newHostStarts(newHost(address, saved), memberIds),
+        ...newHostStarts(joinerFor(address, saved), memberIds),
       ]).map((check) => warningsAs('pass', check)),
     /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
@@ -226,9 +232,12 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       more: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
     ): readonly Step[] =>
       newIds.flatMap((id, index) =>
-        startNewHostSteps(newHost(id, saved), [...memberIds, ...newIds.slice(0, index)], {
+        startNewHostSteps(joinerFor(id, saved), [...memberIds, ...newIds.slice(0, index)], {
           ...more,
-          preconditions: [...(more.preconditions ?? []), ...findsScript(newHost(id, saved), saved)],
+          preconditions: [
+            ...(more.preconditions ?? []),
+            ...scriptLocationChecks(joinerFor(id, saved), saved),
+          ],
         }),
       ),
     /** Returns the steps that make the peers that stay connect to the new hosts. */

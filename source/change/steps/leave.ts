@@ -21,36 +21,43 @@ import { type Step, step, waitUpTo } from './step.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
 
-/** How often weave sends its whole ring to other peers. A peer that the console can't ask is heard within that time. */
+/** How many names of attached containers are saved for the record of the change. */
+const MAX_SAVED_CONTAINERS = 50;
+
+/**
+ * How often weave sends other peers its ring, the table of who owns which addresses. A handover is watched this long,
+ * so that even a peer that the console can't ask has been heard.
+ */
 const gossipInterval: Millis = 30_000;
 
 /**
- * Whether a round of gossip can bring no news of the handover: all peers `ids` answer, see nobody else, and agree
- * on the ring. The unit of the host that left must be at rest, too. Without a unit, nobody knows what might start
- * weave again.
+ * Whether the wait for a round of gossip can be cut short: the `others` all answer, see no further peer, and agree on
+ * the ring. The systemd unit on the leaving host `id` must also be inactive. If it has no unit, nobody knows what might
+ * start weave again.
  */
-const isHandoverFinal = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): boolean => {
+const isHandoverFinal = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): boolean => {
   const unit = lookUpHost(context, id).facts?.unit;
   if (!unit?.known || unit.value.load !== 'loaded' || unit.value.active !== 'inactive') return false;
-  const reports = answeringPeerReports(context, ids).map(({ report }) => report);
-  if (reports.length < ids.length) return false;
+  const reports = answeringPeerReports(context, others).map(({ report }) => report);
+  if (reports.length < others.length) return false;
   const names = new Set(reports.map(({ name }) => name));
-  const seesOthers = reports.some(({ peers }) => peers.some(({ name }) => !names.has(name)));
-  return !seesOthers && sameRing(ids).run(context).level === 'pass';
+  const seesUnaskedPeer = reports.some(({ peers }) => peers.some(({ name }) => !names.has(name)));
+  return !seesUnaskedPeer && sameRing(others).run(context).level === 'pass';
 };
 
-/** Returns the parts of a change in which a running peer hands its addresses over to the peers `ids`, and leaves. */
-export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
+/** Returns the parts of a change in which a running peer hands its addresses over to the peers `others`, and leaves. */
+export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) => {
   const id = peer.address;
-  const all = [...ids, id];
-  const handoverChecks = [notLastPeer(id, ids), runsForHandover(id), canHandOverAddresses(id, ids)];
-  const finalChecks = [addressesHandedOver(id, ids), goneFromMesh(id, ids)];
+  const all = [...others, id];
+  const handoverChecks = [notLastPeer(id, others), runsForHandover(id), canHandOverAddresses(id, others)];
+  const finalChecks = [addressesHandedOver(id, others), goneFromMesh(id, others)];
   const group = {
     id: 'leave',
     title: () => msg`Disable and reset weave on ${hostRef(id)}`,
     label: () => msg`reset ${hostRef(id)}`,
     why: 'Its addresses go to another peer. The unit is disabled first, or a reboot would bring it back as a cluster of its own.',
   };
+  // Steps with the same group and the same word to type are confirmed together.
   const asOneQuestion = (saved: SavedState) => ({
     group,
     confirmWord: changeState.read(saved).confirmWord ?? id,
@@ -69,10 +76,10 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
           peerName: report?.name ?? null,
           ownedRanges: report === null ? [] : formatOwnedRanges(report, report.name),
           containers: attachedContainers(context, id)
-            .slice(0, 50)
+            .slice(0, MAX_SAVED_CONTAINERS)
             .map(({ name }) => name),
         }),
-        ...captureConnectTargets(context, id, ids),
+        ...captureConnectTargets(context, id, others),
       };
     },
     /** Returns the steps that disable and reset weave there. */
@@ -95,13 +102,13 @@ export const leaveCluster = (peer: HostConfig, ids: readonly HostAddress[]) => {
           noPendingAllocations(all),
           unitDisabled(id),
           warnIfNoUnit(id),
-          allPeerListsEditable(ids),
+          allPeerListsEditable(others),
         ],
         action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART], weave: 'resets' }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
         wait: waitUpTo(60_000, {
           stableFor: gossipInterval,
-          whenFinal: { isFinal: (context) => isHandoverFinal(context, id, ids), stableFor: 5_000 },
+          whenFinal: { isFinal: (context) => isHandoverFinal(context, id, others), stableFor: 5_000 },
         }),
         ...asOneQuestion(saved),
         undo: cannotUndo('To have the peer back, add it again.'),

@@ -75,6 +75,7 @@ const tryAhead = memoize(({ steps, context: initialContext }: ReturnType<StepPla
   const warnings: Forecast['warnings'][number][] = [];
   const failedHosts = new Set<HostAddress | null>();
   const absent = acceptedAbsentPeers(initialContext);
+  // The helpers below read this context, which the loop at the end advances after each batch.
   let context = initialContext;
 
   const needsTrying = (step: Step): boolean => {
@@ -83,7 +84,8 @@ const tryAhead = memoize(({ steps, context: initialContext }: ReturnType<StepPla
     // A step without a host depends on all hosts.
     if (on === null && refusals.length > 0) return false;
     if (on !== null && lookUpHost(initialContext, on).facts === null) return false;
-    return !(commandOf(step)?.predict && isAlreadyDone(step, context));
+    const hasNothingToChange = commandOf(step)?.predict && isAlreadyDone(step, context);
+    return !hasNothingToChange;
   };
   const recordFailures = ({ on }: Step, results: readonly CheckRecord[]): void => {
     const refused = results.filter(isBlocking);
@@ -146,15 +148,15 @@ export type StepPlanner = (context: CheckContext) => {
 };
 
 /**
- * Returns the memoized `StepPlanner` of a procedure, given its pre-check `first` and the function that builds all its
+ * Returns the memoized `StepPlanner` of a procedure, given its pre-check and the function that builds all its
  * steps.
  */
 export const createStepPlanner = (
-  first: Step,
+  preCheck: Step,
   buildSteps: (saved: SavedState) => readonly Step[],
 ): StepPlanner =>
   memoize((context: CheckContext) => {
-    const saved = { ...context.saved, ...first.saveState?.(context) };
+    const saved = { ...context.saved, ...preCheck.saveState?.(context) };
     return { steps: buildSteps(saved).slice(1), context: { ...context, saved } };
   });
 
@@ -162,12 +164,13 @@ export const createStepPlanner = (
  * Returns the check that all steps after the pre-check would pass on predicted facts. `checks` are the other
  * checks of the pre-check: a failure that they report is not reported twice.
  */
-export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): Check =>
+export const laterStepsPass = (planSteps: StepPlanner, checks: readonly Check[]): Check =>
   onlyInPlan(
-    check('later-steps', 'The later steps pass their checks on the files as planned', (now) => {
-      const refusals = tryAhead(planned(now)).refusals;
+    check('later-steps', 'The later steps pass their checks on the files as planned', (context) => {
+      const refusals = tryAhead(planSteps(context)).refusals;
       if (refusals.length === 0) return null;
-      const reported = runChecks(checks, now).filter(isBlocking);
+      const reported = runChecks(checks, context).filter(isBlocking);
+      // A check is marked `precedesLookAhead` if its failure makes the later steps fail for the same cause.
       const isRootCauseReported = reported.some(
         (result) => checks.find(({ id }) => id === result.check)?.precedesLookAhead,
       );
@@ -184,12 +187,12 @@ export const laterStepsPass = (planned: StepPlanner, checks: readonly Check[]): 
  * Returns the warnings that the steps after the pre-check would have on predicted facts, with `STEP/CHECK` as their
  * check. Warnings about the same bytes are one. Those of mandatory checks are left to their steps.
  */
-export const foreseeWarnings = (planned: StepPlanner, now: CheckContext): readonly CheckRecord[] => {
-  const { warnings } = tryAhead(planned(now));
+export const foreseeWarnings = (planSteps: StepPlanner, context: CheckContext): readonly CheckRecord[] => {
+  const { warnings } = tryAhead(planSteps(context));
   const isRepeated = (warning: CheckRecord): boolean => {
-    const { about } = warning;
-    if (!about) return false;
-    return warnings.find((other) => other.about?.same(about)) !== warning;
+    const { about: fileContent } = warning;
+    if (!fileContent) return false;
+    return warnings.find((other) => other.about?.same(fileContent)) !== warning;
   };
   return warnings
     .filter((warning) => !warning.mandatory && !isRepeated(warning))

@@ -14,12 +14,16 @@ import { hostAddresses, type Step, type StepFields, step } from './step.ts';
 
 /** Returns the MTU of weave's bridge on a host; null if it has none, or that is not known. */
 export const currentMtu = (context: CheckContext, id: HostAddress): number | null => {
-  const path = lookUpHost(context, id).facts?.path;
-  return path ? bridgeMtu(path) : null;
+  const networkPath = lookUpHost(context, id).facts?.path;
+  return networkPath ? bridgeMtu(networkPath) : null;
 };
 
 /** Returns the hosts whose bridge is known to have another MTU. */
-const withOtherMtu = (context: CheckContext, ids: readonly HostAddress[], mtu: Mtu): readonly HostAddress[] =>
+const hostsWithOtherMtu = (
+  context: CheckContext,
+  ids: readonly HostAddress[],
+  mtu: Mtu,
+): readonly HostAddress[] =>
   ids.filter((id) => {
     const current = currentMtu(context, id);
     const accepted = mtu === 'default' ? DEFAULT_MTUS : [mtu];
@@ -33,7 +37,7 @@ const withOtherMtu = (context: CheckContext, ids: readonly HostAddress[], mtu: M
 export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check => {
   const title = mtu === 'default' ? 'Every bridge has the default MTU' : `Every bridge has the MTU ${mtu}`;
   return checkOn(ids, 'mtu', title, (context) => {
-    const others = withOtherMtu(context, ids, mtu);
+    const others = hostsWithOtherMtu(context, ids, mtu);
     return mergeIssues([
       others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
       ...ids.map((id) =>
@@ -66,9 +70,9 @@ export const setMtuStep = (
 };
 
 /**
- * Returns the `restart` that follows a `setMtuStep`, and both steps once more for the hosts whose bridge has
- * another MTU after it. Until that restart, weave's container has the former MTU, and gives it to any bridge
- * that it makes.
+ * Returns the `restart` that follows a `setMtuStep`, plus a repair if one is needed. Until that restart, weave's
+ * container has the former MTU, and gives it to any bridge that it makes. So the restart saves which hosts have missed
+ * the new MTU. The steps are then built again from `saved`, and repeat both steps on those hosts.
  */
 export const withMtuRepair = (
   restart: Step,
@@ -78,15 +82,15 @@ export const withMtuRepair = (
 ): readonly Step[] => {
   const state = defineState({ missed: listField(`other-mtu-after-${restart.id}`) });
   const all = hostAddresses(members);
-  const savingMissed: Step = {
+  const restartAndFindMissed: Step = {
     ...restart,
     saveState: (context) => ({
       ...restart.saveState?.(context),
-      ...state.write({ missed: withOtherMtu(context, all, mtu) }),
+      ...state.write({ missed: hostsWithOtherMtu(context, all, mtu) }),
     }),
   };
   const missed = members.filter(({ address }) => state.read(saved).missed?.includes(address));
-  if (missed.length === 0) return [savingMissed];
+  if (missed.length === 0) return [restartAndFindMissed];
   const names = listHosts(hostAddresses(missed));
   const shared = {
     why: msg`The bridge on ${names} got another MTU while this change was under way.`,
@@ -98,7 +102,7 @@ export const withMtuRepair = (
     undo: restart.undo,
   };
   return [
-    savingMissed,
+    restartAndFindMissed,
     setMtuStep(missed, mtu, { id: `${restart.id}-mtu`, ...shared }),
     restartTogetherStep(missed, all, { id: `${restart.id}-again`, ...shared }),
   ];

@@ -34,7 +34,7 @@ const createState = defineState({ range: textField('range') });
 /** Addresses that no container can have: this network, loopback, link-local, multicast and reserved. */
 const SPECIAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
 
-const isPlainRange = (range: string): boolean => /^[\d./]+$/.test(range) && isIpv4Range(range);
+const isNumericRange = (range: string): boolean => /^[\d./]+$/.test(range) && isIpv4Range(range);
 
 /** Formats a 32-bit number as an IPv4 address. */
 const toDottedQuad = (address: number): string =>
@@ -43,7 +43,7 @@ const toDottedQuad = (address: number): string =>
 /** Returns the IP range if weave accepts it. Otherwise throws UsageProblem. */
 const requireRange = (range: string): string => {
   const refuse = (why: string) => new UsageProblem(`The IP range ${why}. Nothing was changed.`);
-  const bounds = isPlainRange(range) ? ipv4Range(range) : null;
+  const bounds = isNumericRange(range) ? ipv4Range(range) : null;
   const [first, last] = bounds ?? [0, 0];
   const start = toDottedQuad(first);
   if (last === 0) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
@@ -57,6 +57,7 @@ const requireRange = (range: string): string => {
 };
 
 const rangeOf = ({ range }: Arguments) => (typeof range === 'string' ? requireRange(range) : undefined);
+/** Whether the arguments turn encryption on. `typed` is a password that was entered at the prompt. */
 const wantsPassword = (args: Arguments): boolean =>
   Boolean(args.encrypt || args.askPassword || args.typed) || args.passwordFile !== undefined;
 
@@ -75,7 +76,7 @@ const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
  * the question that is due, and each answer returns the arguments for the next.
  */
 const networkQuestion = (args: Arguments): Prompt | undefined => {
-  const kept = { network: args.network, from: args.from, download: args.download };
+  const unaskedArgs = { network: args.network, from: args.from, download: args.download };
   if (args.ask === 'range')
     return {
       about: () => [
@@ -83,7 +84,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
         `Leave it empty to use the range in the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
       ],
       label: 'IP range',
-      toArguments: (range) => ({ ...kept, ask: 'encryption', range: range || undefined }),
+      toArguments: (range) => ({ ...unaskedArgs, ask: 'encryption', range: range || undefined }),
     };
   if (args.ask !== 'encryption') return passwordParams.openQuestion(args);
   return {
@@ -94,7 +95,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
     label: 'Encrypt (yes, own, no)',
     toArguments: (answer) => {
       for (const [word, chosen] of Object.entries(ENCRYPTION_ANSWERS)) {
-        if (answer !== '' && word.startsWith(answer)) return { ...kept, range: args.range, ...chosen };
+        if (answer !== '' && word.startsWith(answer)) return { ...unaskedArgs, range: args.range, ...chosen };
       }
       throw new UsageProblem('Type yes, own or no.');
     },
@@ -126,6 +127,8 @@ const withRelease = async (
   const sourceHost = await findOutsideHost(args, lookups);
   const findHost = sourceHost ? () => sourceHost : lookups.findHost;
   const source = await namedSource(args, { ...lookups, findHost }, allHosts(lookups.view));
+  // The release is stored like that of an upgrade, whose `secret` is the script's text. Here `secret` is taken by the
+  // password, so the text becomes `script`. A new cluster has no peers that are `down`.
   const release = source && storeUpgradeTarget({ ...source, down: [] });
   return { ...params, saved: { ...params.saved, ...release?.saved }, script: release?.secret, sourceHost };
 };
@@ -177,7 +180,8 @@ export const createParams: ParamsSpec<CreateChoice> = {
   },
   restore: (stored) => {
     const { range } = createState.read(stored.saved);
-    const isValid = range === undefined || (range !== null && isPlainRange(range));
+    // Undefined means that no range was chosen. Null is a stored field without a value, which is invalid.
+    const isValid = range === undefined || (range !== null && isNumericRange(range));
     const choice = restoreAddressChoice(stored.saved);
     if (!isValid || choice === undefined) return undefined;
     return {
@@ -209,5 +213,6 @@ export const createParams: ParamsSpec<CreateChoice> = {
     const weave = upgradeParams.restore({ saved });
     return weave?.source === 'host' ? { from: weave.from } : undefined;
   },
+  // The password is never saved, so a resumed change generates one in case it has reached no host.
   substituteFrom: { encrypt: true },
 };

@@ -16,6 +16,9 @@ import type { Arguments, ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, textField } from '../../saved-state.ts';
 import { networkOption, parseNetwork } from './cluster-address.ts';
 
+// Turns `move HOST ADDRESS` into the old and the new address of a peer. The old one is what the other hosts have in
+// PEERS, their list of peers. The console's own config may know the host by that address, or by a name.
+
 /** A peer's change of address. */
 export type MoveParams = AddressChange & {
   /** Its entry in the config afterwards: the new address, unless the config has a name for it. */
@@ -36,6 +39,7 @@ export const storeMove = (move: MoveParams): StoredParams => ({ saved: moveState
 
 const restoreMove = ({ saved }: StoredParams): MoveParams | undefined => {
   const { from, to, host, name } = moveState.read(saved);
+  // A null `name` is valid. Undefined means that the field is missing.
   if (!from || !to || !host || name === undefined) return undefined;
   const isValid =
     [from, to].every(isHostIp) && from !== to && isWeaveAddress(host) && (!name || isPeerName(name));
@@ -99,6 +103,7 @@ function requireConfigEntry(view: ClusterView, host: HostAddress, { from, to }: 
     throw new UsageProblem(
       `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
     );
+  // `address` identifies the entry, and `host` is where SSH connects. A move only rewrites an entry named `from`.
   if (entry.address !== from && entry.host === from) {
     const advice = 'Correct that first, in your ssh_config or with: weave-console config edit';
     throw new UsageProblem(`SSH reaches ${host} at its old address ${from}. ${advice}`);
@@ -136,12 +141,14 @@ const resolveMove = (
   const hostOf = createEntryResolver(allHosts(view));
   const hostAtOld = detectedMove?.host ?? hostOf(from);
   const hostAtNew = hostOf(to);
-  const nameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
+  const peerNameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
   // An unsure detection is trusted only if the person named the peer itself, and not just its old address.
   const trustsDetection = detectedMove && (detectedMove.isSure || word !== from);
-  const name = trustsDetection ? detectedMove.name : nameOf(hostAtOld);
-  const isSamePeer = hostAtNew === hostAtOld || (name !== null && nameOf(hostAtNew) === name);
-  if (isListed(view, from, to) && !isSamePeer) {
+  const name = trustsDetection ? detectedMove.name : peerNameOf(hostAtOld);
+  const isSamePeer = hostAtNew === hostAtOld || (name !== null && peerNameOf(hostAtNew) === name);
+  // If one PEERS has both addresses, they belong to two peers, unless both are known to lead to the same one.
+  const areBothListed = isListed(view, from, to);
+  if (areBothListed && !isSamePeer) {
     const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
     throw new UsageProblem(`${to} is the address of another peer${which}. Check the new address of ${word}.`);
   }

@@ -18,7 +18,7 @@ export type NewPassword = {
 
 const passwordState = defineState({ source: textField('password-source') });
 
-const LONGEST = 1_024;
+const MAX_LENGTH = 1_024;
 
 /**
  * Returns the password if it can be written into an environment file. Otherwise throws UsageProblem, which
@@ -29,7 +29,7 @@ const requireUsable = (password: Secret): Secret => {
   const refuse = (why: string) => new UsageProblem(`The password ${why}. Nothing was changed.`);
   if (text.trim() === '') throw refuse('is empty, which would turn encryption off');
   if (/[\r\n]/.test(text)) throw refuse('has more than one line');
-  if (text.length > LONGEST) throw refuse(`has more than ${LONGEST} characters`);
+  if (text.length > MAX_LENGTH) throw refuse(`has more than ${MAX_LENGTH} characters`);
   if (!text.isWellFormed() || clean(text) !== text)
     throw refuse('has control characters, or is not UTF-8 text');
   return password;
@@ -51,7 +51,10 @@ const hiddenPrompt = (about: string, label: string, toArguments: (answer: Secret
   toArguments: (answer) => toArguments(new Secret(answer)),
 });
 
-/** Returns the question for the password, and then that for its repetition. */
+/**
+ * Returns the next question for the password, if one is due. The answers travel in the arguments: the first is kept as
+ * `unconfirmed`, and becomes `typed` once the second matches it.
+ */
 const passwordQuestion = (args: Arguments): Prompt | undefined => {
   const { askPassword, unconfirmed } = args;
   if (unconfirmed instanceof Secret)
@@ -93,32 +96,34 @@ export const passwordParams = {
   },
   toArguments: (saved) => ({ askPassword: passwordState.read(saved).source === 'chosen' }),
   openQuestion: passwordQuestion,
+  // A resumed change resolves these arguments to get its `substitute`. No arguments means a generated password.
   substituteFrom: {},
 } satisfies ParamsSpec<NewPassword>;
 
 /** Warns if a resumed change is about to write a generated password in place of the one that a person chose. */
 export const warnOfSubstitute = (
   { isChosen, secret }: NewPassword,
-  hasArrived: (context: CheckContext) => boolean,
+  hasReachedAHost: (context: CheckContext) => boolean,
 ): Check =>
   check('password-substitute', 'The password is the one that was chosen', (context) => {
-    if (secret || !isChosen || hasArrived(context)) return null;
+    if (secret || !isChosen || hasReachedAHost(context)) return null;
     return warn(
       'The password that was chosen for this change has reached no host. If you go on, a generated one is used instead.',
     );
   });
 
 /** A password with fewer characters gets a warning: whoever reaches weave's port can try to guess it. */
-const SHORTEST_SAFE = 12;
+const MIN_SAFE_LENGTH = 12;
 
 /** Warns of a chosen password that is short. */
 export const warnOfShortPassword = ({ secret }: NewPassword): Check =>
   check('password-length', 'The password is not short', () => {
-    if (secret && secret.reveal().length < SHORTEST_SAFE)
+    if (secret && secret.reveal().length < MIN_SAFE_LENGTH)
       return {
         ...warn(
-          `The password has fewer than ${SHORTEST_SAFE} characters, and may be guessed. A generated one is safer.`,
+          `The password has fewer than ${MIN_SAFE_LENGTH} characters, and may be guessed. A generated one is safer.`,
         ),
+        // This leaves the warning out when a reviewed plan is compared with the current one.
         varies: true,
       };
     return null;

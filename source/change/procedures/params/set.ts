@@ -65,7 +65,11 @@ const parseAssignment = (
   return [name, value];
 };
 
-/** Returns what applies all these variables. One that weave doesn't read gets a restart, since the unit may use it. */
+/**
+ * Returns the kind of restart that applies all these variables: a `restart` or `reboot` of one host at a time, a
+ * restart of all `together`, or that with a new `mtu` for the bridges. A variable that weave doesn't read gets a
+ * `restart`, since the unit may use it.
+ */
 const chooseRollout = (names: readonly string[]): Rollout => {
   const variableNeeding = (rollout: Rollout) =>
     names.find((name) => weaveSettings.get(name)?.rollout === rollout);
@@ -80,7 +84,7 @@ const chooseRollout = (names: readonly string[]): Rollout => {
   return together ? 'together' : 'restart';
 };
 
-const declared = defineParams({
+const commandLineParams = defineParams({
   args: {
     settings: {
       syntax: '[NAME=VALUE...]',
@@ -109,25 +113,29 @@ const declared = defineParams({
 const TYPED_SETTING = /\s*([A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(\S*))(?=\s|$)/gy;
 
 /**
- * Splits a typed line into settings. Only the quotes around a whole value are dropped. If a word is not
- * NAME=VALUE, or follows an option as in `WEAVE_DOCKER_ARGS=-e A=1`, the whole line is one setting. Throws
- * UsageProblem for what is likely a typo: an open quote, a comma between settings, or a value that would
+ * Splits a typed line into settings, and drops the quotes around a whole value:
+ *
+ *     A=1 B="x y"    two settings
+ *     A=x y          one setting, because `y` is not NAME=VALUE
+ *     A=-e B=1       one setting, because `B=1` may belong to the option `-e`
+ *
+ * Throws UsageProblem for what is likely a typo: an open quote, a comma between settings, or a value that would
  * swallow `--unset` or another setting of weave.
  */
 const splitTypedSettings = (line: string): readonly string[] => {
   const unclear = (advice: string) => refuse(`It is not clear where a value ends. ${advice}`);
   const found = [...line.matchAll(TYPED_SETTING)].map(
-    ([text, name, doubleQuoted, singleQuoted, bare = '']) => ({
+    ([text, name, doubleQuoted, singleQuoted, unquoted = '']) => ({
       text,
       name,
-      bare,
-      value: doubleQuoted ?? singleQuoted ?? bare,
+      unquoted,
+      value: doubleQuoted ?? singleQuoted ?? unquoted,
     }),
   );
-  const bareValues = found.map(({ bare }) => bare);
-  if (bareValues.some((value) => /^["']/.test(value)))
+  const unquotedValues = found.map(({ unquoted }) => unquoted);
+  if (unquotedValues.some((value) => /^["']/.test(value)))
     throw unclear('A value that begins with a quote must end with the same quote.');
-  const allButLast = bareValues.slice(0, -1);
+  const allButLast = unquotedValues.slice(0, -1);
   const coversLine = found.map(({ text }) => text).join('') === line;
   const hasWordAfterOption = allButLast.some((value) => value.startsWith('-'));
   if (coversLine && !hasWordAfterOption) {
@@ -148,7 +156,7 @@ const effectiveSettingNames = (): readonly string[] =>
 
 /** The parameters of `set`. */
 export const setParams: ParamsSpec<SettingsChange> = {
-  ...declared,
+  ...commandLineParams,
   prompt: {
     about: () => [
       'Change settings of weave on all peers. Type NAME=VALUE for each, or --unset NAME.',

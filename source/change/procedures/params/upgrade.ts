@@ -159,6 +159,7 @@ const fromHosts = async (
     hosts.map(async (peer): Promise<{ address: HostAddress; scripts: Scripts }> => {
       const { address } = peer;
       const reading = await readHost(peer, { upgrade: true });
+      // An unreadable host is an error only if it is the only one. Otherwise it counts as having no scripts.
       if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
       if (reading.kind !== 'facts') return { address, scripts: {} };
       return { address, scripts: reading.facts.upgrade?.scripts ?? {} };
@@ -173,6 +174,7 @@ const fromHosts = async (
 /** Resolves `--from`: a script file on this machine if there is one, otherwise the script on the host of that name. */
 const fromFileOrHost = async (word: string, lookups: Lookups): Promise<ReleaseSource> => {
   const file = lookups.scripts.readFile(word);
+  // `copy` is set if the hosts are not the real ones, as in a rehearsal of the change.
   const isFileInRehearsal = file && lookups.inventory.copy;
   if (isFileInRehearsal)
     throw new UsageProblem(
@@ -219,8 +221,8 @@ const outdatedVersion = (view: ClusterView): string | null => {
 };
 
 /**
- * Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. If there is
- * none, `orNewest` takes the newest known release, as the console's question has offered it.
+ * Resolves `upgrade` without arguments: the release that a paused upgrade left on the peers. `orNewest` is set if the
+ * operator answered the prompt with Enter alone, which falls back to the newest known release.
  */
 const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<ReleaseSource> => {
   const { peers } = lookups.view;
@@ -228,6 +230,7 @@ const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<R
   const source = await fromHosts(hosts, nextRelease, lookups);
   if (source && peers.some(({ version }) => version !== source.release.version)) return source;
   if (orNewest && outdatedVersion(lookups.view) !== null) return fromDownload(NEWEST_VERSION, lookups);
+  // There is nothing to install. The rest only chooses the error message.
   const newest = peers
     .map(({ version }) => version)
     .filter(isVersion)
