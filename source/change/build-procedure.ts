@@ -23,6 +23,10 @@ import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
 
+// Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
+// its own steps (`Checklist`). This file adds what changes share: traffic tests, restoring DNS names and exposed
+// addresses, and more work for the first step, the "pre-check".
+
 /**
  * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
  * files that a configuration tool manages.
@@ -54,23 +58,28 @@ const trafficScope = (
   const joining = addedHosts({ effect, ...named });
   const changesMembers = effect === 'adds' || effect === 'removes';
   const resets = effect === 'resets';
+  const areAllHostsNew = selection === 'new';
   const existing = changesMembers || resets ? others : members;
   return {
-    before: selection === 'new' ? [] : existing,
+    before: areAllHostsNew ? [] : existing,
     after: changesMembers ? [...others, ...joining] : members,
     joining,
     resets,
   };
 };
 
-/** The parameters of a procedure, the hosts of the config that they may name, and the hosts named after the target. */
 type BuildOptions = {
   readonly params?: StoredParams;
+  /** The hosts of the config, which the parameters may name. */
   readonly knownHosts?: readonly HostConfig[];
+  /** The hosts that the change adds, apart from its target. */
   readonly newHosts?: readonly HostConfig[];
 };
 
-/** Lets a procedure build its own checklist, with the input that its scope needs. */
+/**
+ * Builds the declaration's own checklist. `target` is a host, null for a change of the whole cluster, or an old peer
+ * name: one that still owns addresses, but that no host has any more.
+ */
 function buildChecklist(
   spec: ProcedureSpec,
   input: ProcedureInput,
@@ -88,6 +97,7 @@ function buildChecklist(
 
   const named = hostAddresses([target, ...newHosts]);
   const others = input.members.filter(({ address }) => !named.includes(address));
+  // In the other scopes, the target need not be among the members.
   const hosts = spec.scope === 'member' ? input.members : [...others, target];
   return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
 }
@@ -111,17 +121,17 @@ export const buildProcedure = (
   const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
   const initialState = spec.params ? stored.saved : {};
   const named = { target: checklist.target ?? null, newHosts: newIds };
-  const fullScope = trafficScope(spec, hostAddresses(members), named);
-  const scope = {
-    ...fullScope,
-    before: fullScope.before.filter((host) => !checklist.resetHosts?.includes(host)),
+  const trafficHosts = trafficScope(spec, hostAddresses(members), named);
+  const testedHosts = {
+    ...trafficHosts,
+    before: trafficHosts.before.filter((host) => !checklist.resetHosts?.includes(host)),
   };
   const stepsWithTests: Checklist['steps'] = (saved) => {
     const { rollback } = checklist;
     const baseSteps = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
     return spec.testsNoTraffic
       ? baseSteps
-      : withTrafficTests(withRestoreSteps(baseSteps, saved, hosts), saved, scope);
+      : withTrafficTests(withRestoreSteps(baseSteps, saved, hosts), saved, testedHosts);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   const steps = memoize((saved: SavedState): readonly Step[] => {
@@ -132,8 +142,8 @@ export const buildProcedure = (
     const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
     return [writesFiles ? withLookAhead(preCheck, stepsWithTests) : preCheck, ...rest];
   });
-  const readHost: Procedure['readHost'] = (host, { at = 0, saved = initialState, view } = {}) =>
-    readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, at, view));
+  const readHost: Procedure['readHost'] = (host, { at: stepIndex = 0, saved = initialState, view } = {}) =>
+    readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, stepIndex, view));
   return {
     target: null,
     ...checklist,

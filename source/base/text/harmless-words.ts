@@ -1,3 +1,6 @@
+// Decides which text from a host may be shown without redaction. A secret has no format to look for, so the test is an
+// allowlist: whatever it doesn't recognise may be a secret.
+
 /**
  * The vocabulary of weave, Docker, systemd, the C library and our own scripts. A general dictionary would be unsafe,
  * because passphrases consist of dictionary words.
@@ -87,14 +90,19 @@ const HARMLESS_FORM = new RegExp(
   'g',
 );
 
-/**
- * Whether a piece is a small number with its unit, a version, or a known word or one letter with a short number
- * (`docker0`).
- */
+/** Matches up to seven digits, also as a version, size or duration: `6783`, `v2`, `512MiB`, `30ms`. */
+const SMALL_NUMBER = /^v?\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i;
+
+/** Matches between the words of `ExecStart` or `CPUQuota`. */
+const CAMEL_CASE_BOUNDARY = /(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/;
+
+/** Whether a run of letters and digits is a small number, a single letter, or made of known words. */
 const isHarmlessPiece = (piece: string): boolean => {
+  if (SMALL_NUMBER.test(piece)) return true;
+  // A word or a single letter may end in a short number, as `docker0` and `h12` do.
   const word = piece.toLowerCase().replace(/\d{1,2}$/, '');
-  const isSmallNumber = /^v?\d{1,7}(?:[kmgt]i?b?|[mnu]?s|min|h)?$/i.test(piece);
-  return isSmallNumber || word.length === 1 || WORDS.has(word);
+  if (word.length === 1 || WORDS.has(word)) return true;
+  return piece.split(CAMEL_CASE_BOUNDARY).every((part) => WORDS.has(part.toLowerCase()));
 };
 
 /**
@@ -105,8 +113,5 @@ export const isHarmlessText = (text: string): boolean => {
   const hasOnlyUsualCharacters = /^[\w\s.,:;=/()[\]{}<>|'"`‘’“”…%+*?!\\-]*$/.test(rest);
   if (!hasOnlyUsualCharacters) return false;
   const pieces = rest.match(/[A-Za-z\d]+/g) ?? [];
-  return pieces.every((piece) => {
-    const camelCaseParts = piece.split(/(?<=[a-z])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])/);
-    return isHarmlessPiece(piece) || camelCaseParts.every((part) => WORDS.has(part.toLowerCase()));
-  });
+  return pieces.every(isHarmlessPiece);
 };

@@ -3,11 +3,15 @@ import { clean } from './clean.ts';
 /** The first error in a JSON text: its position, counted from 1, and an explanation for the user. */
 export type JsonMistake = { readonly line: number; readonly column: number; readonly why: string };
 
-/** A string up to the end of its line, a comment mark, punctuation, or a bare word. */
+/**
+ * Matches one token: a string (to the end of its line if it is not closed), the start of a comment, punctuation, a bare
+ * word, or a lone slash. Invalid JSON yields tokens too, so that the mistake can be explained.
+ */
 const TOKEN = /"[^"\\\n]*(?:\\.[^"\\\n]*)*"?|\/[/*]|[{}[\]:,]|[^ \t\r\n{}[\]:,"/]+|\//g;
 const LITERAL = /^(?:true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?)$/;
 const MAX_DEPTH = 100;
 
+/** The states of the parser: what must come next, and how a message words that. A name is an object's key. */
 const expectations = {
   value: 'a value',
   name: 'a name in double quotes',
@@ -46,12 +50,16 @@ const readString = (token: string): string | { readonly why: string } => {
   }
 };
 
-/** A bracket that is still open. For an object, `names` has the position of each key; for an array it is null. */
-type OpenBracket = { readonly index: number; readonly names: Map<string, number> | null };
+/** A bracket that is still open. Here and below, `index` is an offset in the text. */
+type OpenBracket = {
+  readonly index: number;
+  /** The names that an object has so far, each with its offset. Null for an array. */
+  readonly names: Map<string, number> | null;
+};
 
 const lineAt = (text: string, index: number): number => text.slice(0, index).split('\n').length;
 
-/** Returns why an object can't have this key; null if it can. */
+/** Returns why an object can't have this name; null if it can. */
 const whyNameRefused = (text: string, name: string, object: OpenBracket | undefined): string | null => {
   if (name === '__proto__') return '"__proto__" can\'t be a name. Use another one';
   const first = object?.names?.get(name);
@@ -72,6 +80,7 @@ export const findJsonMistake = (text: string): JsonMistake | null => {
   const afterValue = (): Expected => (open.length === 0 ? 'end' : 'comma');
   let previous = { token: '', index: 0 };
 
+  // Each `take` function consumes one token, and returns what must follow it, or why it is a mistake.
   const takeValue = (token: string, index: number): Expected | JsonMistake => {
     if (token === '{' || token === '[') {
       if (open.length === MAX_DEPTH) return mistakeAt(index, 'the brackets are nested too deeply');
@@ -93,14 +102,15 @@ export const findJsonMistake = (text: string): JsonMistake | null => {
     return 'colon';
   };
 
-  /** Takes one token. Returns what must follow it, or why it is a mistake. */
   const takeToken = (token: string, index: number, expected: Expected): Expected | JsonMistake => {
-    const inner = open.at(-1);
-    if (inner !== undefined && token === (inner.names ? '}' : ']')) {
+    const innermost = open.at(-1);
+    const isInObject = Boolean(innermost?.names);
+    const closingBracket = isInObject ? '}' : ']';
+    if (innermost !== undefined && token === closingBracket) {
       if (previous.token === ',')
         return mistakeAt(previous.index, 'JSON allows no comma after the last entry');
-      const isEmpty = previous.index === inner.index;
-      if (expected === 'comma' || isEmpty) {
+      const followsOpeningBracket = previous.index === innermost.index;
+      if (expected === 'comma' || followsOpeningBracket) {
         open.pop();
         return afterValue();
       }
@@ -108,11 +118,11 @@ export const findJsonMistake = (text: string): JsonMistake | null => {
     if (expected === 'value') return takeValue(token, index);
     if (expected === 'name' && token.startsWith('"')) return takeName(token, index);
     if (expected === 'colon' && token === ':') return 'value';
-    if (expected === 'comma' && token === ',') return inner?.names ? 'name' : 'value';
+    if (expected === 'comma' && token === ',') return isInObject ? 'name' : 'value';
     if (expected === 'comma' && /^[}\]]/.test(token))
       return mistakeAt(
         index,
-        `this bracket doesn't match the one in line ${lineAt(text, inner?.index ?? 0)}`,
+        `this bracket doesn't match the one in line ${lineAt(text, innermost?.index ?? 0)}`,
       );
     return mistakeAt(index, whyUnexpected(token, expected));
   };

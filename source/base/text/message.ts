@@ -3,10 +3,11 @@
 
 type HostPart = { readonly kind: 'host'; readonly address: string };
 
-/** A piece of a message. A string is never searched or rewritten. */
+/** A piece of a message: literal text, which is never searched or rewritten, or a typed part. */
 export type Part =
   | string
   | HostPart
+  /** A file on the host whose address is `on`. */
   | { readonly kind: 'path'; readonly on: string; readonly path: string }
   /** A command of this program, without its name and the options that select the cluster. */
   | { readonly kind: 'command'; readonly words: readonly (string | HostPart)[]; readonly hasOwnLine?: true }
@@ -15,7 +16,7 @@ export type Part =
   /** Advice in words to run a change, such as `Sync the config`. */
   | { readonly kind: 'change'; readonly text: string };
 
-/** A text for people. It is a plain string unless it has a typed part, so only `messageKey` can compare two. */
+/** A text for people: a plain string, or an object if it has typed parts. Compare two by `messageKey`, not `===`. */
 export type Message = string | { readonly parts: readonly Part[] };
 
 const isHost = (part: Part): part is HostPart => typeof part !== 'string' && part.kind === 'host';
@@ -43,23 +44,22 @@ export const joinMessages = (messages: readonly Message[], separator = ' '): Mes
 export const msg = (
   texts: TemplateStringsArray,
   ...values: readonly (Message | number | null | undefined)[]
-): Message =>
-  joinMessages(
-    texts.flatMap((text, at) => [
-      text,
-      typeof values[at] === 'number' ? String(values[at]) : (values[at] ?? ''),
-    ]),
-    '',
-  );
+): Message => {
+  const pieces = texts.flatMap((text, at) => {
+    const value = values[at] ?? '';
+    return [text, typeof value === 'number' ? String(value) : value];
+  });
+  return joinMessages(pieces, '');
+};
 
 /**
- * Refers to a host, which is shown by its name.
- * An address that is meant as an address goes into a message as a string.
+ * Refers to the host with this address, which the user sees by its name. To show the address itself, put it into the
+ * message as a plain string.
  */
 export const hostRef = (address: string | null | undefined) =>
   ({ parts: [{ kind: 'host', address: address ?? '' }] }) as const;
 
-/** Refers to each of these hosts, however many they are. */
+/** Refers to each of these hosts. A long list is not abbreviated. */
 export const allHostRefs = (addresses: Iterable<string>, separator = ' '): Message =>
   joinMessages([...addresses].map(hostRef), separator);
 
@@ -99,9 +99,10 @@ export const messageKey = (
   message: Message | readonly Message[] | null | undefined,
   except?: string,
 ): string =>
-  JSON.stringify(message ?? null, (key, value) =>
-    ['address', 'on'].includes(key) && value === except ? '' : value,
-  );
+  JSON.stringify(message ?? null, (field, value) => {
+    const holdsHostAddress = field === 'address' || field === 'on';
+    return holdsHostAddress && value === except ? '' : value;
+  });
 
 /** Returns each of the messages once. */
 export const uniqueMessages = (messages: readonly Message[]): readonly Message[] => [

@@ -1,7 +1,13 @@
 import { width } from './width.ts';
 
-/** The widest name that is never shortened. */
-const SHORT_ENOUGH = 12;
+/** The widest name that keeps its domain. */
+const MAX_WIDTH_WITH_DOMAIN = 12;
+
+/** How many characters stay of a name that must be cut within its words. */
+const WINDOW_LENGTH = 12;
+
+/** How many shared characters the window shows before the first one that differs. */
+const WINDOW_LEAD = 2;
 
 /** The widest short name. `ip-172-31-100-200` fits. */
 export const MAX_SHORT_NAME = 17;
@@ -14,19 +20,19 @@ const areDistinct = (names: readonly string[]): boolean => new Set(names).size =
 
 const fits = (name: string): boolean => name !== '' && width(name) <= MAX_SHORT_NAME;
 
-/** Cuts the names to a window of `SHORT_ENOUGH` characters around the first position at which they differ. */
+/** Cuts the names to a window of `WINDOW_LENGTH` characters around the first position at which they differ. */
 const aroundDifference = (names: readonly string[]): readonly string[] => {
   const letters = names.map((name) => [...name]);
   const [first = []] = letters;
   const firstDifference = first.findIndex((letter, at) => letters.some((other) => other[at] !== letter));
   const longest = Math.max(...letters.map(({ length }) => length));
-  const from = Math.max(0, Math.min(firstDifference - 2, longest - SHORT_ENOUGH));
-  return letters.map((name) => wordsOf(name.slice(from, from + SHORT_ENOUGH).join('')).join('-'));
+  const from = Math.max(0, Math.min(firstDifference - WINDOW_LEAD, longest - WINDOW_LENGTH));
+  return letters.map((name) => wordsOf(name.slice(from, from + WINDOW_LENGTH).join('')).join('-'));
 };
 
 /**
  * Shortens names that have the same number of words to those words that tell them apart, and keeps their order.
- * In `prod-docker-worker-01` and `prod-docker-worker-02` only position 3 varies. With its noun, that is `worker-01`.
+ * In `prod-docker-worker-01` and `prod-docker-worker-02` only the number varies, and the first becomes `worker-01`.
  */
 const shortenAlike = (names: readonly string[]): readonly string[] => {
   const splitNames = names.map(wordsOf);
@@ -38,22 +44,22 @@ const shortenAlike = (names: readonly string[]): readonly string[] => {
   // If nothing varies, as for a single name, the last word is kept.
   const distinguishing = varying.length > 0 ? varying : [first.length - 1];
   // Drop each word that is not needed to keep the names distinct.
-  let needed = distinguishing;
+  let minimal = distinguishing;
   for (const position of distinguishing) {
-    const fewer = needed.filter((at) => at !== position);
-    if (fewer.length > 0 && areDistinct(keepWords(fewer))) needed = fewer;
+    const fewer = minimal.filter((at) => at !== position);
+    if (fewer.length > 0 && areDistinct(keepWords(fewer))) minimal = fewer;
   }
-  // A number alone is no name, so it keeps the word beside it.
-  const withNouns = (positions: readonly number[]) =>
+  // A word without three letters in a row, such as `01`, is no name by itself, so it keeps the word beside it.
+  const withNeighbours = (positions: readonly number[]) =>
     positions.flatMap((at) => {
-      const isWord = splitNames.every((words) => /\p{L}{3}/u.test(words[at] ?? ''));
-      if (isWord) return [at];
+      const canStandAlone = splitNames.every((words) => /\p{L}{3}/u.test(words[at] ?? ''));
+      if (canStandAlone) return [at];
       const neighbour = at === 0 ? 1 : at - 1;
       return [neighbour, at];
     });
   // From the most readable to the shortest.
-  const choices = [withNouns(distinguishing), withNouns(needed), needed].map(keepWords);
-  return choices.find((short) => short.every(fits)) ?? aroundDifference(keepWords(needed));
+  const choices = [withNeighbours(distinguishing), withNeighbours(minimal), minimal].map(keepWords);
+  return choices.find((short) => short.every(fits)) ?? aroundDifference(keepWords(minimal));
 };
 
 /** Puts a word of `name` that the other names lack before its short form; null if it has no such word. */
@@ -76,7 +82,7 @@ export const shortNames = (given: readonly string[]): ReadonlyMap<string, string
   // 1. Drop the domain where the rest, the stem, is unique.
   const byStem = Map.groupBy(names, withoutDomain);
   const stemOf = (name: string) => {
-    if (width(name) <= SHORT_ENOUGH) return name;
+    if (width(name) <= MAX_WIDTH_WITH_DOMAIN) return name;
     const stem = withoutDomain(name);
     const isUnique = byStem.get(stem)?.length === 1;
     return isUnique ? stem : name;

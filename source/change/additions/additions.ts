@@ -7,15 +7,18 @@ import { isContainerId } from '../../host/unattached-containers.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 
+// "Additions" are what people add to a running weave: DNS names by `weave dns-add`, and addresses of the host itself by
+// `weave expose`. This file finds them before weave stops, and works out afterwards which can be restored.
+
 /** Stands in for a container's id where a DNS name or an address comes from `weave expose`. */
 const EXPOSE = 'weave:expose';
 
 /**
- * A name in weaveDNS that weave doesn't register again by itself. Its `owner` is what the name is registered for,
- * which need not be the container that has the address.
+ * A name in weaveDNS that weave doesn't register again by itself. `weave dns-add` can register a name for container A
+ * that points to the address of container B. A is then the name's `owner`, and B its `holder`.
  */
 export type AddedName = DnsEntry & {
-  /** Who had its address: a container's id or `EXPOSE`. Null for an address outside the weave network. */
+  /** Who had the address when the name was found: a container's id or `EXPOSE`. Null if nobody on weave did. */
   readonly holder: string | null;
 };
 
@@ -66,7 +69,7 @@ export const findAdditions = (context: CheckContext, id: HostAddress): Additions
   const {
     dnsEntries = [],
     attached = [],
-    otherIds = [],
+    otherIds: runningOutsideWeave = [],
     bridgeAddresses = [],
   } = containersOn(context, id) ?? {};
   const names: AddedName[] = [];
@@ -77,7 +80,8 @@ export const findAdditions = (context: CheckContext, id: HostAddress): Additions
       if (!isRegisteredByWeave) names.push({ ...entry, holder: owner.id });
       continue;
     }
-    const isContainerGone = isContainerId(entry.owner) && !owner && !otherIds.includes(entry.owner);
+    const isContainerGone =
+      isContainerId(entry.owner) && !owner && !runningOutsideWeave.includes(entry.owner);
     if (isContainerGone) continue;
     names.push({ ...entry, holder: holdersOf(context, entry.address)[0]?.holder ?? null });
   }
@@ -99,7 +103,9 @@ type MissingAdditions = {
  * another one.
  */
 const followContainer = (name: AddedName, { attached }: HostContainers): AddedName => {
-  const container = attached.find(({ id }) => id === name.owner && id === name.holder);
+  const pointsToItsOwner = name.owner === name.holder;
+  if (!pointsToItsOwner) return name;
+  const container = attached.find(({ id }) => id === name.owner);
   if (!container || hasAddress(container, name.address)) return name;
   const next = container.addresses.find((cidr) => rangesOverlap(cidr, name.address));
   return next ? { ...name, address: withoutPrefix(next) } : name;
@@ -117,21 +123,22 @@ export const findMissingAdditions = (
   const onBridge = before.exposed.length === 0 ? [] : now?.bridgeAddresses;
   if (!now || !entries || !onBridge) return null;
 
-  const isTaken = (cidr: string) =>
+  const isHeldByAnother = (cidr: string) =>
     holdersOf(context, cidr).some(({ host, holder }) => host !== id || holder !== EXPOSE);
   const lostAddresses = before.exposed.filter((cidr) => !onBridge.includes(cidr));
-  const toExpose = lostAddresses.filter((cidr) => !isTaken(cidr));
-  const takenAddresses = lostAddresses.filter(isTaken);
+  const toExpose = lostAddresses.filter((cidr) => !isHeldByAnother(cidr));
+  const takenAddresses = lostAddresses.filter(isHeldByAnother);
 
   const running = new Set([...now.attached.map((container) => container.id), ...now.otherIds]);
   const classify = ({ owner, address, holder }: AddedName): keyof MissingAdditions => {
     const holders = holdersOf(context, address);
-    if (holders.some((current) => current.holder !== holder)) return 'taken';
+    const hasNewHolder = holders.some((current) => current.holder !== holder);
+    if (hasNewHolder) return 'taken';
     if (takenAddresses.map(withoutPrefix).includes(address)) return 'taken';
     if (isContainerId(owner) && !running.has(owner)) return 'waiting';
-    const isHeld = holders.length > 0 || toExpose.map(withoutPrefix).includes(address);
+    const willBeHeld = holders.length > 0 || toExpose.map(withoutPrefix).includes(address);
     const isOutsideWeave = holder === null;
-    return isOutsideWeave || isHeld ? 'restorable' : 'waiting';
+    return isOutsideWeave || willBeHeld ? 'restorable' : 'waiting';
   };
   const keyOf = ({ name, address }: DnsEntry) => `${name.toLowerCase()} ${address}`;
   const present = new Set(entries.map(keyOf));

@@ -116,14 +116,14 @@ export const describeRestores = (steps: readonly Step[], context: CheckContext):
 };
 
 /**
- * Returns a host's additions as saved state, merged with those saved before: an earlier attempt to stop weave may
- * have lost some already.
+ * Returns a host's additions as state to save, merged with those saved before: an earlier attempt to stop weave may
+ * have lost some already. An empty result leaves the saved state as it is.
  */
 const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
   const before = savedAdditions(context.saved, id);
   const now = findAdditions(context, id);
   if (countAdditions(now) === 0) return {};
-  // Saving again would forget how many additions the lock record had no room for.
+  // `dropped` counts the additions that the lock record had no room for. Saving again would lose that count.
   if (before.dropped > 0) return {};
   const uniqueNames = new Map(
     [...before.names, ...now.names].map((entry) => [`${entry.owner} ${entry.address} ${entry.name}`, entry]),
@@ -203,7 +203,7 @@ const GENERIC_SUMMARY = 'weave dns-add, weave expose';
 
 /** Returns the step that restores the additions of `hosts`, all at once. `peers` may have taken their addresses. */
 const restoreStep = (
-  id: string,
+  stepId: string,
   hosts: readonly HostConfig[],
   peers: readonly HostAddress[],
   saved: SavedState,
@@ -212,7 +212,7 @@ const restoreStep = (
   const singleHost = hosts.length === 1 ? hosts[0] : undefined;
   const command = (host: HostConfig, context: CheckContext) => {
     const toRestore = missingOn(context, host.address)?.restorable ?? NO_ADDITIONS;
-    // Before the stop nothing is missing yet, so the question shows what will be.
+    // A person confirms this step before weave stops, when nothing is missing yet. So show what will be lost.
     const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);
     const summary = singleHost ? summarizeCommands(context, host.address, shown) : null;
     return restoreAdditions(host, toRestore.exposed, toRestore.names, summary || GENERIC_SUMMARY);
@@ -224,7 +224,7 @@ const restoreStep = (
     return exposed.length > 0 || names.some(({ owner, holder }) => owner !== holder);
   });
   return step({
-    id,
+    id: stepId,
     title: msg`Restore names and addresses on ${listHosts(ids)}`,
     label: 'restore names',
     why: 'Weave has forgotten them. No name goes to an address that another container has by now.',
@@ -242,8 +242,9 @@ const restoreStep = (
 };
 
 /**
- * Returns the step that starts weave, and `restore` after it. They are confirmed together, as a group, unless
- * `start` is a plain start outside any group, which a reboot may make unnecessary.
+ * Returns the step that starts weave, and `restore` after it. A person confirms the steps of a group at once, so
+ * `restore` joins the group of `start`, and a restart without a group gets one. A plain start gets none, because a
+ * reboot may make it unnecessary.
  */
 const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
   let group = start.group;
@@ -262,6 +263,8 @@ const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
  * Returns the steps of a change, extended to keep the additions. The pre-check notes which hosts need a restore,
  * each stop saves their additions, and a step after each start restores them. Names whose containers were not back
  * by then get another step before the final check.
+ *
+ * The steps are built anew whenever `saved` changes, so what one step saves decides which later steps exist.
  */
 export const withRestoreSteps = (
   steps: readonly Step[],
@@ -300,8 +303,9 @@ export const withRestoreSteps = (
 
     let current = original;
     if (stopsWeave(original)) {
-      // A later stop of the same host saves additions only if the host has restore steps already. Otherwise it
-      // would get one after its first start, too, in the middle of the steps that are done.
+      // A host with saved additions gets a restore step after each of its starts. If its second stop were the first to
+      // save any, a new step would appear after its first start, among the steps that are done. So a later stop saves
+      // only for a host that has restore steps already.
       const toCapture = stepHosts(original).filter(
         (id) => !stoppedBefore.has(id) || restoresAdditions(saved, id),
       );

@@ -16,6 +16,10 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { SavedState } from '../saved-state.ts';
 
+// Defines checks, and the helpers that build and combine them. A change to the cluster is a list of steps, each guarded
+// by checks. It is first shown as a plan, and then runs under the cluster's lock. A check does no I/O: it declares
+// which hosts must be read over SSH (`reads`), and judges the facts that it gets in its context.
+
 /** Everything that a check may look at. Checks get at a host through `lookUpHost` in `host-lookup.ts`. */
 export type CheckContext = {
   readonly now: Millis;
@@ -185,7 +189,7 @@ export const checkOfHost = (host: HostAddress, original: Check): Check => ({
 
 /** Returns the check as one that nobody can override. */
 export const mandatory = (original: Check): Check => ({ ...original, mandatory: true });
-/** Returns the check as one that findings ignore, because polling doesn't read what it needs. */
+/** Returns the check as one that is left out where only polled data is at hand: see `Check.onlyInPlan`. */
 export const onlyInPlan = (original: Check): Check => ({ ...original, onlyInPlan: true });
 /** Returns the check as one that a plan can run on the predicted result of earlier steps. */
 export const predictable = (original: Check): Check => ({ ...original, predictable: true });
@@ -206,15 +210,16 @@ export const passesIf = (
 });
 
 /**
- * Returns a function that creates checks of one kind of fact, such as a host's unit. `read` passes the fact to the
- * check, or returns an issue if the fact is not known. `hostsOf` names the hosts to read. For example:
+ * Returns a function that creates checks of one kind of fact, such as a host's unit. The subject is what a
+ * check is about, usually a host. `withFact` looks up the subject's fact and calls `run` with it, or returns an issue
+ * if the fact is not known. `hostsOf` names the hosts to read. For example:
  *
  *     const unitCheck = checkFactory(checkUnitFacts, (host) => [host]);
  *     unitCheck(host, 'loaded', 'The unit is loaded', (unit) => (unit.load === 'loaded' ? null : 'It is not.'));
  */
 export const checkFactory =
   <Subject, Fact>(
-    read: (context: CheckContext, subject: Subject, run: (fact: Fact) => CheckIssue) => CheckIssue,
+    withFact: (context: CheckContext, subject: Subject, run: (fact: Fact) => CheckIssue) => CheckIssue,
     hostsOf: (subject: Subject) => readonly HostAddress[] = () => [],
   ) =>
   (
@@ -223,7 +228,9 @@ export const checkFactory =
     title: Message,
     run: (fact: Fact, context: CheckContext) => CheckIssue,
   ): Check =>
-    checkOn(hostsOf(subject), id, title, (context) => read(context, subject, (fact) => run(fact, context)));
+    checkOn(hostsOf(subject), id, title, (context) =>
+      withFact(context, subject, (fact) => run(fact, context)),
+    );
 
 /** Returns the check with its results of one level changed by `amend`. */
 export const amendResults = (
@@ -294,7 +301,7 @@ export const runChecks = (checks: readonly Check[], context: CheckContext): read
     ...definition.run(context),
   }));
 
-/** Returns the id of a result's check without the host that it may end in. */
+/** Returns the id of a result's check without the `:HOST` that `checkOfHost` appends. */
 export const checkName = ({ check }: CheckRecord): string => check.replace(/:.*/, '');
 
 /** Returns all that a result says: its explanation, then its details. */

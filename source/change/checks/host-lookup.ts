@@ -24,6 +24,7 @@ import {
 
 // Checks know a host from two sources. Its "report" is the status that weave itself gives, which is polled all the
 // time. Its "facts" (files, unit, container) come from a "reading" of the host over SSH.
+// PEERS is the list of hosts that weave is started with. An entry is a name or an IP address, and may have a port.
 
 /** Stands for a host that is not chosen or not known. `lookUpHost` finds neither a report nor facts for it. */
 export const UNKNOWN_HOST: HostAddress = '';
@@ -79,7 +80,9 @@ const checkedHost = (
 ): CheckedHost => {
   const reading = context.readings.get(id);
   const { facts, skew } = reading?.kind === 'facts' ? reading : { facts: null, skew: null };
-  const poll = state?.poll && context.now - state.poll.at <= maxReportAge ? state.poll : null;
+  const lastPoll = state?.poll;
+  const isRecent = lastPoll && context.now - lastPoll.at <= maxReportAge;
+  const poll = isRecent ? lastPoll : null;
   return {
     ...createHost({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
     silence: describeSilence(poll),
@@ -93,10 +96,11 @@ const checkedHost = (
 
 /** Returns all hosts of a context by address, and a function that finds the host for an entry of PEERS. */
 const indexHosts = memoize((context: CheckContext) => {
-  const { peers, outside } = context.view;
+  const { peers, outside: nonMembers } = context.view;
   const hosts = new Map<HostAddress, CheckedHost>();
   for (const peer of peers) hosts.set(peer.id, checkedHost(context, peer.id, peer.host, peer));
-  for (const state of outside) hosts.set(state.peer.address, checkedHost(context, state.peer.address, state));
+  for (const state of nonMembers)
+    hosts.set(state.peer.address, checkedHost(context, state.peer.address, state));
   for (const id of context.readings.keys()) if (!hosts.has(id)) hosts.set(id, checkedHost(context, id));
 
   // Entries are resolved by the facts that were read for this change, where there are any.
@@ -124,8 +128,8 @@ export const resolvePeerList = (context: CheckContext, list: readonly string[]):
   list.map((entry) => indexHosts(context).hostOf(entry) ?? withoutDefaultPort(entry));
 
 /**
- * Whether the address of a connection, with whatever port, is one of this host's. The config may know it by
- * another.
+ * Whether the address of a connection, with whatever port, belongs to the host `id`. A host may have more addresses
+ * than the one in the config.
  */
 export const isAddressOfHost = (context: CheckContext, address: string, id: HostAddress): boolean =>
   resolvePeerList(context, [hostPart(address)]).includes(id);
@@ -208,7 +212,8 @@ export const confirmationName = (context: CheckContext, id: HostAddress, givenNa
     peer.host.lastReport?.report.nickname === name ||
     lookUpHost(context, peer.id).lastFacts?.hostname === name;
   const isShared = context.view.peers.some((peer) => peer.id !== id && hasName(peer));
-  return /^[\w.-]+$/.test(name) && !isShared ? labelOfName(context.view, name) : id;
+  const isEasyToType = /^[\w.-]+$/.test(name);
+  return isEasyToType && !isShared ? labelOfName(context.view, name) : id;
 };
 
 /** Returns the peer name of a host from the saved state of the change, or else the last one that is known. */

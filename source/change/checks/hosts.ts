@@ -27,6 +27,8 @@ import {
 import { checkRule } from './reports.ts';
 import { checkUnitFacts } from './service/service.ts';
 
+// Checks of the hosts themselves: SSH, root access, Docker, clocks, and what an earlier weave has left there.
+
 /** Returns the subject for the title of a check: a single host, or else "Every host". */
 export const titleSubject = (hosts: readonly HostAddress[]): Message =>
   hosts.length === 1 ? hostRef(hosts[0]) : 'Every host';
@@ -47,12 +49,17 @@ export const checkEachHost = (
     return mergeIssues(asked.map((host) => run(context, host)));
   });
 
-/** Returns an issue of the given level if the host can't be read, with `more` appended to its sentence. */
-const unreachableIssue = (context: CheckContext, id: HostAddress, level = block, more = ''): CheckIssue => {
+/** Returns an issue if the host can't be read. `toResult` decides how severe it is, and `suffix` ends its text. */
+const unreachableIssue = (
+  context: CheckContext,
+  id: HostAddress,
+  toResult = block,
+  suffix = '',
+): CheckIssue => {
   const host = lookUpHost(context, id);
   if (host.facts !== null) return null;
   if (host.problem === null) return unreadResult(msg`${hostRef(id)} was not checked yet.`);
-  return level(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${more}`);
+  return toResult(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${suffix}`);
 };
 
 /** Checks that every host can be reached and read. */
@@ -75,10 +82,10 @@ export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'root', msg`${titleSubject(hosts)} runs commands as root`, (context, id) =>
     checkHostFacts(context, id, ({ root, sudo, sudoRefusal = 'nothing', user, tools }) => {
       if (!root && sudo !== true) {
-        const why =
-          sudo === null
-            ? 'the config says "sudo": "never"'
-            : (explainShellError(sudoRefusal, user) ?? `sudo refused, and said: ${sudoRefusal}`);
+        const wasSudoNotTried = sudo === null;
+        const why = wasSudoNotTried
+          ? 'the config says "sudo": "never"'
+          : (explainShellError(sudoRefusal, user) ?? `sudo refused, and said: ${sudoRefusal}`);
         return msg`${user || 'This account'} can't become root on ${hostRef(id)}: ${why}.`;
       }
       const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
@@ -98,6 +105,7 @@ export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[]
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'docker', msg`${titleSubject(hosts)} runs docker`, (context, id) =>
     checkHostFacts(context, id, ({ leftovers }) =>
+      // Null means that Docker could not be asked whether weave's container exists.
       leftovers.container === null ? msg`Docker doesn't answer on ${hostRef(id)}. Start it first.` : null,
     ),
   );
@@ -105,6 +113,7 @@ export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
 /** Returns an issue that lists what is left of weave on a host, followed by `advice`. */
 export const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): CheckIssue =>
   checkHostFacts(context, id, ({ leftovers: parts, container }) => {
+    // Each part of weave is true if it is there, false if it is gone, and null if that is not known.
     const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
     const present = leftoverNames(left, true);
     if (present.length > 0) return msg`${hostRef(id)} still has ${present.join(', ')}.${advice}`;

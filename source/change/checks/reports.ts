@@ -16,30 +16,33 @@ import {
 } from './check.ts';
 import { findSilentPeers, lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
 
+// Helpers for checks of "reports". A report is the status that weave on a host gives of itself, and is polled all the
+// time. A peer "answers" if there is a recent one.
+
 /**
- * Returns an issue of the given level if weave doesn't answer on the host, with `more` appended to its sentence. The
- * result is null if weave answers, and unknown if it was not polled recently.
+ * Returns an issue if weave doesn't answer on the host. `toResult` decides how severe it is, and `suffix` ends its
+ * text. The result is null if weave answers, and unknown if it was not polled recently.
  */
 export const noAnswerIssue = (
   context: CheckContext,
   id: HostAddress,
-  level = block,
-  more = '',
+  toResult = block,
+  suffix = '',
 ): CheckIssue => {
-  const { report, silence } = lookUpHost(context, id);
+  const { report, silence: whySilent } = lookUpHost(context, id);
   if (report !== null) return null;
-  if (silence === null) return unreadResult(msg`Weave on ${hostRef(id)} was not checked just now.`);
-  return level(msg`Weave on ${hostRef(id)} doesn't answer: ${silence}.${more}`);
+  if (whySilent === null) return unreadResult(msg`Weave on ${hostRef(id)} was not checked just now.`);
+  return toResult(msg`Weave on ${hostRef(id)} doesn't answer: ${whySilent}.${suffix}`);
 };
 
 /**
- * Returns a function that creates checks of one peer's report. `level` makes the result if that peer doesn't
- * answer.
+ * Returns a function that creates checks of one peer's report: `peerCheck(block)(host, id, title, (report) => issue)`.
+ * `ifSilent` makes the result if that peer doesn't answer.
  */
-export const peerCheck = (level: typeof block) =>
+export const peerCheck = (ifSilent: typeof block) =>
   checkFactory<HostAddress, HostReport['report']>((context, id, run) => {
     const { report } = lookUpHost(context, id);
-    return report === null ? noAnswerIssue(context, id, level) : run(report);
+    return report === null ? noAnswerIssue(context, id, ifSilent) : run(report);
   });
 
 /** Returns the nickname of a peer, or else its peer name. */

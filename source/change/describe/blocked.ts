@@ -22,6 +22,9 @@ import { distinctReasons } from './reasons.ts';
 import { titleOfChange } from './titles.ts';
 import { warningsPanel } from './warnings.ts';
 
+// Builds the panel for a step of a change that can't start. `blocks` are the results of the checks that stop it: those
+// that failed, or could not be made.
+
 /** How many failed checks the panel shows. */
 const MAX_SHOWN_CHECKS = 4;
 
@@ -42,7 +45,7 @@ export const distinctResults = (
 export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
   blocks.some(({ because, details }) => details !== undefined || hasPart(because, 'command'));
 
-/** A function that returns the lines about the finding that causes these blocks of a plan, if there is one. */
+/** A function that returns lines about the known problem of the cluster that explains these blocks, if any. */
 export type LikelyCause = (blocks: readonly CheckRecord[]) => readonly Message[];
 
 /** What the panel of a blocked step needs to know from outside the change. */
@@ -63,6 +66,7 @@ function waitsForLogin({ context }: Run, blocks: readonly CheckRecord[]): boolea
 }
 
 function headline(run: Run, step: Step): Message {
+  // A step that tests the traffic of only one peer follows the start of that peer.
   const startedPeer = trafficOf(step)?.only;
   if (startedPeer) return msg`Weave runs on ${hostRef(startedPeer)}, but its traffic is not proved`;
   const title = isPlan(run) ? titleOfChange(run) : step.title;

@@ -18,6 +18,10 @@ import {
   verbatimLine,
 } from './panel.ts';
 
+// Builds the page on which the operator sees exactly what a change sends to the hosts. A command is a shell script
+// (SCRIPT) with arguments. `fence` wraps it in a second script (LOCK_CHECK), which runs it only while we hold the
+// cluster's lock. A "stage" is the steps that are confirmed as one, and `run.at` is the index of the current step.
+
 /** A part of the page that shows what is sent. */
 type Section<Line = DraftLine> = { readonly title: string; readonly lines: readonly Line[] };
 
@@ -27,6 +31,7 @@ const scriptLines = (text: string): readonly PanelLine[] =>
 
 /** Returns the variables that a script line assigns arguments to, in their order: `id=$2 file=$1` gives file, id. */
 function assignedNames(scriptLine: string): readonly (string | undefined)[] {
+  // The lookahead skips values that only begin with an argument, such as `file=$1/name`.
   const matches = [...scriptLine.matchAll(/(\w+)=\$(\d)(?![\w/])/g)];
   const assignments = matches.map(([, name, position]) => ({ name, position: Number(position) }));
   return assignments.sort((a, b) => a.position - b.position).map(({ name }) => name);
@@ -103,7 +108,7 @@ const summaryLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
 function coveredSteps(run: Run): readonly (readonly Step[])[] {
   const stages = buildStages(run);
   if (run.at === 0) return stagesToConfirm(stages).map(({ steps }) => steps);
-  const current = stages.find(({ last }) => last >= run.at);
+  const current = stages.find(({ last: lastStepIndex }) => lastStepIndex >= run.at);
   if (current === undefined) return [];
   const all = allSteps(run);
   return [current.steps.filter((step) => all.indexOf(step) >= run.at)];
@@ -119,14 +124,17 @@ export const commandSections = (
   output: readonly string[] = [],
 ): readonly Section<PanelLine>[] => {
   const run = withPlannedState(given);
-  const groups = coveredSteps(run);
+  const stepsByStage = coveredSteps(run);
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => verbatimLine(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
-  const summaries = groups.flatMap((steps) => summaryLines(run, steps));
-  const summary = { title: '', lines: groups.length === 0 ? [line('Nothing more is sent.')] : summaries };
+  const summaries = stepsByStage.flatMap((steps) => summaryLines(run, steps));
+  const summary = {
+    title: '',
+    lines: stepsByStage.length === 0 ? [line('Nothing more is sent.')] : summaries,
+  };
   const details = [
-    { title: 'NEW FILES', lines: collapsedFileLines(run, groups.flat()) },
-    ...scriptSections(run, groups.flat()),
+    { title: 'NEW FILES', lines: collapsedFileLines(run, stepsByStage.flat()) },
+    ...scriptSections(run, stepsByStage.flat()),
   ];
   // Once the command has run, its output matters more than its script.
   const sections = hasRun ? [summary, printed, ...details] : [summary, ...details, printed];

@@ -16,6 +16,9 @@ import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
 
+// Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
+// of its current step, and a "stage" is one or more steps that the operator confirms as one.
+
 /** Says what is being checked before a step. */
 function checkingText(run: Run, step: Step) {
   if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
@@ -27,12 +30,13 @@ function checkingText(run: Run, step: Step) {
 
 /** Chooses the panel of a change that has not ended, by the state of its lock and the phase of its current step. */
 const currentStepPanel = (
-  before: Run,
+  given: Run,
   steps: readonly Step[],
   now: Millis,
   { ticket = '', ...options }: PanelOptions,
 ): DraftPanel => {
-  const run = before.lock.kind === 'none' ? withPlannedState(before) : before;
+  // A plan has saved nothing yet, so its later steps are shown with the state that it is expected to save.
+  const run = given.lock.kind === 'none' ? withPlannedState(given) : given;
   const step = steps[run.at];
   const phase = run.phases[run.at];
   const isPlan = run.lock.kind === 'none';
@@ -46,9 +50,11 @@ const currentStepPanel = (
     return panel('warning', 'lock not confirmed', [text, advice], [leave]);
   }
   const stage = currentStage(run);
+  const isGroupConfirmed = run.confirmedGroup !== null;
   const checking = (): DraftPanel => {
-    // While a group is confirmed, the picture stays the same from host to host.
-    if (run.confirmedGroup !== null && stage && run.at > stage.first && hostCount(stage.steps) > 1)
+    // Steps that were confirmed together run without a question in between. Their progress stays on the screen during
+    // the checks between two hosts, without an elapsed time.
+    if (isGroupConfirmed && stage && run.at > stage.first && hostCount(stage.steps) > 1)
       return runningPanel(run, step, stage, null);
     return panel('busy', 'checking', [checkingText(run, step)], [leave]);
   };
@@ -60,7 +66,7 @@ const currentStepPanel = (
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
-      if (run.confirmedGroup !== null && phase.checks.length === 0)
+      if (isGroupConfirmed && phase.checks.length === 0)
         return runningPanel(run, step, stage, now - phase.since);
       return verifyingPanel(run, step, phase, now);
     case 'uncertain':
@@ -93,19 +99,20 @@ export const describeChange = (
   run: Run,
   steps: readonly Step[],
   now: Millis,
-  about: PanelOptions = {},
+  options: PanelOptions = {},
 ): Panel => {
   const {
     starting = null,
     log = [],
     keepsLog = true,
     evidence = () => ({ lock: null, isWatched: true }),
-  } = about;
+  } = options;
   const record = run.ended && buildChangeRecord(log);
   if (record !== null) return renderPanel(run, endedPanel(reconcileRecord(record, evidence()), keepsLog));
-  const shown = currentStepPanel(run, steps, now, about);
-  // While a plan is being started, it offers no actions, so that it can't be confirmed twice.
+  const shown = currentStepPanel(run, steps, now, options);
   if (starting === null) return renderPanel(run, shown);
+  // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
+  // confirmed twice.
   const lines = [...shown.lines.slice(0, -1), line(`${starting}…`)];
   return renderPanel(run, { ...shown, kind: 'busy', lines, actions: [] });
 };

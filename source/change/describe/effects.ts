@@ -10,6 +10,9 @@ import { diffLine, diffLines } from './diff-lines.ts';
 import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';
 import { renderForRun } from './titles.ts';
 
+// Shows what steps will do before the operator confirms them: a file's diff, a command, or an instruction for manual
+// work. Diffs and commands depend on what was read from the hosts, so they are unknown while `run.context` is null.
+
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
   details.map((text) => indentedLine(text));
@@ -30,11 +33,17 @@ const stepDiffLines = (run: Run, step: Step): readonly string[] => {
   return stepDiff(step, run.context)?.lines ?? [];
 };
 
+const MAX_UNCOLLAPSED_LINES = 8;
+
 /** Whether a step writes a long, new, well-known file. Only its line count is shown; the command page has its lines. */
 const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean =>
-  wellKnownFileName(run, step) !== null && diff.length > 8 && diff.every((text) => text.startsWith('+'));
+  wellKnownFileName(run, step) !== null &&
+  diff.length > MAX_UNCOLLAPSED_LINES &&
+  diff.every((text) => text.startsWith('+'));
 
-/** Returns what the well-known file that a step writes is called, or null if it writes none. */
+/**
+ * Returns a name that says more than the lines of the step's file, such as `the standard unit`; null if it has none.
+ */
 const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
   if (context === null) return null;
   return commandOf(step)?.file?.knownAs?.(context) ?? null;
@@ -85,7 +94,8 @@ function effectHeading(run: Run, group: Group<Step>, all: readonly Step[]): read
     return [indentedLine(`${shownPath(run, first)} on ${hosts}${each}:`), line('')];
   }
   if (group.length === 1 && hostCount(all) <= 1) return [];
-  const together = first.on === null && receivers.size > 1 ? ', at the same time' : '';
+  const isParallelStep = first.on === null && receivers.size > 1;
+  const together = isParallelStep ? ', at the same time' : '';
   return [indentedLine(`on ${hosts}${together}:`)];
 }
 
@@ -94,11 +104,11 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLin
   groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
     const effect = stepEffectLines(run, first);
-    const head = effectHeading(run, same, steps);
+    const heading = effectHeading(run, same, steps);
     // A host whose command isn't known yet is still named.
-    const needsNoHeading =
-      head.length === 0 || (run.context !== null && stepCommand(first, run.context) !== null);
-    return effect.length === 0 && needsNoHeading ? [] : [...head, ...effect, line('')];
+    const isCommandKnown = () => run.context !== null && stepCommand(first, run.context) !== null;
+    const needsNoHeading = heading.length === 0 || isCommandKnown();
+    return effect.length === 0 && needsNoHeading ? [] : [...heading, ...effect, line('')];
   });
 
 /** Returns the full content of the new files for which the question shows only a line count. */

@@ -13,6 +13,9 @@ import {
 } from './panel.ts';
 import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
 
+// Builds the last panel of a change from its record, which is a summary of this console's log. A change can be paused
+// and resumed on another console, so some of its steps may have run "elsewhere", and be missing in that log.
+
 type Ending = { readonly kind: Panel['kind']; readonly title: string; readonly advice?: string };
 
 const stopped: Ending = {
@@ -25,8 +28,11 @@ const finishedWithProblems: Ending = { kind: 'warning', title: 'finished with pr
 /** The panel's kind, title and advice for each way in which a change can end. */
 const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
   finished: { kind: 'good', title: 'done' },
+  // The operator left before anything was changed.
   untouched: stopped,
+  // The operator stopped waiting for a result.
   unwatched: stopped,
+  // An upgrade was paused, and released the lock.
   resting: {
     kind: 'good',
     title: 'paused',
@@ -37,6 +43,7 @@ const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
     title: 'paused',
     advice: 'Nobody can start another change until somebody resumes this one:',
   },
+  // It was paused here, and somebody has finished or unlocked it since.
   'moved-on': { kind: 'good', title: 'handed over', advice: 'This log ends at the pause. l shows the lock.' },
   'lost-lock': {
     kind: 'bad',
@@ -50,8 +57,9 @@ const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
 const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly LabeledValue[] => {
   const wasSentElsewhere = (title: string) => opened.handover?.mayHaveRun.includes(title) === true;
   const changed = steps.filter(({ title, hosts, confirmed, wasDone, wasSkipped }) => {
-    if (wasDone) return hosts.length + confirmed.length > 0 || wasSentElsewhere(title);
-    return hosts.length > 0 && !wasSkipped;
+    const wasSent = hosts.length > 0;
+    if (wasDone) return wasSent || confirmed.length > 0 || wasSentElsewhere(title);
+    return wasSent && !wasSkipped;
   });
   const leftOut = steps
     .filter(({ wasSkipped }) => wasSkipped)
@@ -63,6 +71,9 @@ const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly Lab
   ];
 };
 
+/** The column at which the value of a `factLine` begins, after its indent and its label. */
+const VALUE_COLUMN = 16;
+
 const factLine = ([name, value]: LabeledValue): DraftLine =>
   indentedLine(value, 'plain', formatLabeledValue([name, '']));
 
@@ -70,7 +81,7 @@ const factLine = ([name, value]: LabeledValue): DraftLine =>
 const undoLines = ({ undo }: ChangeRecord): readonly DraftLine[] =>
   undo.map((undoLine, index) => {
     if (undoLine.isCommand) return verbatimLine(formatLine(undoLine));
-    return index === 0 ? factLine(['Undo', undoLine.text]) : line(undoLine.text, { indent: 16 });
+    return index === 0 ? factLine(['Undo', undoLine.text]) : line(undoLine.text, { indent: VALUE_COLUMN });
   });
 
 /** Returns the headline of an ended change, and the problems that it left. */
@@ -103,7 +114,8 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
   const isDone = record.end === 'finished';
 
   const facts = [...recordFacts(record)];
-  if (isDone && record.endedBy === undefined) facts.push(...doneFacts(record));
+  const wasEndedHere = record.endedBy === undefined;
+  if (isDone && wasEndedHere) facts.push(...doneFacts(record));
   const log = keepsLog ? `weave-console history show ${record.opened.run}` : 'not kept after the rehearsal';
   facts.push(['Log', log]);
 
@@ -113,6 +125,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
   lines.push('', ...facts.map(factLine));
   if (isDone) lines.push(...undoLines(record));
   if (resume === undefined) lines.push(...adviceLines);
+  // If a tool such as Ansible manages the changed files, it needs these lines, too.
   if (managed) lines.push('', `${managed.advice}:`, ...managed.lines.map((text) => verbatimLine(text)));
 
   const copy = record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket';

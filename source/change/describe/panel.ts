@@ -15,6 +15,9 @@ import {
 import type { Step } from '../steps/step.ts';
 import { runNames } from './titles.ts';
 
+// The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are
+// messages that hold hosts and commands as data. `renderPanel` then turns these into strings.
+
 /** One line of a panel. It has a message while the panel is built, and text once `renderPanelLines` has written it. */
 export type PanelLine<Text = string> = {
   readonly tone: StyledText['tone'];
@@ -149,16 +152,23 @@ export const panelAction = (action: ChangeAction, does: Message, label = does): 
   does,
   label,
 });
+
+/** Whether a run is still a plan: it has not taken the cluster's lock. */
+const isPlan = (run: Run): boolean => run.lock.kind === 'none';
+
 /** Returns the action that leaves a change now: it cancels a plan, and ends or pauses a started change. */
 export const leaveAction = (run: Run): PanelAction => {
-  if (run.lock.kind === 'none') return cancelAction;
+  if (isPlan(run)) return cancelAction;
   if (hasChangedNothing(run))
     return panelAction('pause', 'end this change: nothing was changed yet', 'end change');
   if (isSafeToAbandon(run)) return panelAction('pause', 'pause, and free the lock', 'pause');
   if (needsNoResume(run)) return panelAction('pause', 'stop watching, and free the lock', 'stop watching');
   return panelAction('pause', 'pause, so that anyone can resume', 'pause');
 };
-/** Returns the action that rolls back the change, or the upgrade of the step's host; empty if that isn't possible. */
+/**
+ * Returns the action that rolls back; empty if that isn't possible. Some changes restore the old state within the same
+ * run (`canRestore`). An upgrade ends instead, and a new change rolls back the step's host (`canRollBack`).
+ */
 export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] => {
   if (canRestore(run))
     return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
@@ -175,27 +185,27 @@ export const choiceAction = ({ procedure: { choice }, lock }: Run): readonly Pan
 export const cancelAction = panelAction('cancel', 'cancel');
 
 /**
- * Returns a list with the action that skips an optional step, or an empty list for a required step. Set `many` if the
- * question covers several hosts: an action that skips only one of them then names it (`skip h1`).
+ * Returns a list with the action that skips an optional step, or an empty list for a required step. If the question
+ * covers several hosts, an action that skips only one of them names it (`skip h1`).
  */
-export const skipAction = (run: Run, step: Step, many = false): readonly PanelAction[] => {
+export const skipAction = (run: Run, step: Step, coversSeveralHosts = false): readonly PanelAction[] => {
   const why = skipReason(run, step);
-  const who = many && stepsSkippedTogether(run, step).length === 1 ? msg` ${hostRef(step.on)}` : '';
+  const who =
+    coversSeveralHosts && stepsSkippedTogether(run, step).length === 1 ? msg` ${hostRef(step.on)}` : '';
   return why === null ? [] : [panelAction('skip', msg`skip${who}: ${why}`, 'skip')];
 };
 
 /**
- * Returns lines that explain that this change's lock blocks the other change that `advice` suggests. Empty
- * for a plan, or if `advice` suggests none. With `canGoOn` they advise to finish this change, and otherwise
- * to leave it. The hint is kept out of the check's text, because a warning whose text changes must be
- * accepted again.
+ * Returns a hint for `advice` that suggests another change, which can't start while this one holds the lock. With
+ * `canGoOn` it says to finish this change, and otherwise by which keys to leave it. The hint is no part of the check's
+ * text, because a warning whose text changes must be accepted again.
  */
 export const lockHintLines = (
   run: Run,
   advice: readonly Message[],
   { canGoOn = false } = {},
 ): readonly string[] => {
-  if (run.lock.kind === 'none' || !advice.some((text) => hasPart(text, 'command', 'change'))) return [];
+  if (isPlan(run) || !advice.some((text) => hasPart(text, 'command', 'change'))) return [];
   const leave = needsNoResume(run)
     ? 'Free it first: p.'
     : 'Repair by hand, or leave this one half done: pause (p), then force unlock (l, x).';

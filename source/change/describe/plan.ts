@@ -21,7 +21,10 @@ import { fullTitle, renderForRun, runNames } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
 // Shows the plan of a change, as a panel on the screen or as the output of `plan`. A "stage" is one or more steps
-// that the operator sees and confirms as one.
+// that the operator sees and confirms as one. A "turn" is the stage of one peer in a change that goes peer by peer.
+
+/** The room for a title and its summary together, in a terminal of 80 columns. */
+const MAX_ROW_TEXT_WIDTH = 64;
 
 const IRREVERSIBLE = "can't be undone";
 
@@ -37,7 +40,8 @@ function listFiles(run: Run, steps: readonly Step[]): string | null {
 const stageSummary = (run: Run, { steps }: Stage): string => {
   const [first] = steps;
   if (isIrreversible(run, steps)) return IRREVERSIBLE;
-  if (first?.group?.why) return 'optional';
+  const isOptionalGroup = Boolean(first?.group?.why);
+  if (isOptionalGroup) return 'optional';
   const files = listFiles(run, steps);
   if (files !== null) return files;
   if (first?.action.kind === 'human') return optionalReason(first, run.context) === null ? '' : 'optional';
@@ -81,8 +85,8 @@ export const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: R
 function stepLines(run: Run, stages: readonly Stage[]) {
   const rows = planRows(run, stages);
   const titleWidth = Math.max(...rows.map(({ title }) => width(title)));
-  // Two columns must fit a terminal of 80.
-  const hasRoomForSummaries = titleWidth + Math.max(...rows.map(({ summary }) => width(summary))) <= 64;
+  const hasRoomForSummaries =
+    titleWidth + Math.max(...rows.map(({ summary }) => width(summary))) <= MAX_ROW_TEXT_WIDTH;
   const numberWidth = rows.at(-1)?.number.length ?? 0;
   return rows.map(({ number, title, summary, caution }) => {
     const padding = ' '.repeat(titleWidth - width(title));
@@ -97,6 +101,7 @@ function countResults(run: Run): string {
   const checks = preCheck?.phase === 'ready' ? preCheck.checks : [];
   const passed = checks.filter(({ level }) => level === 'pass').length;
   const accepted = groupWarnings(checks).length;
+  // The step is ready, so any check that still blocks was overridden, and every warning was accepted.
   const overridden = checks.filter(isBlocking).length;
   const counts = [`${passed} checks passed`];
   if (accepted > 0) counts.push(`${plural(accepted, 'warning')} accepted`);
@@ -197,8 +202,10 @@ export const runFirstPreconditions = (procedure: Procedure, context: CheckContex
     .flatMap((first) => runPreconditions(first, context));
 
 /** Builds the run of a plan, with the saved state that its steps are expected to have. */
-export const plannedRun = (procedure: Procedure, context: CheckContext): Run =>
-  withPlannedState({ ...openPlan(procedure, context.now)[0], context });
+export const plannedRun = (procedure: Procedure, context: CheckContext): Run => {
+  const [opened] = openPlan(procedure, context.now);
+  return withPlannedState({ ...opened, context });
+};
 
 /** Says whom a stage cuts off, whether it can be undone, and which word confirms it. */
 const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
@@ -240,6 +247,7 @@ export const planPage = (
   const stages = buildStages(run);
   const shown = stages.flatMap((stage) => stage.steps);
   const planned = run.context ?? context;
+  // The steps of absent peers are left out. `remaining` says what these peers will still need.
   const leftOut = steps.filter((step) => isLeftOut(step, planned));
   const remaining = uniqueMessages(leftOut.flatMap((step) => remainingWork(step, planned) ?? []));
   const unneededCount = steps.filter(

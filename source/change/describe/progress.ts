@@ -26,6 +26,10 @@ import {
 } from './panel.ts';
 import { hostName } from './titles.ts';
 
+// The panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
+// it has failed. A "stage" is the steps that the operator confirmed as one. `run.at` is the index of the current step,
+// and `step.on` is its host, or null if it has no single one.
+
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 
 /** Returns one line per distinct check. Those that don't pass yet begin with `pendingSymbol`. */
@@ -110,9 +114,9 @@ const waitingAdvice = (
   step: Step,
   { outcome, heldSince, since }: PhaseOf<'verifying'>,
   now: Millis,
-  slowness: number,
+  slowHostFactor: number,
 ): string => {
-  const longestWait = step.wait.timeout * slowness + step.wait.stableFor;
+  const longestWait = step.wait.timeout * slowHostFactor + step.wait.stableFor;
   const timeoutClause =
     longestWait === Number.POSITIVE_INFINITY ? '' : `, or asks you after ${formatTimeout(longestWait)}`;
   if (step.action.kind === 'human') return `When that is done, it continues by itself${timeoutClause}.`;
@@ -166,14 +170,17 @@ export const verifyingPanel = (
   // `help` is what the operator must do before the result can come.
   const help = progress?.help ?? null;
   const peerToStart = isOnlyWatching(run) ? help?.start : undefined;
-  const slowness = run.context ? waitFactor(run.context.view) : 1;
-  const whatComesNext = run.pausing ? 'Pauses when this is true.' : waitingAdvice(step, phase, now, slowness);
+  const slowHostFactor = run.context ? waitFactor(run.context.view) : 1;
+  const whatComesNext = run.pausing
+    ? 'Pauses when this is true.'
+    : waitingAdvice(step, phase, now, slowHostFactor);
   const advice = help === null ? whatComesNext : helpLine(help, Boolean(peerToStart));
 
   const actions: PanelAction[] = [];
   // Nothing was sent for a manual step, so it can still be skipped.
   if (isManual) actions.push(...skipAction(run, step));
-  if (commandOf(step)?.weave && canRestore(run)) actions.push(...rollbackAction(run, step));
+  const affectsWeave = Boolean(commandOf(step)?.weave);
+  if (affectsWeave && canRestore(run)) actions.push(...rollbackAction(run, step));
   if (peerToStart !== undefined) actions.push(startAction(peerToStart));
   // While no action is needed, the way out is only on the key bar.
   actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
@@ -207,8 +214,8 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
 };
 
 /**
- * Returns the action that shows the unit's log, for a step that can fail fast. Only peers have a page with
- * their log.
+ * Returns the action that shows the log of weave's unit, for a step that watches for an early failure, such as a start
+ * of weave. Only peers have a page with their log.
  */
 const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[] => {
   if (wait.failFastReason && context?.view.peers.some(({ id }) => id === on))
@@ -218,11 +225,12 @@ const logAction = ({ context }: Run, { on, wait }: Step): readonly PanelAction[]
 
 /** Builds the panel of a failed step: why it failed, whether it changed anything, and the ways to continue. */
 export const failedPanel = (run: Run, step: Step, phase: PhaseOf<'failed'>): DraftPanel => {
+  // If an earlier command went to this host, the panel must not claim that nothing was changed there.
   const earlierOnHost = allSteps(run).findLast(
     ({ id, on }, index) => index < run.at && on === step.on && run.sent.has(id),
   );
-  const nothing = earlierOnHost ? 'this command changed nothing' : 'nothing was changed';
-  const effect = phase.changed === 'no' ? nothing : 'something may have changed';
+  const noEffectText = earlierOnHost ? 'this command changed nothing' : 'nothing was changed';
+  const effect = phase.changed === 'no' ? noEffectText : 'something may have changed';
   return panel(
     'bad',
     ['failed', `${effect}${onHost(run, step)}`],

@@ -17,6 +17,9 @@ import {
 import { hostCheck, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
 
+// Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. Each peer has a copy of
+// the "ring", weave's table of address ranges and their owners. It knows an owner by its peer name, not by its host.
+
 /**
  * Checks that a peer other than `id` owns addresses, so that containers can still get one while `id` is stopped. It
  * passes if there are no other peers, weave is already stopped on `id`, or no addresses are allocated yet.
@@ -32,8 +35,10 @@ export const notSoleAddressOwner = (id: HostAddress, others: readonly HostAddres
         return inconclusive(
           msg`The peer name of ${hostRef(id)} is not known, so its addresses cannot be counted.`,
         );
-      if (rings.every((entries) => entries.some(({ owner, size }) => owner !== name && size > 0)))
-        return null;
+      const allShowAnotherOwner = rings.every((entries) =>
+        entries.some(({ owner, size }) => owner !== name && size > 0),
+      );
+      if (allShowAnotherOwner) return null;
       const advice = 'Start a container on another peer first.';
       return msg`${hostRef(id)} owns all addresses: no other peer could hand out any. ${advice}`;
     });
@@ -85,13 +90,13 @@ export const captureBeforeRestart = (
  */
 export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
   hostCheck(id, 'ring-kept', msg`${hostRef(id)} keeps its weave data`, (facts, context) => {
-    const { volume } = facts.leftovers;
-    if (volume) return null;
+    const { volume: hasDataVolume } = facts.leftovers;
+    if (hasDataVolume) return null;
     if (isDockerDown(facts)) {
       const because = msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`;
       return withCommands(inconclusive(because), id, [START_DOCKER]);
     }
-    if (volume === null)
+    if (hasDataVolume === null)
       return inconclusive(msg`Whether ${hostRef(id)} has its weave data (weavedb) is not known.`);
     const owned = maxReportedAddressCount(context, id, others);
     if (owned === null)
@@ -115,8 +120,8 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
   });
 
 /**
- * Checks that a restarted peer that owned addresses owns some again. With `exactly`, any other number than before, even
- * zero, gives a warning and does not block.
+ * Checks the addresses of a restarted peer that owned some before. By default it blocks if the peer owns none now. With
+ * `exactly`, which is for the end of a change, it only warns, but of any difference in their number.
  */
 export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Check =>
   check(exactly ? `share:${id}` : 'share-back', msg`${hostRef(id)} has its addresses`, (context) => {

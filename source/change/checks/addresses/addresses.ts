@@ -30,10 +30,10 @@ import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../m
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
 
-/**
- * Describes the first range on whose owner two peers disagree, as a sentence without a full stop. The ring is
- * weave's table of who owns which addresses, and a token is the first address of a range in it.
- */
+// Checks of the "ring", weave's table of which peer owns which IP addresses. Each peer reports its own copy. An entry
+// is a range of addresses, identified by the first of them, its "token".
+
+/** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
 export const describeRingDisagreement = (a: HostReport, b: HostReport): Message => {
   const owner = ({ report }: HostReport, token: string) => {
     const entry = ringEntries(report).find((entry) => entry.token === token);
@@ -58,17 +58,18 @@ type RingOptions = {
  */
 export const sameRing = (
   ids: readonly HostAddress[],
-  { orNone = false, byTokens = false }: RingOptions = {},
+  { orNone: allowsNoRing = false, byTokens: ignoresConnectionErrors = false }: RingOptions = {},
 ): Check =>
   reportsCheck(ids, 'same-ring', 'All peers agree on who owns which addresses', (reports) => {
+    // A connection fails as `seeded-apart` if the rings at its two ends were created independently.
     const refusing = reports.filter(({ report }) => hasFault(report, 'seeded-apart'));
-    if (refusing.length > 0 && !byTokens) {
+    if (refusing.length > 0 && !ignoresConnectionErrors) {
       const advice = msg`Heal the split first: ${consoleCommand('heal')}.`;
       return msg`${hostsWithVerb(refusing, 'meets', 'meet')} a peer of another cluster: there are two. ${advice}`;
     }
     const { sides, without: withoutRing } = groupByOwnership(reports);
     if (sides.length === 0)
-      return orNone ? null : 'No addresses are allocated yet: weave prime must finish first.';
+      return allowsNoRing ? null : 'No addresses are allocated yet: weave prime must finish first.';
     if (withoutRing.length > 0)
       return msg`${hostsWithVerb(withoutRing, "doesn't", "don't")} know who owns which addresses yet. Wait a few seconds.`;
     // Each side is a group of peers that agree, so one peer can speak for it.
@@ -82,7 +83,7 @@ export const sameRing = (
  * Returns the owners of addresses whose peer names belong to none of the hosts `ids`. The peer name of a host
  * that never answered is unknown, so the result is empty if such hosts could account for all of these owners.
  */
-const ownersOutside = (
+const ownersOtherThan = (
   context: CheckContext,
   ids: readonly HostAddress[],
   owners: readonly PeerRef[],
@@ -96,7 +97,10 @@ const ownersOutside = (
 const describeUnreachable = (owners: readonly PeerRef[]): string =>
   `${namesWithVerb(owners.map(peerLabel), 'owns', 'own')} addresses and can't be reached`;
 
-/** Advises on a peer name that no host has. Without a successor it may be a peer outside PEERS that is only down. */
+/**
+ * Advises on a peer name that owns addresses, but that no known host has. Its `successor` is the host that has its
+ * nickname now, as after a new installation. Without one, it may be a peer outside PEERS that is only down.
+ */
 const describeOldName = ({ name, nickname, successor }: OldName): Message => {
   const removal = consoleCommand('remove-dead', name);
   if (successor === null) {
@@ -113,14 +117,15 @@ const describeOldName = ({ name, nickname, successor }: OldName): Message => {
  */
 export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = false } = {}): Check =>
   reportsCheck(ids, 'owners-in-sight', 'Every owner of addresses is reachable', (reports, context) => {
+    // Without `isSure`, the name may still be that of a member whose peer name is not known.
     const oldNames = findOldNames(context.view).filter(({ isSure }) => isSure);
     const silent = exceptSilent ? findSilentPeers(context, ids) : [];
-    const absent = [...new Set([...acceptedAbsentPeers(context), ...silent])];
+    const excusedHosts = [...new Set([...acceptedAbsentPeers(context), ...silent])];
     const owners = findUnreachableOwners(reports).filter(
       ({ name, size }) => size > 0 && !oldNames.some((oldName) => oldName.name === name),
     );
-    const unreachable = ownersOutside(context, absent, owners);
-    const notInConfig = ownersOutside(context, ids, unreachable);
+    const unreachable = ownersOtherThan(context, excusedHosts, owners);
+    const notInConfig = ownersOtherThan(context, ids, unreachable);
     if (notInConfig.length > 0) {
       const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
       return msg`${describeUnreachable(notInConfig)}, and is not in the config here. ${advice}`;
@@ -133,14 +138,14 @@ export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = fa
 
 /**
  * Warns of unreachable owners of addresses that are none of these hosts. The peers remember only their names,
- * so `adopt` can't write them into the list.
+ * not their IP addresses, so `adopt` can't write them into PEERS.
  */
 export const warnOfUnlistedOwners = (ids: readonly HostAddress[]): Check =>
   check('owners-listed', 'Every owner of addresses will be in the list', (context) => {
     const unreachable = findUnreachableOwners(answeringPeerReports(context, ids)).filter(
       ({ size }) => size > 0,
     );
-    const unlisted = ownersOutside(context, ids, unreachable);
+    const unlisted = ownersOtherThan(context, ids, unreachable);
     if (unlisted.length === 0) return null;
     const advice = 'Run adopt again when it is back.';
     return warn(

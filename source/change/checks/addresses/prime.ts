@@ -13,6 +13,7 @@ import { sameRing, unownedAddressesIssue } from './addresses.ts';
 
 // Checks for `weave prime`, in which a quorum of peers agrees on the first ring: weave's table of who owns which
 // IP addresses. Two groups that each reach a quorum become two clusters, which can't be merged.
+// PEERS is the list of hosts that weave is started with. A peer's report shows that list as `targets`.
 
 /**
  * Checks that every peer was started with the complete PEERS. Weave computes the quorum from the list that it was
@@ -63,7 +64,7 @@ export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
   });
 
 /** Returns the peer count that a host's `--ipalloc-init` option sets for the consensus, or null if it sets none. */
-const consensusSetting = (context: CheckContext, id: HostAddress): number | null =>
+const peerCountSetOn = (context: CheckContext, id: HostAddress): number | null =>
   configuredConsensus(lookUpHost(context, id).lastFacts);
 
 /** Checks that enough peers answer for prime to reach its quorum. */
@@ -71,7 +72,7 @@ export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
     const reports = answeringPeerReports(context, ids);
     const [firstPeer] = reports;
-    const configuredPeerCount = firstPeer ? consensusSetting(context, firstPeer.id) : null;
+    const configuredPeerCount = firstPeer ? peerCountSetOn(context, firstPeer.id) : null;
     const running = reports.length;
     const quorum = majorityOf(configuredPeerCount ?? ids.length);
     if (running >= quorum) return null;
@@ -86,7 +87,7 @@ export const describeAbsenceForPrime = (
 ): string => {
   const reports = answeringPeerReports(context, ids);
   const up = reports.length;
-  const needed = majorityOf(consensusSetting(context, id) ?? ids.length);
+  const needed = majorityOf(peerCountSetOn(context, id) ?? ids.length);
   if (up >= needed || reports.some(({ report }) => hasRing(report)))
     return "Prime doesn't count it. It joins when it is up.";
   return `Prime will wait: ${up} of ${needed} needed peers ${up === 1 ? 'is' : 'are'} up.`;
@@ -104,9 +105,10 @@ export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>
     checkAvailableReports(context, ids, (reports) => {
       const meetsOtherCluster = reports.some(({ report }) => hasFault(report, 'seeded-apart'));
+      // `sameRing` fails in this case, and explains the split.
+      if (meetsOtherCluster) return sameRing(ids).run(context);
       // A peer that has no ring yet doesn't count as a second cluster.
       const withRing = reports.filter(({ report }) => hasRing(report)).map(({ id }) => id);
-      if (meetsOtherCluster) return sameRing(ids).run(context);
       return withRing.length > 0 ? sameRing(withRing).run(context) : null;
     }),
   );
@@ -139,18 +141,19 @@ export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): 
     if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);
     const peerCount = Math.max(ids.length, context.view.quorum.mesh.configured);
     // An elector is a peer on which a prime has begun.
-    const voters = answeringPeerReports(context, ids).filter(
+    const primingPeers = answeringPeerReports(context, ids).filter(
       (peer) => peer.id === id || peer.report.ipam?.paxos?.elector,
     );
-    const wrongQuorums = voters
-      .map((peer) => findWrongQuorum(peer.report, peer.id, peerCount, consensusSetting(context, peer.id)))
+    const wrongQuorums = primingPeers
+      .map((peer) => findWrongQuorum(peer.report, peer.id, peerCount, peerCountSetOn(context, peer.id)))
       .filter((wrong) => wrong !== null);
     const tooSmall = wrongQuorums.find(({ isSmall }) => isSmall);
     if (tooSmall) return msg`${tooSmall.text} The cluster could split.`;
     const [tooLarge] = wrongQuorums;
     if (tooLarge) return warn(tooLarge.text);
 
-    const configuredQuorum = majorityOf(consensusSetting(context, id) ?? peerCount);
+    // `findWrongQuorum` accepts a small quorum that `--ipalloc-init` sets on purpose, so that is judged here.
+    const configuredQuorum = majorityOf(peerCountSetOn(context, id) ?? peerCount);
     if (configuredQuorum >= majorityOf(peerCount)) return null;
     return warn(
       `Because of --ipalloc-init, prime needs only ${configuredQuorum} of ${peerCount} peers. Unlinked peers could make a second cluster.`,

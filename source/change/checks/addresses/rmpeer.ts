@@ -32,6 +32,7 @@ import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './a
 
 // `weave rmpeer` makes the peer that runs it, the "executor", take over the addresses of a dead peer. Ownership is
 // kept in the "ring", whose entries are ranges with a first address ("token"), a size, an owner and a version.
+// In this file, `id` is the dead host, and `others` are the peers that remain.
 
 /** Returns the ranges that a peer owns, sorted, in the form that is saved and compared: `10.38.0.0 131072 v2`. */
 export const formatOwnedRanges = (report: PeerReport, name: PeerName): readonly string[] =>
@@ -100,6 +101,7 @@ const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]):
   mandatoryCheck('tokens', msg`All agree on the addresses of ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const name = nameToRemove(context, id, others);
+      // `deadPeerNameKnown` reports a missing name.
       if (name === null) return null;
       const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
       if (refusing || describeAddressConflict(context.view) !== null)
@@ -123,13 +125,16 @@ export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddr
     }),
   );
 
+/** The rise of a range's version that still counts as the takeover: 100 by rmpeer, and one ordinary update. */
+const MAX_VERSION_RISE_BY_TAKEOVER = 101;
+
 /** Checks that the peer that ran rmpeer now owns the dead peer's ranges, or has passed them on since. */
 export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('taken-over', msg`The other peers own all addresses of ${hostRef(id)}`, (context) => {
     const { peerName: name, ownedRanges: owned = [], executor } = removalState.read(context.saved);
     if (name === undefined) return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
-    const on = executor ?? UNKNOWN_HOST;
-    const executorName = weavePeerName(context, on);
+    const executorHost = executor ?? UNKNOWN_HOST;
+    const executorName = weavePeerName(context, executorHost);
     return checkAllReports(context, others, (reports) => {
       const handoverIssue = incompleteHandoverIssue(reports, id, name ?? undefined);
       if (handoverIssue !== null) return handoverIssue;
@@ -137,14 +142,13 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
         owned.some((savedRange) => {
           const { token, version } = parseOwnedRange(savedRange);
           const entry = ringEntries(report).find((entry) => entry.token === token);
-          // rmpeer raises a range's version by 100. One that the executor has passed on since has a still
-          // higher version, and a reachable owner.
-          const isPassedOn = entry?.known && entry.version > version + 101;
+          // A range that the executor has passed on has a still higher version, and a reachable (`known`) owner.
+          const isPassedOn = entry?.known && entry.version > version + MAX_VERSION_RISE_BY_TAKEOVER;
           return entry?.owner !== executorName && !isPassedOn;
         }),
       );
       if (seeingOtherOwner.length === 0) return null;
-      return msg`According to ${listHosts(seeingOtherOwner)}, a peer other than ${hostRef(on)} has taken over the addresses of ${hostRef(id)}.`;
+      return msg`According to ${listHosts(seeingOtherOwner)}, a peer other than ${hostRef(executorHost)} has taken over the addresses of ${hostRef(id)}.`;
     });
   });
 
@@ -152,13 +156,15 @@ export const addressesTakenOver = (id: HostAddress, others: readonly HostAddress
 export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =>
   mandatoryCheckOn(others, 'did-nothing', 'The rmpeer that was sent before did nothing', (context) => {
     const { peerName: name = null, executor, ownedRanges = [] } = removalState.read(context.saved);
-    const on = executor ?? UNKNOWN_HOST;
-    const { report, facts } = lookUpHost(context, on);
+    const executorHost = executor ?? UNKNOWN_HOST;
+    const { report, facts } = lookUpHost(context, executorHost);
+    // `facts.running` tells whether a command of a change still runs on the host.
     if (name === null || report === null || facts === null || facts.running === null)
       return inconclusive(
-        msg`rmpeer may have run on ${hostRef(on)}, which can't be checked now. It is not sent again.`,
+        msg`rmpeer may have run on ${hostRef(executorHost)}, which can't be checked now. It is not sent again.`,
       );
-    if (facts.running) return msg`An rmpeer that was sent earlier is still running on ${hostRef(on)}.`;
+    if (facts.running)
+      return msg`An rmpeer that was sent earlier is still running on ${hostRef(executorHost)}.`;
     const savedRanges = [...ownedRanges].sort().join();
     const changed = answeringPeerReports(context, others).filter(
       (peer) => formatOwnedRanges(peer.report, name).join() !== savedRanges,

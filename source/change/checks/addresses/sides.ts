@@ -20,27 +20,27 @@ import { weaveFullyRemoved } from '../hosts.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { weaveStopped } from '../service/service.ts';
 
+// Checks for healing a split cluster. Its groups of peers, the "sides", were seeded apart: each created its own ring,
+// weave's table of who owns which addresses. Rings can't be merged, so one side is kept. The peers of the other sides
+// are stopped and reset, which deletes their ring, and then join the kept side.
+
 /** The members of a split cluster: those that are left alone, and those that are reset. */
 export type Split = { readonly kept: readonly HostAddress[]; readonly reset: readonly HostAddress[] };
 
 /** Whether the peer is linked with a kept peer, and agrees with it on who owns the addresses. */
 const hasJoined = (context: CheckContext, id: HostAddress, { kept }: Split): boolean => {
   const { report } = lookUpHost(context, id);
-  return (
-    report !== null &&
-    hasRing(report) &&
-    answeringPeerReports(context, kept).some(
-      (other) =>
-        hasRing(other.report) &&
-        areLinked(report, other.report) &&
-        groupByOwnership([{ id, report }, other]).sides.length === 1,
-    )
-  );
+  if (report === null || !hasRing(report)) return false;
+  return answeringPeerReports(context, kept).some((keptPeer) => {
+    if (!hasRing(keptPeer.report) || !areLinked(report, keptPeer.report)) return false;
+    const { sides } = groupByOwnership([{ id, report }, keptPeer]);
+    return sides.length === 1;
+  });
 };
 
 /**
- * Returns the check, changed so that it passes once the peer has joined the kept side. A reboot after its
- * reset does that, and it must then not be stopped or reset again.
+ * Returns the check, changed so that it passes once the peer has joined the kept side. A peer joins early if its host
+ * reboots after the reset, and must then not be stopped or reset again.
  */
 export const unlessJoined = (id: HostAddress, split: Split, original: Check): Check =>
   passesIf(
@@ -57,7 +57,8 @@ export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
     const [keptSide, ...furtherKeptSides] = sides.filter((side) => side.some((id) => kept.includes(id)));
     const others = sides.filter((side) => side !== keptSide).flat();
     const isResetAsPlanned = others.length === reset.length && others.every((id) => reset.includes(id));
-    if (keptSide !== undefined && furtherKeptSides.length === 0 && isResetAsPlanned) return null;
+    const areKeptOnOneSide = keptSide !== undefined && furtherKeptSides.length === 0;
+    if (areKeptOnOneSide && isResetAsPlanned) return null;
     const current = sides.length > 0 ? msg`: ${formatSides(sides)}` : '';
     return msg`The sides have changed since this was planned${current}. Start the change again.`;
   });

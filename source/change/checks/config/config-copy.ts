@@ -19,6 +19,7 @@ import type { CheckContext } from '../check.ts';
 import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
 
 // Computes the files that a host gets as copies from another host. Steps write them, and checks verify them.
+// A unit may read several environment files. `facts.file` is the one with the list of peers (PEERS).
 
 /**
  * Returns a host's facts with secrets revealed, and the names and address that its files may use. Null if it was not
@@ -98,8 +99,8 @@ export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boole
 };
 
 /**
- * Returns the PEERS list of the host `from`, adapted for the member `id`. The result names `id` if the current list on
- * `id` does. If that list is incomplete and so shows no style, the result names `id` unless `from` omits itself.
+ * Returns the PEERS list of the host `from`, adapted for the member `id`. A host may list itself or not, and `id` keeps
+ * its own habit. If its list is too incomplete to show one, it follows the habit of `from`.
  */
 export const peerListForTarget = (
   context: CheckContext,
@@ -107,14 +108,14 @@ export const peerListForTarget = (
   id: HostAddress,
 ): readonly string[] => {
   const sourceList = launchPeers(lookUpHost(context, from).lastFacts) ?? [];
-  const all = peerListOmitsSelf(context, from)
-    ? [listEntryFor(context.view, from), ...sourceList]
-    : sourceList;
-  const shouldOmitTarget = peerListOmitsSelf(context, id) ?? peerListOmitsSelf(context, from);
-  if (!shouldOmitTarget) return all;
-  const wanted = all.filter((entry) => resolvePeerList(context, [entry])[0] !== id);
+  const sourceOmitsSelf = peerListOmitsSelf(context, from);
+  const fullList = sourceOmitsSelf ? [listEntryFor(context.view, from), ...sourceList] : sourceList;
+  const shouldOmitTarget = peerListOmitsSelf(context, id) ?? sourceOmitsSelf;
+  if (!shouldOmitTarget) return fullList;
+  const wanted = fullList.filter((entry) => resolvePeerList(context, [entry])[0] !== id);
   const current = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
-  return current.length === wanted.length && isSameList(current, wanted) ? current : wanted;
+  const differsAtMostInOrder = current.length === wanted.length && isSameList(current, wanted);
+  return differsAtMostInOrder ? current : wanted;
 };
 
 /** Returns the file on the source that corresponds to `path` on the target. */
@@ -151,7 +152,8 @@ export const copiedEnvironmentText = (
 const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string => {
   let adapted = text;
   for (const setting of ['weave', 'environmentFile'] as const) {
-    if (to.detect?.includes(setting)) continue;
+    const isLeftOpenByConfig = to.detect?.includes(setting);
+    if (isLeftOpenByConfig) continue;
     const sourcePath = pathOnHost(from[setting], from.layout?.root);
     const targetPath = pathOnHost(to[setting], to.layout?.root);
     adapted = adapted.replaceAll(sourcePath, () => targetPath);
@@ -160,8 +162,9 @@ const withConfiguredPaths = (text: string, { from, to }: ConfigCopy): string => 
 };
 
 /**
- * Returns the new text of the target's drop-in or systemd target `path`, or of its unit if `path` is null. The
- * text stays as it is if the two units are the same in `part`. Returns null if the source has no such file.
+ * Returns the new text of the target's unit (if `path` is null) or of its other systemd file `path`, such as a drop-in.
+ * Returns null if the source has no such file. The target keeps its text if the units match already, apart from
+ * host-specific settings. `part` says what must match: `all` settings, or those that reach weave's `launch`.
  */
 export const copiedUnitFileText = (
   copy: ConfigCopy,

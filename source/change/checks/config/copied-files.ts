@@ -41,6 +41,10 @@ import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 
 // Checks for copying an environment file from one host (the source, `from`) to another (the target, `id`). Shared
 // settings are copied. Host-specific ones, such as a peer's name, stay as the target has them.
+// `facts.file` is a host's environment file with the list of peers (PEERS).
+
+/** The values of settings, by name. */
+type Settings = ReadonlyMap<string, string>;
 
 /** Returns the settings in a host's environment file that should be the same on all hosts. */
 const sharedFileSettings = (context: CheckContext, id: HostAddress): Settings =>
@@ -80,7 +84,7 @@ export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAdd
 
 /**
  * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from`
- * can be copied. `from` is null if nothing is copied. For `UNKNOWN_HOST` the result is unknown.
+ * can be copied. `from` is null if nothing is copied. It is `UNKNOWN_HOST` if the source is not known yet.
  */
 export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, path: string): Check => {
   const title = msg`The file on ${hostRef(id)} can be written`;
@@ -137,7 +141,6 @@ const hostSpecificListeners = (text = ''): readonly string[] =>
     .filter(isHostSpecificListener)
     .map(({ name }) => name);
 
-type Settings = ReadonlyMap<string, string>;
 type CopyLookup = (context: CheckContext) => ConfigCopy | null;
 type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 
@@ -177,6 +180,7 @@ function keepsHostSpecificValues(
   oldText: string,
   newText: string | undefined,
 ): boolean {
+  // The copy puts the host-specific values of `oldText` into `newText`. `derive` keeps those that only `newText` has.
   const withOldValues = copyEnvironmentFile(newText ?? '', oldText, {
     ...rules,
     derive: ({ value }) => value,
@@ -220,15 +224,16 @@ export const keepsOwnIdentity = (
       if (!keepsHostSpecificValues(copy, oldText, newText))
         return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
 
-      const before = { host: id, settings: sharedSettings(oldText, rules) };
-      const after = { host: from, settings: sharedSettings(newText ?? '', rules) };
+      const ofTarget = { host: id, settings: sharedSettings(oldText, rules) };
+      // The shared settings of the new text are those that came from the source.
+      const ofSource = { host: from, settings: sharedSettings(newText ?? '', rules) };
       const sourceText = sourceFile(copy, path)?.content?.reveal();
       const listRedacted = (names: readonly string[], file = '') =>
         names
           .map((name) => clean(redactSettingName(name, passedVariables(copy.sourceFacts), file), 80))
           .join(', ');
-      const takenFromSource = listRedacted(identitySettings(context, copy, after, before), sourceText);
-      const lostByTarget = listRedacted(identitySettings(context, copy, before, after), oldText);
+      const takenFromSource = listRedacted(identitySettings(context, copy, ofSource, ofTarget), sourceText);
+      const lostByTarget = listRedacted(identitySettings(context, copy, ofTarget, ofSource), oldText);
       if (takenFromSource !== '')
         return msg`The file on ${hostRef(from)} has its own name or address in ${takenFromSource}. Edit the file by hand.`;
       if (lostByTarget !== '')
@@ -238,6 +243,7 @@ export const keepsOwnIdentity = (
     }),
   );
 
+/** Whether the last digit of the octal mode, which is for all other users, has the read bit. */
 const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
 
 /**
@@ -251,13 +257,15 @@ export const exposesSecret = (
 ): boolean => {
   if (target === undefined || !isWorldReadable(target)) return false;
   const isSourcePrivate = source !== undefined && !isWorldReadable(source);
-  return diff.hidden.some((name) => isSourcePrivate || target.settings[name] === undefined);
+  const addedSecretNames = diff.hidden;
+  return addedSecretNames.some((name) => isSourcePrivate || target.settings[name] === undefined);
 };
 
 /** Checks that the file `path` on the host now has the content that the diff showed. */
 export const fileWritten = (id: HostAddress, path: string, written: WrittenFileLookup): Check =>
   predictable(
     hostCheck(id, 'same-settings', msg`The file on ${hostRef(id)} is as it was shown`, (_, context) => {
+      // The diff is computed anew against the file as it is now, so it is empty after a successful write.
       const differingLines = written(context)?.diff.lines.length;
       if (differingLines === undefined)
         return inconclusive(msg`What ${path} on ${hostRef(id)} should be is not known.`);

@@ -17,12 +17,16 @@ import {
 import { lookUpHost, toRuleContext } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 
+// Weave encrypts if it is started with a password, and links only with peers that have the same one. These checks
+// compare the password in a host's files, which counts from its next start, with the one that the peers run with.
+
 /** Whether weave will encrypt after its next start; null if that is not known. */
 const willEncrypt = (context: CheckContext, id: HostAddress): boolean | null => {
   const { facts } = lookUpHost(context, id);
   if (facts === null || (facts.file.state === 'missing' && !facts.setup)) return null;
   const { password } = analyzeStartup(facts);
-  return password && password.value !== '';
+  if (password === null) return null;
+  return password.value !== '';
 };
 
 /** Whether most of these peers encrypt their traffic now. Null if that is not known. */
@@ -30,8 +34,8 @@ const majorityEncrypts = (context: CheckContext, ids: readonly HostAddress[]): b
   mostCommon(answeringPeerReports(context, ids).map(({ report }) => report.encryption));
 
 /**
- * Checks that the files of `from`, which all hosts get, leave encryption as the running peers have it. Turning it off
- * blocks, and turning it on or another password warns. Peers that encrypt refuse those that don't.
+ * Checks that the files of `from`, which all hosts get, leave encryption as the running peers have it. It blocks if
+ * they turn encryption off. It warns if they turn it on, or change the password.
  */
 export const encryptionKept = (from: HostAddress, members: readonly HostAddress[]): Check => {
   const title = 'The new settings fit the encryption of the running peers';
@@ -56,6 +60,27 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
   });
 };
 
+/** Returns those of `others` that are known to run with another password than the files of `id` have. */
+function peersWithOtherPassword(
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+): readonly HostAddress[] {
+  // Passwords are compared by salted digests. All must have the same salt, so all are taken from the session's
+  // polling, and none from the facts that were read for this change.
+  const polledFacts = (host: HostAddress) => {
+    const reading = lookUpHost(context, host).state?.reading;
+    return reading?.kind === 'facts' ? reading.facts : null;
+  };
+  const hostFacts = polledFacts(id);
+  const password = hostFacts ? analyzeStartup(hostFacts).password : null;
+  const fileDigest = password?.digest ?? null;
+  return others.filter((other) => {
+    const runningDigest = polledFacts(other)?.file.runningPasswordDigest ?? null;
+    return fileDigest !== null && runningDigest !== null && runningDigest !== fileDigest;
+  });
+}
+
 /**
  * Returns the password mismatch that would keep a weave with the files of `id` from linking with the others,
  * if any.
@@ -75,19 +100,8 @@ const passwordIssue = (
     return msg`The file on ${hostRef(id)} sets a password, the others run without one. ${advice}`;
   if (!hostWillEncrypt && othersEncrypt)
     return msg`The file on ${hostRef(id)} sets no password, the others run with one. ${advice}`;
-  // Digests can only be compared if one salt made them: that of the session's polling.
-  const polledFacts = (host: HostAddress) => {
-    const reading = lookUpHost(context, host).state?.reading;
-    return reading?.kind === 'facts' ? reading.facts : null;
-  };
-  const hostFacts = polledFacts(id);
-  const password = hostFacts ? analyzeStartup(hostFacts).password : null;
-  const fileDigest = password?.digest ?? null;
-  const mismatched = others.filter((other) => {
-    const runningDigest = polledFacts(other)?.file.runningPasswordDigest ?? null;
-    return hostWillEncrypt && fileDigest !== null && runningDigest !== null && runningDigest !== fileDigest;
-  });
-  if (mismatched.length === 0) return null;
+  const mismatched = peersWithOtherPassword(context, id, others);
+  if (!hostWillEncrypt || mismatched.length === 0) return null;
   return msg`The file on ${hostRef(id)} has another password than ${hostsWithVerb(mismatched, 'runs', 'run')} with. ${advice}`;
 };
 

@@ -39,8 +39,14 @@ import {
 // A host-specific setting, such as a peer's name or a listen address, is left out when one host's files are copied
 // to another. The target must then have a value of its own.
 
+/**
+ * What must match the source's unit for the target to keep its own: `all` settings when the config is synced, or
+ * only those that reach weave's `launch` when a new host joins.
+ */
+type ComparedPart = 'all' | 'launch';
+
 /** Returns the facts that the target will have once all of its new files are written. */
-const predictFactsAfterCopy = (copy: ConfigCopy, part: 'all' | 'launch'): HostFacts => {
+const predictFactsAfterCopy = (copy: ConfigCopy, part: ComparedPart): HostFacts => {
   const { to, targetFacts } = copy;
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
   let facts = targetFacts;
@@ -63,17 +69,20 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
   const { variables, options } = analyzeStartup(sourceFacts);
   const content = variables.get(setting.name)?.file?.content?.reveal();
   const name = clean(redactSettingName(setting.name, passedVariables(sourceFacts), content), 80);
+  // An option may stand inside a variable, as in OPTIONS="--nickname h1".
   const containingVariable = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(containingVariable ?? setting.name)?.file;
   const unitDirective = settingsInUnit(sourceFacts).find((inUnit) => inUnit.name === setting.name)?.directive;
+  // The target can do without a name, an address or a `weave expose` of its own, unless the unit refers to it as a
+  // variable. It needs any other setting, which is host-specific only because each member has a different value.
   const isReferenced = findVariableUse(sourceFacts, setting.name) !== undefined;
-  const isOptionalKind = isHostSpecific(setting) || name.startsWith(EXPOSE);
-  const isNeeded = isReferenced || !isOptionalKind;
+  const isNameOrAddress = isHostSpecific(setting) || name.startsWith(EXPOSE);
+  const isNeeded = isReferenced || !isNameOrAddress;
   const id = to.address;
 
   // The source has the setting in an environment file.
   if (file) {
-    // `keepsOwnIdentity` warns of the settings that are not required.
+    // `keepsOwnIdentity` warns of the settings that are not needed.
     if (!isNeeded) return null;
     const path = file === sourceFacts.file ? to.environmentFile : correspondingPath(file.name, from, to);
     const example = containingVariable ? `${clean(containingVariable, 80)}="${name} VALUE"` : `${name}=VALUE`;
@@ -101,12 +110,11 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
 
 /**
  * Checks that a host that gets the files of `from` has its own value for each host-specific setting, and loses none.
- * `part` says how much of its unit must match the source's for the unit to be kept.
  */
 export const hasHostSpecificValues = (
   from: (context: CheckContext) => HostAddress | null,
   to: HostConfig,
-  part: 'all' | 'launch',
+  part: ComparedPart,
 ): Check => {
   const title = msg`${hostRef(to.address)} has all values that differ from host to host`;
   return checkOn([to.address], 'own-values', title, (context) => {
@@ -130,7 +138,7 @@ export const hasHostSpecificValues = (
       (setting) => !after.get(setting.name) && !comesFromVariable(setting),
     );
     const missingIssues = missing.map((setting) => missingSettingIssue(copy, setting));
-    // A peer that does without a setting already needs no warning, so only what blocks is kept.
+    // A peer that already does without a setting needs no warning. Only issues that block, the plain sentences, stay.
     const isConfiguredPeer = part === 'all' && targetFacts.unitFile.content && before.size > 0;
     const issues = isConfiguredPeer ? missingIssues.filter(isSentence) : missingIssues;
 

@@ -30,9 +30,13 @@ import { type Check, checkOn, mergeIssues, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
-// Checks whether weave works with the values that `set` is given. The plan does this, not the parser of the
-// arguments, because a change that an earlier release began with such a value must still be resumed and
-// rolled back.
+// Checks whether weave works with the values that the command `set` is given. Each `...Obstacle` function looks at one
+// host's predicted files, and returns a problem with its remedy, or null. A fatal one blocks, a possible one warns.
+//
+// The parser of the arguments must not refuse these values: an earlier release of this program may have begun a change
+// with one, and that change must still be resumed or rolled back.
+
+const NO_REMEDY = '';
 
 /** A host before and after the edit of its files. */
 type Edited = {
@@ -42,7 +46,7 @@ type Edited = {
   readonly values: Assignments;
 };
 
-/** Returns why a variable can have this value on no host; undefined if it can. */
+/** Returns why this assignment is wrong on any host, or undefined if it isn't. A null value unsets the variable. */
 const whyRefused = ([name, value]: readonly [string, string | null]): Message | undefined => {
   if (weaveSettings.get(name)?.isIgnored) {
     const advice = msg`For legacy, use weave ${LAST_WITH_LEGACY}: ${consoleCommand('upgrade', '--download', LAST_WITH_LEGACY)}. For a later one, switch the hosts to iptables-nft and reboot them.`;
@@ -52,16 +56,17 @@ const whyRefused = ([name, value]: readonly [string, string | null]): Message | 
   return why && `${name} ${why}.`;
 };
 
-/** Judges the variables that the unit gives to an option as its value. Without one, the option takes the next word. */
+/** Judges the variables that the unit passes as the value of an option, as in `--mtu $MTU`. */
 const optionValueObstacle = ({ after, values }: Edited): Obstacle | null => {
   for (const { option, value, words } of parseArguments(analyzeStartup(after).launch?.words ?? [])) {
     const name = referencedVariable(value) ?? '';
     if (option === null || !values.has(name)) continue;
     const text = values.get(name) ?? '';
+    // If the variable is a word of its own and empty, the option would take the next word as its value.
     const lacksValue = !text && words.length > 1;
     const fault = lacksValue ? `--${option} needs a value` : whyOptionInvalid(option, text);
     if (fault)
-      return fatalObstacle((on) => msg`The unit on ${on} passes ${name} to weave, and ${fault}.`, '');
+      return fatalObstacle((on) => msg`The unit on ${on} passes ${name} to weave, and ${fault}.`, NO_REMEDY);
   }
   return null;
 };
@@ -79,7 +84,7 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
   if (unroutable)
     return fatalObstacle(
       (on) => msg`Weave can't listen on ${unroutable.host}, which is no address of ${on}.`,
-      '',
+      NO_REMEDY,
     );
   const newPorts = next
     .map(({ port }) => port)
@@ -115,7 +120,8 @@ const limitObstacle = ({ before, after }: Edited, otherPeerCount: number): Obsta
   const limitOf = (facts: HostFacts) => Number(nextOptions(facts)('conn-limit'));
   const old = limitOf(before);
   const limit = limitOf(after);
-  if (limit !== old && limit > 0 && limit < otherPeerCount)
+  const isLimited = limit > 0;
+  if (limit !== old && isLimited && limit < otherPeerCount)
     return fatalObstacle(
       (on) =>
         msg`With --conn-limit ${limit}, weave on ${on} can't link with all ${otherPeerCount} other peers.`,
@@ -125,8 +131,8 @@ const limitObstacle = ({ before, after }: Edited, otherPeerCount: number): Obsta
 };
 
 /**
- * Judges a new type of bridge. Each type has its own default MTU, so the hosts would differ until the last
- * one is rebooted.
+ * Judges a switch between weave's two transports, fast datapath and sleeve. Each has its own type of bridge and default
+ * MTU, so the hosts would differ until the last one is rebooted.
  */
 const mtuObstacle = ({ before, after }: Edited, otherPeerCount: number): Obstacle | null => {
   const usesSleeve = (facts: HostFacts) => nextOptions(facts)('no-fastdp') !== null;
@@ -170,7 +176,8 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
   checkOn(readsOn(ids, 'launch'), 'values-work', 'Weave starts with the new settings', (context) => {
     const refused = mergeIssues([...values].map((assignment) => whyRefused(assignment) ?? null));
     if (refused) return refused;
-    const found = ids.map((id) => {
+    const otherPeerCount = ids.length - 1;
+    const obstacleByHost = ids.map((id) => {
       const { facts, state } = lookUpHost(context, id);
       const after = facts && factsAfterEdit(facts, assignVariables(values));
       if (!facts || !after) return [id, null] as const;
@@ -183,12 +190,12 @@ export const valuesWork = (ids: readonly HostAddress[], values: Assignments): Ch
         breaksDocker ? docker : null,
         listenerObstacle(edited),
         bridgeObstacle(edited),
-        limitObstacle(edited, ids.length - 1),
-        mtuObstacle(edited, ids.length - 1),
+        limitObstacle(edited, otherPeerCount),
+        mtuObstacle(edited, otherPeerCount),
         configObstacle(edited),
       ].filter((obstacle) => obstacle !== null);
       const worst = obstacles.find(({ weight }) => weight === 'fatal') ?? obstacles[0] ?? null;
       return [id, worst] as const;
     });
-    return mergeIssues(obstaclesToIssues(found));
+    return mergeIssues(obstaclesToIssues(obstacleByHost));
   });

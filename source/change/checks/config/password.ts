@@ -39,6 +39,7 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
   mandatoryCheckOn(ids, 'password-passed', 'Weave takes its password from an environment file', (context) => {
     const password = wanted(context);
     if (password === undefined) return null;
+    // `nextPassword` is the password of weave's next start: empty for none, and null if it is not known.
     const passwordAfter = (facts: HostFacts) => nextPassword(factsAfterEdit(facts, assignPassword(password)));
     const unaffected = hostsWhere(
       context,
@@ -51,16 +52,16 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
     return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. ${advice}`;
   });
 
-/** Checks that weave on every host takes its options together with the wanted password. */
+/** Checks that weave would still start on every host, with its present options and the wanted password. */
 export const startsWithPassword = (ids: readonly HostAddress[], wanted: PasswordLookup): Check =>
   checkOn(ids, 'values-work', 'Weave starts with the new settings', (context) => {
     const edit = assignPassword(wanted(context) ?? null);
-    const found = ids.map((id) => {
+    const obstacleByHost = ids.map((id) => {
       const { facts } = lookUpHost(context, id);
       const after = facts && factsAfterEdit(facts, edit);
       return [id, after && launchObstacle(after, 'After this change, weave')] as const;
     });
-    return mergeIssues(obstaclesToIssues(found));
+    return mergeIssues(obstaclesToIssues(obstacleByHost));
   });
 
 /** Warns that anybody can join the network once the password is removed. Passes if no peer encrypts now. */
@@ -100,25 +101,29 @@ export const passwordInUse = (ids: readonly HostAddress[]): Check =>
     }),
   );
 
-/** Whether a link should be encrypted, and isn't. A `trusted` subnet that is not an IPv4 range may exempt any link. */
-const lacksEncryption = ({ state, info, address }: Connection, trusted: readonly string[]): boolean =>
-  state === 'established' &&
-  !info.startsWith('encrypted') &&
-  !trusted.some((subnet) => !isIpv4Range(subnet) || rangesOverlap(hostPart(address), subnet));
+/** Whether a link should be encrypted, and isn't. Weave doesn't encrypt links within the `trusted` subnets. */
+const lacksEncryption = ({ state, info, address }: Connection, trusted: readonly string[]): boolean => {
+  if (state !== 'established' || info.startsWith('encrypted')) return false;
+  // A subnet that is no IPv4 range can't be compared here, so it may contain any address.
+  const mayBeTrusted = trusted.some(
+    (subnet) => !isIpv4Range(subnet) || rangesOverlap(hostPart(address), subnet),
+  );
+  return !mayBeTrusted;
+};
 
 /**
  * Checks that encryption is on, or off, on all peers. If it is on, each link outside of --trusted-subnets
  * must be encrypted.
  */
-export const linksEncrypted = (ids: readonly HostAddress[], isOn: boolean): Check =>
-  check('links-encrypted', isOn ? 'The links are encrypted' : 'Encryption is off', (context) =>
+export const linksEncrypted = (ids: readonly HostAddress[], shouldEncrypt: boolean): Check =>
+  check('links-encrypted', shouldEncrypt ? 'The links are encrypted' : 'Encryption is off', (context) =>
     checkAllReports(context, ids, (reports) => {
       const wrong = reports.filter(({ id, report }) => {
         const trusted = launchOption(lookUpHost(context, id).facts, 'trusted-subnets')?.match(/[^,]+/g) ?? [];
-        if (report.encryption !== isOn) return true;
-        return isOn && report.connections.some((connection) => lacksEncryption(connection, trusted));
+        if (report.encryption !== shouldEncrypt) return true;
+        return shouldEncrypt && report.connections.some((connection) => lacksEncryption(connection, trusted));
       });
       if (wrong.length === 0) return null;
-      return msg`Weave on ${listHosts(wrong)} ${isOn ? 'has links that are not encrypted' : 'still encrypts'}.`;
+      return msg`Weave on ${listHosts(wrong)} ${shouldEncrypt ? 'has links that are not encrypted' : 'still encrypts'}.`;
     }),
   );

@@ -40,10 +40,12 @@ import {
 import { checkFactsOfEach, factsOfHosts, lookUpHost } from '../host-lookup.ts';
 
 // Checks for a change of variables in the environment files. A value of null unsets its variable.
+// The systemd unit passes the variables to the weave script, which turns some into launch options of weave.
+// `FROM_VARIABLE` maps each such option to its variable (`port` to WEAVE_PORT). `BY_SCRIPT` has the script's defaults.
 
 /**
- * The launch options that must not change through a variable of the site, such as OPTIONS, each with what to
- * do instead.
+ * The launch options that must not change through a variable of the user's own, as in OPTIONS="--name x". Each has the
+ * reason, or what to do instead.
  */
 const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
   'ipalloc-range': 'Weave would delete its address data. Create a new cluster instead.',
@@ -60,7 +62,6 @@ const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
       'The weave script works only with its own value.',
     ]),
   ),
-  // `FROM_VARIABLE` maps an option to the variable that the weave script makes it from: `port` to WEAVE_PORT.
   ...Object.fromEntries(
     Object.entries(FROM_VARIABLE)
       .filter(([, name]) => weaveSettings.get(name)?.rollout !== 'restart')
@@ -79,7 +80,8 @@ function findOverride(after: HostFacts, name: string, value: string | null): str
     return `the unit sets ${name} itself. Take it out of the unit by hand first.`;
   for (const dockerArgs of ['WEAVE_DOCKER_ARGS', 'WEAVEEXEC_DOCKER_ARGS']) {
     const words = variables.get(dockerArgs)?.value.split(/\s+/) ?? [];
-    if (weaveSettings.get(name)?.shownAs && words.some((word) => word.startsWith(`${name}=`)))
+    const reachesContainer = weaveSettings.get(name)?.shownAs !== undefined;
+    if (reachesContainer && words.some((word) => word.startsWith(`${name}=`)))
       return `${dockerArgs} sets ${name}, and wins. Take it out of there first.`;
   }
   const explicitOption = options.findLast(({ option }) => option === optionOf(name));
@@ -118,7 +120,8 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
   const after = factsAfterEdit(facts, assignVariables(values));
   if (after === null || facts.file.state !== 'there')
     return msg`the environment file is missing or can't be read. ${changeRef('Sync the config')} first.`;
-  if (values.has(facts.file.variable) || `${launchPeers(before)}` !== `${launchPeers(after)}`)
+  const setsPeerListVariable = values.has(facts.file.variable);
+  if (setsPeerListVariable || `${launchPeers(before)}` !== `${launchPeers(after)}`)
     return msg`this changes the list of peers. Use ${consoleCommand('add')}, remove or replace.`;
   if (nextPassword(before) !== nextPassword(after))
     return msg`this changes the password. Use ${consoleCommand('password')}.`;
@@ -191,6 +194,7 @@ const runsWith = (facts: HostFacts, name: string, value: string | null): boolean
   const versions = [nextVersion(facts), facts.scriptVersion.known ? facts.scriptVersion.value : null];
   if (name === 'CHECKPOINT_DISABLE' && versions.some(disablesCheckpoint)) return true;
   const scriptDefault = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
+  // The container has the setting in its environment, or as an option, which `variables` lists by its variable.
   const shown = shownAs === 'variable' ? running.environment.get(name) : running.variables[name];
   const actual = shown || scriptDefault;
   if (takes === 'switch') {

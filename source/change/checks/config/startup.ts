@@ -41,7 +41,8 @@ import {
 import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
-// Checks of the way in which a host starts weave.
+// Checks of the way in which a host's systemd unit starts weave. They rest on `analyzeStartup`, whose `list` says where
+// the list of peers (PEERS) comes from. Changes can edit it only in an environment file, `facts.file`.
 
 const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]) =>
   readableHosts(context, ids).flatMap((id) => {
@@ -53,7 +54,10 @@ const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]
  * Checks that each readable host takes its peers from an environment file, which changes that edit PEERS need. Unless
  * `isComplete` is false, it also fails if no host lists all peers.
  */
-export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = true } = {}): Check => ({
+export const peersComeFromFile = (
+  ids: readonly HostAddress[],
+  { isComplete: needsFullList = true } = {},
+): Check => ({
   precedesLookAhead: true,
   reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
@@ -62,7 +66,7 @@ export const peersComeFromFile = (ids: readonly HostAddress[], { isComplete = tr
     );
     const issue = mergeIssues(obstaclesToIssues(obstacles));
     const members = context.view.peers.map(({ id }) => id);
-    if (issue !== null || !isComplete) return issue;
+    if (issue !== null || !needsFullList) return issue;
     if (isPartialMesh(toRuleContext(context), members))
       return 'This cluster is a partial mesh, by --no-discovery, and this change would link every peer with all others. Make it by hand, or list all peers in PEERS on every host first.';
     if (!hasNoFullList(toRuleContext(context), members)) return null;
@@ -105,7 +109,7 @@ export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
         });
       }
     }
-    // Hosts with the same risk share a warning.
+    // Hosts with the same risk share a warning, so the texts are compared without their hosts.
     const groups = groupsBy(risks, ({ describe }) => messageKey(describe('')));
     return mergeIssues(groups.map((group) => warn(group[0].describe(listHosts(group)))));
   });
@@ -164,6 +168,7 @@ export const hasUnitDependencies = (
     const source = from(context);
     const sourceSetup = lookUpHost(context, source ?? UNKNOWN_HOST).facts?.setup;
     const lacks: string[] = [];
+    // `has` tells for each path and unit that the change asked about whether the host has it.
     for (const [name, isOnSource] of sourceSetup?.has ?? []) {
       const isOnlyOnSource = isOnSource && setup?.has.get(name) === false;
       if (isOnlyOnSource && !isReplaced(pathOnHost(name, sourceSetup?.root))) lacks.push(name);
@@ -195,11 +200,11 @@ export const copyHasClusterRange = (from: (context: CheckContext) => HostAddress
 /** Returns the settings that decide a peer's identity and whether it can link with the others. */
 const essentialSettings = (
   option: (name: string) => string | null | undefined,
-  port: string | null | undefined,
+  portVariable: string | null | undefined,
   password = '',
 ) => ({
   'IP range': option('ipalloc-range') ?? DEFAULT_RANGE,
-  port: option('port') ?? port ?? '6783',
+  port: option('port') ?? portVariable ?? '6783',
   'peer name': option('name') ?? '',
   password,
 });
@@ -209,28 +214,33 @@ export const unitMatchesRunningWeave = (id: HostAddress): Check =>
   withReads(
     readsOn([id], 'launch'),
     predictable(
-      hostCheck(id, 'same-launch', msg`The unit of ${hostRef(id)} starts weave as it runs now`, (read) => {
-        const facts = withSecretsRevealed(read);
-        const running = containerLaunch(read);
-        const { password, list } = analyzeStartup(facts);
-        if (running === null || password === null || list.kind !== 'file') return null;
-        const mayReferToVariable = password.value.includes('$');
-        if (mayReferToVariable) return null;
-        const next = essentialSettings(
-          (name) => launchOption(facts, name),
-          launchVariable(facts, 'WEAVE_PORT'),
-          password.value,
-        );
-        const now = essentialSettings(
-          (name) => running.options.findLast(({ option }) => option === name)?.value,
-          running.variables.WEAVE_PORT,
-          running.environment.get('WEAVE_PASSWORD'),
-        );
-        const differing = Object.entries(next)
-          .filter(([name, value]) => now[name as keyof typeof now] !== value)
-          .map(([name]) => name);
-        if (differing.length === 0) return null;
-        return msg`Weave on ${hostRef(id)} runs with another ${differing.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
-      }),
+      hostCheck(
+        id,
+        'same-launch',
+        msg`The unit of ${hostRef(id)} starts weave as it runs now`,
+        (redactedFacts) => {
+          const facts = withSecretsRevealed(redactedFacts);
+          const running = containerLaunch(redactedFacts);
+          const { password, list } = analyzeStartup(facts);
+          if (running === null || password === null || list.kind !== 'file') return null;
+          const mayReferToVariable = password.value.includes('$');
+          if (mayReferToVariable) return null;
+          const next = essentialSettings(
+            (name) => launchOption(facts, name),
+            launchVariable(facts, 'WEAVE_PORT'),
+            password.value,
+          );
+          const now = essentialSettings(
+            (name) => running.options.findLast(({ option }) => option === name)?.value,
+            running.variables.WEAVE_PORT,
+            running.environment.get('WEAVE_PASSWORD'),
+          );
+          const differing = Object.entries(next)
+            .filter(([name, value]) => now[name as keyof typeof now] !== value)
+            .map(([name]) => name);
+          if (differing.length === 0) return null;
+          return msg`Weave on ${hostRef(id)} runs with another ${differing.join(' and ')} than its unit and ${displayPath(facts.file.name)} give it. Correct these first.`;
+        },
+      ),
     ),
   );

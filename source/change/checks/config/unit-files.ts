@@ -39,13 +39,15 @@ import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service
 import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 
+// Checks of weave's systemd unit on a host that joins the cluster, or that gets a copy of another host's unit.
+
 /** Whether the unit of a new host will be replaced, because it launches weave differently from the peers. */
 function willGetPeersUnit(context: CheckContext, id: HostAddress): boolean {
-  const [peer] = membersExcept(context);
+  const [anyMember] = membersExcept(context);
   const { facts, state } = lookUpHost(context, id);
   const hasUnitInConfig = Boolean(state?.peer.siteUnit);
-  if (!peer || !facts || hasUnitInConfig) return false;
-  return !haveSameUnit(peer.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
+  if (!anyMember || !facts || hasUnitInConfig) return false;
+  return !haveSameUnit(anyMember.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
 }
 
 /** Whether a host has exactly the unit that a host without one would get. */
@@ -66,10 +68,10 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
     if (newHosts.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? UNKNOWN_HOST));
     const hasUnit = (id: HostAddress) => (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
     const withUnit = [...readableHosts(context, members), ...newHosts].filter(hasUnit);
-    const results = unitRule.check(toRuleContext(context), withUnit);
+    const comparisons = unitRule.check(toRuleContext(context), withUnit);
     const isJoining = members.length > 0;
     const matchesOthers = (id: HostAddress): boolean => {
-      const passesComparison = results.some(({ host, state }) => host === id && state === 'ok');
+      const passesComparison = comparisons.some(({ host, state }) => host === id && state === 'ok');
       if (!passesComparison) return false;
       // If only this host has a unit, it was compared with nothing.
       if (isJoining) return withUnit.length !== 1;
@@ -113,7 +115,9 @@ export const unitReplaceable = (
         const path = pathOnHost(setting.directive.path, targetFacts.setup?.root);
         const isDropIn = path.startsWith(`${ADMIN_UNIT_DIR}/`) && path.endsWith('.conf');
         const isCopied = layout?.unitFiles.includes(path);
-        return isDropIn && !isCopied && !rules.isOwn(setting);
+        if (!isDropIn || isCopied) return false;
+        const isHostSpecific = rules.isOwn(setting);
+        return !isHostSpecific;
       });
       if (uncopiedSetting === undefined) return null;
       const advice = 'Make these the same by hand.';
@@ -187,11 +191,13 @@ export const unitWritten = (id: HostAddress, diff: (context: CheckContext) => Fi
     hostCheck(id, 'unit-alike', title, ({ unit, unitFile }, context) => {
       if (!unit.known || unit.value.load !== 'loaded')
         return msg`${hostRef(id)} has no weave unit that systemd can load.`;
+      // The diff is computed anew against the unit as it is now, so it is empty after a successful write.
       const differingLines = diff(context)?.lines.length;
       if (differingLines === undefined)
         return inconclusive(msg`The unit file on ${hostRef(id)} can't be compared.`);
       if (differingLines > 0) return msg`The unit file on ${hostRef(id)} is not what it should be.`;
-      if (unitFile.unread === false) return null;
+      const isLoadedBySystemd = unitFile.unread === false;
+      if (isLoadedBySystemd) return null;
       return msg`systemd on ${hostRef(id)} has not read the new unit file yet.`;
     }),
   );
@@ -206,8 +212,10 @@ function launchDifferences(context: CheckContext, source: HostFacts, target: Hos
   const names = new Set([...sourceSettings.keys(), ...targetSettings.keys()]);
   return [...names].filter((name) => {
     const reachesWeave = name.startsWith('--') || variables.includes(name);
-    if (!reachesWeave || name === '--no-restart' || sourceSettings.get(name) === targetSettings.get(name))
-      return false;
+    if (!reachesWeave) return false;
+    // This option only decides whether Docker restarts weave's container.
+    if (name === '--no-restart') return false;
+    if (sourceSettings.get(name) === targetSettings.get(name)) return false;
     const values = [sourceSettings.get(name), targetSettings.get(name)];
     return !values.some((value) => value !== undefined && isHostSpecific({ name, value }));
   });
@@ -228,7 +236,7 @@ export const launchesLikeSource = (from: HostAddress, id: HostAddress): Check =>
           withSecretsRevealed(target),
         );
         if (differing.length === 0) return null;
-        // Such a peer still links, as one without the kernel module does.
+        // A peer without the fast datapath still links, by weave's slower transport (sleeve), so this only warns.
         if (differing.every((name) => name === 'WEAVE_NO_FASTDP')) {
           const advice = 'If that is not meant, correct its files first.';
           return warn(

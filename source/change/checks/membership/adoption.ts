@@ -30,8 +30,8 @@ import { answeringPeerReports } from '../reports.ts';
 // launches weave on every host, with the complete list of peers (PEERS) from an environment file.
 
 /**
- * Returns a PEERS entry by which the other peers can reach a host: its usual entry, or else the address of
- * its links.
+ * Returns a PEERS entry by which the other peers can reach a host. If their links to it all use other addresses than
+ * `id`, it is the most common of those. Otherwise it is the host's usual entry.
  */
 const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly HostAddress[]): string => {
   const { name } = lookUpHost(context, id);
@@ -119,9 +119,9 @@ function withAdoptedUnit(facts: HostFacts, unit: HostAdoption['unit'], host: Hos
  */
 export const hostAdoptionPlanner = (host: HostConfig) =>
   memoize((context: CheckContext): HostAdoption | ByHand | null => {
-    const read = lookUpHost(context, host.address).facts;
-    if (read === null || read.file.state === 'unreadable') return null;
-    const facts = withSecretsRevealed(read);
+    const redacted = lookUpHost(context, host.address).facts;
+    if (redacted === null || redacted.file.state === 'unreadable') return null;
+    const facts = withSecretsRevealed(redacted);
     const list = adoptedPeerList(context, host.address);
     const adoption = planAdoption(facts, list, mostCommonPeerVariable(context));
     if ('byHand' in adoption) return adoption;
@@ -169,6 +169,7 @@ const whyNotAdoptable = (
     const advice = 'Set "weave" in the config to its path.';
     return msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. ${advice}`;
   }
+  // The environment file may have settings that weave doesn't get now, and would get after the adoption.
   const before = launchSettings(withSecretsRevealed(facts));
   const after = launchSettings(adoption.after);
   const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
@@ -185,12 +186,16 @@ const whyNotAdoptable = (
 export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlanner>): Check =>
   withReads(
     readsOn([...adoptions.keys()], 'launch'),
-    check('adoptable', 'The list of peers can be moved to an environment file', (now) => {
+    check('adoptable', 'The list of peers can be moved to an environment file', (context) => {
       const ids = [...adoptions.keys()];
-      const context = { ...now, saved: changeState.write({ peerList: completePeerList(now, ids) }) };
+      // The planners take the complete list from the saved state, which the pre-check has not written yet.
+      const withPeerList = {
+        ...context,
+        saved: changeState.write({ peerList: completePeerList(context, ids) }),
+      };
       return mergeIssues(
         [...adoptions].map(([id, planner]) =>
-          readableHosts(now, ids).includes(id) ? whyNotAdoptable(context, id, planner) : null,
+          readableHosts(context, ids).includes(id) ? whyNotAdoptable(withPeerList, id, planner) : null,
         ),
       );
     }),
@@ -220,9 +225,11 @@ export const pendingTakeOver = (
   const { unit, container } = lookUpHost(context, id);
   const { mode } = analyzeStartup(after);
   const hasRestartPolicy = (container?.restartPolicy || 'no') !== 'no';
+  // If the unit launches weave with `--no-restart`, Docker must stop restarting the present container, too.
   const endsDockerRestarts = launchOption(after, 'no-restart') !== null && hasRestartPolicy;
   const runsOutsideUnit = container?.status === 'running' && unit?.active !== 'active';
-  // A unit of the mode `ended` exits after the launch, so it is never active while weave runs.
+  // `mode` is what the unit does after the launch: it stays `attached` to weave, `remains` active without a process, or
+  // has `ended`. An ended unit is never active while weave runs, so it needs no start.
   const start = runsOutsideUnit && mode !== 'ended' ? mode : null;
   // A static unit has no [Install] section, so it can't be enabled.
   const isStatic = after.unit.known && after.unit.value.enabled === 'static';

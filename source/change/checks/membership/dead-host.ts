@@ -31,8 +31,9 @@ import {
   peerNameUnused,
 } from './dead-peer-name.ts';
 
-// `weave rmpeer` of a living peer gives its addresses to a second owner for good, and doesn't refuse it. So
-// nearly all of these checks are mandatory.
+// Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
+// `weave rmpeer`. Weave also runs that for a living peer, whose addresses then have two owners for good. So nearly all
+// of these checks are mandatory: nobody can override them.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
 const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): CheckIssue => {
@@ -50,9 +51,9 @@ const disableUnitCommand = (context: CheckContext, id: HostAddress): string => {
 
 /** Whether rmpeer may have begun. The peer that runs it first notes that in its tombstone (mark of the removal). */
 const mayHaveRunRmpeer = (context: CheckContext): boolean => {
-  const { peerName: name, executor: on = null } = removalState.read(context.saved);
-  if (on === null) return false;
-  const tombstones = lookUpHost(context, on).facts?.reclaimed;
+  const { peerName: name, executor = null } = removalState.read(context.saved);
+  if (executor === null) return false;
+  const tombstones = lookUpHost(context, executor).facts?.reclaimed;
   if (!tombstones?.known) return true;
   return tombstones.value.some((tombstone) => tombstone.name === name && tombstone.begun);
 };
@@ -68,7 +69,9 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
 const hostShowsNoLife = (id: HostAddress): Check =>
   mandatoryCheckOn([id], 'dead', msg`Nothing shows that weave runs on ${hostRef(id)}`, (context) => {
+    // `silence` says why weave doesn't answer. If both it and `report` are null, weave was not polled recently.
     const { report, silence, state } = lookUpHost(context, id);
+    // A reinstalled host runs under a new peer name. It is the `successor` of its old one, which still owns addresses.
     const old = findOldNames(context.view).find(({ successor }) => successor === id);
     if (old)
       return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
@@ -140,6 +143,7 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((other) =>
     mandatoryCheckOn([other], `told:${other}`, msg`${hostRef(other)} answers`, (context) => {
+      // No recent poll has failed: this passes if the peer answers, and is unknown if it was not polled.
       if (lookUpHost(context, other).silence === null) return noAnswerIssue(context, other);
       const reports = answeringPeerReports(context, [id, ...others]);
       const name = weavePeerName(context, other);
@@ -149,9 +153,10 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
         name !== null
           ? reportsSeeingPeer(reports, name)
           : reports.filter(({ report }) => report.peers.some((peer) => !memberNames.includes(peer.name)));
+      const isSeenByPeers = seeing.length > 0;
       const issue = livenessIssue(
         other,
-        assessLiveness(lookUpHost(context, other), seeing.length > 0),
+        assessLiveness(lookUpHost(context, other), isSeenByPeers),
         msg`${hostRef(other)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
       );
       if (issue !== null || acceptedAbsentPeers(context).includes(other)) return issue;
@@ -179,9 +184,9 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
 const maxConfirmationAge: Millis = 30 * 60_000;
 
 /**
- * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the
- * last 30 minutes. It passes while the change is only planned, and if the host can be read over SSH, unless
- * it `isReinstalled`: a new installation shows nothing of the former one.
+ * Returns a check that warns unless a person confirmed the host's death at `step`, in this session and in the last 30
+ * minutes. A plan needs no confirmation. Nor does a host that can be read over SSH, since its facts show whether weave
+ * runs. That doesn't hold if it `isReinstalled`: a new installation shows nothing of the former one.
  */
 export const deathRecentlyConfirmed = (step: string, id: HostAddress, isReinstalled = false): Check =>
   mandatoryCheck('said', msg`Somebody confirmed that ${hostRef(id)} is dead`, (context) => {

@@ -17,9 +17,13 @@ import {
 import { lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports } from '../reports.ts';
 
+// `weave rmpeer` takes a peer name, such as `82:93:65:46:db:ca`, and a dead host can't be asked for its own. This file
+// works it out from the remaining peers (`others`). Their ring, the table of who owns which addresses, has each owner's
+// peer name and nickname (by default its host name). `id` is the dead host's address, or already a peer name.
+
 /**
  * The result of looking for a dead host's peer name. `none` means that the host owns no addresses. `sure` is false if
- * the name is a guess: that of the only missing owner.
+ * the name is a guess: that of the only unreachable owner.
  */
 type DeadPeerName =
   | { readonly kind: 'known'; readonly ref: PeerRef; readonly sure: boolean }
@@ -43,7 +47,7 @@ const withoutDomain = (address: string): string =>
   isIpv4(address) ? address : address.replace(/[.:].*$/, '');
 
 /** Looks for a host that never answered among the unidentified owners of addresses: by nickname, or by elimination. */
-function findAmongMissingOwners(
+function findAmongUnidentifiedOwners(
   context: CheckContext,
   id: HostAddress,
   others: readonly HostAddress[],
@@ -55,7 +59,7 @@ function findAmongMissingOwners(
   if (match !== undefined && furtherMatches.length === 0) return { kind: 'known', ref: match, sure: true };
 
   if (candidates.length > 1) return { kind: 'unknown', candidates };
-  // A missing owner might also be another member whose peer name is not known.
+  // An unreachable owner might also be another member whose peer name is not known.
   if (others.some((other) => weavePeerName(context, other) === null)) return { kind: 'unknown', candidates };
   const [onlyCandidate] = candidates;
   if (onlyCandidate === undefined) return { kind: 'none' };
@@ -64,7 +68,7 @@ function findAmongMissingOwners(
 
 /**
  * Finds the peer name of a dead host, from the saved state or from earlier reports. If the host never answered this
- * console, it takes the missing owner of addresses that has its host name, or else the only missing owner.
+ * console, it takes the unreachable owner of addresses that has its host name, or else the only unreachable owner.
  */
 export const findDeadPeerName = (
   context: CheckContext,
@@ -86,7 +90,7 @@ export const findDeadPeerName = (
     return { kind: 'known', ref: { name, nickname }, sure: true };
   }
 
-  return findAmongMissingOwners(context, id, others);
+  return findAmongUnidentifiedOwners(context, id, others);
 };
 
 /** Returns the peer name to pass to rmpeer. Returns null if it is unknown, or if no owner of addresses is missing. */
@@ -144,13 +148,15 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
 /** Checks that no host has this old peer name, not even a stopped one: it would come back with the name in its data. */
 export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]): Check =>
   mandatoryCheckOn(members, 'dead', `No host has the peer name ${name}`, (context) => {
-    if ((removalState.read(context.saved).peerName ?? name) !== name)
+    const savedName = removalState.read(context.saved).peerName ?? null;
+    if (savedName !== null && savedName !== name)
       return `This change was started for a different peer name than ${name}.`;
     if (!findOldNames(context.view).some((old) => old.name === name))
       return `${name} is in use, or owns no addresses any more. See the findings.`;
     const unidentified = members.find((id) => {
       const { name: memberName, facts } = lookUpHost(context, id);
-      return memberName === null && facts !== null && facts.leftovers.volume !== false;
+      const mayHaveWeaveData = facts !== null && facts.leftovers.volume !== false;
+      return memberName === null && mayHaveWeaveData;
     });
     if (unidentified === undefined) return null;
     return inconclusive(msg`${name} may be ${hostRef(unidentified)}. Start weave there, and check again.`);

@@ -32,12 +32,14 @@ import {
 } from '../reports.ts';
 import { hostPeerList } from './peer-lists.ts';
 
-/**
- * A peer that has moved: its entry in the config, its addresses, its former peer name if known, and the other
- * peers.
- */
+// Checks for `move`, which tells the cluster that a peer's IP address has changed. The new address must replace the old
+// one in PEERS, the list that weave starts with, and in the "targets" that each running weave dials.
+
+/** A peer whose IP address has changed from `from` to `to`. */
 export type MovedPeer = AddressChange & {
+  /** The address by which the config knows the host. */
   readonly host: HostAddress;
+  /** The peer name that it had before the move, if that is known. */
   readonly name: PeerName | null;
   readonly others: readonly HostAddress[];
 };
@@ -45,15 +47,17 @@ export type MovedPeer = AddressChange & {
 /** Returns the peers with which these reports show a link at an IP address. */
 const peersLinkedAt = (reports: readonly HostReport[], address: string): readonly PeerRef[] =>
   reports.flatMap(({ report }) =>
-    report.connections.flatMap((row) =>
-      isLive(row) && row.peer && hostPart(row.address) === address ? row.peer : [],
+    report.connections.flatMap((connection) =>
+      isLive(connection) && connection.peer && hostPart(connection.address) === address
+        ? connection.peer
+        : [],
     ),
   );
 
 /** Returns the random id that a peer got at its start. It tells a peer from a clone with the same name. */
 const peerUid = ({ peers }: PeerReport, name: PeerName) => peers.find((peer) => peer.name === name)?.uid;
 
-/** Creates a check of the moved peer's report. All such checks give the same one reason if there is no report. */
+/** Creates a check of the moved peer's report. It fails first if the host can't be reached, or weave is silent. */
 const movedPeerCheck = checkFactory<HostAddress, PeerReport>(
   (context, id, run) => {
     const { report } = lookUpHost(context, id);
@@ -121,15 +125,16 @@ export const isSamePeer = (moved: MovedPeer): Check => {
  */
 export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
   movedPeerCheck(host, 'new-address', 'The peer has the new address', (movedReport, context) => {
-    if (lookUpHost(context, host).state?.peer.host === to) return null;
+    const sshAddress = lookUpHost(context, host).state?.peer.host;
+    if (sshAddress === to) return null;
     const linked = peersLinkedAt(answeringPeerReports(context, others), to);
     if (linked.some(({ name }) => name === movedReport.name)) return null;
     return msg`No link of ${hostRef(host)} comes from the new address ${to}. Check the address.`;
   });
 
-/** Returns the connection targets of weave on `on` that are the address `from`, with any port. */
-export const targetsAt = (context: CheckContext, on: HostAddress, from: string): readonly string[] =>
-  lookUpHost(context, on).report?.targets.filter((target) => hostPart(target) === from) ?? [];
+/** Returns the connection targets of weave on `on` that have this address, with any port. */
+export const targetsAt = (context: CheckContext, on: HostAddress, address: string): readonly string[] =>
+  lookUpHost(context, on).report?.targets.filter((target) => hostPart(target) === address) ?? [];
 
 /** Checks that weave on `on` has the new address among its connection targets. */
 export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =>

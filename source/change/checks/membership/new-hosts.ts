@@ -43,18 +43,21 @@ import { answeringPeerReports } from '../reports.ts';
 import { scriptsInUse } from '../service/installation.ts';
 import { type CopySourceLookup, willStartWithCopy } from '../service/start.ts';
 
-/** The id and title that both checks of the version share. */
-const VERSION_CHECK = ['weave-version', 'The same version of weave is installed'] as const;
+// Checks of new `hosts` before their first start of weave. `members` are the peers of the cluster that they join, and
+// are empty if the hosts form a new cluster.
+
+const VERSION_CHECK_ID = 'weave-version';
+const VERSION_CHECK_TITLE = 'The same version of weave is installed';
 
 /**
  * Checks that the new hosts will have a weave version that the members run. It fails only if no member can
  * supply the script.
  */
 const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
-  checkEachHost(hosts, ...VERSION_CHECK, (context, id) => {
+  checkEachHost(hosts, VERSION_CHECK_ID, VERSION_CHECK_TITLE, (context, id) => {
     const running = answeringPeerReports(context, members).map(({ report }) => report.version);
     if (running.length === 0) return inconclusive('No peer tells its version.');
-    // With WEAVE_VERSION, a script starts another version than its own.
+    // The version of a member's script fits, too. It differs from the running one if WEAVE_VERSION is set.
     const fitting = [...running, ...scriptsInUse(members)(context).map(({ version }) => version)];
     return checkHostFacts(context, id, ({ scriptVersion: installed }) => {
       if (installed.known && fitting.includes(installed.value)) return null;
@@ -65,7 +68,7 @@ const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly Host
 
 /** Checks that all hosts of a new cluster will have the same version of weave. */
 const haveSameVersion = (hosts: readonly HostAddress[]): Check =>
-  checkEachHost(hosts, ...VERSION_CHECK, (context, id) =>
+  checkEachHost(hosts, VERSION_CHECK_ID, VERSION_CHECK_TITLE, (context, id) =>
     checkHostFacts(context, id, ({ scriptVersion: installed }) => {
       const [first] = readableHosts(context, hosts).flatMap((host) => {
         const version = lookUpHost(context, host).lastFacts?.scriptVersion;
@@ -183,8 +186,8 @@ export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check => {
   const title = msg`${titleSubject(hosts)} has no data of an earlier weave`;
   return checkEachHost(hosts, 'no-ring-data', title, (context, id) => {
     const { report } = lookUpHost(context, id);
-    // A running weave that owns nothing has no old data.
-    if (report !== null && !report.ipam?.entries.length) return null;
+    const runsWithoutAllocations = report !== null && !report.ipam?.entries.length;
+    if (runsWithoutAllocations) return null;
     return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
       if (volume === null)
         return inconclusive(msg`Whether ${hostRef(id)} has old weave data (weavedb) is not known.`);
@@ -228,6 +231,7 @@ export const readyForWeave = (
   dockerRuns(...hosts),
   {
     ...onlyInPlan(members.length > 0 ? hasVersionOfPeers(hosts, members) : haveSameVersion(hosts)),
+    // If this fails, the checks of later steps are not run in advance: they would fail for the same cause.
     precedesLookAhead: true,
   },
   noLeftovers(hosts),

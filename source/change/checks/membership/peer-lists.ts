@@ -132,7 +132,8 @@ export const peerListsComplete = (
   const hostsToRead = only ? [only] : members;
   const checkId = only ? 'whole-list' : 'same-lists';
   const complete = checkOn(hostsToRead, checkId, title, (context) => {
-    if (members.length === 1 && only !== undefined) return null;
+    const isAboutSolePeer = members.length === 1 && only !== undefined;
+    if (isAboutSolePeer) return null;
     const cluster = toRuleContext(context, leaving);
     const checkedHosts = only === undefined ? readableHosts(context, members) : [only];
     const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
@@ -150,12 +151,12 @@ export const peerListsComplete = (
     if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
 
     const unconfigured = findUnconfiguredPeers(cluster, members);
-    const isListFromFiles = unconfigured.by === 'files';
-    // A single peer needs no list.
-    if (!isListFromFiles) return null;
+    // No host's file has a list to compare with. That is fine, because a single peer needs none.
+    if (unconfigured.by !== 'files') return null;
     if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts, members);
     return unlistedMembersIssue(context, members, checkedHosts, leaving);
   });
+  // If this fails, the checks of later steps are not run in advance: they would fail for the same cause.
   return { ...complete, precedesLookAhead: true };
 };
 
@@ -170,7 +171,7 @@ export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[])
       return checkHostFacts(context, id, (facts) => {
         const { file } = facts;
         const { peers, list } = analyzeStartup(facts);
-        // The plan already warns of an unclear list.
+        // It is not understood where the unit takes its peers from. The plan warns of that already.
         if (list.kind === 'unclear') return null;
         if (peers === null) return inconclusive(msg`${file.path} on ${hostRef(id)} can't be read.`);
         const isOther = (host: string) => host !== id && !/^(?:localhost|127\.0\.0\.1)$/.test(host);

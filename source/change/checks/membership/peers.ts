@@ -24,6 +24,9 @@ import {
 import { acceptedAbsentPeers, isWeaveStopped, lookUpHost, presentPeers } from '../host-lookup.ts';
 import { answeringPeerReports, checkRule, noAnswerIssue, reportsCheck } from '../reports.ts';
 
+// Checks that the peers are fit for a change: enough of them answer, their names are unique, and none waits for
+// addresses. A "prime" (`weave prime`) is the vote in which a quorum of a new cluster first divides the IP range.
+
 /** Says what a change of PEERS does about a peer whose weave doesn't answer. */
 const describeEffectOnPeerList = (context: CheckContext, id: HostAddress): string => {
   if (lookUpHost(context, id).facts === null)
@@ -73,6 +76,7 @@ export const sameNetworkSettings = (
 export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
   check('names-unique', 'Every peer has a name of its own', (context) => {
     const reports = answeringPeerReports(context, ids);
+    /** Returns the peers that share the first value of `field` that occurs twice; none if all values differ. */
     const peersWithSame = (field: 'name' | 'nickname', among = reports): readonly HostReport[] => {
       const values = among.map(({ report }) => report[field]);
       const duplicate = values.find((value, index) => value !== '' && values.indexOf(value) < index);
@@ -81,10 +85,11 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     const clones = peersWithSame('name');
     if (clones.length > 1) {
       const cloneIds = clones.map(({ id }) => id);
-      const copy = leastLinkedPeer(context.view, cloneIds);
-      const { advice, commands } = cloneAdvice(lookUpHost(context, copy).lastFacts, hostRef(copy));
+      // The advice is for the peer with the fewest links, because resetting it breaks the fewest.
+      const toReset = leastLinkedPeer(context.view, cloneIds);
+      const { advice, commands } = cloneAdvice(lookUpHost(context, toReset).lastFacts, hostRef(toReset));
       const because = msg`${listHosts(clones)} have the same peer name: one is a clone. ${advice}`;
-      return withCommands(block(because), copy, commands);
+      return withCommands(block(because), toReset, commands);
     }
     const refusing = reports.filter(({ report }) => hasFault(report, 'name-collision'));
     if (refusing.length > 0)
@@ -95,7 +100,7 @@ export const peerNamesUnique = (ids: readonly HostAddress[]): Check =>
     return warn(msg`${listHosts([first, ...more])} have the same host name, ${first.report.nickname}.`);
   });
 
-/** Whether a prime on this peer still waits for a quorum. */
+/** Whether a prime on this peer still waits for a quorum: its vote (Paxos) is open, and no range has an owner. */
 const waitsForQuorum = ({ ipam }: PeerReport): boolean => ipam?.paxos != null && ipam.entries.length === 0;
 
 /** Checks that no prime waits for a quorum, and warns if containers wait for an address. */
@@ -115,10 +120,10 @@ export const noPendingAllocations = (ids: readonly HostAddress[]): Check =>
  * weave is stopped on `id`, which may be the missing peer. If no prime waits, it acts as `noPendingAllocations`.
  */
 export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]): Check => {
-  const strict = noPendingAllocations(ids);
-  return checkOn([id], strict.id, strict.title, (context) => {
+  const nothingPending = noPendingAllocations(ids);
+  return checkOn([id], nothingPending.id, nothingPending.title, (context) => {
     if (!answeringPeerReports(context, ids).some(({ report }) => waitsForQuorum(report)))
-      return strict.run(context);
+      return nothingPending.run(context);
     if (isWeaveStopped(context, id)) return null;
     return warn(
       msg`A prime waits for peers. Restarting ${hostRef(id)} may end that prime. If so, run prime again.`,
@@ -158,8 +163,8 @@ export const notLastPeer = (id: HostAddress, others: readonly HostAddress[]): Ch
  */
 export const majorityAnswers = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('most-answer', 'Most of the remaining peers answer', (context) => {
-    const { length } = answeringPeerReports(context, ids);
-    if (length >= majorityOf(ids.length)) return null;
+    const answering = answeringPeerReports(context, ids).length;
+    if (answering >= majorityOf(ids.length)) return null;
     const advice = 'Remove the dead peers first.';
-    return `${length} of the ${ids.length} remaining peers answer, which is too few to add a host. ${advice}`;
+    return `${answering} of the ${ids.length} remaining peers answer, which is too few to add a host. ${advice}`;
   });

@@ -59,11 +59,11 @@ export const inNoOtherCluster = ({ id }: ResetTarget): Check =>
  * Checks that the other peers that answer are at least half of the cluster, because the larger side's data
  * must be kept.
  */
-export const notLargerSide = (stale: ResetTarget): Check =>
-  mandatoryCheck('larger-part', msg`${hostRef(stale.id)} is not the larger side`, (context) => {
-    const { answering, all } = countResetPeers(context, stale);
+export const notLargerSide = (target: ResetTarget): Check =>
+  mandatoryCheck('larger-part', msg`${hostRef(target.id)} is not the larger side`, (context) => {
+    const { answering, all } = countResetPeers(context, target);
     if (answering === 0)
-      return msg`No other peer answers: ${hostRef(stale.id)} may have the only data that is left.`;
+      return msg`No other peer answers: ${hostRef(target.id)} may have the only data that is left.`;
     if (2 * answering < all)
       return `Only ${answering} of ${all} peers answer and keep their data. Bring back the missing ones first.`;
     return null;
@@ -73,11 +73,11 @@ export const notLargerSide = (stale: ResetTarget): Check =>
  * Checks that the answering peers, without the host to reset, are a majority of the cluster. In a cluster of two this
  * always fails: a person must know whose data is right, and override the check.
  */
-export const othersAreMajority = (stale: ResetTarget): Check =>
+export const othersAreMajority = (target: ResetTarget): Check =>
   check('majority', 'The others are a majority', (context) => {
-    const { answering, all } = countResetPeers(context, stale);
+    const { answering, all } = countResetPeers(context, target);
     if (answering >= majorityOf(all)) return null;
-    const advice = msg`Override only if you know that ${hostRef(stale.id)} has the wrong data.`;
+    const advice = msg`Override only if you know that ${hostRef(target.id)} has the wrong data.`;
     return msg`${answering} of ${all} peers are not a majority. ${advice}`;
   });
 
@@ -92,14 +92,16 @@ const groupAgreeingPeers = (
  * Checks that the other peers agree on who owns which addresses. Otherwise chance would decide whose data the
  * host gets.
  */
-export const othersAgreeOnRing = (stale: ResetTarget): Check => {
-  const { id, others } = stale;
+export const othersAgreeOnRing = (target: ResetTarget): Check => {
+  const { id, others } = target;
+  // `byTokens` compares only the rings, and ignores errors of connections, which may be old.
   const ringCheck = sameRing(others, { byTokens: true });
   return mandatoryCheck('others-agree', ringCheck.title, (context) => {
     const result = ringCheck.run(context);
     const [largestGroup = [], ...otherGroups] = groupAgreeingPeers(context, others);
+    // If a majority agrees, the peers that differ may be stale as well, and the result gets advice on them.
     if (result.level !== 'block' || otherGroups.length === 0) return result;
-    if (largestGroup.length < majorityOf(countResetPeers(context, stale).all)) return result;
+    if (largestGroup.length < majorityOf(countResetPeers(context, target).all)) return result;
     return msg`${result.because} If ${listHosts(otherGroups.flat())} is stale, too: stop weave there, and reset it after ${hostRef(id)}.`;
   });
 };
@@ -111,13 +113,13 @@ export const othersConnected = ({ others }: ResetTarget): Check => ({
 });
 
 /**
- * Whether the host's data differs permanently from that of the others, and not only because gossip is seconds
- * behind.
+ * Whether the host's data differs permanently from that of the others, and not only because gossip is seconds behind.
+ * `own` is the host's report, and `reference` that of another peer. Any one of the signs below is enough.
  */
 const differsPermanently = (
   context: CheckContext,
   { id, others }: ResetTarget,
-  target: HostReport,
+  own: HostReport,
   reference: HostReport,
 ): boolean => {
   const refuses = (refuser: HostReport, other: HostReport) =>
@@ -127,12 +129,12 @@ const differsPermanently = (
       if (peer === null) return isAddressOfHost(context, address, other.id);
       return peer.name === other.report.name;
     });
-  if (hasStaleRing(target.report, reference.report)) return true;
+  if (hasStaleRing(own.report, reference.report)) return true;
   const isLinkRefused = answeringPeerReports(context, others).some(
-    (other) => refuses(target, other) || refuses(other, target),
+    (other) => refuses(own, other) || refuses(other, own),
   );
   if (isLinkRefused) return true;
-  const wasRemovedAsDead = others.some((on) => tombstonedNames(context, on, id).includes(target.report.name));
+  const wasRemovedAsDead = others.some((on) => tombstonedNames(context, on, id).includes(own.report.name));
   if (wasRemovedAsDead || hasStaleData(context.view, id)) return true;
   const { conflicts, faults } = context.view;
   if (conflicts.some((conflict) => isProvenConflict(conflict) && conflict.peers.includes(id))) return true;
@@ -145,21 +147,21 @@ const differsPermanently = (
  */
 const issueFromOwnReport = (
   context: CheckContext,
-  stale: ResetTarget,
-  target: HostReport,
+  target: ResetTarget,
+  own: HostReport,
   reference: HostReport,
 ): CheckIssue => {
-  const { id, member } = stale;
-  if (ringEntries(target.report).length === 0) {
+  const { id, member } = target;
+  if (ringEntries(own.report).length === 0) {
     if (!member) return null;
     return msg`${hostRef(id)} has no address data, so there is nothing to reset. See its links instead.`;
   }
-  const ringsDiffer = groupByOwnership([target, reference]).sides.length > 1;
+  const ringsDiffer = groupByOwnership([own, reference]).sides.length > 1;
   if (ringsDiffer) {
-    if (differsPermanently(context, stale, target, reference)) return null;
-    return msg`${describeRingDisagreement(target, reference)}. That may be temporary: check again in a minute.`;
+    if (differsPermanently(context, target, own, reference)) return null;
+    return msg`${describeRingDisagreement(own, reference)}. That may be temporary: check again in a minute.`;
   }
-  if (member || countOwnedAddresses(reference.report, target.report.name) > 0) {
+  if (member || countOwnedAddresses(reference.report, own.report.name) > 0) {
     const advice = msg`To remove it: ${consoleCommand('remove', hostRef(id))}.`;
     return wrongChange(msg`${hostRef(id)} agrees with the other peers, so its data is not stale. ${advice}`);
   }
@@ -178,7 +180,8 @@ const addressCountByOthers = (
   const name = weavePeerName(context, id) ?? others.flatMap((on) => tombstonedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
   const ownedCount = maxReportedAddressCount(context, id, others);
-  return ownedCount === 0 && findUnidentifiedOwners(context, others, id).length > 0 ? null : ownedCount;
+  const mayBeUnidentifiedOwner = ownedCount === 0 && findUnidentifiedOwners(context, others, id).length > 0;
+  return mayBeUnidentifiedOwner ? null : ownedCount;
 };
 
 /** Returns the issue that the host may be one of the unidentified owners of addresses. */
@@ -193,15 +196,15 @@ const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Reset
  * Checks that the host's weave data is stale, so that a reset deletes nothing that the other peers rely on. If weave
  * there doesn't answer, the check passes only if the others say that the host owns no addresses.
  */
-export const dataIsStale = (stale: ResetTarget): Check =>
-  mandatoryCheck('minority', msg`The data of ${hostRef(stale.id)} is stale`, (context) => {
-    const { id, others } = stale;
+export const dataIsStale = (target: ResetTarget): Check =>
+  mandatoryCheck('minority', msg`The data of ${hostRef(target.id)} is stale`, (context) => {
+    const { id, others } = target;
     const [other] = answeringPeerReports(context, others);
     if (other === undefined) return inconclusive('No other peer answers.');
     const { report } = lookUpHost(context, id);
-    if (report !== null) return issueFromOwnReport(context, stale, { id, report }, other);
-    const ownedCount = addressCountByOthers(context, stale, other);
-    if (ownedCount === null) return possibleOwnerIssue(context, stale);
+    if (report !== null) return issueFromOwnReport(context, target, { id, report }, other);
+    const ownedCount = addressCountByOthers(context, target, other);
+    if (ownedCount === null) return possibleOwnerIssue(context, target);
     if (ownedCount > 0)
       return startFirst(context, id, msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`);
     return null;
@@ -211,13 +214,13 @@ export const dataIsStale = (stale: ResetTarget): Check =>
  * Checks that the reset leaves no addresses without an owner. A member gets its addresses back by its peer name, but a
  * host that stays out must own none.
  */
-export const noAddressesOrphaned = (stale: ResetTarget): Check =>
+export const noAddressesOrphaned = (target: ResetTarget): Check =>
   mandatoryCheck('orphans', 'No addresses get lost', (context) => {
-    const [other] = answeringPeerReports(context, stale.others);
+    const [other] = answeringPeerReports(context, target.others);
     if (other === undefined) return inconclusive('No other peer answers.');
-    const ownedCount = stale.member ? 0 : addressCountByOthers(context, stale, other);
+    const ownedCount = target.member ? 0 : addressCountByOthers(context, target, other);
     if (ownedCount === 0) return null;
-    if (ownedCount === null) return possibleOwnerIssue(context, stale);
-    const advice = msg`Stop weave there, then: ${consoleCommand('remove-dead', hostRef(stale.id))}.`;
-    return msg`${hostRef(stale.id)} still owns ${ownedCount} addresses. ${advice}`;
+    if (ownedCount === null) return possibleOwnerIssue(context, target);
+    const advice = msg`Stop weave there, then: ${consoleCommand('remove-dead', hostRef(target.id))}.`;
+    return msg`${hostRef(target.id)} still owns ${ownedCount} addresses. ${advice}`;
   });

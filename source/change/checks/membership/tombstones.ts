@@ -19,8 +19,9 @@ import { checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { nameToRemove } from './dead-peer-name.ts';
 
-// Each peer keeps a tombstone for every peer that rmpeer removed, so that none is removed twice or comes back
-// unnoticed. Messages call a tombstone a "mark", and a host's facts list them as `reclaimed`.
+// `weave rmpeer` makes one peer, the "executor", take over the addresses of a dead one. Before that, each peer gets a
+// tombstone, which names the dead peer, the executor and the id of the change (`run`). So no peer is removed twice, or
+// comes back unnoticed. Messages call a tombstone a "mark", and a host's facts list them as `reclaimed`.
 
 /** Returns the tombstones that a host keeps, or null if they are unknown. */
 const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
@@ -97,13 +98,13 @@ const findEarlierTombstones = (
   run: string,
 ) => {
   const name = nameToRemove(context, id, others);
-  const marks = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
-  const earlier = [...marks].flatMap(([on, all]) =>
+  const marksByHost = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
+  const earlier = [...marksByHost].flatMap(([on, all]) =>
     all
       .filter((mark) => mark.run !== run && (mark.name === name || mark.address === id))
       .map((mark) => ({ on, mark })),
   );
-  return { name, marks, earlier };
+  return { name, marksByHost, earlier };
 };
 
 /**
@@ -112,11 +113,11 @@ const findEarlierTombstones = (
  */
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   mandatoryCheckOn(others, 'not-before', msg`${hostRef(id)} was not removed before`, (context) => {
-    const { marks, earlier } = findEarlierTombstones(context, id, others, run);
-    const begun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marks, mark));
-    const [first] = begun;
+    const { marksByHost, earlier } = findEarlierTombstones(context, id, others, run);
+    const mayHaveBegun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marksByHost, mark));
+    const [first] = mayHaveBegun;
     if (first) {
-      const ofSameRun = begun.filter(({ mark }) => mark.run === first.mark.run);
+      const ofSameRun = mayHaveBegun.filter(({ mark }) => mark.run === first.mark.run);
       return msg`${listHosts(ofSameRun.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
     }
     const unknown = answeringPeerReports(context, others).filter(
@@ -151,7 +152,9 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
 export const notRemovedAsDead = (id: HostAddress): Check =>
   checkOn([id], 'not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
     const mark = context.view.removed.find(({ address }) => address === id);
-    if (mark === undefined || lookUpHost(context, id).facts?.leftovers.volume === false) return null;
+    if (mark === undefined) return null;
+    const isWeaveDataGone = lookUpHost(context, id).facts?.leftovers.volume === false;
+    if (isWeaveDataGone) return null;
     const advice = msg`Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
     return msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. ${advice}`;
   });

@@ -10,6 +10,9 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, checkOn, mergeIssues, warn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
+// Warns before a restart of "closed" peers, whose firewall lets existing links live on but refuses new ones. There are
+// two kinds of evidence: the host's own firewall rules, and a TCP connection that another peer, its "prober", tries.
+
 /** Returns for each member the peer that tries a new connection to it: the next in turn that has a link with it now. */
 const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostAddress[]) => {
   const reportOf = new Map(reports.map(({ id, report }) => [id, report]));
@@ -30,27 +33,28 @@ const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostA
 const findClosedPorts = (context: CheckContext, members: readonly HostAddress[], id: HostAddress) => {
   const { view } = context;
   const prober = chooseProbers(view, members).get(id);
-  const path = lookUpHost(context, id).facts?.path;
+  const network = lookUpHost(context, id).facts?.path;
   const proberFacts = prober ? lookUpHost(context, prober).facts : null;
   const reach = proberFacts?.reaches.get(listEntryFor(view, id)) ?? 'unknown';
-  const rules = path?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];
+  const rules = network?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];
   const hasFailed = reach !== 'open' && reach !== 'unknown';
   const protocols = new Set<string>(rules.map(({ protocol }) => protocol));
   if (hasFailed) protocols.add('tcp');
-  return { id, path, rules, protocols, attempt: hasFailed ? { prober, reach } : null };
+  return { id, network, rules, protocols, attempt: hasFailed ? { prober, reach } : null };
 };
 
 type ClosedPorts = ReturnType<typeof findClosedPorts>;
 
 /**
- * Says what a restart does to a closed peer. Weave connects from both ends, so a link stays down only if both
- * are closed. The kernel remembers a UDP flow for two or three minutes, so that outlasts a short stop.
+ * Says what a restart does to a closed peer. Weave connects from both ends, so a link stays down only if both are
+ * closed. For TCP that is certain. A UDP flow may outlast a short stop, as the kernel remembers it for two or three
+ * minutes. `all` has every member, closed or not.
  */
 const describeEffect = ({ id, protocols }: ClosedPorts, all: readonly ClosedPorts[]): Message => {
-  const closedTo = (protocol: string) =>
+  const othersAlsoClosedTo = (protocol: string) =>
     all.filter((other) => other.id !== id && protocols.has(protocol) && other.protocols.has(protocol));
-  const closedToTcp = closedTo('tcp');
-  const alsoClosed = closedToTcp.length > 0 ? closedToTcp : closedTo('udp');
+  const closedToTcp = othersAlsoClosedTo('tcp');
+  const alsoClosed = closedToTcp.length > 0 ? closedToTcp : othersAlsoClosedTo('udp');
   const verb = closedToTcp.length > 0 ? 'will' : 'may';
   if (alsoClosed.length === 0) return 'After the restart it gets only the links that it opens itself.';
   if (alsoClosed.length === all.length - 1)
@@ -69,11 +73,11 @@ function describePorts(port: number, protocols: ReadonlySet<string>): string {
  * Returns the places in a host's firewall that drop new links. If an attempt failed on a host with firewalld, whose
  * rules were not judged, firewalld is taken to be one of them.
  */
-function findDrops({ path, rules, attempt }: ClosedPorts) {
-  if (!path) return [];
-  const drops = rules.map(({ verdict }) => predictedDrop('link', verdict, path));
-  if (attempt && path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
-    drops.push({ ...predictedDrop('link', { kind: 'policy' }, path), owner: 'firewalld', tool: 'nft' });
+function findDrops({ network, rules, attempt }: ClosedPorts) {
+  if (!network) return [];
+  const drops = rules.map(({ verdict }) => predictedDrop('link', verdict, network));
+  if (attempt && network.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
+    drops.push({ ...predictedDrop('link', { kind: 'policy' }, network), owner: 'firewalld', tool: 'nft' });
   return drops;
 }
 
@@ -92,9 +96,10 @@ const toWarning = ({ view }: CheckContext, closed: ClosedPorts, all: readonly Cl
     return warn(
       msg`${because} Open ${firewallPorts(port)} for the peers first, in its firewall or on the way.`,
     );
+  const howToSurviveReboot = repairs[0].lasting;
   return {
     ...warn(because),
-    details: [msg`To let the peers in, run on ${hostRef(id)}:${commandLines(commands)}${repairs[0].lasting}`],
+    details: [msg`To let the peers in, run on ${hostRef(id)}:${commandLines(commands)}${howToSurviveReboot}`],
   };
 };
 

@@ -17,6 +17,9 @@ import {
 } from '../check.ts';
 import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
 
+// Warns of the containers that lose the weave network when weave restarts or is reset. What becomes of one depends on
+// the `method` by which it joined: `weave attach`, weave's Docker API `proxy`, or its Docker network `plugin`.
+
 /** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
 
@@ -38,8 +41,8 @@ export const attachedContainers = (context: CheckContext, id: HostAddress): read
 export const RESTART_SECONDS = { alone: 10, together: 6 };
 
 /**
- * Returns the containers on the weave network of these hosts: those that are listed, their number, some
- * names, and their hosts.
+ * Summarises the containers on the weave network of these hosts. A host may list only some, so `total` can exceed the
+ * number of `containers`. `names` is a short text with the first few, and `occupied` are the hosts that have any.
  */
 export const describeContainers = (context: CheckContext, ids: readonly HostAddress[]) => {
   const occupied = ids.filter((id) => attachedContainers(context, id).length > 0);
@@ -55,7 +58,7 @@ export const describeContainers = (context: CheckContext, ids: readonly HostAddr
 /** Returns why a container won't be on the weave network after a reboot of its host; null if it will. */
 const whyLostByReboot = ({ method, restartPolicy }: Container): string | null => {
   if (method === 'attach') return 'attached by hand';
-  // Docker gives up on it before systemd starts weave, which is the plugin.
+  // At boot, Docker needs the plugin to start this container, and gives up before systemd has started weave.
   if (method === 'plugin') return 'on --net weave';
   if (restartPolicy === null) return 'restart policy not known';
   if (restartPolicy === 'always' || restartPolicy === 'unless-stopped') return null;
@@ -83,7 +86,7 @@ const containerWarning = (
     check('containers', msg`No container on ${listHosts(ids)} loses its network`, (context): CheckIssue => {
       const hosts = affected(context);
       const { containers, total, names, occupied } = describeContainers(context, hosts);
-      const unknownHosts = hosts.map((id) =>
+      const unknownContainerIssues = hosts.map((id) =>
         checkHostFacts(context, id, ({ containers }) => {
           if (containers?.known !== false) return null;
           return warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${containers.because}.`);
@@ -94,10 +97,10 @@ const containerWarning = (
         containers.length > 0
           ? warn(describe(containers, { loss, names, hostCount: occupied.length }, context))
           : null,
-        ...unknownHosts,
+        ...unknownContainerIssues,
       ]);
       if (issue?.level !== 'warn') return issue;
-      // Containers come and go. With a fixed `about`, the warning stays accepted although its text changes.
+      // Containers come and go, which changes the text. An accepted warning is recognised by `about`, so that is fixed.
       return { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) };
     }),
   );

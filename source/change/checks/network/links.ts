@@ -35,13 +35,17 @@ import {
 } from '../reports.ts';
 import { areIndirect } from './partial-mesh.ts';
 
+// Checks of the connections between peers. Two peers are "linked" if they have a direct connection. A peer also "sees"
+// those that it reaches through others. Its "targets" are the addresses that it keeps dialling.
+
 /** Says why these peers don't see each other. The network is blamed only if weave gives no reason of its own. */
 const partitionAdvice = (reports: readonly HostReport[], view: ClusterView): Message => {
   const anyHas = (fault: ConnectionFault) => reports.some(({ report }) => hasFault(report, fault));
   const isEncryptionMixed = new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
   if (anyHas('password') || isEncryptionMixed)
     return 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.';
-  if (view.returned.some(({ isStale }) => isStale) || anyHas('seeded-apart') || anyHas('ring-conflict'))
+  const isRemovedPeerBackWithOldData = view.returned.some(({ isStale }) => isStale);
+  if (isRemovedPeerBackWithOldData || anyHas('seeded-apart') || anyHas('ring-conflict'))
     return 'They disagree on who owns which addresses.';
   const refusals: readonly ConnectionFault[] = [...OWN_FAULTS, 'range-mismatch', 'version', 'clock'];
   const refusal = view.faults.find(({ fault, to }) => to !== null && refusals.includes(fault));
@@ -69,8 +73,8 @@ export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
       for (const peer of reports) {
         for (const other of reports) {
           if (other === peer || isLinked(peer.report, other.report.name)) continue;
-          if (!areIndirect(context, peer.id, other.id))
-            missing.push(allHostRefs([peer.id, other.id].sort(), '–'));
+          const shouldBeLinked = !areIndirect(context, peer.id, other.id);
+          if (shouldBeLinked) missing.push(allHostRefs([peer.id, other.id].sort(), '–'));
         }
       }
       if (missing.length === 0) return null;
@@ -172,10 +176,10 @@ export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: read
     const left = report.targets.filter((target) => itsTargets.includes(target));
     if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
     const name = removedPeerName(context, id);
+    const isEndpointOfRemovedHost = (address: string) =>
+      (removalState.read(context.saved).endpoints ?? []).includes(address);
     const connection = report.connections.find(
-      ({ outbound, address, peer }) =>
-        peer?.name === name ||
-        (outbound && (removalState.read(context.saved).endpoints ?? []).includes(address)),
+      ({ outbound, address, peer }) => peer?.name === name || (outbound && isEndpointOfRemovedHost(address)),
     );
     if (connection === undefined) return null;
     return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${connection.state}).`;

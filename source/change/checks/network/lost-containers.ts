@@ -13,6 +13,9 @@ import { type Check, type CheckContext, check, readsOn, warn, withCommands, with
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
 import { attachedContainers } from './containers.ts';
 
+// Saves which containers a host has before weave stops, and says afterwards which are missing and how to bring them
+// back. That depends on how each joined the network (`method`), and on whether `weave reset` ran (`wasReset`).
+
 /**
  * The containers that a host must have again after weave's start. A `count` without a `list` means that the
  * list is not known: Docker didn't answer at the stop, or the list was too long for the lock record.
@@ -24,6 +27,9 @@ const UNKNOWN_COUNT = -1;
 
 type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
 
+/**
+ * Returns the containers as saved state, each as the line `ID NAME METHOD ADDRESSES` that `parseSavedContainer` reads.
+ */
 const save = (containers: readonly SavedContainer[], id: HostAddress): SavedState =>
   containerState.write(
     {
@@ -79,6 +85,7 @@ const findLoss = (
   const state = isRunning ? 'runs without weave' : 'is not running';
   const start = `docker start ${name}`;
   if (method === 'proxy') {
+    // A reset deletes the entry point that weave's proxy gave the container, so it can't start again.
     if (wasReset) return lost(`${state}, and must be recreated`);
     return lost(state, isRunning ? `docker restart ${name}` : start);
   }
@@ -118,7 +125,9 @@ const headline = (lost: readonly LostContainer[], id: HostAddress): Message =>
 
 /** Returns a sentence if the containers of a host can't be compared with those from before; otherwise none. */
 export const describeUncomparedContainers = (context: CheckContext, id: HostAddress): readonly Message[] => {
-  if (expectsContainers(context.saved, id) && lostContainers(context, id, false) === null)
+  // A reset changes only the advice, not whether the lists are known.
+  const wasReset = false;
+  if (expectsContainers(context.saved, id) && lostContainers(context, id, wasReset) === null)
     return [msg`Whether the containers on ${hostRef(id)} came back is not known. Check with weave ps there.`];
   return [];
 };

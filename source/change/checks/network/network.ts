@@ -22,6 +22,10 @@ import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 import { adviseToAdmit } from './admit-hosts.ts';
 
+// Checks that new `hosts` and the present `members` can reach each other. An "entry" is the name or address of a host
+// in PEERS, the list that weave starts with. While a host is read, it resolves the entries and tries to connect to
+// them. The checks judge the outcomes, in `facts.resolves` and `facts.reaches`.
+
 /** The entries by which PEERS will name the hosts of a change. */
 export type PeerEntries = {
   /** Returns the entry that was chosen for a host. */
@@ -48,7 +52,7 @@ function canResolve(context: CheckContext, on: HostAddress, entry: string): bool
 }
 
 /**
- * Checks that the new hosts have clear entries, that they can resolve all entries of PEERS, and that the
+ * Checks that the new hosts have usable entries, that they can resolve all entries of PEERS, and that the
  * members can resolve theirs.
  */
 export const peerEntriesResolve = (
@@ -129,6 +133,7 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
   if (first === undefined) return null;
   const { port, reach } = first;
   const hostsAt = (end: 'on' | 'to') => listHosts([...new Set(probes.map((probe) => probe[end]))]);
+  // An open port is a failure only on a new host, where nothing may listen yet.
   if (reach === 'open') {
     const isOtherProgram = probes.every(({ to }) => lookUpHost(context, to).report === null);
     const advice = isOtherProgram ? ' Stop it first.' : '';
@@ -188,13 +193,13 @@ export const portsOpen = (
       const entryIssue = entryIssues(context, hosts, peerEntries);
       if (entryIssue !== null && isBlocking(entryIssue)) return entryIssue;
       const newHosts = readableHosts(context, hosts);
-      const oldHosts = readableHosts(context, members);
+      const readableMembers = readableHosts(context, members);
       const newPort = portAfterCopy(context.view, hosts, members);
-      const failed = [...oldHosts, ...newHosts].flatMap((to) => {
+      const failed = [...readableMembers, ...newHosts].flatMap((to) => {
         const isNew = newHosts.includes(to);
         const port = isNew ? newPort : findWeavePort(context.view, to);
         const expected = expectedOutcomes(context, to, isNew);
-        const sources = isNew ? [...oldHosts, ...newHosts] : newHosts;
+        const sources = isNew ? [...readableMembers, ...newHosts] : newHosts;
         const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));
       });

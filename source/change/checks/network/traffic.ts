@@ -33,15 +33,23 @@ import {
   withCommands,
 } from '../check.ts';
 
+// A change tests with real packets whether containers can reach other hosts, before and after its work. The faults of
+// the first test are saved as the "baseline", so that only new faults block. A host is "cut off" if its bridge or
+// firewall keeps its containers from the network.
+
 /**
- * The faults that the traffic had before the change, each as `HOST PARTNER RESULT`. The partner `*` means all
- * other hosts. The result `none` means that no packet arrived; `dns` and `unknown` are about the host itself.
+ * The faults that the traffic had before the change, each as a line of one of these forms:
+ *
+ *     HOST PARTNER RESULT   packets between the two failed, as `none` (none arrived) or `lossy`, for example
+ *     HOST * RESULT         the same, with all other hosts
+ *     HOST * dns            DNS failed on the host
+ *     HOST * unknown        the host could not be tested
  */
 const baselineState = defineState({ faults: listField('traffic') });
 
 /**
- * Groups the failed pairs between hosts that aren't cut off. A full conntrack table or another MTU counts
- * only where packets were lost.
+ * Groups the failed pairs of hosts. `groupFailures` omits those that a fault of a host explains. It gets only the hosts
+ * that are cut off, so that packets lost to a lesser fault, such as another MTU, still count.
  */
 const failedPaths = (test: TrafficTest) => groupFailures({ ...test, hosts: test.hosts.filter(isCutOff) });
 
@@ -93,8 +101,8 @@ const withoutOldFaults = (test: TrafficTest, saved: SavedState): TrafficTest => 
 };
 
 /**
- * Returns the test without the faults of single containers on some hosts. The comparison of containers
- * reports those.
+ * Returns the test without the faults of single containers on the hosts that pass `isCompared`. Another check reports
+ * those, by comparing the host's containers with the ones that it had before.
  */
 export const withoutContainerFaults = (
   test: TrafficTest,
@@ -105,6 +113,9 @@ export const withoutContainerFaults = (
     isCompared(host.id) ? { ...host, faults: host.faults.filter((fault) => fault !== 'containers') } : host,
   ),
 });
+
+/** How many faults are named, besides the hosts that are cut off. */
+const MAX_TITLES = 4;
 
 type TrafficFault = {
   readonly text: Message;
@@ -141,7 +152,7 @@ export const describeTrafficFaults = (
     ...test.hosts.filter(({ dns }) => isDnsFailure(dns)).map(({ id }) => dnsFailureTitle([id])),
     ...containerTitles,
   ];
-  const text = msg`${joinMessages(otherTitles.slice(0, 4), '. ')}. For the cause, run: ${consoleCommand('traffic')}`;
+  const text = msg`${joinMessages(otherTitles.slice(0, MAX_TITLES), '. ')}. For the cause, run: ${consoleCommand('traffic')}`;
   return otherTitles.length > 0 ? [...cutOffHostFaults, { text }] : cutOffHostFaults;
 };
 
@@ -175,9 +186,10 @@ export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (tes
 
 /** Checks that the traffic has no fault that it didn't have before the change. */
 export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) => {
-  const newFaults = withoutContainerFaults(withoutOldFaults(test, context.saved), () => true);
-  const faults = describeTrafficFaults(newFaults, context);
-  const untested = describeUntested(newFaults);
+  const onEveryHost = () => true;
+  const testWithNewFaults = withoutContainerFaults(withoutOldFaults(test, context.saved), onEveryHost);
+  const faults = describeTrafficFaults(testWithNewFaults, context);
+  const untested = describeUntested(testWithNewFaults);
   if (faults.length > 0) return faultResult(block, faults);
   if (untested.length > 0) return inconclusive(joinMessages(untested));
   return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');

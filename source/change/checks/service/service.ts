@@ -25,6 +25,9 @@ import {
 } from '../check.ts';
 import { checkHostFacts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
 
+// Checks around a stop, start or reboot. Weave runs in a Docker container that a systemd unit launches, and either can
+// be up without the other. A unit's `load`, `active` and `enabled` are systemd's own words for its state.
+
 /** Runs `run` on what systemd reports about a host's weave unit. Returns an unknown result if that is not known. */
 export const checkUnitFacts = (
   context: CheckContext,
@@ -115,7 +118,8 @@ export const unitRuns = (id: HostAddress, { atBoot = true } = {}): Check => {
   return unitAndContainerCheck(id, 'unit-runs', title, (state, context) => {
     const { active, container, enabled } = state;
     const isUnitHealthy = active === 'active' || (active === 'inactive' && endsAfterLaunch(context, id));
-    if (isUnitHealthy && container === 'running' && (!atBoot || startsAtBoot(enabled))) return null;
+    const isRunning = isUnitHealthy && container === 'running';
+    if (isRunning && (!atBoot || startsAtBoot(enabled))) return null;
     return msg`On ${hostRef(id)} the unit is ${active} and ${enabled}, the container ${container}. See its log.`;
   });
 };
@@ -150,6 +154,7 @@ export const managedBySystemd = (id: HostAddress): Check => {
     const isUnitDown = active === 'inactive' || active === 'failed';
     if (container !== 'running' || !isUnitDown)
       return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
+    // Weave runs while its unit is down. Only these two setups lead to that without a start by hand.
     if (endsAfterLaunch(context, id) || restartsByDocker(context, id)) return null;
     // Without a unit, another check says what to do.
     if (lookUpHost(context, id).unit?.load === 'not-found') return null;
@@ -259,7 +264,7 @@ export const stoppedBeforeReboot = (id: HostAddress): Check =>
 /**
  * Returns a check that warns if the installed weave script has another version than the running weave, so
  * that a restart doesn't upgrade by accident. It blocks if that script would abort at the old container,
- * whose image has another owner.
+ * whose image is from another Docker Hub account.
  */
 export const restartsWithSameVersion = (id: HostAddress): Check =>
   checkOn([id], `version:${id}`, msg`${hostRef(id)} comes back with the same version`, (context) => {

@@ -59,9 +59,9 @@ export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 
 /** Turns each host's obstacle into an issue, shared by hosts with the same one. Fatal ones block, others warn. */
 export const obstaclesToIssues = (
-  found: readonly (readonly [HostAddress, Obstacle | null])[],
+  obstacleByHost: readonly (readonly [HostAddress, Obstacle | null])[],
 ): readonly CheckIssue[] =>
-  groupObstacles(found).map(({ because, remedy, weight }) => {
+  groupObstacles(obstacleByHost).map(({ because, remedy, weight }) => {
     const text = remedy ? msg`${because} ${remedy}` : because;
     return weight === 'fatal' ? block(text) : warn(text);
   });
@@ -101,6 +101,7 @@ const obstacleCheck =
     describeMissing?: DescribeMissingFact,
   ) =>
   (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
+    // `starts` asks each host for the extra facts that decide whether weave can start.
     checkOn(readsOn(ids, 'starts'), id, title, (context) => {
       // Of several hosts, the unreadable ones are left to `hostsReachable`.
       const toCheck = ids.length === 1 ? ids : readableHosts(context, ids);
@@ -166,12 +167,13 @@ const peerListResolves = obstacleCheck(
 /** Checks that the host's Docker works with its weave version. `weave reset` needs that as much as a start does. */
 export const dockerCompatible = (id: HostAddress): Check => ({
   ...dockerFitsWeave([id]),
+  // The usual facts are enough here, without those of `starts`.
   reads: readsOn([id]),
 });
 
 /**
- * Returns the checks that apply to any weave version. `routeCheck` is `noRouteOverlaps`, whose warnings the caller
- * may have turned into failures.
+ * Returns the checks that apply to any weave version. `routeCheck` is `noRouteOverlaps`, whose warnings the caller may
+ * have turned into failures. A plan also runs the `predictable` ones on the files that earlier steps will write.
  */
 const hostAllowsStart = (ids: readonly HostAddress[], routeCheck: Check): readonly Check[] => [
   hasDiskSpace(ids),
@@ -224,26 +226,26 @@ export const willStillStart = (id: HostAddress): readonly Check[] =>
  */
 export const systemdReadsCopiedFile = (ids: readonly HostAddress[], copySource: CopySourceLookup): Check =>
   checkOn(readsOn(ids, 'starts'), ...FILE_READ_CHECK, (context) => {
-    const { id, facts: source } = lookUpHost(context, copySource(context) ?? UNKNOWN_HOST);
+    const { id: sourceId, facts: source } = lookUpHost(context, copySource(context) ?? UNKNOWN_HOST);
     if (source === null) return null;
     const obstacles = factsOfHosts(context, ids).map((facts) => fileObstacle(withCopiedFiles(facts, source)));
     const firstObstacle = obstacles.find((obstacle) => obstacle !== null);
     if (!firstObstacle) return null;
-    return mergeIssues(obstaclesToIssues([[id, firstObstacle]]));
+    return mergeIssues(obstaclesToIssues([[sourceId, firstObstacle]]));
   });
 
 /** Checks that each host's Docker accepts the API version in the files that a sync copies. It skips unread hosts. */
 export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
   checkOn(readsOn(ids, 'starts'), ...DOCKER_FITS_CHECK, (context) => {
     const source = lookUpHost(context, from).facts;
-    const found = ids.map((id) => {
+    const obstacleByHost = ids.map((id) => {
       const { facts } = lookUpHost(context, id);
       const obstacle = facts && source ? copiedApiObstacle(facts, source) : null;
       if (obstacle === null) return [id, null] as const;
       const because = (on: Message) => msg`After the sync: ${obstacle.because(on)}`;
       return [id, { ...obstacle, because }] as const;
     });
-    return mergeIssues(obstaclesToIssues(found));
+    return mergeIssues(obstaclesToIssues(obstacleByHost));
   });
 
 /** Checks that weave will start on new hosts with the copied files. Script and images have steps of their own. */

@@ -19,21 +19,24 @@ import { describeMove } from '../membership/absent-peer.ts';
 
 // Checks for a restart of all peers at the same time.
 
+/** Returns an unknown result if there are no facts of the host, and null otherwise. */
+const issueIfNotRead = (context: CheckContext, id: HostAddress) => checkHostFacts(context, id, () => null);
+
 /**
  * Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is
  * left out.
  */
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
-    const { missingInConfig, elsewhere } = context.view;
-    const notInConfig = missingInConfig.hosts.filter((id) => !elsewhere.has(id));
+    const { missingInConfig, elsewhere: inOtherCluster } = context.view;
+    const notInConfig = missingInConfig.hosts.filter((id) => !inOtherCluster.has(id));
     return mergeIssues([
       notInConfig.length === 0
         ? null
         : msg`${hostsWithVerb(notInConfig, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
       ...ids.map((id) => {
         const host = lookUpHost(context, id);
-        if (host.problem === null) return checkHostFacts(context, id, () => null);
+        if (host.problem === null) return issueIfNotRead(context, id);
         const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
         const advice = isLinked
           ? 'Weave runs there, so fix SSH first.'
@@ -63,25 +66,25 @@ export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
     mandatoryCheck('ssh-path', 'SSH reaches every host without the weave network', (context) => {
       const range = lastKnownRange(context.view);
       const found = hosts.flatMap(({ address, host, jump }) => {
-        const { ends = [], weaveRoutes = [] } = lookUpHost(context, address).facts?.sshPath ?? {};
+        const { ends: connectionEnds = [], weaveRoutes = [] } =
+          lookUpHost(context, address).facts?.sshPath ?? {};
         const weaveRanges = range ? [...weaveRoutes, range] : weaveRoutes;
         const isInWeave = (hop: string) =>
           isIpv4(hop) && weaveRanges.some((cidr) => rangesOverlap(hop, cidr));
-        const hops = [host, ...jump.map((jumpHost) => jumpHost.host), ...ends];
-        const over = hops.find(isInWeave);
-        return over === undefined ? [] : { id: address, over };
+        const hops = [host, ...jump.map((jumpHost) => jumpHost.host), ...connectionEnds];
+        const hopInWeave = hops.find(isInWeave);
+        return hopInWeave === undefined ? [] : { id: address, hopInWeave };
       });
       if (found.length === 0) return null;
       const advice =
         "If weave didn't come back, nobody could repair it. Connect by an address outside of weave.";
-      return msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.over}. ${advice}`;
+      return msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.hopInWeave}. ${advice}`;
     }),
   );
 
 /**
- * When weave's containers were started before the step with this id, so that a later start can be told from
- * those. Docker gives nanoseconds, so the time alone identifies a start, and the lock record needs no room
- * for the hosts.
+ * The start times that weave's containers had before the step with this id. Any other time means a restart. Saved state
+ * has little room, so the hosts are left out: Docker gives nanoseconds, and the time alone identifies a start.
  */
 const startsState = (step: string) => defineState({ before: listField(`starts-before-${step}`) });
 
@@ -104,6 +107,6 @@ export const allRestarted = (step: string, ids: readonly HostAddress[]): Check =
     const notRestarted = hostsWhere(context, ids, (_, id) => !wasStartedSince(context, step, id));
     return mergeIssues([
       notRestarted.length === 0 ? null : msg`Weave was not restarted on ${listHosts(notRestarted)} yet.`,
-      ...ids.map((id) => checkHostFacts(context, id, () => null)),
+      ...ids.map((id) => issueIfNotRead(context, id)),
     ]);
   });

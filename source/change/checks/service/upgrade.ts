@@ -28,6 +28,12 @@ import { lookUpHost } from '../host-lookup.ts';
 import { peerCheck } from '../reports.ts';
 import { checkObstacles, IPTABLES_CHECK } from './start.ts';
 
+// Checks for an upgrade. A release of weave is a shell script, and the Docker images that this script starts. A host
+// has up to three scripts, each in a "place": the `installed` one, the `new` one that waits beside it as `weave.new`,
+// and the `old` one that is kept as `weave.old` for a rollback.
+
+const NO_REMEDY = '';
+
 /** The release to install, and which script holds it on each host: `weave.new`, or `weave.old` for a rollback. */
 export type TargetRelease = Release & { readonly place: 'new' | 'old' };
 
@@ -91,7 +97,8 @@ export const findMissingImages = (
 ): readonly string[] =>
   images.filter((image) => {
     if (image.endsWith('/weavedb:latest')) return !supplier?.images?.has(image);
-    return supplier?.images?.get(image) !== recipient.architecture;
+    const imageArchitecture = supplier?.images?.get(image);
+    return imageArchitecture !== recipient.architecture;
   });
 
 /** Returns the images of the set that a host lacks for its own architecture. */
@@ -144,7 +151,7 @@ export const targetScriptPresent = (ids: readonly HostAddress[], target: TargetR
           (on) => msg`No weave.old of ${version} is on ${on}.`,
           msg`Upgrade to the old script instead: ${consoleCommand('upgrade', '--from', 'FILE')}.`,
         )
-      : fatalObstacle((on) => msg`No weave.new with the checksum of the plan is on ${on}.`, '');
+      : fatalObstacle((on) => msg`No weave.new with the checksum of the plan is on ${on}.`, NO_REMEDY);
   const title = `The script of ${version} is there`;
   return mandatory(
     upgradeObstacleCheck('next-script', title, ids, (upgradeFacts) =>
@@ -158,7 +165,7 @@ export const targetScriptInstalled = (id: HostAddress, target: TargetRelease): C
   const title = msg`${hostRef(id)} has the script of ${target.version}`;
   return upgradeObstacleCheck('script-installed', title, [id], (upgradeFacts) => {
     if (findTargetScriptPlace(upgradeFacts, target) === 'installed') return null;
-    return fatalObstacle((on) => msg`${on} still has another weave script.`, '');
+    return fatalObstacle((on) => msg`${on} still has another weave script.`, NO_REMEDY);
   });
 };
 
@@ -180,7 +187,7 @@ export const targetImagesPresent = (ids: readonly HostAddress[], images: ImageSe
       if (missing.length === 0) return null;
       return fatalObstacle(
         (on) => msg`Docker on ${on} lacks ${missing.join(', ')} for ${upgradeFacts.architecture}.`,
-        '',
+        NO_REMEDY,
       );
     }),
   );
@@ -225,17 +232,21 @@ export const targetReleaseWillStart = (
     'unit-follows',
     `The unit will start weave ${version}`,
     ids,
-    ({ owner, otherScript }, facts) => {
-      const unset = 'Remove that setting first.';
+    ({ owner: dockerHubUser, otherScript }, facts) => {
+      const removeSetting = 'Remove that setting first.';
       const pinned = launchVariable(facts, 'WEAVE_VERSION') ?? version;
       if (pinned !== version)
-        return fatalObstacle((on) => msg`WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`, unset);
+        return fatalObstacle(
+          (on) => msg`WEAVE_VERSION keeps ${on} on ${pinned}, with any script.`,
+          removeSetting,
+        );
       // Releases from `FORK_SINCE` on are published by a fork, not by weaveworks.
-      if (owner === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
+      if (dockerHubUser === 'weaveworks' && !isOlderVersion(version, FORK_SINCE))
         return fatalObstacle(
           (on) => msg`DOCKERHUB_USER on ${on} is weaveworks, which has no ${version}.`,
-          unset,
+          removeSetting,
         );
+      // `otherScript` is set if the unit launches another script than the one in the config, which is upgraded.
       if (otherScript === null) return null;
       return fatalObstacle(
         (on) => msg`The unit on ${on} launches ${otherScript}.`,
