@@ -37,7 +37,8 @@ import type { HostAddress } from '../host/inventory.ts';
 import { unitName } from '../remote/unit.ts';
 
 // A finding is a problem that the console reports. A change is a maintenance procedure, such as restarting a peer.
-// This file has the types and helpers that the `report…` functions share.
+// This file has the types and helpers that the `report…` functions share. These read a view: all that is known
+// of the cluster at one moment. For each host it has weave's own status report, and a reading of the host's facts.
 
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = [
@@ -56,12 +57,10 @@ export const fixKinds = [
 /** The fixes that can't be undone. */
 export const irreversibleFixes = [removeDeadPeer.kind, resetPeer.kind, healSplit.kind] as const;
 
-/**
- * A change that can fix a finding. `target` is null if it is about the whole cluster, and may be an old peer name for
- * `reclaim-peer`.
- */
+/** A change that can fix a finding. */
 export type Fix = {
   readonly kind: (typeof fixKinds)[number];
+  /** The host to change; null for the whole cluster. For `removeDeadPeer` it may be a peer name that no host has. */
   readonly target: HostAddress | null;
   /** The positional arguments of its command after the target. */
   readonly args?: readonly string[];
@@ -105,7 +104,10 @@ export type RawFinding<Id extends string = string> = {
 /** What to do about a finding. */
 export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
-/** Whether weave on this host made a cluster of its own: none of the owners in its ring is in a ring of the members. */
+/**
+ * Whether weave on this host made a cluster of its own. Its ring, weave's table of who owns which addresses, then has
+ * no owner in common with the `rings` of the members.
+ */
 const hasSeparateRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
   if (poll?.kind !== 'report') return false;
   const entries = poll.report.ipam?.entries ?? [];
@@ -120,7 +122,7 @@ export type Spare = Host & { readonly host: HostState };
 /** A link between two members that one of them can't make. */
 export type BrokenLink = LinkFault & { readonly to: HostAddress };
 
-/** The input of the `report…` functions: the cluster view without the passing states of a running change's target. */
+/** The input of the `report…` functions: the cluster view, as `createFindingContext` prepares it. */
 export type FindingContext = Omit<ClusterView, 'peers'> & {
   readonly peers: readonly Member[];
   readonly spares: readonly Spare[];
@@ -139,11 +141,11 @@ const isAtRest = ({ state, host }: PeerView): boolean => {
 };
 
 /**
- * Prepares a view for the `report…` functions. It leaves out the passing states that a running change causes on its
- * target.
+ * Prepares a view for the `report…` functions. A running change stops weave and edits files on its hosts, which must
+ * not be reported as problems. So the facts and the broken links of those hosts are left out meanwhile.
  */
 export const createFindingContext = (view: ClusterView): FindingContext => {
-  const { change, outside, elsewhere, space, faults } = view;
+  const { change, outside: nonMembers, elsewhere: hostsOfOtherClusters, space, faults } = view;
   const changing = changedHosts(change);
   const hasFailedToJoin = (host: HostState) =>
     addedHosts(change).includes(host.peer.address) && hasSeparateRing(host, space.rings);
@@ -156,11 +158,10 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
   });
 
   const isReportable = ({ id, host }: Spare): boolean => {
-    const isInOtherCluster = elsewhere.has(id);
-    if (isInOtherCluster) return false;
+    if (hostsOfOtherClusters.has(id)) return false;
     return !changing.includes(id) || hasFailedToJoin(host);
   };
-  const spares = outside.map((host) => ({ ...currentHost(host), host })).filter(isReportable);
+  const spares = nonMembers.map((host) => ({ ...currentHost(host), host })).filter(isReportable);
 
   const brokenLinks: BrokenLink[] = [];
   for (const { to, ...fault } of faults) {
@@ -223,7 +224,8 @@ export const linkErrorText = ({ from, to, info }: LinkFault): Message =>
 
 /** Returns the end of a broken link that is likely its cause: the one that is stopped, or that fewer peers see. */
 export const suspectEnd = ({ quorum, peers }: FindingContext, { from, to }: BrokenLink): HostAddress => {
-  // A higher rank is more suspect. The groups are sorted largest first, so a higher index means a smaller group.
+  // A higher rank is more suspect. The cliques, groups of peers that see each other, are sorted largest first, so a
+  // higher index means a smaller group. A peer in no group ranks above all of them.
   const rank = (id: HostAddress): number => {
     if (peers.find((peer) => peer.id === id)?.state === 'stopped') return Number.POSITIVE_INFINITY;
     const group = quorum.mesh.cliques.findIndex((ids) => ids.includes(id));
@@ -244,7 +246,8 @@ export const toMissingLink = (context: FindingContext, link: BrokenLink): Missin
 
 /** Returns the peers that are at fault for any of these links. */
 export const peersAtFault = (context: FindingContext, links: readonly (BrokenLink | MissingLink)[]) => {
-  const ends = links.flatMap((link) => ('ends' in link ? link : toMissingLink(context, link)).atFault);
+  const missingLinks = links.map((link) => ('ends' in link ? link : toMissingLink(context, link)));
+  const ends = missingLinks.flatMap(({ atFault }) => atFault);
   return inConfigOrder(context, ends);
 };
 

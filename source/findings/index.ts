@@ -35,6 +35,9 @@ import {
   traitsOf,
 } from './table.ts';
 
+// Collects the findings of a view (all that is known of a cluster at one moment), and sums them up in a headline.
+// A finder is a function that looks for one kind of problem. A change is a maintenance procedure, such as a restart.
+
 /** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
 export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'title' | 'because'> & {
   readonly title: string;
@@ -74,7 +77,8 @@ export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, 
 
 /**
  * Returns what these finders report, without what a running change causes, and without the effects of an earlier
- * finding.
+ * finding. `table.ts` says for each id what may suppress it. The order of the finders matters: a finding that is kept
+ * can mark its culprits as critical or down, which suppresses later findings about the same peers.
  */
 const runFinders = (
   context: FindingContext,
@@ -82,6 +86,7 @@ const runFinders = (
 ): readonly RawFinding<FindingId>[] => {
   const all = selectedFinders.flatMap((find) => find(context));
   const withCriticalFinding = new Set<HostAddress>();
+  // A host that has moved to a new address seems down at its old one.
   const down = new Set(findMoves(context).map(({ host }) => host));
   const kept: RawFinding<FindingId>[] = [];
   for (const finding of all) {
@@ -89,13 +94,13 @@ const runFinders = (
     const { suppressedBy, isUnreachable } = traitsOf({ id });
     const areAllCulpritsIn = (set: ReadonlySet<HostAddress>) =>
       culprits.length > 0 && culprits.every((peer) => set.has(peer));
-    const isAboutTarget = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
+    const isAboutChangingHosts = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
     const applies: Record<Suppressor, boolean> = {
       critical: areAllCulpritsIn(withCriticalFinding),
-      // A host that has moved to a new address seems down. The finding about the move itself must stay.
+      // The finding about a move must stay, although its host counts as down.
       down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
-      change: isAboutTarget,
-      'member-change': isAboutTarget && changesMembers(context.change),
+      change: isAboutChangingHosts,
+      'member-change': isAboutChangingHosts && changesMembers(context.change),
       'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
     };
     if (suppressedBy?.some((reason) => applies[reason])) continue;
@@ -109,16 +114,18 @@ const runFinders = (
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
-  const routerFindings = withSymptoms(context, runFinders(context, finders));
+  // `withSymptoms` adds a finding for each peer that isn't ready for a cause that no finder knows.
+  const peerFindings = withSymptoms(context, runFinders(context, finders));
   // Traffic failures that only follow from a missing link are left out if a critical finding is there already.
-  const isCritical = routerFindings.some(({ severity }) => severity === 'critical');
+  const isCritical = peerFindings.some(({ severity }) => severity === 'critical');
   const findings = [
-    ...routerFindings,
+    ...peerFindings,
     ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
+    // These look for problems that would do harm only at the next start of weave.
     ...runFinders(context, latentFinders),
   ];
 
-  const offer = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
+  const offerUnlessBlocked = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
     const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target, suggestedChange.args);
     return why === null ? { fix: suggestedChange } : { blocked: renderForView(view, why), blockReason: why };
   };
@@ -132,7 +139,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
         render(finding.title, { host: () => 'a peer', hosts: ({ length }) => `${length} peers` }),
       ),
       because: renderForView(view, finding.because),
-      ...(finding.suggestedChange && offer(finding.suggestedChange)),
+      ...(finding.suggestedChange && offerUnlessBlocked(finding.suggestedChange)),
     }));
 });
 
@@ -153,8 +160,9 @@ export const isSameProblem = (a: Finding, b: Finding): boolean =>
   a.key === b.key || (a.symptom !== undefined && a.symptom === b.symptom && `${a.peers}` === `${b.peers}`);
 
 /**
- * Returns when each current finding was first seen, by its key. `before` has the previous view and its result. A
- * finding that replaces another with the same symptom keeps its time: only the cause is known better.
+ * Returns when each current finding was first seen, by its key. `before` has the previous view, and in `found` what
+ * this function returned for it.
+ * A finding that replaces another with the same symptom keeps its time: only the cause is known better.
  */
 export const trackFindingTimes = (
   view: ClusterView,
@@ -182,6 +190,9 @@ const MAX_SHORT_HEADLINE = 18;
 /** The extra room for a title without host names, since "a peer" is a little longer than the shortest names. */
 const NAMELESS_ALLOWANCE = 5;
 
+/** The most hosts that a headline names. More are only counted. */
+const MAX_NAMED_HOSTS = 3;
+
 /** Returns the title of a finding if it fits, else its title without host names if that fits, else undefined. */
 const fittingTitle = ({ title, namelessTitle = title }: Finding, maxLength: number): string | undefined => {
   if (title.length <= maxLength) return title;
@@ -201,35 +212,41 @@ const describeWithoutProblems = (view: ClusterView): StatusText => {
     return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
   }
   if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
-  const late = collectFindings(view).flatMap(({ id, peers }) => (id === 'reading-timed-out' ? peers : []));
-  if (late.length > 0) {
+  const timedOut = collectFindings(view).flatMap(({ id, peers }) =>
+    id === 'reading-timed-out' ? peers : [],
+  );
+  if (timedOut.length > 0) {
     const hosts =
-      late.length > 3 ? plural(late.length, 'host') : late.map((id) => displayName(view, id)).join(' ');
+      timedOut.length > MAX_NAMED_HOSTS
+        ? plural(timedOut.length, 'host')
+        : timedOut.map((id) => displayName(view, id)).join(' ');
     return { tone: 'good', text: `healthy, but reading ${hosts} ran out of time`, short: 'healthy so far' };
   }
   const upgrade = upgradeProgress(view.peers);
   if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
-  return uncheckedPeers(view).length + untestedFilters(view).length > 0
+  const isFirewallUnchecked = uncheckedPeers(view).length + untestedFilters(view).length > 0;
+  return isFirewallUnchecked
     ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
     : { tone: 'good', text: 'healthy' };
 };
 
 /**
  * Returns the headline for the health of the cluster: its worst problem, or `healthy`.
- * `isCount`: it only counts the findings, or their hosts.
+ * `nameless` and `short` are versions of `text` for less room. `isCount` is set if the problem's title is too long, so
+ * that `text` has a count instead, as in "2 findings" or "Weave failed on 3 peers".
  */
 export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
   if (view.quorum.ipam.phase === 'split')
     return { tone: 'critical', text: `SPLIT: ${countSides(view)} clusters` };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
-  const open = collectFindings(view).filter(({ severity }) => severity !== 'info');
-  const split = open.find(isPartition)?.title;
+  const problems = collectFindings(view).filter(({ severity }) => severity !== 'info');
+  const split = problems.find(isPartition)?.title;
   if (split)
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
-  const [mostSevere] = open;
+  const [mostSevere] = problems;
   if (mostSevere === undefined) return describeWithoutProblems(view);
   const title = fittingTitle(mostSevere, MAX_HEADLINE);
-  const count = plural(open.length, 'finding');
+  const count = plural(problems.length, 'finding');
   const { namelessTitle } = mostSevere;
   const isNamelessShorter = title && namelessTitle && namelessTitle.length < title.length;
   return {

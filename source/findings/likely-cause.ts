@@ -29,16 +29,22 @@ const isOneOf =
   ({ id }: Finding) =>
     ids.includes(id);
 
+/** Whether a finding explains why a peer doesn't answer. Those with the trait `absence` say that a peer is gone. */
 const explainsSilence = (finding: Finding): boolean =>
   traitsOf(finding).absence !== undefined ||
   // The host is at another address, or weave has never been started.
   [movePeer, createCluster].some(({ kind }) => kind === finding.suggestedChange?.kind);
 
+/** Whether a finding may explain missing links. Any critical one may, unless it is about the containers' traffic. */
 const explainsLinks = (finding: Finding): boolean => {
   const { isLinkFault, isAboutTraffic } = traitsOf(finding);
   return isLinkFault === true || (finding.severity === 'critical' && !isAboutTraffic);
 };
 
+/**
+ * Whether a finding explains wrong or missing address data: the peers have not divided the addresses yet
+ * (`isElection`), or may use some twice (`isDanger`).
+ */
 const explainsAddresses = (finding: Finding): boolean => {
   const { isElection, isDanger } = traitsOf(finding);
   return isElection === true || isDanger === true;
@@ -87,7 +93,7 @@ const symptoms: readonly {
 ];
 
 /** Whether a finding causes a block: it is of a kind that can, and they are about the same host if both name any. */
-const causes = (finding: Finding, block: CheckRecord): boolean => {
+const causesSymptom = (finding: Finding, block: CheckRecord): boolean => {
   const name = checkName(block);
   if (!symptoms.some(({ checks, canCause }) => checks.includes(name) && canCause(finding))) return false;
   const hosts = hostsIn(block.because);
@@ -95,9 +101,13 @@ const causes = (finding: Finding, block: CheckRecord): boolean => {
 };
 
 /** Whether a finding causes a block whatever its check: there is no cluster yet, or the host has left its address. */
-const causesAnyCheck = (finding: Finding, block: CheckRecord, plan: Plan): boolean => {
+const causesRegardlessOfCheck = (finding: Finding, block: CheckRecord, plan: Plan): boolean => {
   const fix = finding.suggestedChange?.kind;
-  if (fix === createCluster.kind) return findProcedure(plan.kind)?.command !== createCluster.command;
+  if (fix === createCluster.kind) {
+    const doesPlanCreateCluster = findProcedure(plan.kind)?.command === createCluster.command;
+    return !doesPlanCreateCluster;
+  }
+  // A moved host is reported as silent at its old address (`unseen`), or as unknown at its new one (`not-in-config`).
   const hasLeftAddress = fix === movePeer.kind && isOneOf('unseen', 'not-in-config')(finding);
   return hasLeftAddress && hostsIn(block.because).some((id) => finding.peers.includes(id));
 };
@@ -117,11 +127,12 @@ const findLikelyCause = (
   collectFindings(view)
     .filter((finding) => !isFixedBy(finding, plan))
     .find((finding) =>
-      blocks.some((block) => causes(finding, block) || causesAnyCheck(finding, block, plan)),
+      blocks.some((block) => causesSymptom(finding, block) || causesRegardlessOfCheck(finding, block, plan)),
     );
 
 /** Whether a finding advises a change that can't be undone. */
 const advisesIrreversible = ({ suggestedChange, remedy }: Finding): boolean => {
+  // The text of the remedy may name a command of this console, such as `reset`, without suggesting the change.
   const commands = partsOf(remedy).flatMap((part) =>
     typeof part !== 'string' && part.kind === 'command' ? [part.words[0]] : [],
   );
@@ -145,6 +156,7 @@ export const describeLikelyCause = (
   const heading = `The cause may be this finding: ${endSentence(title)}`;
   if (advisesIrreversible(finding))
     return [heading, msg`To see the evidence and what to do: ${consoleCommand('status')}`];
+  // `fix` is the suggested change, and is set only if its own checks allow it now.
   if (!fix) return [heading, remedy];
   const command = fixCommand(fix);
   const isInRemedy = partsOf(remedy).some((part) => messageKey({ parts: [part] }) === messageKey(command));

@@ -21,6 +21,9 @@ import { describeDetour, describeUdpPorts } from './network/blocked-udp.ts';
 import { describeMissingLinks } from './network/broken-links.ts';
 import { type FindingId, traitsOf } from './table.ts';
 
+// Other files report problems (findings) whose cause is known. This one makes sure that no peer that isn't ready goes
+// unmentioned. `context.changing` has the hosts on which a change, a maintenance procedure, is running.
+
 type Found = RawFinding<FindingId>;
 
 /** Whether a finding explains missing links of its peers. Link faults and critical findings do, unless they opt out. */
@@ -31,17 +34,17 @@ const explainsLinks = (finding: Found): boolean => {
 };
 
 const reportUnexplainedLinks = (context: FindingContext, links: readonly MissingLink[]): readonly Found[] => {
-  const causes = peersAtFault(context, links);
+  const culprits = peersAtFault(context, links);
   const isPending = (from: HostAddress, to: HostAddress) =>
     linkState(findMember(context, from) ?? { reported: null }, to) === 'pending';
   const waitsForUdp = links.some(({ ends: [a, b] }) => isPending(a, b) || isPending(b, a));
   const ports = waitsForUdp
-    ? describeUdpPorts(context, causes)
-    : `${firewallPorts(findWeavePort(context, ...causes))} between these hosts`;
+    ? describeUdpPorts(context, culprits)
+    : `${firewallPorts(findWeavePort(context, ...culprits))} between these hosts`;
   const evidence = waitsForUdp
     ? 'TCP connects, but no UDP heartbeat has come through yet.'
     : 'Weave runs at both ends. The cause is not known yet.';
-  return findingAbout(causes, {
+  return findingAbout(culprits, {
     id: 'link-missing',
     symptom: 'no-link',
     title: describeMissingLinks(context, links),
@@ -104,10 +107,14 @@ const UNEXPLAINED = {
 /** How long the finding for a stopped weave waits for the first reading of its host, which tells the cause. */
 const READING_WAIT: Millis = 1_500;
 
-/** Whether it is too early to report a peer. A host that hangs or has lost power is not read for a long time. */
+/**
+ * Whether it is too early to report a peer, because its host is still being read.
+ * The wait is limited, since reading a host that hangs or has lost power takes very long.
+ */
 const isTooEarly = (peer: Member, now: Millis): boolean =>
   isBeingChecked(peer) && now - (peer.host.since ?? now) < READING_WAIT;
 
+/** Reports peers by their state alone, in one finding for all that show the same status. */
 const reportByState = (context: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
   const peers = context.peers.filter(({ id }) => ids.includes(id) && !context.changing.includes(id));
   return groupsBy(peers, (peer) => peerStatus(peer, context)).flatMap((group) => {
@@ -124,12 +131,12 @@ const reportByState = (context: FindingContext, ids: readonly HostAddress[]): re
 
 /** Groups the missing links by the finding that explains them, or undefined. Those of a running change are left out. */
 const groupLinksByCause = ({ changing, missingLinks }: FindingContext, causes: readonly Found[]) => {
-  const causeOf = ({ ends, atFault }: MissingLink) =>
-    causes.find(({ id, peers, culprits = peers }) =>
-      traitsOf({ id }).isLinkFault
-        ? atFault.every((end) => peers.includes(end))
-        : ends.some((end) => culprits.includes(end)),
-    );
+  const explains = ({ id, peers, culprits = peers }: Found, { ends, atFault }: MissingLink): boolean => {
+    // A finding about links must name all ends at fault. Any other cause explains every link of its culprits.
+    if (traitsOf({ id }).isLinkFault) return atFault.every((end) => peers.includes(end));
+    return ends.some((end) => culprits.includes(end));
+  };
+  const causeOf = (link: MissingLink) => causes.find((cause) => explains(cause, link));
   return Map.groupBy(
     missingLinks.filter(({ atFault }) => atFault.some((id) => !changing.includes(id))),
     causeOf,
@@ -156,6 +163,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   const problems = all.filter(({ severity }) => severity !== 'info');
   const reportedPeers = new Set(problems.flatMap(({ peers }) => peers));
   const unreportedPeers = unready.filter((id) => !reportedPeers.has(id));
+  // Peers are `idle` or `waiting` until an election has divided the addresses, so a finding about it explains both.
   const election = all.find((finding) => traitsOf(finding).isElection);
   const explanationOf = (id: HostAddress): Found | undefined => {
     if (changing.includes(id)) return undefined;
@@ -163,8 +171,8 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
     return causes.find((cause) => linksByCause.get(cause)?.some(({ atFault }) => atFault.includes(id)));
   };
   const peersByExplanation = Map.groupBy(unreportedPeers, explanationOf);
-  const unexplained = peersByExplanation.get(undefined) ?? [];
-  const beingChanged = unexplained.filter((id) => changing.includes(id));
+  const unexplainedPeers = peersByExplanation.get(undefined) ?? [];
+  const beingChanged = unexplainedPeers.filter((id) => changing.includes(id));
   return [
     // The subject defaults to the original peers, so that adding peers doesn't change the identity of a finding.
     ...all.map((finding) => ({
@@ -172,7 +180,7 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
       ...finding,
       peers: [...finding.peers, ...(peersByExplanation.get(finding) ?? [])],
     })),
-    ...reportByState(context, unexplained),
+    ...reportByState(context, unexplainedPeers),
     ...findingAbout(beingChanged, {
       id: 'being-changed',
       severity: 'info',

@@ -1,5 +1,7 @@
 import { formatHostPort, type HostConfig, type HostPort } from './inventory.ts';
 
+// Parses and compares addresses. PEERS is weave's list of peers: each entry is a name or an IP, with an optional port.
+
 /** The port on which weave peers connect to each other, unless another is set. */
 export const DEFAULT_PORT = 6783;
 
@@ -77,8 +79,9 @@ export const weaveEndpoint = (address: string): string => formatHostPort(parseHo
 export const ipv4Range = (text: string): readonly [first: number, last: number] | null => {
   const found = /^(\d{1,3}(?:\.\d{1,3}){0,3})(?:\/(\d{1,2}))?$/.exec(text);
   if (!found) return null;
-  const bytes = (found[1] ?? '').split('.').map(Number);
-  const bits = found[2] === undefined ? 32 : Number(found[2]);
+  const [, dotted = '', prefixLength = '32'] = found;
+  const bytes = dotted.split('.').map(Number);
+  const bits = Number(prefixLength);
   if (bits > 32 || bytes.some((byte) => byte > 255)) return null;
   const address = [0, 1, 2, 3].reduce((sum, at) => sum * 256 + (bytes[at] ?? 0), 0);
   const size = 2 ** (32 - bits);
@@ -118,7 +121,10 @@ export const isSameRange = (a: string, b: string): boolean =>
  * Of IPv6, only `::`, `::1` and mapped IPv4 addresses are kept.
  */
 export const decodeSocketAddress = (hex: string): string | undefined => {
-  if (/^0{24}0[01]0{6}$/.test(hex)) return hex.includes('1') ? '::1' : '::';
+  // Each group of four bytes is reversed: `0100007F` is 127.0.0.1.
+  if (hex === '00000000000000000000000000000000') return '::';
+  if (hex === '00000000000000000000000001000000') return '::1';
+  // The optional prefix is `::ffff:`, that of a mapped address.
   const bytes = /^(?:0{16}FFFF0000)?(..)(..)(..)(..)$/.exec(hex)?.slice(1);
   return bytes
     ?.map((byte) => Number.parseInt(byte, 16))

@@ -2,6 +2,10 @@ import { clean } from '../base/text/clean.ts';
 import { isIpv4 } from './address.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
+// Parses what the probe, a shell script run on each host, prints about the path of the containers' packets. They go
+// over a bridge to weave's router, which sends them on in the kernel (fast datapath), or falls back to doing it in its
+// own process (sleeve). A snapshot is saved output of the probe, possibly of an earlier release.
+
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
 type Bridge = { readonly state: 'up' | 'down'; readonly mtu: number } | { readonly state: 'missing' };
 
@@ -17,7 +21,7 @@ export type FirewallVerdict = { readonly kind: 'accepts' } | { readonly kind: 'd
 
 /**
  * A filter that may drop packets of containers, and whose rules tell too little.
- * `table` is one of nftables: `inet site`.
+ * `table` names its table in nftables, such as `inet site`.
  */
 export type UnjudgedFilter =
   | { readonly kind: (typeof FILTER_KINDS)[number]; readonly table?: string }
@@ -26,7 +30,7 @@ export type UnjudgedFilter =
 
 const FILTER_KINDS = ['firewalld', 'nftables', 'iptables-legacy', 'iptables-nft', 'iptables'] as const;
 
-/** A link between the bridge and the router that doesn't work. */
+/** A broken network device (`link`, as in `ip link`) between the bridge and the router. */
 export type RouterLinkFault = { readonly link: string; readonly fault: 'down' | 'off-bridge' | 'missing' };
 
 /** The path that the traffic of containers takes on one host. */
@@ -35,7 +39,7 @@ export type BridgeFacts = {
   /** `fastdp`: containers are linked to the datapath itself. Absent for a plain bridge without fast datapath. */
   readonly kind?: 'bridged_fastdp' | 'fastdp';
   readonly routerLinkFaults: readonly RouterLinkFault[];
-  /** The link through which fast datapath sends, if it is down. */
+  /** The network device through which fast datapath sends, if it is down. */
   readonly downVxlan?: string;
   /**
    * For each peer, when the link to it changed to sleeve by weave's log, in ISO 8601.
@@ -50,7 +54,7 @@ export type BridgeFacts = {
   readonly containerMacs?: ReadonlyMap<string, string>;
   /** Null while weave is stopped. */
   readonly firewall: Known<FirewallVerdict> | null;
-  /** The link and the port of weaveDNS, if the INPUT chain drops the lookups of containers. */
+  /** The network device and the port of weaveDNS, if the INPUT chain drops the lookups of containers. */
   readonly droppedLookups?: {
     readonly link: string;
     readonly port: number;
@@ -58,7 +62,7 @@ export type BridgeFacts = {
     readonly verdict: BlockingVerdict;
   };
   /**
-   * How the INPUT chain drops new packets from other hosts to weave's port, for each protocol of which it drops all.
+   * The protocols in which the INPUT chain drops all new packets to weave's port, so that other peers can't connect.
    */
   readonly droppedLinks: readonly { readonly protocol: 'tcp' | 'udp'; readonly verdict: BlockingVerdict }[];
   readonly unjudgedFilters: readonly UnjudgedFilter[];
@@ -139,11 +143,11 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
     .toSorted()
     .slice(0, 10)
     .flatMap((line): UnjudgedFilter | [] => {
-      const [word, table] = splitFirstWord(line);
-      if (word === 'unread') return { kind: word, program: clean(table, 30) };
+      const [word, programOrTable] = splitFirstWord(line);
+      if (word === 'unread') return { kind: word, program: clean(programOrTable, 30) };
       const kind = FILTER_KINDS.find((filterKind) => filterKind === word);
       if (kind === undefined) return [];
-      return table ? { kind, table: clean(table, 60) } : { kind };
+      return programOrTable ? { kind, table: clean(programOrTable, 60) } : { kind };
     });
 
 /** Parses the facts about fast datapath, and about links that have fallen back to sleeve. */

@@ -9,6 +9,9 @@ import {
   type UnattachedContainer,
 } from './unattached-containers.ts';
 
+// Parses what the probe, a shell script run on each host, prints about containers. It reads more for a change (a
+// maintenance procedure) than for monitoring. A container's link is the veth pair that joins it to weave's bridge.
+
 /** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
 export const attachMethods = ['proxy', 'attach', 'plugin'] as const;
 /** The way in which a container got onto the weave network. */
@@ -40,7 +43,7 @@ export type Container = {
   readonly hasUnallocatedAddress?: true;
 };
 
-/** A name in weaveDNS. `owner` is a container's id, or such as `weave:extern`. */
+/** A name in weaveDNS. `owner` is a container's id, or a word such as `weave:extern` for an outside service. */
 export type DnsEntry = { readonly owner: string; readonly address: string; readonly name: string };
 
 /** A name in weaveDNS for an address that is not on the host that has added it. */
@@ -103,7 +106,10 @@ const readAddresses = (list: string): readonly string[] =>
   splitList(list).filter((cidr) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(cidr));
 const readNames = (list: string): readonly string[] => splitList(list).map((name) => clean(name, 253));
 
-/** Parses the line of one container. For a malformed line it returns an empty list, which `flatMap` drops. */
+/**
+ * Parses the line of one container, such as `0123456789ab web proxy down:vethwepl42 always 10.32.0.7/12 web.local -`.
+ * For a malformed line it returns an empty list, which `flatMap` drops.
+ */
 const readContainer = (line: string): Container | readonly [] => {
   const [
     id = '',
@@ -165,6 +171,7 @@ export const parseDnsEntry = (line: string): DnsEntry | readonly [] => {
   return owner && name && isIpv4(address) ? { owner, address, name } : [];
 };
 
+/** Reads this peer's names in weaveDNS; undefined unless there are as many as the probe has counted. */
 const readDnsEntries = (fields: ProbeFields): readonly DnsEntry[] | undefined => {
   const lines = fields.all('dns-entry');
   const isWhole = parseInteger(fields.first('dns-entries')) === lines.length;
@@ -215,8 +222,11 @@ const parseForeignName = (line: string): ForeignName | readonly [] => {
 export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
   // A list that lacks some containers must not pass for the whole one.
   if (fields.all('timed-out').includes('docker')) return fields.unknown('containers');
-  if (fields.first('containers-known') !== 'yes')
-    return fields.why('containers') === undefined ? undefined : fields.unknown('containers');
+  if (fields.first('containers-known') !== 'yes') {
+    const hasProbeTried = fields.why('containers') !== undefined;
+    return hasProbeTried ? fields.unknown('containers') : undefined;
+  }
+  // A container that is just stopping has no link either. It counts as detached only if the probe has confirmed it.
   const isConfirmed = (id: string) =>
     fields.all('unlinked-confirmed').some((fullId) => fullId.startsWith(id));
   const unlinked = readUnlinked(fields);
@@ -261,7 +271,9 @@ export const relinkCommands = ({ name, method, brokenLink }: Container): readonl
  */
 export const parseSavedContainer = (line: string): Container | readonly [] => {
   const [id, name, method, addresses] = line.split(' ');
-  return readContainer([id, name, method, '?', '?', addresses].join(' '));
+  const unknownLink = '?';
+  const unknownPolicy = '?';
+  return readContainer([id, name, method, unknownLink, unknownPolicy, addresses].join(' '));
 };
 
 /** Returns the number of a host's containers on the weave network. */

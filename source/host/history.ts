@@ -5,6 +5,9 @@ import { type Known, knownFact, ProbeFields, parseInteger, unknownFact } from '.
 import { describeReason } from './reasons.ts';
 import { readUnitEvents, type UnitEvent, type UnitMessage } from './unit-events.ts';
 
+// Parses what a host's logs say about its boots, weave's starts and stops, and past maintenance (changes).
+// A field named `wall` is a wall-clock time in ms since 1970.
+
 /** The first line of the output of `scripts/history.sh`. */
 export const HISTORY_BEGIN = 'weave-console-history 1';
 
@@ -37,7 +40,7 @@ export type HostHistory = {
     /** Why the journal can't be read. `events` then has only the last start and the last end. */
     readonly noJournal?: string;
   };
-  /** The last lines of `lock.log`. They are raw text: `parseLockNote` makes them safe. */
+  /** The last lines of `lock.log`, the audit log of changes. They are raw text: `parseLockNote` makes them safe. */
   readonly changes?: Known<readonly string[]>;
 };
 
@@ -69,11 +72,11 @@ export type HistoryMoment = {
  * Converts a time by the host's clock to ours; null if it is not a valid time.
  * A time in the future becomes now: the host's clock was set back since.
  */
-function toOurClock(iso: string | undefined, { wall, skew }: HistoryMoment): number | null {
+function toOurClock(iso: string | undefined, { wall: now, skew }: HistoryMoment): number | null {
   if (iso === undefined || !/^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:?\d\d)$/.test(iso)) return null;
   const time = Date.parse(iso);
   const corrected = time - (skew !== null && Math.abs(skew) >= MIN_SKEW ? skew : 0);
-  return corrected >= EARLIEST && time > 0 ? Math.min(corrected, wall) : null;
+  return corrected >= EARLIEST && time > 0 ? Math.min(corrected, now) : null;
 }
 
 /** Parses the host's earlier boots, and when its weave lost and found other peers. */
@@ -91,7 +94,7 @@ function readPast(fields: ProbeFields, moment: HistoryMoment): HostHistory['past
 }
 
 /**
- * Returns the last start and end of the unit, which systemd tells every user.
+ * Returns the last start and end of the unit, which systemd tells even a user who may not read the journal.
  * `timeOf` looks up one of its timestamps.
  */
 function lastRun(timeOf: (name: string) => number | null, { unit }: HostFacts): readonly UnitEvent[] {
@@ -117,6 +120,7 @@ function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment)
   if (!container.known || container.value.status !== 'running' || isStarting) return events;
   const wall = toOurClock(container.value.startedAt, moment);
   if (wall === null) return events;
+  // A stop of the unit after the start of the container did not stop weave, since that container still runs.
   const kept = events.filter((event) => event.kind !== 'stopped' || event.wall < wall);
   const isLogged = kept.some((event) => event.kind === 'started' && Math.abs(event.wall - wall) < SAME_START);
   return isLogged ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
@@ -138,6 +142,7 @@ function readUnit(fields: ProbeFields, moment: HistoryMoment): HostHistory['unit
     .all('journal')
     .slice(-MAX_LINES)
     .flatMap((line): UnitMessage | [] => {
+      // The line is `TIME HOST systemd[1]: TEXT`. Only the messages of process 1 count.
       const [, time, text] = /^(\S+) \S+ \w+\[1\]: (.*)/.exec(line) ?? [];
       const wall = toOurClock(time, moment);
       return wall === null || text === undefined ? [] : { wall, text };

@@ -27,7 +27,7 @@ export type UnitFacts = {
   readonly mainStatus: number | null;
   /** The value of `Restart=`. */
   readonly restart: string;
-  /** A salted digest of all in the unit and its drop-ins that `Setup` doesn't show. It serves only to compare hosts. */
+  /** A salted digest of the parts of the unit and its drop-ins that `Setup` omits. It serves only to compare hosts. */
   readonly digest: string | null;
 };
 
@@ -179,7 +179,7 @@ export type StartFacts = {
   // The fields below are read only for a change that starts weave; `systemd` also for a file with flaws.
   /** The version of systemd. */
   readonly systemd: number | null;
-  /** The path of the weave script, if nothing is there. */
+  /** The path at which the weave script should be, if it is missing. */
   readonly missingScript: string | null;
   /** The images of weave on the host, without registry and owner, as in `weaveexec:2.8.1`. */
   readonly images: readonly string[] | null;
@@ -187,7 +187,7 @@ export type StartFacts = {
   readonly disk: { readonly folder: string; readonly freeKib: number } | null;
   /** The backend of the host's own iptables. */
   readonly iptables?: 'nft' | 'legacy' | null;
-  /** Set if that is nft, and is not known to forward the packets of containers without weave's own rules. */
+  /** Set if `iptables` is nft, and is not known to forward the packets of containers without weave's own rules. */
   readonly needsWeaveRules?: true;
 };
 
@@ -211,7 +211,7 @@ export type HostFacts = {
   readonly container: Known<ContainerFacts>;
   /** Version of the weave script, read from its text. */
   readonly scriptVersion: Known<string>;
-  /** The environment file of the config, or else the one with the list of peers. */
+  /** The environment file that this console's config names. If it names none, the one with the list of peers. */
   readonly file: FileState;
   /** How the host starts weave. Older snapshots lack it. */
   readonly setup?: Setup;

@@ -6,6 +6,9 @@ import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
 import type { HostAddress, HostConfig, Route } from './inventory.ts';
 import type { Slowness } from './slowness.ts';
 
+// The console learns about a host in two ways, both over SSH. A poll asks weave for its status report. A reading runs
+// the probe, a shell script that collects facts about the host. A snapshot is a saved copy of both for a cluster.
+
 /**
  * How a report was read: from weave's status port through the SSH connection, or by `curl` on the host. `weave-report`
  * occurs only in older snapshots.
@@ -46,12 +49,12 @@ export type HostReading = { readonly at: Millis; readonly slowness?: Slowness } 
   | { readonly kind: 'none'; readonly why: ConnectionProblem }
 );
 
-/** What the session remembers of a host. A poll asks weave for its report; a reading runs the probe on the host. */
+/** What the session remembers of a host. */
 export type HostState = {
   readonly peer: HostConfig;
   /** The result of the latest poll; null before the first. */
   readonly poll: PollResult | null;
-  /** Since when polls give this kind of result. */
+  /** Since when polls have had the same `answerKind` as the latest, such as since weave stopped or started. */
   readonly since?: Millis | null;
   /** The last poll that gave a report. */
   readonly lastReport: Extract<PollResult, { kind: 'report' }> | null;
@@ -115,14 +118,17 @@ export const currentReading = ({ poll, reading, since }: HostState): HostReading
   if (loginWaitsFor(poll) !== undefined) return null;
   if (poll?.kind === 'silent' && poll.why.layer === 'ssh')
     return { kind: 'none', at: poll.at, why: poll.why };
-  return reading !== null && reading.at >= (since ?? 0) - SAME_MOMENT ? reading : null;
+  const validFrom = (since ?? 0) - SAME_MOMENT;
+  return reading !== null && reading.at >= validFrom ? reading : null;
 };
 
 /** Returns the history of a host's unit, unless the host or its weave has started anew since it was read. */
 export function currentUnitHistory(host: HostState): HostHistory['unit'] {
   const reading = currentReading(host);
-  const unit = host.history?.unit;
-  return reading?.kind === 'facts' && unit?.runKey === runKey(reading.facts) ? unit : undefined;
+  if (reading?.kind !== 'facts') return undefined;
+  const unitHistory = host.history?.unit;
+  const isOfSameRun = unitHistory?.runKey === runKey(reading.facts);
+  return isOfSameRun ? unitHistory : undefined;
 }
 
 /** An event of polling: a poll began, a poll ended, or the host was read. */

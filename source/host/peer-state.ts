@@ -6,6 +6,9 @@ import { type ConnectionProblem, reasonMayBeAlive } from './connection-problem.t
 import { currentHost, currentReading, type Host, type HostState } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
 
+// Derives the state of a peer from two sources, which are fetched over SSH at different times. A poll asks weave's
+// status port for its report. A reading runs the probe, a script that looks at weave's systemd unit and container.
+
 /** The states of a peer, as `status --json` prints them. `describePeer` has the words for the screen. */
 export const peerStates = [
   /** not polled yet */
@@ -18,11 +21,11 @@ export const peerStates = [
   'stopped',
   /** something answers that isn't weave */
   'garbled',
-  /** it is at fault for a missing link, or IPAM isn't ready */
+  /** it is at fault for a missing link, or weave or its address allocation (IPAM) isn't ready */
   'degraded',
-  /** not primed */
+  /** the election that divides the addresses among the peers has not begun */
   'idle',
-  /** waiting for quorum */
+  /** that election waits for enough peers */
   'waiting',
   'ready',
 ] as const;
@@ -54,8 +57,10 @@ export const isBeingChecked = ({ state, host }: { readonly state: PeerState; rea
 /** Whether the host has a weave unit or container; null if not known. */
 export function isInstalled(state: HostState): boolean | null {
   const { container, unit } = currentHost(state);
-  if ((container && container.status !== 'absent') || (unit && unit.load !== 'not-found')) return true;
-  return container && unit ? false : null;
+  if (container && container.status !== 'absent') return true;
+  if (unit && unit.load !== 'not-found') return true;
+  const areBothKnown = container && unit;
+  return areBothKnown ? false : null;
 }
 
 /** Returns the state of a peer whose latest poll gave no report; null if it gave one. */
@@ -70,7 +75,7 @@ export function stateWithoutReport(host: HostState): PeerState | null {
 
 /**
  * Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link.
- * `isWaitPassing`: only containers that are just starting wait for an address.
+ * `isWaitPassing` says that only containers that are just starting wait for an address, which is no fault.
  */
 export function stateFromReport(report: PeerReport, isLinked: boolean, isWaitPassing = false): PeerState {
   const phase = ipamPhase(report);
@@ -80,18 +85,23 @@ export function stateFromReport(report: PeerReport, isLinked: boolean, isWaitPas
   return report.ready && allocates && isLinked ? 'ready' : 'degraded';
 }
 
-/** Whether weave runs although it doesn't answer. If its port refuses, a reading from before that doesn't count. */
+/**
+ * Whether weave runs although it doesn't answer. A status port that refuses connections suggests that weave has
+ * stopped, and any other failure that it hangs. The reading is better evidence, unless it is too old.
+ */
 function runsWithoutAnswering(state: HostState): boolean {
   const { poll, reading, lastReport, since } = state;
   const host = currentHost(state);
-  const refused = poll?.kind === 'silent' && poll.why.kind === 'refused';
-  const refusedSince = refused ? (since ?? 0) : 0;
+  const isPortClosed = poll?.kind === 'silent' && poll.why.kind === 'refused';
+  const refusedSince = isPortClosed ? (since ?? 0) : 0;
+  // A reading from before weave's last report, or before the refusals began, can't show what has happened since.
   const isReadingOutdated = (reading?.at ?? 0) < Math.max(refusedSince, lastReport?.at ?? 0);
   // The evidence, best first: the state of the container, that of the unit, and whether the port refuses.
-  const isContainerStateStale = isReadingOutdated && refused;
+  const isContainerStateStale = isReadingOutdated && isPortClosed;
   if (host.container && !isContainerStateStale) return isRunning(host);
-  if (host.unit?.load === 'loaded' && !isReadingOutdated) return host.unit.active === 'active' && !refused;
-  return !refused;
+  if (host.unit?.load === 'loaded' && !isReadingOutdated)
+    return host.unit.active === 'active' && !isPortClosed;
+  return !isPortClosed;
 }
 
 /** Whether weave runs on this host, by its report or its container. */

@@ -7,10 +7,11 @@ import { knownFact } from './probe-fields.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
 import { environmentFiles, launchVariable } from './startup/startup.ts';
 
-// Predicts the facts of a host as a change would leave them.
+// Predicts the facts of a host (its systemd unit, environment files and so on) as a change, a maintenance procedure,
+// would leave them. The checks of the change can then judge the result before anything is written.
 // The results have secrets in plain text, so only checks may read them.
 
-/** A placeholder for the digest of a predicted file, which is never written to. */
+/** Stands in for the digest of a predicted file, which exists only in memory. */
 const PLACEHOLDER_DIGEST = '0'.repeat(64);
 
 const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
@@ -27,20 +28,27 @@ export const unitTexts = ({ unitFile, setup }: HostFacts) => {
   return files.flatMap(({ name, content }) => (content ? { name, text: content.reveal() } : []));
 };
 
-/** Parses the settings again from the contents of the files. The lines of a script stay as the host reported them. */
+/** Returns a file with all its variables in `settings`, including the list of peers. */
+const reparseFile = (file: FileState): FileState => {
+  if (!file.content) return mergeListIntoSettings(file);
+  // The content has the real values, so the digests that stood in for secrets are dropped.
+  const settings = parseVariables(file.content.reveal());
+  return { ...file, variable: '', peers: null, hidden: {}, passwordDigest: null, settings };
+};
+
+/**
+ * Returns the facts with the unit and these environment files parsed again from their contents.
+ * `selectListFile` then decides anew which file has the list of peers, and moves that list to its `peers`.
+ */
 const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts => {
-  const blank = { variable: '', peers: null, hidden: {}, passwordDigest: null };
-  const [file = facts.file, ...otherFiles] = files.map((fileState) =>
-    fileState.content
-      ? { ...fileState, ...blank, settings: parseVariables(fileState.content.reveal()) }
-      : mergeListIntoSettings(fileState),
-  );
+  const [file = facts.file, ...otherFiles] = files.map(reparseFile);
   const texts = unitTexts(facts);
   const { setup } = facts;
   if (!setup) return selectListFile({ ...facts, file });
   if (texts.length === 0) return selectListFile({ ...facts, file, setup: { ...setup, otherFiles } });
 
   const unitDirectives = texts.flatMap(({ name, text }) => parseDirectives(text, name));
+  // The lines of a script that the unit runs are not in these texts, so they stay as the host reported them.
   const scripts = setup.directives?.filter(({ key }) => key.startsWith('Script')) ?? [];
   const unit: Partial<Setup> = {
     directives: [...unitDirectives, ...scripts],
@@ -80,8 +88,10 @@ export const withEnvironmentFile = (facts: HostFacts, name: string, text: string
   );
   const before = launchVariable(withSecretsRevealed(facts), 'WEAVE_DOCKER_ARGS');
   const after = launchVariable(next, 'WEAVE_DOCKER_ARGS');
+  if (before === after) return next;
+  // The host derived this fact from the old value of the variable, so it must follow the new one.
   const isApiPassed = after?.includes('DOCKER_API_VERSION') === true;
-  return before === after ? next : { ...next, start: { ...next.start, isApiPassed } };
+  return { ...next, start: { ...next.start, isApiPassed } };
 };
 
 /** Returns the facts with a changed state of the unit. An unknown state stays unknown. */
@@ -95,6 +105,7 @@ const afterDaemonReload = (facts: HostFacts): HostFacts => {
   );
   const canBeEnabled = directives.some(({ key }) => /^(?:Wanted|Required)By$/.test(key));
   const wasEnabled = facts.unit.known && facts.unit.value.enabled === 'enabled';
+  // Systemd calls a unit `static` if it can't be enabled.
   let enabled = 'static';
   if (canBeEnabled) enabled = wasEnabled ? 'enabled' : 'disabled';
   return reparseFiles(withUnitState(facts, { load: 'loaded', enabled }), environmentFiles(facts));
@@ -119,6 +130,7 @@ export const withUnitFile = (facts: HostFacts, path: string, text: string): Host
  */
 export const withSystemdFile = (facts: HostFacts, name: string, text: string): HostFacts => {
   const { setup } = facts;
+  // `unread` says that systemd has not loaded the latest files.
   const loaded = { ...facts, unitFile: { ...facts.unitFile, unread: false } };
   if (!setup) return afterDaemonReload(loaded);
   const unitFiles = setup.unitFiles.map((file) => (file.name === name ? withContent(file, text) : file));
@@ -134,6 +146,7 @@ export const withWeaveScript = (
   const { setup, start } = facts;
   const next = { ...facts, scriptVersion: knownFact(version), start: { ...start, missingScript: null } };
   if (!setup) return next;
+  // `has` says for each path whether it exists. `root` is the folder of a simulated host, and empty for a real one.
   const has = new Map(
     [...setup.has].map(([name, isThere]) => [name, isThere || isScriptPath(setup.root + name)]),
   );

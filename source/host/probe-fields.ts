@@ -3,6 +3,8 @@ import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import { describeReason, type ProbeReason } from './reasons.ts';
 
+// The probe is a shell script that runs on each host and prints its facts, one field per line.
+
 /** Matches a line of the probe's output: `= FIELD TEXT`, or `! FIELD REASON` for a fact that is not known. */
 export const FIELD_LINE = /^([=!]) ([a-z-]+) ?(.*)$/s;
 
@@ -21,7 +23,7 @@ export const HOST_BEGIN = 'weave-console-host 1';
 export const HOST_END = 'weave-console-host 1 end';
 
 /** The program behind each field that has a time limit. If it ran out of time, that is why the field is not known. */
-const SOURCES: Readonly<Record<string, string>> = {
+const PROGRAM_BY_FIELD: Readonly<Record<string, string>> = {
   unit: 'systemctl',
   container: 'docker',
   containers: 'docker',
@@ -91,14 +93,14 @@ export class ProbeFields {
     return this.#reasons.get(name) || undefined;
   }
 
-  /**
-   * Returns why a field of the probe is not known. Snapshots of earlier releases have a clause in place of a reason.
-   */
+  /** Returns why a field of the probe is not known. */
   unknown(name: string): Known<never> {
     const given = this.why(name);
-    const source = SOURCES[name];
-    if (source && given !== 'docker-slow' && this.all('timed-out').includes(source))
-      return unknownFact(`${source} ran out of time`);
+    const program = PROGRAM_BY_FIELD[name];
+    const saysTimeoutAlready = given === 'docker-slow';
+    if (program && !saysTimeoutAlready && this.all('timed-out').includes(program))
+      return unknownFact(`${program} ran out of time`);
+    // Output saved by earlier releases has a clause in place of a reason word. Logic needs the word for this one.
     const why = given === 'docker does not answer on this host' ? 'docker-down' : (given ?? '');
     const because = describeReason('probe', why);
     return because
@@ -124,11 +126,13 @@ export class ProbeFields {
     const text = hex
       ? decodeLossless(Uint8Array.from(hex.slice(0, MAX_FILE_BYTES), (byte) => Number.parseInt(byte, 16)))
       : plain;
+    // U+FFFD takes the place of bytes that are not valid UTF-8.
+    const hasLostBytes = plain.includes('\ufffd');
     const isWhole =
       text.endsWith('.') &&
       text.split('\n').length <= MAX_FILE_LINES &&
       !text.includes('\0') &&
-      !plain.includes('\ufffd');
+      !hasLostBytes;
     return isWhole ? new Secret(text.slice(0, -1)) : null;
   }
 }

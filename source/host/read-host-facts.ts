@@ -36,6 +36,7 @@ import { readUpgradeFacts } from './upgrade-facts.ts';
 
 // Parses the output of the probe, a shell script that runs on each host and prints `= FIELD VALUE` lines.
 // `clean(text, n)` makes a text from the host safe to print, and cuts it to n characters.
+// A snapshot is saved output of the probe, which may be from an earlier release of this program.
 
 /** The facts of a host, or why the output has none. `began` is true if the probe ran, but its output was cut off. */
 export type ReadHostFacts =
@@ -83,7 +84,8 @@ const readContainer = (fields: ProbeFields): Known<ContainerFacts> => {
 /** Reads the clock of a host, in ms since 1970. */
 const readClock = (fields: ProbeFields): Known<number> => {
   const millisText = fields.first('clock-ms');
-  // In older snapshots, the `date` of uutils has printed the seconds and then up to 9 digits that mean nothing.
+  // A time in ms has 13 digits. Older snapshots may have more, from the `date` of uutils (the Rust coreutils).
+  // Only the first 10 digits, the seconds, are right then.
   const [, uutilsSeconds] = /^(\d{10})\d{4,9}$/.exec(millisText ?? '') ?? [];
   const millis = parseInteger(millisText);
   if (millis !== null && uutilsSeconds === undefined) return knownFact(millis);
@@ -114,6 +116,7 @@ const readIptables = (output: string | undefined): StartFacts['iptables'] => {
 
 /** Parses the facts that decide whether weave can start on the host. */
 const readStart = (fields: ProbeFields): StartFacts => {
+  // The line looks like `27.3.1 1.24 1.47`. The last word may be missing.
   const [, version, oldestApi, newestApi] =
     /^(\S{1,40}) (\d\.\d{1,3})(?: (\d\.\d{1,3}))?$/.exec(fields.first('docker') ?? '') ?? [];
   const docker = version && oldestApi ? { version: clean(version), oldestApi, newestApi } : null;
@@ -140,6 +143,8 @@ const readUnitFile = (fields: ProbeFields): UnitFile => ({
   unread: parseYesNo(fields.first('unit-reload')),
 });
 
+const IPV4_DESTINATION = /^\d{1,3}(?:\.\d{1,3}){1,3}(?:\/\d{1,2})?$/;
+
 /**
  * Returns the destinations in `ip route list` that lead over weave's bridge, or those that don't.
  * The default route is left out.
@@ -153,7 +158,7 @@ const routeDestinations = (
     const usesWeaveBridge = words[words.indexOf('dev') + 1] === 'weave';
     if (usesWeaveBridge !== isOverWeave) return [];
     // A type such as `blackhole` may stand in front.
-    return words.slice(0, 2).find((word) => /^\d{1,3}(?:\.\d{1,3}){1,3}(?:\/\d{1,2})?$/.test(word)) ?? [];
+    return words.slice(0, 2).find((word) => IPV4_DESTINATION.test(word)) ?? [];
   });
 
 /** Reads the routes without those over weave's own bridge, as `weave launch` does. */
@@ -168,8 +173,8 @@ const readSshPath = (fields: ProbeFields): Pick<HostFacts, 'sshPath'> => {
 };
 
 /**
- * Reads the tombstones: the records of peers that were removed as dead. One unreadable line makes all of them unknown,
- * since a missing record could let `weave rmpeer` run twice.
+ * Reads the tombstones: the records of peers that were removed as dead, and whose addresses were "reclaimed".
+ * One unreadable line makes all of them unknown, since a missing record could let `weave rmpeer` run twice.
  */
 const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
   if (fields.first('reclaimed-known') !== 'yes') return fields.unknown('reclaimed');
@@ -283,15 +288,18 @@ const CLOCK_LINES = /^= clock-m?s .*$/gm;
 /** The lines that the probe prints in the background, and so in any order. */
 const UNORDERED_LINES = /^[=!] (?:docker|podman|firewall[a-z-]*|(?:un)?resolved) .*\n/gm;
 
+/** The line with the number of connections that the kernel tracks, and its limit. It matters only near the limit. */
+const CONNTRACK_LINE = /^= conntrack (\d+) (\d+)$/m;
+
 /**
- * Returns the probe's output without what differs at every reading: pace and clock, the order of some lines, and a
- * low conntrack count.
+ * Returns the probe's output without what differs at every reading: the host's speed (pace) and clock, the order of
+ * some lines, and a conntrack count below half of its limit.
  */
 const steadyPart = (stdout: string): string => {
   const orderedPart = stdout
     .replace(PACE_LINE, '')
     .replace(CLOCK_LINES, '')
-    .replace(/^= conntrack (\d+) (\d+)$/m, (line, count, max) => (count < max / 2 ? '' : line))
+    .replace(CONNTRACK_LINE, (line, count, max) => (count < max / 2 ? '' : line))
     .replace(UNORDERED_LINES, '');
   const unorderedLines = stdout.match(UNORDERED_LINES) ?? [];
   return orderedPart + unorderedLines.sort().join('');

@@ -46,7 +46,7 @@ export const REASONS = {
     flock: 'the file system of runtimeDir does not support flock; set runtimeDir to a local one',
     failed: 'the record could not be written (disk full or read-only?); the old one is unchanged',
   },
-  /** Why the lock's fence did not run a command on a host. */
+  /** Why a command did not run on a host. The fence is the check there that this console still holds the lock. */
   fence: {
     record: (on: Message) =>
       msg`The lock on ${on} no longer belongs to this console, so the command did not run there.`,

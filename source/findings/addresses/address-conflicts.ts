@@ -3,6 +3,7 @@ import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { groupByOwnership } from '../../cluster/ipam/owners.ts';
 import { isProvenConflict, type RingConflict } from '../../cluster/ipam/ring-conflicts.ts';
+import type { LinkFault } from '../../cluster/link-states.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   type Advice,
@@ -13,6 +14,12 @@ import {
   suggestChange,
   suggestRestart,
 } from '../finding.ts';
+
+// Each peer has a copy of the ring, weave's table of who owns which range of addresses, and gossip keeps the copies
+// alike. A `RingConflict` is a range, named by its first address (`token`), on which they differ in one of three ways:
+// - `two-owners`: they name different owners, and neither entry is newer.
+// - `claimed`: the old owner still uses a range that others say it has lost. It is the first of the conflict's `peers`.
+// - `stuck`: gossip fails to update the copies of the conflict's `peers`.
 
 /** Returns the peers that name another owner of a range than the majority does; none if no majority agrees. */
 const minorityAbout = (context: FindingContext, token: string): readonly HostAddress[] => {
@@ -27,25 +34,28 @@ const minorityAbout = (context: FindingContext, token: string): readonly HostAdd
  */
 const isSpreading = (
   context: FindingContext,
-  { lasts, token, peers: [oldOwner = ''] }: RingConflict,
+  { lasts: hasOutlastedGossip, token, peers: [oldOwner = ''] }: RingConflict,
 ): boolean => {
   const minority = minorityAbout(context, token);
-  const linked = context.quorum.mesh.cliques.find((group) => group.includes(oldOwner)) ?? [];
-  return !lasts && !minority.includes(oldOwner) && minority.some((id) => linked.includes(id));
+  if (hasOutlastedGossip || minority.includes(oldOwner)) return false;
+  // A clique is a group of peers that see each other, so gossip can pass within it.
+  const oldOwnersClique = context.quorum.mesh.cliques.find((clique) => clique.includes(oldOwner)) ?? [];
+  return minority.some((id) => oldOwnersClique.includes(id));
 };
 
 /** Returns the peers whose data about a range is probably the wrong one. */
 const suspectsOf = (
   context: FindingContext,
-  { kind, token, peers: owners }: RingConflict,
+  { kind, token, peers }: RingConflict,
 ): readonly HostAddress[] => {
-  // Here the majority may be wrong: only the owner has the newest data at first.
-  if (kind === 'stuck') return owners;
+  // The peers with old data are wrong even if they are the majority.
+  if (kind === 'stuck') return peers;
   const minority = minorityAbout(context, token);
   if (minority.length > 0) return minority;
-  return kind === 'two-owners'
-    ? context.space.rings.flatMap(({ observers }) => observers)
-    : owners.slice(0, 1);
+  // No majority decides. Of two equal owners either may be wrong, so every peer that reports a ring is suspect.
+  if (kind === 'two-owners') return context.space.rings.flatMap(({ observers }) => observers);
+  const [oldOwner] = peers;
+  return oldOwner === undefined ? [] : [oldOwner];
 };
 
 /** Advises a reset only once it is certain that there is a conflict, and which side is the smaller one. */
@@ -70,18 +80,37 @@ const adviseOnConflict = (
   };
 };
 
+/** Reports peers that gossip fails to update. */
+const reportOutdatedPeers = (
+  context: FindingContext,
+  peers: readonly HostAddress[],
+  evidence: Message,
+): RawFinding<'ring-divergence'> | [] => {
+  // Gossip stops at a cut network before weave notices it. The missing links are the finding then.
+  const lacksLink = context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id)));
+  if (lacksLink) return [];
+  return {
+    id: 'ring-divergence',
+    severity: 'warning',
+    peers,
+    subject: ['outdated', ...peers],
+    title: msg`Old address data: ${listHosts(peers)}`,
+    because: msg`${evidence} Updates from the other peers don't arrive there.`,
+    remedy: msg`Do not reset any peer. Restart weave on ${listHosts(peers)}, one after the other: each gets the new data when it connects.`,
+    suggestedChange: suggestRestart(peers[0]),
+  };
+};
+
 /**
  * Reports that the peers disagree on who owns addresses, so that two containers may get the same one.
  * If gossip only fails to update some peers, the finding is a warning about old address data.
  */
 export const reportAddressConflicts = (context: FindingContext): RawFinding<'ring-divergence'> | [] => {
   const { conflicts, faults } = context;
+  // Weave itself refuses a link to a peer whose ring conflicts with its own.
   const refusals = faults.filter(({ fault }) => fault === 'ring-conflict');
-  const [first] = conflicts;
-  const [refusal] = refusals;
-  const because = first
-    ? conflictText(context, first)
-    : refusal && msg`${hostRef(refusal.from)} says: ${excerpt(refusal.info)}.`;
+  const [firstConflict] = conflicts;
+  const because = describeEvidence(context, firstConflict, refusals[0]);
   if (because === undefined) return [];
   const isCertain = refusals.length > 0 || conflicts.some(isProvenConflict);
   const peers = inConfigOrder(context, [
@@ -89,20 +118,7 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
     ...refusals.map(({ from }) => from),
   ]);
   const isOnlyOutdated = refusals.length === 0 && conflicts.every(({ kind }) => kind === 'stuck');
-  // Gossip stops at a cut network before weave notices it. The missing links are the finding then.
-  if (isOnlyOutdated && context.missingLinks.some(({ ends }) => ends.some((id) => peers.includes(id))))
-    return [];
-  if (isOnlyOutdated)
-    return {
-      id: 'ring-divergence',
-      severity: 'warning',
-      peers,
-      subject: ['outdated', ...peers],
-      title: msg`Old address data: ${listHosts(peers)}`,
-      because: msg`${because} Updates from the other peers don't arrive there.`,
-      remedy: msg`Do not reset any peer. Restart weave on ${listHosts(peers)}, one after the other: each gets the new data when it connects.`,
-      suggestedChange: suggestRestart(peers[0]),
-    };
+  if (isOnlyOutdated) return reportOutdatedPeers(context, peers, because);
   return {
     id: 'ring-divergence',
     severity: isCertain ? 'critical' : 'warning',
@@ -110,11 +126,22 @@ export const reportAddressConflicts = (context: FindingContext): RawFinding<'rin
     culprits: conflicts.length === 0 ? peers : conflicts.flatMap((conflict) => suspectsOf(context, conflict)),
     title: msg`${isCertain ? 'Address conflict' : 'Possible address conflict'}: ${listHosts(peers)}`,
     because: msg`${because} Two containers can get the same address.`,
-    ...adviseOnConflict(context, first, isCertain),
+    ...adviseOnConflict(context, firstConflict, isCertain),
   };
 };
 
+const describeEvidence = (
+  context: FindingContext,
+  conflict: RingConflict | undefined,
+  refusal: LinkFault | undefined,
+): Message | undefined => {
+  if (conflict) return conflictText(context, conflict);
+  if (refusal) return msg`${hostRef(refusal.from)} says: ${excerpt(refusal.info)}.`;
+  return undefined;
+};
+
 const conflictText = (context: FindingContext, { kind, token, peers, owners }: RingConflict): Message => {
+  // The ring has weave's own names for the owners. They are shown as hosts where the host is known.
   const [firstOwner, secondOwner] = owners.map((name) => {
     const id = context.directory.byRef({ name, nickname: '' });
     return id === null ? name : hostRef(id);

@@ -18,12 +18,18 @@ import {
   suggestRestart,
 } from '../finding.ts';
 
+// A new cluster hands out no addresses until its peers have agreed on how to divide them. `weave prime` starts that
+// election, and waits for a quorum of peers. Weave takes the majority of the list of peers that it was started with
+// (the variable PEERS) as the quorum, so a wrong list gives a wrong quorum.
+
 /** Returns the advice for a peer with a wrong quorum. A restart helps only once its PEERS is right. */
 const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy }: WrongQuorum): Advice => {
   const hostsWithRightList = ruleHosts(context, peerListRule, 'ok');
-  const [source] = hostsWithRightList;
-  const then = 'Then restart weave there, and prime again.';
-  if (source === undefined || !ruleFailsOn(context, peerListRule, [id])) {
+  const [syncSource] = hostsWithRightList;
+  const nextStep = 'Then restart weave there, and prime again.';
+  const hasListToCorrect = syncSource !== undefined && ruleFailsOn(context, peerListRule, [id]);
+  if (!hasListToCorrect) {
+    // With `--ipalloc-init consensus=N`, weave ignores PEERS for the quorum, so a right list is not enough.
     const onlyNeedsRestart = hostsWithRightList.includes(id) && configuredConsensus(facts) === null;
     return {
       remedy: onlyNeedsRestart
@@ -33,18 +39,18 @@ const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy
     };
   }
   const byHand = adviseEditByHand(context, [id]);
-  if (byHand) return { remedy: msg`${byHand} ${then}` };
+  if (byHand) return { remedy: msg`${byHand} ${nextStep}` };
   return {
-    remedy: msg`Sync the config to correct PEERS on ${hostRef(id)}. ${then}`,
-    suggestedChange: suggestChange(syncConfig.kind, source),
+    remedy: msg`Sync the config to correct PEERS on ${hostRef(id)}. ${nextStep}`,
+    suggestedChange: suggestChange(syncConfig.kind, syncSource),
   };
 };
 
 /** Reports that prime on this peer needs the wrong number of peers. */
 const reportWrongQuorum = (context: FindingContext, peer: Member) => {
   const { id, report, facts } = peer;
-  const { configured, majority } = context.quorum.mesh;
-  const wrong = report && findWrongQuorum(report, id, configured, configuredConsensus(facts));
+  const { configured: memberCount, majority } = context.quorum.mesh;
+  const wrong = report && findWrongQuorum(report, id, memberCount, configuredConsensus(facts));
   if (!wrong) return [];
   return findingAbout([id], {
     id: wrong.isSmall ? 'quorum-too-small' : 'quorum-too-big',
@@ -57,45 +63,55 @@ const reportWrongQuorum = (context: FindingContext, peer: Member) => {
 /** Reports that nobody has run prime. */
 const reportIdle = (context: FindingContext) => {
   if (context.quorum.ipam.phase !== 'idle') return [];
-  const { configured, cliques } = context.quorum.mesh;
+  const { configured: memberCount, cliques } = context.quorum.mesh;
   const idle = membersWhere(context, ({ report }) => report !== null);
+  // Prime on a peer outside the largest group of peers that see each other may wait forever.
+  const [largestGroup = []] = cliques;
+  const peerToPrime = idle.find((id) => largestGroup.includes(id)) ?? idle[0];
   return findingAbout(idle, {
     id: 'not-primed',
+    // With an empty subject it stays the same finding while more peers come up.
     subject: [],
     title: 'Not primed yet',
-    because: `${idle.length} of ${configured} peers are up, and none has addresses.`,
+    because: `${idle.length} of ${memberCount} peers are up, and none has addresses.`,
     remedy: 'When all peers are up, run weave prime on one of them.',
-    // Prime on a peer outside the largest group may wait forever.
-    suggestedChange: suggestChange(primePeer.kind, idle.find((id) => cliques[0]?.includes(id)) ?? idle[0]),
+    suggestedChange: suggestChange(primePeer.kind, peerToPrime),
   });
 };
 
-/** Reports that prime on the `electors` waits for more peers. */
+/** Reports that the `electors`, the peers that have started the election, wait for more peers. */
 const reportWaitingPrime = (
   context: FindingContext,
   electors: readonly Member[],
   hasWrongQuorum: boolean,
 ) => {
-  const { phase, quorum, known } = context.quorum.ipam;
-  if (phase !== 'awaiting-consensus' || quorum === null || known === null || known >= quorum) return [];
+  const { phase, quorum, known: peersInElection } = context.quorum.ipam;
+  if (
+    phase !== 'awaiting-consensus' ||
+    quorum === null ||
+    peersInElection === null ||
+    peersInElection >= quorum
+  )
+    return [];
 
   const waiting = electors.map(({ id }) => id);
   const absent = membersWhere(context, ({ id }) => !electors.some(({ reported }) => reported?.sees.has(id)));
   const finding = {
     id: 'awaiting-consensus',
-    title: `Prime is waiting: ${known} of ${quorum} needed peers up`,
+    title: `Prime is waiting: ${peersInElection} of ${quorum} needed peers up`,
     because:
       absent.length > 0
         ? msg`${listHosts(waiting)} can't see ${listHosts(absent)}.`
-        : msg`${listHosts(waiting)} sees all peers, and still counts ${known}.`,
+        : msg`${listHosts(waiting)} sees all peers, and still counts ${peersInElection}.`,
   } as const;
 
-  const { configured } = context.quorum.mesh;
-  const waitsForever = hasWrongQuorum && quorum > configured;
+  const { configured: memberCount } = context.quorum.mesh;
+  const waitsForever = hasWrongQuorum && quorum > memberCount;
   if (waitsForever)
     return findingAbout(waiting, {
       ...finding,
-      remedy: `Correct the quorum first: the cluster has only ${configured} peers.`,
+      remedy: `Correct the quorum first: the cluster has only ${memberCount} peers.`,
+      // The finding about the wrong quorum has the cause.
       isEffect: true,
     });
 

@@ -26,8 +26,11 @@ import {
 import { peersWithSharedName } from '../membership/name-collisions.ts';
 import { isRefused } from '../network/broken-links.ts';
 
-// Weave divides its address range among the peers, and only the owner of a part can hand out its addresses.
-// `quorum.mesh.cliques` are the groups of peers that see each other, largest first.
+// Weave divides its address range among the peers, and only the owner of a share can hand out its addresses.
+// `quorum.mesh.cliques` are the groups of peers that see each other, largest first. In a partition, the largest
+// is called `main`, and each other one a `part`.
+// Weave knows an owner by its peer name. `directory.byRef` finds the member that is known to have that name, and
+// `directory.byOwner` also accepts a likely guess. Both return null if there is none.
 
 type OwnerFinding = RawFinding<'owner-unreachable'>;
 
@@ -46,6 +49,7 @@ const isJoining = (
   part: readonly HostAddress[],
   main: readonly HostAddress[],
 ): boolean => {
+  // Each link is given as what one peer has `reported` about its links, and the peer at the other `end`.
   const linksBetween = (from: readonly HostAddress[], to: readonly HostAddress[]) =>
     peers.flatMap(({ id, reported }) =>
       reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
@@ -56,22 +60,28 @@ const isJoining = (
     links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
   const seesOtherEnd = (links: typeof outbound) => links.some(({ reported, end }) => reported.sees.has(end));
   if (seesOtherEnd(outbound)) return true;
-  // Across a cut, dials hang or fail. A peer that has just started has only made its first ones.
+  // A peer that has just started is still at its first attempts to connect. Repeated attempts point to a cut.
   if (hasLinkInState(outbound, ['retrying'])) return false;
-  // A dial is refused while the other weave has not started. If that sees this peer by now, the error is old.
+  // A connection is refused while weave in `main` has not started. If `main` sees `part` by now, the error is old.
   if (hasLinkInState(outbound, ['failed'])) {
     const errors = outbound.flatMap(({ reported, end }) => reported.faults.filter(({ to }) => to === end));
     return seesOtherEnd(inbound) && errors.every(({ fault }) => fault === 'refused');
   }
   if (seesOtherEnd(inbound)) return true;
+  // Across a cut, the attempts of both sides would hang.
   const isOnlySideDialling =
     hasLinkInState(outbound, ['connecting']) && !hasLinkInState(inbound, ['connecting']);
   return isOnlySideDialling;
 };
 
 /** Reports that the network is cut between peers that run. */
-const reportPartition = (context: FindingContext, cut: readonly UnreachableOwner[]) => {
-  const involved = new Set(cut.flatMap((owner) => [context.directory.byRef(owner), ...owner.by]));
+const reportPartition = (context: FindingContext, cutOffOwners: readonly UnreachableOwner[]) => {
+  const involved = new Set(
+    cutOffOwners.flatMap((owner) => {
+      const peersMissingIt = owner.by;
+      return [context.directory.byRef(owner), ...peersMissingIt];
+    }),
+  );
   // Weave mixes up peers with the same name, which looks like a partition.
   const clones = peersWithSharedName(context);
   const [main = [], ...rest] = context.quorum.mesh.cliques.filter((part) =>
@@ -114,11 +124,11 @@ const adviseOnDownOwners = (
   owners: readonly UnreachableOwner[],
   { ownerHosts, silent }: Record<'ownerHosts' | 'silent', readonly HostAddress[]>,
 ): Advice => {
-  // rmpeer must not run twice for a name.
+  // `weave rmpeer` takes over a dead peer's addresses. A second run could give them a second owner.
   const removal = removed.find((removedPeer) => owners.some(({ name }) => name === removedPeer.name));
   if (removal) return { remedy: alreadyRemovedAdvice(removal) };
 
-  // Several missing peers may be a partition, and so may one of two.
+  // Removal is suggested only if a majority misses a single peer. Otherwise the missing peers may just be cut off.
   const { majorityState, cliques } = quorum.mesh;
   const isOnlyMissingPeer =
     owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
@@ -136,6 +146,11 @@ const adviseOnDownOwners = (
   };
 };
 
+const refusesSsh = (context: FindingContext, id: HostAddress | undefined): boolean => {
+  const poll = findMember(context, id)?.host.poll;
+  return poll?.kind === 'silent' && poll.why.kind === 'refused';
+};
+
 /** Reports owners of addresses that no peer can reach. */
 const reportDownOwners = (
   context: FindingContext,
@@ -143,12 +158,11 @@ const reportDownOwners = (
 ): OwnerFinding | [] => {
   const { directory } = context;
   const ownerHosts = inConfigOrder(context, owners.map(directory.byOwner));
-  // `reportStoppedPeers` covers this already.
-  if (
+  const areAllStopped =
     ownerHosts.length === owners.length &&
-    ownerHosts.every((id) => findMember(context, id)?.state === 'stopped')
-  )
-    return [];
+    ownerHosts.every((id) => findMember(context, id)?.state === 'stopped');
+  // `reportStoppedPeers` covers this already.
+  if (areAllStopped) return [];
   // An unknown owner may be a member that never answered.
   const ownersWithoutHost = owners.filter((owner) => directory.byOwner(owner) === null);
   const neverAnswered = membersWhere(
@@ -169,9 +183,10 @@ const reportDownOwners = (
       : { it: 'them', is: 'are', owns: 'They own' };
   const alias =
     areSilentTheOwners && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
-  const poll = owners.length === 1 ? findMember(context, ownerHosts[0])?.host.poll : null;
-  const refuses = poll?.kind === 'silent' && poll.why.kind === 'refused';
-  const mayBeOn = refuses ? msg` ${who} refuses SSH, so it may still be powered on.` : '';
+  const mayBeOn =
+    owners.length === 1 && refusesSsh(context, ownerHosts[0])
+      ? msg` ${who} refuses SSH, so it may still be powered on.`
+      : '';
   return {
     id: 'owner-unreachable',
     severity: 'warning',
@@ -184,13 +199,15 @@ const reportDownOwners = (
   };
 };
 
-/** Reports a peer name that still owns addresses, although no host has it any more. */
+/**
+ * Reports a peer name that still owns addresses, although no host has it any more.
+ * Its `successor` is the member that has the same nickname now, as after a new installation.
+ */
 const reportOldName = (context: FindingContext, old: OldName): OwnerFinding => {
   const { name, nickname, successor } = old;
   const { removed, quorum } = context;
-  const removal = context.changing.includes(name)
-    ? undefined
-    : removed.find((removedPeer) => removedPeer.name === name);
+  const isBeingRemoved = context.changing.includes(name);
+  const removal = isBeingRemoved ? undefined : removed.find((removedPeer) => removedPeer.name === name);
   const areAllPeersLinked =
     quorum.mesh.answering === quorum.mesh.configured && quorum.mesh.cliques.length === 1;
   const why =
@@ -245,9 +262,9 @@ const reportPeersWithoutAddresses = (context: FindingContext, gone: readonly Unr
 export const reportUnreachableOwners = (context: FindingContext) => {
   const { directory, reports } = context;
   const up = new Set(context.quorum.mesh.cliques.flat());
-  const old = findOldNames(context).filter(({ isSure }) => isSure);
+  const oldNames = findOldNames(context).filter(({ isSure }) => isSure);
   const isLost = (owner: UnreachableOwner): boolean => {
-    const isOldName = old.some(({ name }) => name === owner.name);
+    const isOldName = oldNames.some(({ name }) => name === owner.name);
     if (isOldName) return false;
     const isMember = directory.byOwner(owner) !== null;
     // An owner that is not a member, and that some peers still see, is not down.
@@ -260,7 +277,7 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   return [
     ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
     ...(dead.length > 0 ? [reportDownOwners(context, dead)].flat() : []),
-    ...old.map((oldName) => reportOldName(context, oldName)),
-    ...reportPeersWithoutAddresses(context, [...dead, ...old]),
+    ...oldNames.map((oldName) => reportOldName(context, oldName)),
+    ...reportPeersWithoutAddresses(context, [...dead, ...oldNames]),
   ];
 };

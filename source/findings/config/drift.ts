@@ -49,6 +49,7 @@ import { adviseEditByHand, isMendedByChange, onlyFollowsFiles } from './peer-lis
 
 // Turns failed consistency rules into findings. Two rules are about the list of peers: `peerListRule` checks PEERS in
 // the hosts' files, and `activePeerListRule` the list that each running weave uses.
+// The usual fix is a sync, the maintenance procedure ("change") that copies the majority's files to the other hosts.
 
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {
@@ -56,7 +57,7 @@ type Alarm = {
   readonly id: string;
   readonly severity: Severity | ((context: FindingContext) => Severity);
   /** The error with which weave refuses links because of this difference. If a link has it, the finding is critical. */
-  readonly refused?: ConnectionFault;
+  readonly linkError?: ConnectionFault;
   readonly suggestedChange?: Fix['kind'];
 };
 
@@ -67,27 +68,31 @@ const activeListSeverity = ({ results, quorum }: FindingContext): Severity => {
   const doFilesAgree = isAnyFileKnown && failedResults(files).length === 0;
   if (doFilesAgree) return 'info';
   if (isAnyFileKnown) return 'warning';
+  // No file could be read. Until the peers have divided the addresses, the list in use sets the quorum for that.
   return quorum.ipam.phase === 'ready' ? 'info' : 'warning';
 };
 
 /**
- * Returns the severity of different ranges. Weave links peers with different default subnets, but not with different
- * ranges.
+ * Returns the severity for `rangeRule`, which compares both the address range and the default subnet.
+ * Only different ranges are critical, because only they make weave refuse links.
  */
 const rangeSeverity = ({ peers }: FindingContext): Severity =>
   new Set(peers.flatMap(({ report }) => report?.ipam?.range || [])).size > 1 ? 'critical' : 'warning';
 
+/** Weave refuses links between clocks that differ by more than `CLOCK_LIMIT`, so the warning comes well before. */
+const CLOCK_WARNING = CLOCK_LIMIT / 3;
+
 const clockSeverity = (context: FindingContext): Severity =>
-  clockSpread(context.peers) >= CLOCK_LIMIT / 3 ? 'warning' : 'info';
+  clockSpread(context.peers) >= CLOCK_WARNING ? 'warning' : 'info';
 
 const alarms = [
-  { rule: versionRule, id: 'version-skew', severity: 'warning', refused: 'version' },
-  { rule: rangeRule, id: 'range-mismatch', severity: rangeSeverity, refused: 'range-mismatch' },
+  { rule: versionRule, id: 'version-skew', severity: 'warning', linkError: 'version' },
+  { rule: rangeRule, id: 'range-mismatch', severity: rangeSeverity, linkError: 'range-mismatch' },
   {
     rule: encryptionRule,
     id: 'password-mismatch',
     severity: 'critical',
-    refused: 'password',
+    linkError: 'password',
     suggestedChange: restartPeer.kind,
   },
   { rule: passwordRule, id: 'password-mismatch', severity: 'warning', suggestedChange: syncConfig.kind },
@@ -97,7 +102,7 @@ const alarms = [
     severity: 'warning',
     suggestedChange: restartAllTogether.kind,
   },
-  { rule: clockRule, id: 'clock-skew', severity: clockSeverity, refused: 'clock' },
+  { rule: clockRule, id: 'clock-skew', severity: clockSeverity, linkError: 'clock' },
   { rule: peerListRule, id: 'list-drift', severity: 'warning', suggestedChange: syncConfig.kind },
   {
     rule: activePeerListRule,
@@ -126,7 +131,8 @@ const needsRestartTogether = (context: FindingContext): boolean =>
 
 /**
  * Returns special advice for peers whose list of peers differs, or null if the rule's usual advice applies.
- * A wrong PEERS in the file must be corrected before a restart helps, and by hand if a sync could not get the lock.
+ * A wrong PEERS in the file must be corrected before a restart helps. A sync must lock a majority of the entries in
+ * PEERS, so if too many of them are no real hosts, the file can only be corrected by hand.
  */
 const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAddress[]): Advice | null => {
   const wrongFiles = ids.filter((id) => ruleFailsOn(context, peerListRule, [id]));
@@ -150,8 +156,9 @@ const ABOUT_TO_BE_CORRECTED = {
 type Difference = {
   readonly alarm: Alarm;
   readonly results: readonly RuleResult[];
-  /** The hosts for which the rule fails, and those for which it holds. */
+  /** The hosts for which the rule fails. */
   readonly differing: readonly HostAddress[];
+  /** The hosts for which the rule holds. */
   readonly conforming: readonly HostAddress[];
   /** The peers to blame: those that differ, or else those whose links are refused. */
   readonly peers: readonly HostAddress[];
@@ -162,27 +169,39 @@ type Difference = {
   readonly isLockedOut: boolean;
   /** Whether the hosts that differ are a majority that has not joined yet. A sync would copy their settings. */
   readonly isMajorityWrong: boolean;
+  /** Whether the rule is one of the two about the list of peers. */
   readonly isAboutLists: boolean;
 };
 
 const usualSeverity = (context: FindingContext, { severity }: Alarm): Severity =>
   typeof severity === 'string' ? severity : severity(context);
 
+/** Whether the differing hosts outnumber the conforming ones, although none of them has joined the cluster yet. */
+const areNewcomersTheMajority = (
+  context: FindingContext,
+  rule: Rule,
+  differing: readonly HostAddress[],
+  conforming: readonly HostAddress[],
+): boolean => {
+  const judgesEachHostAlone = rule === startAtBootRule || rule === passwordInUseRule;
+  if (judgesEachHostAlone) return false;
+  const newcomers = findNewcomers(context.reports);
+  const areAllNew = differing.every((id) => newcomers.includes(id));
+  return areAllNew && conforming.length > 0 && differing.length > conforming.length;
+};
+
 /** Collects the evidence for an alarm from the hosts and from their links; null if there is none. */
 const findDifference = (context: FindingContext, alarm: Alarm): Difference | null => {
-  const { rule, refused } = alarm;
+  const { rule, linkError } = alarm;
   const results = context.results.get(rule.id) ?? [];
   const differing = hostsInState(results, 'problem');
-  const refusals = context.brokenLinks.filter(({ fault }) => fault === refused);
-  const lockedOutPeers = refused === 'password' ? findLockedOutPeers(context) : [];
+  const refusals = context.brokenLinks.filter(({ fault }) => fault === linkError);
+  const lockedOutPeers = linkError === 'password' ? findLockedOutPeers(context) : [];
   const unlinked = lockedOutPeers.length > 0 ? lockedOutPeers : peersAtFault(context, refusals);
   const peers = differing.length > 0 ? differing : unlinked;
   if (peers.length === 0) return null;
 
   const conforming = hostsInState(results, 'ok');
-  const goesByMajority = rule !== startAtBootRule && rule !== passwordInUseRule;
-  const newcomers = goesByMajority ? findNewcomers(context.reports) : [];
-  const areAllNew = differing.every((id) => newcomers.includes(id));
   const cutsLinks = refusals.length > 0 || lockedOutPeers.length > 0;
   return {
     alarm,
@@ -192,20 +211,23 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
     peers,
     refusal: refusals[0],
     severity: cutsLinks ? 'critical' : usualSeverity(context, alarm),
-    isLockedOut: cutsLinks && refused === 'password',
-    isMajorityWrong: areAllNew && conforming.length > 0 && differing.length > conforming.length,
+    isLockedOut: cutsLinks && linkError === 'password',
+    isMajorityWrong: areNewcomersTheMajority(context, rule, differing, conforming),
     isAboutLists: rule === peerListRule || rule === activePeerListRule,
   };
 };
 
-/** Whether another finding covers a difference between lists: that about the files, or `reportUneditableLists`. */
+/** Whether another finding covers a difference between lists of peers. */
 const isReportedElsewhere = (
   context: FindingContext,
   { alarm, isAboutLists, isMajorityWrong }: Difference,
 ): boolean => {
   if (!isAboutLists) return false;
+  // If no host lists all peers, `reportUneditableLists` says so.
   if (lacksFullList(context)) return true;
+  // The finding about the files is enough if the lists in use only repeat their mistakes.
   if (alarm.rule === activePeerListRule) return isMajorityWrong || onlyFollowsFiles(context);
+  // `reportUneditableLists` also covers a cluster in which every list is in a unit or container instead of a file.
   const hasListToCopy = context.peers.some(({ facts }) => facts && !adoptionObstacle(facts));
   return !hasListToCopy;
 };
@@ -231,6 +253,7 @@ const evidenceOf = ({ alarm, results, refusal, isLockedOut, differing }: Differe
 const usualFix = ({ alarm: { rule, suggestedChange }, severity, differing }: Difference): Fix | undefined => {
   if (suggestedChange === undefined) return undefined;
   // With an old list in use, a restart only helps if the file is right.
+  // `activeListSeverity` gives more than `info` where that is in doubt.
   if (rule === activePeerListRule && severity !== 'info') return undefined;
   const isForOnePeer = suggestedChange === restartPeer.kind;
   return suggestChange(suggestedChange, isForOnePeer ? differing[0] : null);
@@ -260,6 +283,7 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
   const { peers, severity, refusal } = difference;
   const because = evidenceOf(difference);
 
+  // Different versions are expected halfway through an upgrade, as long as the peers still link.
   const upgrade = rule === versionRule && !refusal ? upgradeProgress(context.peers) : null;
   if (upgrade !== null)
     return findingAbout(peers, {
@@ -276,6 +300,7 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
     id,
     severity,
     subject: [rule.id, ...peers],
+    // Only the default title, "SUBJECT differs", names a setting.
     setting: rule.headline === undefined ? rule.subject : undefined,
     title: titleOf(difference),
     because,

@@ -55,23 +55,33 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
   const { peers, directory, changing, isFresh } = context;
   const members = peers.map(({ host }) => host);
   const cluster = createRuleContext(members, createEntryResolver(allHosts(context)), changing);
+  // In a partial mesh, hosts have discovery turned off and leave each other out, so short lists are meant.
   if (isPartialMesh(cluster, directory.ids)) return false;
-  return !isFresh && peers.some(({ facts }) => facts?.setup) && hasNoFullList(cluster, directory.ids);
+  if (isFresh) return false;
+  const isAnySetupKnown = peers.some(({ facts }) => facts?.setup);
+  return isAnySetupKnown && hasNoFullList(cluster, directory.ids);
 });
+
+/** The most reasons for adoption that the finding explains. */
+const MAX_EXPLAINED = 3;
 
 /** Reports peers whose list of peers a change can't edit, and clusters that must be adopted first. */
 export const reportUneditableLists = (context: FindingContext) => {
   const { peers } = context;
-  const unclear = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
-  const adoptable = groupObstacles(peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]));
-  const onlyLacksFullList =
-    adoptable.length + unclear.length === 0 &&
-    peers.every(({ facts }) => !facts?.setup?.platform) &&
-    lacksFullList(context);
-  const reasons = onlyLacksFullList ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }] : adoptable;
+  // Both list obstacles to editing the list, each with the hosts that have it.
+  const fixedByHand = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
+  const fixedByAdoption = groupObstacles(
+    peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]),
+  );
+  const hasObstacle = fixedByAdoption.length > 0 || fixedByHand.length > 0;
+  const hasUnsupportedPlatform = peers.some(({ facts }) => facts?.setup?.platform);
+  const onlyLacksFullList = !hasObstacle && !hasUnsupportedPlatform && lacksFullList(context);
+  const reasons = onlyLacksFullList
+    ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }]
+    : fixedByAdoption;
   const toAdopt = reasons.flatMap(({ hosts }) => hosts);
   return [
-    ...unclear.flatMap(({ hosts, because, remedy }) =>
+    ...fixedByHand.flatMap(({ hosts, because, remedy }) =>
       findingAbout(hosts, {
         id: 'setup-unclear',
         severity: 'info',
@@ -85,7 +95,7 @@ export const reportUneditableLists = (context: FindingContext) => {
       subject: [],
       severity: 'info',
       title: 'Adopt this cluster before you add or remove a peer',
-      because: joinMessages(reasons.slice(0, 3).map(({ because }) => because)),
+      because: joinMessages(reasons.slice(0, MAX_EXPLAINED).map(({ because }) => because)),
       remedy: reasons[0]?.remedy ?? '',
       suggestedChange: suggestChange(adoptCluster.kind, null),
     }),
@@ -93,9 +103,11 @@ export const reportUneditableLists = (context: FindingContext) => {
 };
 
 const hasUnit = ({ unit }: Member): boolean => unit?.load === 'loaded';
-const restartsByDocker = ({ container }: Member): boolean => (container?.restartPolicy || 'no') !== 'no';
-/** Whether the unit itself lets Docker restart weave. */
-const allowsRestarts = ({ facts }: Member): boolean =>
+const hasDockerRestartPolicy = ({ container }: Member): boolean =>
+  (container?.restartPolicy || 'no') !== 'no';
+
+/** Whether the systemd unit runs `weave launch` without --no-restart, which gives the container a restart policy. */
+const unitOmitsNoRestart = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
 /** Whether weave runs although its unit doesn't, and the way in which the host starts weave doesn't explain that. */
@@ -103,7 +115,8 @@ const wasLaunchedByHand = (peer: Member): boolean => {
   const { unit, facts } = peer;
   const isUnitOff = unit?.active === 'inactive' || unit?.active === 'failed';
   if (!isUnitOff || !isRunning(peer)) return false;
-  if (restartsByDocker(peer) && allowsRestarts(peer)) return false;
+  // Docker may have started the container again that the unit once launched.
+  if (hasDockerRestartPolicy(peer) && unitOmitsNoRestart(peer)) return false;
   const startup = facts && analyzeStartup(facts);
   const doesUnitEndAfterLaunch = startup?.mode === 'ended';
   const hasNoUnit = startup?.list.kind === 'no-unit';
@@ -143,20 +156,21 @@ const reportRestartsByUnit = (context: FindingContext) => {
 };
 
 const reportRestartsByDocker = (context: FindingContext) => {
-  const restartedByDocker = context.peers.filter((peer) => hasUnit(peer) && restartsByDocker(peer));
-  // `adopt` adds --no-restart where it edits the unit.
+  const restartedByDocker = context.peers.filter((peer) => hasUnit(peer) && hasDockerRestartPolicy(peer));
+  // Hosts that still need adoption are left out, because `adopt` adds --no-restart when it edits their unit.
   const unitLacksOption = restartedByDocker.filter(
-    (peer) => allowsRestarts(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
+    (peer) => unitOmitsNoRestart(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
   );
+  // Here the unit is right, but the container was launched without the option. A launch by hand has its own finding.
   const onlyContainerLacksOption = restartedByDocker.filter(
-    (peer) => !allowsRestarts(peer) && !wasLaunchedByHand(peer),
+    (peer) => !unitOmitsNoRestart(peer) && !wasLaunchedByHand(peer),
   );
   const facts = unitLacksOption[0]?.facts;
   const launch = facts && analyzeStartup(facts).launch?.directive;
-  const restarts = { id: 'restart-policy', severity: 'info' } as const;
+  const common = { id: 'restart-policy', severity: 'info' } as const;
   return [
     ...findingAbout(unitLacksOption, {
-      ...restarts,
+      ...common,
       title: msg`Docker restarts weave on ${listHosts(unitLacksOption)}`,
       because: `${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.`,
       remedy: adviceWithCommands(
@@ -165,7 +179,7 @@ const reportRestartsByDocker = (context: FindingContext) => {
       ),
     }),
     ...findingAbout(onlyContainerLacksOption, {
-      ...restarts,
+      ...common,
       title: msg`Docker restarts weave on ${listHosts(onlyContainerLacksOption)}`,
       because: 'Its container was launched without --no-restart.',
       remedy: 'At a good moment restart weave by its unit.',

@@ -26,14 +26,20 @@ import {
   SUGGEST_SYNC,
 } from '../finding.ts';
 
+// An obstacle is a reason why weave won't start on a host, or not as its files say. It is `fatal` if that is certain.
+
+/** A host of the config: a member of the cluster, or a spare, which is not part of it. */
 type AnyHost = Member | Spare;
 
-const isOff = (host: AnyHost): boolean => !host.report && !isRunning(host);
+const isWeaveStopped = (host: AnyHost): boolean => !host.report && !isRunning(host);
 const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
   obstacle?.weight === 'fatal' ? obstacle : null;
 
 /** The most obstacles that one finding explains. */
 const MAX_EXPLAINED = 3;
+
+/** The advice for the obstacle that comes without any: the host has Podman in place of Docker. */
+const INSTALL_DOCKER = 'Install Docker there.';
 
 /** The title of each finding about obstacles, given the hosts that have them. */
 const TITLES = {
@@ -58,48 +64,71 @@ const reportObstacles = (
       severity: hosts === peers ? 'warning' : 'info',
       title: TITLES[id](listHosts(found)),
       because: joinMessages(explained.map(({ because }) => because)),
-      remedy: joinMessages(uniqueMessages(explained.map(({ remedy }) => remedy || 'Install Docker there.'))),
+      remedy: joinMessages(uniqueMessages(explained.map(({ remedy }) => remedy || INSTALL_DOCKER))),
     });
   });
 
+/** Returns an obstacle if a route overlaps weave's address range. Where weave runs, only a fatal one counts. */
 const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | null => {
   const obstacle = host.facts && routeObstacle(host.facts, range);
-  if (!isOff(host)) return ifFatal(obstacle);
+  if (!isWeaveStopped(host)) return ifFatal(obstacle);
   const error = host.facts?.fatalLogLines.find((line) => /overlaps with existing route/.test(line));
-  // The log also has failures that are long fixed.
+  // The log also has failures that are long fixed, so it counts only if the routes could not be read.
   if (error === undefined || host.facts?.routes.known) return obstacle;
   return fatalObstacle(() => `Last line of its log: ${excerpt(error)}.`, 'Delete the route.');
 };
 
 /** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */
 const leftoverObstacle = (host: AnyHost): Obstacle | null => {
-  const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, true);
+  const isPresent = true;
+  const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, isPresent);
   const isMember = 'state' in host;
   const isMemberWithUnit = isMember && host.unit?.load !== 'not-found';
-  if (parts.length === 0 || !isOff(host) || isMemberWithUnit) return null;
+  if (parts.length === 0 || !isWeaveStopped(host) || isMemberWithUnit) return null;
   return possibleObstacle(
     () => `It still has ${parts.join(', ')}, and with it the old name and addresses.`,
     'If nobody needs it, run there before weave starts:',
   );
 };
 
+/** Reports old weave data, and completes the advice of `leftoverObstacle` with the command that deletes it. */
+const reportLeftovers = (context: FindingContext) =>
+  reportObstacles(context, 'leftover', leftoverObstacle).map((finding) => ({
+    ...finding,
+    remedy: adviceWithCommands(finding.remedy, ['weave reset --force']),
+  }));
+
+/** Reports files that systemd misreads. If a byte order mark is the cause, it suggests a sync of the config. */
+const reportMisreadFiles = (context: FindingContext) => {
+  const withByteOrderMark = membersWhere(
+    context,
+    ({ facts }) => facts !== null && hasByteOrderMark(facts.file),
+  );
+  const findings = reportObstacles(context, 'file-misread', ({ facts }) => facts && fileObstacle(facts));
+  return findings.map((finding) => {
+    const [firstHost = ''] = finding.peers;
+    return withByteOrderMark.includes(firstHost) ? { ...finding, suggestedChange: SUGGEST_SYNC } : finding;
+  });
+};
+
+/** Reports members that can't resolve a name in their list of peers, by weave's error, its log, or our own lookup. */
 const reportUnresolvableNames = (context: FindingContext) => {
-  const refusals = context.faults.filter(({ fault }) => fault === 'unresolvable');
-  const [first] = groupObstacles(
+  const lookupErrors = context.faults.filter(({ fault }) => fault === 'unresolvable');
+  const [firstObstacle] = groupObstacles(
     context.peers.map(({ id, facts }) => [id, nameObstacle(facts?.file.unresolved ?? [])]),
   );
   const peers = membersWhere(context, ({ id, facts, container }) => {
-    if (refusals.some(({ from }) => from === id)) return true;
+    if (lookupErrors.some(({ from }) => from === id)) return true;
     if (facts === null) return false;
     const diedOfLookup =
       container?.status !== 'running' && facts.fatalLogLines.some((line) => / lookup /.test(line));
     return diedOfLookup || facts.file.unresolved.length > 0;
   });
-  const weaveSays = refusals[0] ? `Weave says: ${excerpt(refusals[0].info)}. ` : '';
+  const weaveSays = lookupErrors[0] ? `Weave says: ${excerpt(lookupErrors[0].info)}. ` : '';
   return findingAbout(peers, {
     id: 'list-unresolvable',
     title: msg`A name in PEERS doesn't resolve on ${listHosts(peers)}`,
-    because: msg`${weaveSays}${first?.because ?? 'Weave dies at its next start there.'}`,
+    because: msg`${weaveSays}${firstObstacle?.because ?? 'Weave dies at its next start there.'}`,
     remedy: 'Use addresses in PEERS, or fix name resolution there.',
     suggestedChange: ruleFailsOn(context, peerListRule, peers) ? SUGGEST_SYNC : undefined,
   });
@@ -108,20 +137,11 @@ const reportUnresolvableNames = (context: FindingContext) => {
 /** Reports what would stop weave from starting on a host, or make it start wrongly. */
 export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
-  const withByteOrderMark = membersWhere(
-    context,
-    ({ facts }) => facts !== null && hasByteOrderMark(facts.file),
-  );
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
-    ...reportObstacles(context, 'file-misread', ({ facts }) => facts && fileObstacle(facts)).map((found) =>
-      withByteOrderMark.includes(found.peers[0] ?? '') ? { ...found, suggestedChange: SUGGEST_SYNC } : found,
-    ),
+    ...reportMisreadFiles(context),
     ...reportUnresolvableNames(context),
     ...reportObstacles(context, 'range-overlap', (host) => routeOverlapObstacle(host, range)),
-    ...reportObstacles(context, 'leftover', leftoverObstacle).map((found) => ({
-      ...found,
-      remedy: adviceWithCommands(found.remedy, ['weave reset --force']),
-    })),
+    ...reportLeftovers(context),
   ];
 };

@@ -18,13 +18,17 @@ import { diagnoseLookup } from './lookup.ts';
 import { blameRule, describeSearches, sawAllRules } from './rule.ts';
 
 // Explains why one container can't reach another, from the results of a `ConnectionTest`. The `Suspect` is the target
-// address that failed, and its `owner` is the container that has that address. A test without a port uses pings.
+// address that failed, and its `owner` is the container that has that address. A test without a port uses pings,
+// and tries TCP only if they are lost. So the results `open` and `refused` are always those of TCP.
+// No IP filter sees ARP, so `answersArp` tells a missing path (false) from a filtered one (true). Null means not tried.
 
 /** Diagnoses an address of weave's range that no known container has, and for which nothing answers. */
 const diagnoseUnusedAddress = (view: ClusterView, test: ConnectionTest, address: string): Diagnosis => {
   const search = findContainers(view, address);
   const { request, lookup } = test;
-  if (search.unknown.length > 0 || lookup === undefined)
+  const isSearchIncomplete = search.unknown.length > 0;
+  // A name can be blamed only if one was looked up, and surely no container has its address.
+  if (isSearchIncomplete || lookup === undefined)
     return noPath(
       test,
       joinMessages([
@@ -32,14 +36,14 @@ const diagnoseUnusedAddress = (view: ClusterView, test: ConnectionTest, address:
         ...describeSearchGaps(view, search),
       ]),
     );
-  const dead = deadNames(view).find(
+  const staleDnsEntry = deadNames(view).find(
     (entry) => entry.address === address && findDnsName([entry.name], request.name),
   );
   const source = lookup.server === null ? "The container's /etc/hosts" : `The name server ${lookup.server}`;
-  const advice = dead
-    ? repairOn([dead.host], {
-        advice: msg`To remove it, run on ${hostRef(dead.host)}:`,
-        commands: [removeNameCommand(dead)],
+  const advice = staleDnsEntry
+    ? repairOn([staleDnsEntry.host], {
+        advice: msg`To remove it, run on ${hostRef(staleDnsEntry.host)}:`,
+        commands: [removeNameCommand(staleDnsEntry)],
       })
     : { remedy: 'Remove that address from the name.' };
   return {
@@ -87,8 +91,9 @@ const diagnoseListeners = (
 const diagnoseAbsence = (view: ClusterView, test: ConnectionTest, suspect: Suspect): Diagnosis | null => {
   const { address, result, answersArp, owner, exposedBy } = suspect;
   if (answersArp) return null;
-  const lost = owner ? undefined : findExposed(view, address).find(({ isLost }) => isLost);
-  if (lost) return { cause: 'no-path', ...describeLostExposure(view, lost) };
+  // A host can have an address on the weave network itself, by `weave expose`, and may have lost it.
+  const lostExposure = owner ? undefined : findExposed(view, address).find(({ isLost }) => isLost);
+  if (lostExposure) return { cause: 'no-path', ...describeLostExposure(view, lostExposure) };
   const isOnWeave = owner !== undefined || rangesOverlap(address, view.space.range ?? '');
   if (!isOnWeave) return null;
   const obstacle = result === 'open' ? null : whyNoPath(view, test.request.from, address, owner);
@@ -148,10 +153,12 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   if (absence) return absence;
 
   const tcpRule = result === 'open' ? null : blameRule(view, test, 'tcp');
-  const pingRule = port === null ? blameRule(view, test, 'ping') : null;
-  const isAnswered = result === 'open' || (result === 'refused' && tcpRule === null);
+  const isPingTest = port === null;
+  const pingRule = isPingTest ? blameRule(view, test, 'ping') : null;
+  // A refusal is an answer too, unless a firewall rule sent it. That is ruled out only if the test saw all rules.
+  const isTcpAnswered = result === 'open' || (result === 'refused' && tcpRule === null);
   const isAnswerFromTarget = result === 'open' || sawAllRules(view, test);
-  if (port === null && isAnswered)
+  if (isPingTest && isTcpAnswered)
     return isAnswerFromTarget
       ? onlyPingsFail(test, suspect, pingRule)
       : refusedByTargetOrFirewall(test, suspect);
@@ -167,7 +174,7 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
     );
   const notListening = result === 'refused' ? diagnoseListeners(test, suspect) : null;
   if (notListening) return notListening;
-  if (isAnswered && isAnswerFromTarget && !owner)
+  if (isTcpAnswered && isAnswerFromTarget && !owner)
     return {
       cause: 'not-listening',
       title: `${address} refuses connections to port ${port}`,
@@ -195,14 +202,17 @@ const softenIfAnotherAddressAnswers = (
   };
 };
 
-/** The MTU of a bridge for sleeve, which carries nothing while weave is stopped. Fast datapath may go on. */
+/**
+ * The MTU by which a bridge for sleeve is recognized. With sleeve, weave's own process carries the packets, so they
+ * stop with it. With the other transport, fast datapath, the kernel carries them and may go on.
+ */
 const SLEEVE_MTU = 65_535;
 
 /** Diagnoses a test that could not run because weave is stopped at its source, if that also cuts the path. */
 const diagnoseStoppedSource = (view: ClusterView, test: ConnectionTest): Diagnosis | null => {
-  const { from, named } = test.request;
+  const { from, named: targetContainers } = test.request;
   const peer = view.peers.find(({ id }) => id === from.host);
-  const [target] = named;
+  const [target] = targetContainers;
   if (!test.notTested || peer?.state !== 'stopped' || !target) return null;
   const path = currentFacts(peer.host)?.path;
   if (!path || bridgeMtu(path) !== SLEEVE_MTU) return null;
@@ -217,10 +227,11 @@ export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Dia
   if (endpointFault) return endpointFault;
   if (suspect) {
     const diagnosis = softenIfAnotherAddressAnswers(test, suspect, diagnoseSuspect(view, test, suspect));
+    // Only `onlyPingsFail` and `refusedByTargetOrFirewall` set `answer`, to say that the connection works or may work.
     const onlyPingsAreAffected = diagnosis.answer !== undefined;
     const hasLookupFailed = lookup !== undefined && lookup.result !== 'found';
-    // A failed lookup matters more than lost pings.
-    if (!onlyPingsAreAffected || !hasLookupFailed) return diagnosis;
+    const doesLookupMatterMore = onlyPingsAreAffected && hasLookupFailed;
+    if (!doesLookupMatterMore) return diagnosis;
   }
   if (lookup && lookup.result !== 'found') return diagnoseLookup(view, test, lookup);
   const loss = diagnoseLoss(test);

@@ -19,6 +19,9 @@ import { describeMissingNameServer } from '../network/container-addresses.ts';
 import { type Diagnosis, noPath } from './diagnosis.ts';
 import { blameRule, describeSearches } from './rule.ts';
 
+// Explains why a container (`request.from`) could not look up a name in a connection test. `request.named` has the
+// containers that the name means, as far as the hosts tell. WeaveDNS is weave's own name server for containers.
+
 type Explanation = Pick<Diagnosis, 'because' | 'remedy' | 'repair'>;
 
 /** Diagnoses a name server that is silent, or answers with an error. */
@@ -40,7 +43,7 @@ const diagnoseServer = (view: ClusterView, test: ConnectionTest, { result, serve
 };
 
 /** Finds the entry of weaveDNS for a name: that of a container, of an exposed host, or of an outside service. */
-const findEntry = ({ peers }: ClusterView, name: string) =>
+const findDnsEntry = ({ peers }: ClusterView, name: string) =>
   peers.flatMap(({ id, host }) => {
     const listed = currentContainers(host);
     if (!listed.known) return [];
@@ -54,25 +57,30 @@ const findEntry = ({ peers }: ClusterView, name: string) =>
     return dnsName === undefined ? [] : { host: id, dnsName };
   })[0];
 
+/** Says which names a container has in weaveDNS, as text that continues "weaveDNS ". */
+const describeDnsNames = ({ dnsNames }: ContainerMatch['container']): string => {
+  if (!dnsNames) return 'did not list its names';
+  if (dnsNames.length === 0) return 'has no name for it';
+  return `has it as ${listNames(dnsNames)}`;
+};
+
 /** Explains a name that a running container has in Docker, but not in weaveDNS. */
 const explainUnregistered = (
   view: ClusterView,
   { host, container }: ContainerMatch,
   name: string,
 ): Explanation => {
-  const aboutItsNames = container.dnsNames?.length
-    ? `has it as ${listNames(container.dnsNames)}`
-    : 'has no name for it';
-  const because = msg`${container.name} runs on ${hostRef(host)}, but weaveDNS ${container.dnsNames ? aboutItsNames : 'did not list its names'}.`;
-  const state = view.peers.find(({ id }) => id === host)?.host;
-  const listed = state && currentContainers(state);
+  const because = msg`${container.name} runs on ${hostRef(host)}, but weaveDNS ${describeDnsNames(container)}.`;
+  const hostState = view.peers.find(({ id }) => id === host)?.host;
+  const listed = hostState && currentContainers(hostState);
   const { dockerFaults, dns } = listed?.known ? listed.value : {};
   if (dockerFaults?.isSocketStale)
     return {
       because: msg`${because} Weave there has lost Docker, so it doesn't notice new containers.`,
       remedy: msg`Restart weave there: ${consoleCommand('restart', hostRef(host))}`,
     };
-  if (dns?.listenAddress === null)
+  const isWeaveDnsOff = dns?.listenAddress === null;
+  if (isWeaveDnsOff)
     return {
       because: msg`${because} It is turned off there.`,
       remedy: "Use the container's address.",
@@ -112,7 +120,7 @@ const explainMissingName = (
   { request: { name, named } }: ConnectionTest,
   server: string | null,
 ): Explanation => {
-  const entry = findEntry(view, name);
+  const entry = findDnsEntry(view, name);
   if (entry)
     return {
       because: msg`WeaveDNS has ${entry.dnsName} on ${hostRef(entry.host)}, but the container asks ${server}, which doesn't know ${name}.`,
@@ -147,8 +155,10 @@ const explainMissingName = (
 
 /** Diagnoses a lookup that has found no address. */
 export const diagnoseLookup = (view: ClusterView, test: ConnectionTest, lookup: Lookup): Diagnosis => {
-  if (lookup.result !== 'missing') return diagnoseServer(view, test, lookup);
+  const isServerAtFault = lookup.result !== 'missing';
+  if (isServerAtFault) return diagnoseServer(view, test, lookup);
   const { from, name, named } = test.request;
+  // Names spread over the links between peers, so a name is also missing if the two hosts can't reach each other.
   const whyApart = named[0] && whyHostsAreApart(view, from, named[0]);
   if (whyApart) return noPath(test, whyApart);
   return {

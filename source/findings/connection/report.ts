@@ -12,6 +12,9 @@ import { diagnoseConnection } from './diagnose.ts';
 import type { Diagnosis } from './diagnosis.ts';
 import { describeLoss } from './ends.ts';
 
+// Turns a test of whether one container (`request.from`) reaches a target into the report for the user.
+// A test without a port sends pings, and tries TCP only if they are lost.
+
 const HEADLINES = {
   works: 'it works',
   'wrong-name': 'the name is wrong',
@@ -29,6 +32,7 @@ export const connectionAnswers = Object.keys(HEADLINES) as (keyof typeof HEADLIN
 
 /** The answer to a connection test, for people and for JSON. */
 export type ConnectionReport = {
+  /** `answer` reduced to whether the connection works. */
   readonly verdict: 'ok' | 'failed' | 'unknown';
   readonly answer: keyof typeof HEADLINES;
   readonly headline: string;
@@ -37,7 +41,7 @@ export type ConnectionReport = {
   readonly findings: readonly Finding[];
 };
 
-const RESULTS = {
+const ATTEMPT_TEXTS = {
   pinged: 'answers pings',
   open: 'accepts a TCP connection',
   'no-large': 'answers small packets, but no large ping',
@@ -61,7 +65,7 @@ const describeAttempt = (
 ): Message => {
   const havePingsFailed = port === null && !reachedTarget(result, port) && result !== 'unknown';
   const pings = havePingsFailed ? "doesn't answer pings, and " : '';
-  return msg`${formatTarget({ name: address, port })}${describeOwner(view, address)} ${pings}${RESULTS[result]}.`;
+  return msg`${formatTarget({ name: address, port })}${describeOwner(view, address)} ${pings}${ATTEMPT_TEXTS[result]}.`;
 };
 
 const describeSteps = (
@@ -70,8 +74,8 @@ const describeSteps = (
 ): readonly Message[] => {
   const { name, port, address, from } = request;
   const steps: Message[] = [];
-  if (address !== null && address !== name)
-    steps.push(`${name} is the id of a container, so its address is tested.`);
+  const isContainerId = address !== null && address !== name;
+  if (isContainerId) steps.push(`${name} is the id of a container, so its address is tested.`);
   if (lookup && lookup.result !== 'found' && attempts.length > 0)
     steps.push(`${from.container.name} can't look up ${name}, so the address of that container is tested.`);
   if (lookup?.result === 'found') {
@@ -84,7 +88,8 @@ const describeSteps = (
       `${from.container.name} is in no subnet with ${listNames(farAddresses)}. Most resolvers prefer the near address; a client that doesn't must wait for its timeout.`,
     );
   steps.push(...losses.filter(({ pings }) => pings.lost > 0).map(describeLoss));
-  if (attempts.length > 0 && (lookup?.addresses.length ?? 0) > attempts.length + farAddresses.length)
+  const skippedCount = (lookup?.addresses.length ?? 0) - attempts.length - farAddresses.length;
+  if (attempts.length > 0 && skippedCount > 0)
     steps.push(`Only the first ${attempts.length} addresses were tested.`);
   if (notTested) {
     const isStopped = view.peers.some(({ id, state }) => id === from.host && state === 'stopped');
@@ -99,6 +104,7 @@ const describeSteps = (
 /** Findings that say nothing about the path. If one is about an end of the connection, the diagnosis has it. */
 const OF_SINGLE_CONTAINERS: readonly Finding['id'][] = ['container-address-duplicate', 'name-server-missing'];
 
+/** Converts a diagnosis to a finding. It has an `answer` if only pings fail, which is no more than a note. */
 const toFinding = (
   view: ClusterView,
   { cause, answer: pingOnlyAnswer, title, because, ...advice }: Diagnosis,
@@ -113,7 +119,10 @@ const toFinding = (
   ...advice,
 });
 
-/** Returns the findings that can explain a fault of the path between these peers. */
+/**
+ * Returns the cluster's findings that can explain a fault of the path between these peers.
+ * The results of an earlier traffic test (`view.traffic`) are left out.
+ */
 const findingsAboutPath = (view: ClusterView, peers: Finding['peers']): readonly Finding[] =>
   collectFindings({ ...view, traffic: undefined }).filter((finding) => {
     const { isAboutTraffic, isLinkFault, isStop, isUnreachable } = traitsOf(finding);
@@ -125,6 +134,21 @@ const findingsAboutPath = (view: ClusterView, peers: Finding['peers']): readonly
     );
   });
 
+const answerOf = (test: ConnectionTest, diagnosis: Diagnosis | null): ConnectionReport['answer'] => {
+  if (diagnosis) return diagnosis.answer ?? diagnosis.cause;
+  return test.notTested ? 'unknown' : 'works';
+};
+
+/**
+ * Returns the hosts of the source and of the targets. If one address has failed (the `suspect`), the only target is
+ * the container that has it. Otherwise the targets are all containers that the tested name means.
+ */
+const hostsAtEnds = ({ request: { from, named }, suspect }: ConnectionTest): Finding['peers'] => {
+  const targets = suspect ? [suspect.owner] : named;
+  const ends = [from, ...targets].filter((end) => end !== undefined);
+  return [...new Set(ends.map(({ host }) => host))];
+};
+
 const verdictOf = (answer: ConnectionReport['answer']): ConnectionReport['verdict'] => {
   if (answer === 'works') return 'ok';
   return answer === 'unknown' ? 'unknown' : 'failed';
@@ -135,11 +159,10 @@ const verdictOf = (answer: ConnectionReport['answer']): ConnectionReport['verdic
  * A fault of the path comes with the findings about its hosts, which have the repair.
  */
 export const reportConnection = (view: ClusterView, test: ConnectionTest): ConnectionReport => {
-  const { from, named } = test.request;
+  const { from } = test.request;
   const diagnosis = diagnoseConnection(view, test);
-  const answer = diagnosis?.answer ?? diagnosis?.cause ?? (test.notTested ? 'unknown' : 'works');
-  const targets = test.suspect ? [test.suspect.owner ?? from] : named;
-  const peers = [...new Set([from, ...targets].map(({ host }) => host))];
+  const answer = answerOf(test, diagnosis);
+  const peers = hostsAtEnds(test);
   const diagnosed = diagnosis ? [toFinding(view, diagnosis, peers)] : [];
   const isPathFault = answer === 'no-path' || answer === 'no-large' || answer === 'unreliable';
   const related = isPathFault ? findingsAboutPath(view, peers) : [];

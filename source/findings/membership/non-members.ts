@@ -30,6 +30,11 @@ import {
   suggestChange,
 } from '../finding.ts';
 
+// Findings about machines that run weave without being proper members. Three lists can disagree: the config of this
+// console, the variable PEERS with which each host starts weave, and the mesh of peers that are really linked.
+// A spare is a host of the config that is no member. Weave knows a peer by a unique `name` and by a `nickname`, which
+// is usually its host name.
+
 /**
  * Reports peers that were removed as dead and run again, or would at their next boot. Their old data makes them use
  * addresses that belong to others now.
@@ -56,6 +61,7 @@ const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Sp
   });
 };
 
+/** Names a removed peer in a message. Its address is `NO_HOST` if no host had its peer name when it was removed. */
 const nameReturnedPeer = ({ isMember, address, name, nickname }: ReturnedPeer) => {
   if (isMember) return hostRef(address);
   if (address === NO_HOST) return name;
@@ -67,7 +73,7 @@ const reportReturnedPeer = (
   returned: ReturnedPeer,
   isInConfig: (id: HostAddress) => boolean,
 ): RawFinding<'removed-came-back'> => {
-  const { name, address, at, run, marked, seenBy } = returned;
+  const { name, address, at: removedAt, run: removalRun, marked: hostsWithMark, seenBy } = returned;
   const who = nameReturnedPeer(returned);
   const peers = [...new Set([address, ...seenBy])].filter(isInConfig);
   const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
@@ -76,10 +82,10 @@ const reportReturnedPeer = (
       ...finding,
       severity: 'warning',
       title: msg`${who} is marked as removed`,
-      because: msg`The mark is out of date: ${who} agrees with all other peers (${run}).`,
-      remedy: msg`Delete the line of ${name} in the file "reclaimed" on ${listHosts(marked)}.`,
+      because: msg`The mark is out of date: ${who} agrees with all other peers (${removalRun}).`,
+      remedy: msg`Delete the line of ${name} in the file "reclaimed" on ${listHosts(hostsWithMark)}.`,
     };
-  const day = at === null ? '' : ` on ${new Date(at).toISOString().slice(0, 10)}`;
+  const day = removedAt === null ? '' : ` on ${new Date(removedAt).toISOString().slice(0, 10)}`;
   const byHand =
     address === NO_HOST
       ? 'Find its machine by weave status peers, and stop weave there.'
@@ -145,40 +151,55 @@ export const reportUnlistedHosts = (context: FindingContext) => {
 /** Whether the peer name of a member is not known, so that any peer in the mesh may be that member. */
 const hasNamelessMember = ({ peers }: FindingContext): boolean => peers.some(({ name }) => name === null);
 
+/** A peer in the mesh whose name is not that of a member or of a removed peer. Its address may be unknown (null). */
+type UnknownPeer = ReturnType<typeof findUnknownPeers>[number];
+
+const mayBeMember = (context: FindingContext, { nickname, address }: UnknownPeer): boolean => {
+  if (address !== null) return context.directory.byEndpoint(weaveEndpoint(address)) !== null;
+  // Without an address, it may be a member whose peer name is not known, or has changed.
+  return hasNamelessMember(context) || context.peers.some((peer) => peer.nickname === nickname);
+};
+
+const isKnownSpare = (
+  { outside: spares }: FindingContext,
+  { name, nickname, address }: UnknownPeer,
+): boolean =>
+  spares.some(
+    ({ peer, lastReport, lastReading }) =>
+      peer.address === address ||
+      lastReport?.report.name === name ||
+      lastReading?.facts.hostname === nickname,
+  );
+
 /** Returns the peers in the mesh that are no host of the config, and that no other finding covers. */
 const findUnexplainedPeers = (context: FindingContext) => {
-  const { directory, removed, outside, peers, missingInConfig, change } = context;
-  const listed = missingInConfig.hosts;
-  const unreadSpareOf = createEntryResolver(outside.filter(({ lastReading }) => lastReading === null));
-  const unpolledMemberOf = createEntryResolver(
+  const { removed, outside: spares, peers, missingInConfig, change } = context;
+  const onlyInPeers = missingInConfig.hosts;
+  // A host that has not answered yet has not told its names, so it is matched as an entry of PEERS would be.
+  const findUnreadSpare = createEntryResolver(spares.filter(({ lastReading }) => lastReading === null));
+  const findUnpolledMember = createEntryResolver(
     peers.map(({ host }) => host).filter(({ poll }) => poll === null),
   );
+  const isExplained = (unknown: UnknownPeer): boolean => {
+    const { name, nickname, address } = unknown;
+    const isBeingAdded = addedHosts(change).some((id) => id === address || id === nickname);
+    if (isBeingAdded) return true;
+    const hasMoved = findMoves(context).some((move) => move.name === name);
+    if (hasMoved) return true;
+    if (findUnpolledMember(nickname) !== null) return true;
+    const isMember = mayBeMember(context, unknown);
+    const isSpare = isKnownSpare(context, unknown);
+    const isUnreadSpare = (findUnreadSpare(address ?? '') ?? findUnreadSpare(nickname)) !== null;
+    // `reportUnconfiguredPeers` covers those that are in PEERS.
+    const isInPeers = onlyInPeers.includes(address ?? '') || onlyInPeers.includes(nickname);
+    return isMember || isSpare || isUnreadSpare || isInPeers;
+  };
   const reports = peers.flatMap(({ report }) => report ?? []);
   const expectedNames = new Set([
     ...peers.flatMap(({ name }) => name ?? []),
     ...removed.map(({ name }) => name),
   ]);
-  return findUnknownPeers(reports, expectedNames).filter(({ name, nickname, address }) => {
-    if (addedHosts(change).some((id) => id === address || id === nickname)) return false;
-    if (findMoves(context).some((move) => move.name === name)) return false;
-    // A member that is configured by name has no known address before its first answer.
-    if (unpolledMemberOf(nickname) !== null) return false;
-    // Without an address, it may be a member whose name is not known or was another one.
-    const isMember =
-      address === null
-        ? hasNamelessMember(context) || peers.some((peer) => peer.nickname === nickname)
-        : directory.byEndpoint(weaveEndpoint(address)) !== null;
-    const isSpare = outside.some(
-      ({ peer, lastReport, lastReading }) =>
-        peer.address === address ||
-        lastReport?.report.name === name ||
-        lastReading?.facts.hostname === nickname,
-    );
-    const isUnreadSpare = (unreadSpareOf(address ?? '') ?? unreadSpareOf(nickname)) !== null;
-    // `reportUnconfiguredPeers` covers those that are in PEERS.
-    const isInPeers = listed.includes(address ?? '') || listed.includes(nickname);
-    return !isMember && !isSpare && !isUnreadSpare && !isInPeers;
-  });
+  return findUnknownPeers(reports, expectedNames).filter((unknown) => !isExplained(unknown));
 };
 
 /** Reports live peers in the mesh that the config of this console doesn't have. */
@@ -186,16 +207,16 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
   const { peers, missingInConfig } = context;
   const found = findUnexplainedPeers(context);
   if (found.length === 0) return [];
-  // `missingInConfig` goes by the majority, which may be hosts that have not joined yet. So the lists of the peers
-  // that have address data (a ring) are checked, too.
-  const listedByPrimedPeers = new Set(
+  // `missingInConfig` has the hosts that most lists of peers name and the config lacks. That majority may be hosts
+  // that have not joined yet, so the lists of the peers that have joined, and so have a ring, are checked too.
+  const listedByJoinedPeers = new Set(
     peers.flatMap(({ facts, report }) => {
       if (!report || !hasRing(report)) return [];
       return launchPeers(facts) ?? [];
     }),
   );
   const areAllListed = found.every(
-    ({ address, nickname }) => listedByPrimedPeers.has(address ?? '') || listedByPrimedPeers.has(nickname),
+    ({ address, nickname }) => listedByJoinedPeers.has(address ?? '') || listedByJoinedPeers.has(nickname),
   );
   const doFilesListOnlyConfiguredHosts = missingInConfig.by === 'files' && missingInConfig.hosts.length === 0;
   const isSurelyUnlisted = doFilesListOnlyConfiguredHosts && !hasNamelessMember(context) && !areAllListed;
@@ -218,6 +239,7 @@ export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-
  * peer.
  */
 export const reportOtherClusters = (context: FindingContext) => {
+  // `elsewhere` maps each such host to its partners in the other cluster.
   const clusters = groupsBy(context.elsewhere, ([id, partners]) => [id, ...partners].sort().join());
   return clusters.flatMap((hosts) => {
     const ids = hosts.map(([id]) => id);

@@ -25,6 +25,16 @@ import {
   suggestRestart,
 } from '../finding.ts';
 
+// Findings about peers whose weave gives no status report. Over SSH the console polls weave for that report, and takes
+// a reading of the host: its systemd unit, its container and its files. A poll without an answer is `silent`, and one
+// whose answer is no report is `garbled`.
+
+/** The longest error text of a host that a finding quotes. */
+const MAX_ERROR_LENGTH = 1000;
+
+/** A stopped weave has the id of what the other peers see of it: their TCP connections are refused. */
+const WEAVE_STOPPED = 'tcp-refused';
+
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {
   'host-key': 'Compare its host key with the host itself before you accept it.',
   auth: 'Check "user" and "identity" in the config, and authorized_keys on the host.',
@@ -51,8 +61,8 @@ function helpFor(polls: readonly (PollResult | null)[]): string {
 
 const pollErrorText = (context: FindingContext, id: HostAddress | undefined): Message => {
   const poll = findMember(context, id)?.host.poll;
-  if (poll?.kind === 'silent') return poll.why.message || endSentence(clean(poll.why.text, 1000));
-  return endSentence(poll?.kind === 'garbled' ? clean(poll.why, 1000) : '');
+  if (poll?.kind === 'silent') return poll.why.message || endSentence(clean(poll.why.text, MAX_ERROR_LENGTH));
+  return endSentence(poll?.kind === 'garbled' ? clean(poll.why, MAX_ERROR_LENGTH) : '');
 };
 
 /** Reports that the cluster is still to be created. */
@@ -100,7 +110,7 @@ const reportStoppedDocker = (context: FindingContext) => {
   const noDocker = membersWhere(context, lacksDocker);
   const hasFailedWithDocker = noDocker.some((id) => findMember(context, id)?.unit?.active === 'failed');
   return findingAbout(noDocker, {
-    ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: 'tcp-refused' }),
+    ...(hasFailedWithDocker ? { id: 'unit-failed', severity: 'critical' } : { id: WEAVE_STOPPED }),
     subject: ['docker', ...noDocker],
     title: msg`Docker is stopped on ${listHosts(noDocker)}`,
     because: 'SSH works, but neither Docker nor weave answers.',
@@ -124,18 +134,24 @@ const reportFailedUnits = (context: FindingContext) => {
 /** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
 export const reportStoppedPeers = (context: FindingContext) => {
   // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
-  const isDown = (peer: Member) =>
+  const isStoppedWithoutFailure = (peer: Member) =>
     peer.state === 'stopped' &&
     peer.host.reading !== null &&
     peer.unit?.active !== 'failed' &&
     !lacksDocker(peer);
-  const stopped = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) !== false);
-  const notInstalled = membersWhere(context, (peer) => isDown(peer) && isInstalled(peer.host) === false);
+  const stopped = membersWhere(
+    context,
+    (peer) => isStoppedWithoutFailure(peer) && isInstalled(peer.host) !== false,
+  );
+  const notInstalled = membersWhere(
+    context,
+    (peer) => isStoppedWithoutFailure(peer) && isInstalled(peer.host) === false,
+  );
   return [
     ...reportStoppedDocker(context),
     ...reportFailedUnits(context),
     ...findingAbout(stopped, {
-      id: 'tcp-refused',
+      id: WEAVE_STOPPED,
       subject: ['stopped', ...stopped],
       title: msg`Weave is stopped on ${listHosts(stopped)}`,
       because: 'SSH works, but weave does not answer.',
@@ -143,7 +159,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
       suggestedChange: suggestRestart(stopped[0]),
     }),
     ...findingAbout(notInstalled, {
-      id: 'tcp-refused',
+      id: WEAVE_STOPPED,
       subject: ['not-installed', ...notInstalled],
       title: msg`Weave is not installed on ${listHosts(notInstalled)}`,
       because: 'There is neither a weave unit nor a container.',
@@ -159,18 +175,17 @@ export const reportStoppedPeers = (context: FindingContext) => {
  * is called down only if no other peer sees it.
  */
 export const reportSilentPeers = (context: FindingContext) => {
-  const { duplicates, brokenLinks, peers: all } = context;
+  const { duplicates, brokenLinks } = context;
   const waiting = membersWhere(context, ({ host }) => loginWaitsFor(host.poll) !== undefined);
+  const isConfiguredTwice = (id: HostAddress) => duplicates.some((group) => group.includes(id));
   const isSilent = ({ id, state }: Member) =>
-    !waiting.includes(id) &&
-    (state === 'silent' || state === 'garbled') &&
-    !duplicates.some((group) => group.includes(id));
+    !waiting.includes(id) && (state === 'silent' || state === 'garbled') && !isConfiguredTwice(id);
   const isDown = (peer: Member) => appearsDown(peer, context);
-  // `reportTcpFailures` and `reportBlockedUdp` explain such a peer.
+  // `reportTcpFailures` and `reportBlockedUdp` explain such a peer. A `pending` link still waits for UDP.
   const hasBrokenLink = (id: HostAddress) =>
     brokenLinks.some(({ to }) => to === id) ||
-    all.some(({ reported }) => reported?.states.get(id) === 'pending');
-  const finding = (
+    context.peers.some(({ reported }) => reported?.states.get(id) === 'pending');
+  const reportUnseen = (
     peers: readonly HostAddress[],
     title: Message,
     more?: Pick<RawFinding, 'subject' | 'symptom'>,
@@ -188,15 +203,18 @@ export const reportSilentPeers = (context: FindingContext) => {
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));
   const silent = membersWhere(context, (peer) => isSilent(peer) && !isDown(peer));
   return [
-    ...finding(down, msg`${hostsWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
-    ...finding(silent, msg`No answer from ${listHosts(silent)}`),
-    ...finding(waiting, msg`Still logging in to ${listHosts(waiting)}`, { subject: ['login', ...waiting] }),
+    ...reportUnseen(down, msg`${hostsWithVerb(down, 'is', 'are')} down`, { symptom: 'down' }),
+    ...reportUnseen(silent, msg`No answer from ${listHosts(silent)}`),
+    ...reportUnseen(waiting, msg`Still logging in to ${listHosts(waiting)}`, {
+      subject: ['login', ...waiting],
+    }),
   ];
 };
 
 /**
- * Reports spares that SSH doesn't reach, but that a peer is linked with. Weave runs there, and whether it should can't
- * be told without the host's own PEERS. Any other spare may be switched off.
+ * Reports spares (hosts of the config that are no members) that SSH doesn't reach, but that a peer is linked with.
+ * Weave runs there, and whether it should can't be told without the host's own list of peers.
+ * A silent spare without a link is not reported, since it may just be switched off.
  */
 export const reportSilentLinkedSpares = (context: FindingContext) => {
   const hosts = [...context.peers, ...context.spares].map(({ host }) => host);

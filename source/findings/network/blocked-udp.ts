@@ -7,13 +7,16 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { type FindingContext, findingAbout, inConfigOrder, peersAtFault } from '../finding.ts';
 import { listLinks } from './broken-links.ts';
 
+// A link between two peers starts as a TCP connection. It is `pending` until a UDP heartbeat gets through, and then
+// `established`. `memory.pending` records when each link was first (`since`) and most recently (`last`) seen pending.
+
 /** How long a link must be pending before UDP counts as blocked. A healthy link is pending for a second or two. */
-const PENDING: Millis = 20_000;
+const BLOCKED_AFTER: Millis = 20_000;
 /**
- * How long a link may be pending without a firewall: after a restart one can be stuck until weave replaces it, after 60
- * s.
+ * How long a link may be pending although no firewall blocks it. After a restart a link can be stuck until weave
+ * replaces it, which takes 60 s. Within this time the finding advises waiting first.
  */
-const STUCK: Millis = 75_000;
+const MAX_STUCK_TIME: Millis = 75_000;
 /** Reports that were read so close together show the same moment. */
 const SAME_MOMENT: Millis = 1_000;
 
@@ -22,30 +25,34 @@ const blockedPairs = (context: FindingContext): readonly PeerPair[] => {
   const members = new Map(context.peers.map((peer) => [peer.id, peer]));
   const stateOf = (from: HostAddress, to: HostAddress) => members.get(from)?.reported?.states.get(to);
   // Heartbeats are confirmed over TCP, so a link with UDP in one direction is established at one end only.
-  const isOneWay = (from: HostAddress, to: HostAddress, at: Millis) =>
-    stateOf(to, from) === 'established' &&
-    Math.abs((members.get(to)?.host.poll?.at ?? 0) - at) <= SAME_MOMENT;
+  const isOneWay = (from: HostAddress, to: HostAddress, seenPendingAt: Millis) => {
+    if (stateOf(to, from) !== 'established') return false;
+    const seenEstablishedAt = members.get(to)?.host.poll?.at ?? 0;
+    return Math.abs(seenEstablishedAt - seenPendingAt) <= SAME_MOMENT;
+  };
   const pending: PeerPair[] = [];
   for (const [from, links] of context.memory.pending)
     for (const [to, { since, last }] of links) {
       if (stateOf(from, to) !== 'pending') continue;
-      const isOverdue = last - since >= PENDING;
+      const isOverdue = last - since >= BLOCKED_AFTER;
       if (isOverdue || isOneWay(from, to, last)) pending.push([from, to]);
     }
-  // After a cut network weave also reports `no-forwarders`, but then the peers don't see each other.
+  // Weave reports `no-forwarders` when no UDP transport of a link works. It also does so after a cut network, but
+  // then the peers don't see each other.
   const withoutForwarders = context.brokenLinks.flatMap(({ fault, from, to }): PeerPair[] =>
     fault === 'no-forwarders' && members.get(from)?.reported?.sees.has(to) ? [[from, to]] : [],
   );
+  // Links are expected to fail on a host that is under maintenance.
   return [...pending, ...withoutForwarders].filter(
     (pair) => !pair.some((id) => context.changing.includes(id)),
   );
 };
 
-/** Whether these links are pending, and none for so long that weave has replaced it in vain. */
+/** Whether these links are pending, each so briefly that weave may still cure it by replacing it. */
 const mayBeStuck = ({ memory }: FindingContext, pairs: readonly PeerPair[]): boolean =>
   pairs.every(([from, to]) => {
     const pending = memory.pending.get(from)?.get(to);
-    return pending !== undefined && pending.last - pending.since < STUCK;
+    return pending !== undefined && pending.last - pending.since < MAX_STUCK_TIME;
   });
 
 /** Whether both ends have a link to a third peer, through which weave routes their traffic. */
@@ -76,7 +83,8 @@ const titleOf = (
   const peers = inConfigOrder(context, ends);
   if (links.length === 1) return msg`UDP between ${allHostRefs(peers, ' and ')} is blocked`;
   const linksOf = Map.groupBy(ends, (id) => id);
-  const hasLostAllLinks = (id: HostAddress) => (linksOf.get(id)?.length ?? 0) >= context.reports.length - 1;
+  const otherPeerCount = context.reports.length - 1;
+  const hasLostAllLinks = (id: HostAddress) => (linksOf.get(id)?.length ?? 0) >= otherPeerCount;
   if (culprits.every(hasLostAllLinks)) return msg`UDP is blocked on ${listHosts(culprits)}`;
   const others = peers.filter((id) => !culprits.includes(id));
   if (culprits.length === 1)
@@ -94,17 +102,19 @@ export const reportBlockedUdp = (context: FindingContext) => {
   );
   if (provenLinks.length === 0) return [];
   const culprits = peersAtFault(context, provenLinks);
-  // Weave replaces a blocked link every 60 s, so some links of the same host are in another state.
+  // Weave replaces a blocked link every 60 s, so not all blocked links of a host are pending at once.
+  // Its other missing links are therefore counted as blocked, too.
   const linksOfSameHosts = missingLinks.filter(({ atFault }) => atFault.every((id) => culprits.includes(id)));
   const links = [...new Set([...linksOfSameHosts, ...provenLinks])];
 
   const patience = mayBeStuck(context, pairs)
     ? ' If weave has just restarted, wait a minute first: the link may only be stuck.'
     : '';
+  const consequence = describeDetour(context, links) || " Containers there can't reach the others.";
   return findingAbout(culprits, {
     id: 'udp-blocked',
     title: titleOf(context, links, culprits),
-    because: `TCP connects, but UDP heartbeats are lost.${describeDetour(context, links) || " Containers there can't reach the others."}`,
+    because: `TCP connects, but UDP heartbeats are lost.${consequence}`,
     remedy: `Open ${describeUdpPorts(context, culprits)}.${patience}`,
   });
 };

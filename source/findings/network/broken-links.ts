@@ -27,19 +27,23 @@ import {
   toMissingLink,
 } from '../finding.ts';
 
-const FINDING_BY_FAULT = {
+// Findings about links between peers that weave can't make. A `BrokenLink` is one peer's error (`fault`) about its link
+// to another. A `MissingLink` is a pair of peers without a working link, with or without an error, and names the ends
+// that are probably at fault.
+
+const FINDING_BY_TCP_FAULT = {
   refused: 'tcp-refused',
   reset: 'tcp-refused',
   timeout: 'tcp-timeout',
   'no-route': 'tcp-no-route',
 } as const;
-type TcpFindingId = (typeof FINDING_BY_FAULT)[keyof typeof FINDING_BY_FAULT];
+type TcpFindingId = (typeof FINDING_BY_TCP_FAULT)[keyof typeof FINDING_BY_TCP_FAULT];
 
 /**
- * The errors with which weave itself refuses a link.
+ * The errors with which weave itself refuses a link because the two peers don't match. Other files report these.
  * After one of them it also reports that the connection was reset.
  */
-const REFUSALS: readonly ConnectionFault[] = [
+const MISMATCH_FAULTS: readonly ConnectionFault[] = [
   'seeded-apart',
   'range-mismatch',
   'ring-conflict',
@@ -49,7 +53,7 @@ const REFUSALS: readonly ConnectionFault[] = [
   'clock',
 ];
 
-/** The advice for each error of weave that no rule about the hosts explains. */
+/** The advice for each error that `reportRefusedLinks` reports. `other` is any error that is not recognized. */
 const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => Message>> = {
   'bad-ring': ({ from, to }) =>
     msg`${hostRef(from)} rejects the address data of ${hostRef(to)}. Compare weave status ipam on both, and reset the one that differs from the other peers.`,
@@ -70,6 +74,7 @@ const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => Message>> 
 /** How many links a title names. */
 const MAX_NAMED_LINKS = 3;
 
+/** Formats each link as `h1 to h3`. The ends are put in config order, so that both directions count as one link. */
 const formatPairs = ({ directory: { ids } }: FindingContext, links: readonly MissingLink[]) => {
   const place = new Map(ids.map((id, index) => [id, index]));
   const inOrder = (a: HostAddress, b: HostAddress) => (place.get(a) ?? 0) - (place.get(b) ?? 0);
@@ -127,7 +132,7 @@ export const differInPassword = (context: FindingContext, a: HostAddress, b: Hos
   );
 };
 
-/** Returns the peers that lack a link and take no more, by weave's error or by the count of their links. */
+/** Returns the peers that lack a link and are at weave's connection limit, by its error or by counting links. */
 const peersAtLimit = memoize(
   ({ peers, brokenLinks, missingLinks }: FindingContext): readonly HostAddress[] => {
     const reportingLimit = new Set(
@@ -186,7 +191,7 @@ export const isRefused = (
   const crosses = (a: HostAddress, b: HostAddress) => ours.includes(a) && theirs.includes(b);
   const hasRefusal = context.brokenLinks.some(
     ({ fault, from, to }) =>
-      [...REFUSALS, ...OWN_FAULTS].includes(fault) && (crosses(from, to) || crosses(to, from)),
+      [...MISMATCH_FAULTS, ...OWN_FAULTS].includes(fault) && (crosses(from, to) || crosses(to, from)),
   );
   const isFull = (side: readonly HostAddress[]) =>
     side.length > 0 && side.every((id) => peersAtLimit(context).includes(id));
@@ -204,8 +209,9 @@ const sharesEndWithFault = ({ brokenLinks }: FindingContext, faults: readonly st
 
 /** Reports links that fail for another reason than the network, such as weave's connection limit. */
 export const reportRefusedLinks = (context: FindingContext) => {
-  const isExplained = sharesEndWithFault(context, REFUSALS);
+  const isExplained = sharesEndWithFault(context, MISMATCH_FAULTS);
   const others = Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
+    // An unrecognized error on a peer with a mismatch is taken for an effect of that mismatch.
     const links = context.brokenLinks.filter(
       (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
     );
@@ -229,16 +235,18 @@ export const reportRefusedLinks = (context: FindingContext) => {
 /** Reports links whose TCP connection fails: it is refused, times out, or has no route. */
 export const reportTcpFailures = (context: FindingContext) => {
   const { peers, brokenLinks } = context;
-  const isExplained = sharesEndWithFault(context, [...REFUSALS, ...Object.keys(REMEDIES)]);
+  const isExplained = sharesEndWithFault(context, [...MISMATCH_FAULTS, ...Object.keys(REMEDIES)]);
   const hasEndAtLimit = ({ from, to }: BrokenLink) =>
     [from, to].some((id) => peersAtLimit(context).includes(id));
   const hasOtherCause = (link: BrokenLink): boolean => {
+    // When weave turns a link down, the other end sees a reset connection, although the network is fine.
     const isResetByWeave = link.fault === 'reset' && (isExplained(link) || hasEndAtLimit(link));
     if (isResetByWeave) return true;
+    // A stopped weave has a finding of its own.
     return findMember(context, suspectEnd(context, link))?.state === 'stopped';
   };
 
-  const idByFault = new Map(Object.entries(FINDING_BY_FAULT));
+  const idByFault = new Map(Object.entries(FINDING_BY_TCP_FAULT));
   const findings: RawFinding<TcpFindingId>[] = [];
   const reportedPeers = new Set<HostAddress>();
   for (const id of new Set(idByFault.values())) {
@@ -251,14 +259,18 @@ export const reportTcpFailures = (context: FindingContext) => {
     for (const peer of culprits) reportedPeers.add(peer);
 
     // If their weave answers the console, the fault is between the hosts.
-    const areUp = peers.filter((peer) => culprits.includes(peer.id)).every(({ report }) => report !== null);
+    const areCulpritsUp = peers
+      .filter((peer) => culprits.includes(peer.id))
+      .every(({ report }) => report !== null);
     const port = findWeavePort(context, example.from, example.to);
     const found = findingAbout(culprits, {
       id,
-      symptom: areUp ? 'no-link' : 'down',
-      title: areUp ? describeBrokenLinks(context, links) : msg`${hostsWithVerb(culprits, 'is', 'are')} down`,
+      symptom: areCulpritsUp ? 'no-link' : 'down',
+      title: areCulpritsUp
+        ? describeBrokenLinks(context, links)
+        : msg`${hostsWithVerb(culprits, 'is', 'are')} down`,
       because: msg`${linkErrorText(example)}.`,
-      remedy: areUp
+      remedy: areCulpritsUp
         ? `Open ${firewallPorts(port)} between these hosts. Links come back by themselves.`
         : `Check that the host is up, and that ${port}/tcp is open.`,
     });

@@ -11,6 +11,9 @@ import { type ExposedAddress, listExposed } from '../../cluster/containers.ts';
 import { type MissingNameServer, missingNameServers } from '../../cluster/name-servers.ts';
 import { type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
+// Findings about addresses on the weave network: those in use twice, those of name servers that are gone, and those
+// that a host took for itself by `weave expose` and has lost. The connection test shares the `describe…` functions.
+
 /** The most addresses that get a finding each. After a split, hundreds may be in use twice. */
 const MAX_DUPLICATES = 10;
 

@@ -12,6 +12,9 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
+// Findings about single containers. Each has a link (a veth pair) to its host's bridge "weave", an address, and maybe
+// names in weaveDNS, weave's name server.
+
 type Host = Pick<TrafficPath, 'id' | 'bridge'>;
 
 const names = (containers: readonly Pick<Container, 'name'>[]): readonly string[] =>
@@ -72,7 +75,7 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
 
 /**
  * Returns the findings about the containers of one host.
- * There may be hundreds, so they are looked at once for each reading.
+ * There may be hundreds, so the result is cached until the host's facts change.
  */
 const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress) => {
   if (!path || !containers?.known) return [];
@@ -90,23 +93,25 @@ export const reportContainerFaults = (context: FindingContext) =>
  * `weave dns-remove` knows only those of outside services and of containers that exist.
  */
 export const removeNameCommand = ({ owner, address, name }: DeadName): string => {
-  if (owner === 'weave:extern') return `weave dns-remove ${address} -h ${quote(name)}`;
+  const isOutsideService = owner === 'weave:extern';
+  if (isOutsideService) return `weave dns-remove ${address} -h ${quote(name)}`;
+  // The container may no longer exist, so the name is deleted through weave's HTTP API.
   const url = `http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`;
   return `docker exec weave curl -X DELETE ${quote(url)}`;
 };
 
 /** Reports names in weaveDNS that lead nowhere. Only the peer that has added a name can remove it. */
 export const reportDeadNames = (context: FindingContext) =>
-  groupsBy(deadNames(context), ({ host }) => host).flatMap((same) => {
-    const { host } = same[0];
-    const all = [...new Set(same.map(({ name }) => name))];
+  groupsBy(deadNames(context), ({ host }) => host).flatMap((namesOfHost) => {
+    const { host } = namesOfHost[0];
+    const all = [...new Set(namesOfHost.map(({ name }) => name))];
     return findingAbout([host], {
       id: 'dns-name-dead',
       title: `${namesWithVerb(all, 'leads', 'lead')} to a dead address`,
-      because: msg`No running container has ${listNames(same.map(({ address }) => address))}, so clients that get this answer from weaveDNS fail. Weave on ${hostRef(host)} has added it.`,
+      because: msg`No running container has ${listNames(namesOfHost.map(({ address }) => address))}, so clients that get this answer from weaveDNS fail. Weave on ${hostRef(host)} has added it.`,
       ...repairOn([host], {
         advice: 'Unless a container is about to get that address, run there:',
-        commands: same.map(removeNameCommand),
+        commands: namesOfHost.map(removeNameCommand),
       }),
     });
   });

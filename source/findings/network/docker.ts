@@ -31,7 +31,7 @@ const reportLostSocket = ({ id, containers }: Host) => {
 
 /**
  * Reports a host without Docker's network `weave`.
- * That is only a note where no container of the cluster uses the plugin.
+ * That is only a note where no container of the cluster uses weave's Docker plugin, which provides that network.
  */
 const reportLostNetwork = (context: FindingContext, { id, containers }: Host, all: readonly Host[]) => {
   const subnet = findMember(context, id)?.report?.ipam?.defaultSubnet ?? '';
@@ -53,12 +53,13 @@ const reportLostNetwork = (context: FindingContext, { id, containers }: Host, al
 };
 
 /**
- * The template that makes `docker inspect` print the arguments for a container with the data volume of the running
- * weave.
+ * The template that makes `docker inspect` print `-v VOLUME:/weavedb IMAGE` for weave's running container.
+ * With these arguments, `docker create` makes a container that holds on to the same data volume.
  */
 const DATA_VOLUME =
   '{{range .Mounts}}{{if eq .Destination "/weavedb"}}-v {{.Name}}:/weavedb{{end}}{{end}} {{.Config.Image}}';
 
+/** Reports that the container that keeps weave's data is gone. It is named like the router's container, plus `db`. */
 const reportLostData = ({ id, containers }: Host) => {
   const router = containers.dockerFaults?.routerWithoutData;
   if (router === undefined) return [];

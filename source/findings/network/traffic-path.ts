@@ -14,6 +14,9 @@ import {
 import { configuredMtu } from '../../host/startup/next-launch.ts';
 import { type FindingContext, findingAbout, repairOn, suggestRestart } from '../finding.ts';
 
+// A `TrafficPath` is what the packets of containers pass on one host: weave's bridge, the firewall, and the kernel's
+// table of tracked connections (conntrack). These findings come from reading it, without sending any packet.
+
 /** Returns one critical finding for each diagnosis, about all hosts that share it. */
 const reportDiagnoses = <Id extends string>(
   id: Id,
@@ -21,16 +24,16 @@ const reportDiagnoses = <Id extends string>(
   paths: readonly TrafficPath[],
   diagnose: (path: TrafficPath) => Diagnosis,
 ) =>
-  groupsBy(paths, (path) => JSON.stringify(diagnose(path))).flatMap((same) => {
-    const diagnosis = diagnose(same[0]);
-    return findingAbout(same, {
+  groupsBy(paths, (path) => JSON.stringify(diagnose(path))).flatMap((group) => {
+    const diagnosis = diagnose(group[0]);
+    return findingAbout(group, {
       id,
       severity: 'critical',
       symptom,
-      title: (symptom === 'cut-off' ? cutOffTitle : dnsFailureTitle)(same),
+      title: (symptom === 'cut-off' ? cutOffTitle : dnsFailureTitle)(group),
       because: diagnosis.because,
-      ...repairOn(same, diagnosis),
-      suggestedChange: suggestRestart(diagnosis.needsRestart && same[0].id),
+      ...repairOn(group, diagnosis),
+      suggestedChange: diagnosis.needsRestart ? suggestRestart(group[0].id) : undefined,
     });
   });
 
@@ -65,7 +68,7 @@ const reportDifferentMtus = (context: FindingContext) => {
   const wanted = new Set(paths.map(wantedMtu));
   const agreedMtu = wanted.size === 1 ? [...wanted][0] : null;
   const smallest = Math.min(...paths.flatMap((path) => bridgeMtu(path) ?? []));
-  const mtus = groups.map((same) => msg`${bridgeMtu(same[0])} on ${listHosts(same)}`);
+  const mtus = groups.map((group) => msg`${bridgeMtu(group[0])} on ${listHosts(group)}`);
   return findingAbout(differing, {
     id: 'mtu-differs',
     title: msg`The bridge on ${listHosts(differing)} has another MTU`,
@@ -82,12 +85,12 @@ export const reportPendingMtu = (context: FindingContext) => {
     const wanted = wantedMtu(path);
     return current !== null && Boolean(wanted) && wanted !== current;
   });
-  return groupsBy(pending, wantedMtu).flatMap((same) =>
-    findingAbout(same, {
+  return groupsBy(pending, wantedMtu).flatMap((group) =>
+    findingAbout(group, {
       id: 'mtu-pending',
-      title: msg`A new MTU takes effect at the next boot of ${listHosts(same)}`,
-      because: `The files ask for ${wantedMtu(same[0])}, and the bridge has ${bridgeMtu(same[0])}. ${NEEDS_NEW_BRIDGE}`,
-      remedy: msg`Undo the edit, or apply it on all hosts now: ${setMtuCommand(wantedMtu(same[0]))}.`,
+      title: msg`A new MTU takes effect at the next boot of ${listHosts(group)}`,
+      because: `The files ask for ${wantedMtu(group[0])}, and the bridge has ${bridgeMtu(group[0])}. ${NEEDS_NEW_BRIDGE}`,
+      remedy: msg`Undo the edit, or apply it on all hosts now: ${setMtuCommand(wantedMtu(group[0]))}.`,
     }),
   );
 };

@@ -32,6 +32,9 @@ import {
 } from '../finding.ts';
 import { describeUdpPorts } from './blocked-udp.ts';
 
+// Makes findings of the last traffic test, which sent packets between pairs of hosts and looked for `drops`: the
+// firewall rules that stopped them. A `FailureGroup` has `hosts` that fail in the same way with the same `partners`.
+
 const TEST_AGAIN = msg`Then test again: ${consoleCommand('traffic')}`;
 
 /** The id of the finding for each way in which traffic fails. `none` means that no packet came back. */
@@ -42,7 +45,7 @@ const FAILURE_IDS = {
   'no-tcp': 'traffic-tcp-blocked',
 } as const satisfies Record<TrafficFailure, string>;
 
-/** Whether weave has no link between two hosts that a test has failed. The finding about that link then says it all. */
+/** Whether weave has no link between two hosts that lost all test packets. That link has its own finding. */
 export const lacksLink = (
   { missingLinks }: Pick<FindingContext, 'missingLinks'>,
   test: TrafficTest,
@@ -61,7 +64,8 @@ const groupAndMarkFailures = (
   const isEffect = ({ from, to, result }: TestedPair) =>
     result === 'none' && findMissingLink(context.missingLinks, from, to) !== undefined;
   const others = test.pairs.filter((pair) => !isEffect(pair));
-  // `groupFailures` skips pairs with `isUnlinked`, and needs the working pairs to tell whether a host fails with all.
+  // The working pairs stay in, so that `groupFailures` can tell whether a host fails with all others.
+  // The mark `isUnlinked` is removed, because it would make `groupFailures` skip the pair.
   const effects = test.pairs
     .filter((pair) => isEffect(pair) || pair.result === 'ok')
     .map(({ isUnlinked: _, ...pair }) => pair);
@@ -83,7 +87,7 @@ const withUnchangedFirewall = (
     (id) => !trafficPaths(context).some((path) => path.id === id && hasNewRules(context, path)),
   );
 
-/** Returns the cause and the repair for the same rules on these hosts. */
+/** Returns the cause and the repair for rules that these hosts share, once for each group with the same advice. */
 const adviseOnDrops = (context: FindingContext, hosts: readonly HostAddress[], drops: readonly Drop[]) =>
   groupsBy(hosts, (id) => JSON.stringify(diagnoseDrops(context, id, drops))).map((hostGroup) => {
     const diagnosis = diagnoseDrops(context, hostGroup[0], drops);
@@ -167,6 +171,7 @@ const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
     const { failure, drops } = group;
     const partners = group.partners && inConfigOrder(context, group.partners);
     const isTotalLoss = failure === 'none';
+    // `link` packets are weave's own, between the hosts. All others are those of containers.
     const isForwardingBlocked = isTotalLoss && drops?.some(({ packets }) => packets !== 'link');
     return explainFailures(context, test, group, partners).flatMap(({ hosts, advice }) => {
       // Hosts may have left the cluster since the test.
@@ -188,17 +193,17 @@ const dropsOf = ({ search }: TestedHost, kind: Drop['packets']) =>
 
 /**
  * Reports hosts where lookups fail.
- * A full conntrack table, and rules whose reading shows the drop, have their own findings.
+ * Faults that show without a test have their own findings: a full conntrack table, and rules that plainly drop lookups.
  */
-const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
-  groupsBy(
-    test.hosts.filter(
-      ({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack') && !faults.includes('lookups'),
-    ),
-    (host) => JSON.stringify([host.dns, dropsOf(host, 'lookup')]),
-  ).flatMap(([first, ...more]) => {
+const reportDnsFailures = (context: FindingContext, test: TrafficTest) => {
+  const failing = test.hosts.filter(
+    ({ dns, faults }) => isDnsFailure(dns) && !faults.includes('conntrack') && !faults.includes('lookups'),
+  );
+  const withSameFailure = groupsBy(failing, (host) => JSON.stringify([host.dns, dropsOf(host, 'lookup')]));
+  return withSameFailure.flatMap((group) => {
+    const [first] = group;
     const drops = dropsOf(first, 'lookup');
-    const ids = [first, ...more].map(({ id }) => id);
+    const ids = group.map(({ id }) => id);
     const report = (
       hosts: readonly HostAddress[],
       advice: Pick<RawFinding, 'because' | 'remedy' | 'suggestedChange'>,
@@ -223,6 +228,7 @@ const reportDnsFailures = (context: FindingContext, test: TrafficTest) =>
       suggestedChange: suggestRestart(first.id),
     });
   });
+};
 
 /** Notes that pings are dropped while TCP works. */
 const reportBlockedPings = (context: FindingContext, { hosts, pairs }: TrafficTest) => {
@@ -250,6 +256,7 @@ export const reportTrafficFailures = (context: FindingContext) => {
     found.length > 0 ||
     lacksLink(context, traffic) ||
     pathFaults.some((fault) => hostsWithFault(context, fault).length > 0);
+  // A failed test stays a warning even if its cause seems gone, until a new test proves the repair.
   const unproved: RawFinding<'traffic-unproved'> = {
     id: 'traffic-unproved',
     severity: 'warning',

@@ -13,9 +13,12 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { parseLaunchArguments } from '../../weave/launch-arguments.ts';
 import { type FindingContext, findingAbout, inConfigOrder, repairOn } from '../finding.ts';
 
+// Weave carries packets between two peers by one of two transports. Fast datapath (fastdp) runs in the kernel, sends
+// VXLAN, and caches its forwarding decisions as flows. If it fails, the link falls back to the slower sleeve.
+
 const COST = 'Sleeve carries each packet through user space, which is slower and needs more CPU.';
 
-/** Reports the link through which a host sends VXLAN, if it is down. Its links fall back within a minute. */
+/** Reports hosts whose network device for VXLAN is down. Their links to other peers fall back within a minute. */
 const reportDownVxlan = (context: FindingContext) =>
   groupsBy(
     trafficPaths(context).filter(({ downVxlan }) => downVxlan !== undefined),
@@ -34,17 +37,18 @@ const reportDownVxlan = (context: FindingContext) =>
 
 /**
  * Reports links that use sleeve although both peers have fast datapath.
- * A VXLAN link that is down has its own finding.
+ * A VXLAN device that is down has its own finding.
  */
 const reportFallbacks = (context: FindingContext) => {
   const explained = [
     ...context.changing,
     ...trafficPaths(context).flatMap(({ id, downVxlan }) => (downVxlan ? id : [])),
   ];
-  const ends = lastingFallbacks(context).filter(
+  // Each end of a link chooses its transport by itself. These are the ends (`from`) that have fallen back.
+  const sleeveEnds = lastingFallbacks(context).filter(
     ({ from, to }) => !explained.includes(from) && !explained.includes(to),
   );
-  return groupFallbacks(ends).flatMap(({ host, partners, ends }) => {
+  return groupFallbacks(sleeveEnds).flatMap(({ host, partners, ends }) => {
     const { because, remedy } = diagnoseFallback(context, ends);
     const [since] = ends.flatMap((end) => loggedFallback(context, end)?.time ?? []).sort();
     const stillSending = ends.filter(({ isOneSided }) => isOneSided).map(({ to }) => to);
@@ -65,8 +69,8 @@ const reportFallbacks = (context: FindingContext) => {
 };
 
 /**
- * Deletes all flows of a host: weave does that when its datapath gets a new port.
- * They come back with the next packets.
+ * Returns a command that deletes all flows of a host. Weave does that when its datapath gets a new port, so the command
+ * adds a dummy device and removes it again. The flows come back with the next packets.
  */
 const clearFlows = (datapath: string): string =>
   `docker exec weave sh -c 'ip link add vethwcflows type veth && weaveutil add-datapath-interface ${datapath} vethwcflows; ip link del vethwcflows'`;
@@ -94,6 +98,10 @@ const adviseClearingFlows = (context: FindingContext, hosts: readonly HostAddres
   };
 };
 
+/** The most entries in the list of affected containers, which has one for each host that was read. */
+const MAX_AFFECTED = 6;
+
+/** Reports containers whose cached flows still send by VXLAN, although their link has fallen back to sleeve. */
 const reportStaleFlows = (context: FindingContext) => {
   const stale = staleFlows(context);
   const affected = stale.flatMap(({ id, containers }) =>
@@ -111,7 +119,7 @@ const reportStaleFlows = (context: FindingContext) => {
     severity: 'critical',
     subject: [],
     title: msg`Running containers are cut off ${between}`,
-    because: msg`These links fell back to sleeve. New containers work, but running ones keep flows that send through VXLAN: ${joinMessages(affected.slice(0, 6), '; ')}${affected.length > 6 ? ', and more' : ''}.`,
+    because: msg`These links fell back to sleeve. New containers work, but running ones keep flows that send through VXLAN: ${joinMessages(affected.slice(0, MAX_AFFECTED), '; ')}${affected.length > MAX_AFFECTED ? ', and more' : ''}.`,
     ...adviseClearingFlows(
       context,
       stale.map(({ id }) => id),
@@ -122,13 +130,13 @@ const reportStaleFlows = (context: FindingContext) => {
 /** Reports peers without fast datapath whose settings don't turn it off. It is only a note if no peer has it. */
 const reportMissingFastdp = (context: FindingContext) => {
   const lacking = context.peers.filter(({ report, facts }) => {
-    const runningArguments = report?.hasFastdp === false && facts?.setup?.containerArguments;
-    return (
-      runningArguments &&
-      parseLaunchArguments(runningArguments).every(
-        ({ option }) => option !== 'no-fastdp' && option !== 'awsvpc',
-      )
+    if (report?.hasFastdp !== false) return false;
+    const runningArguments = facts?.setup?.containerArguments;
+    if (!runningArguments) return false;
+    const isTurnedOff = parseLaunchArguments(runningArguments).some(
+      ({ option }) => option === 'no-fastdp' || option === 'awsvpc',
     );
+    return !isTurnedOff;
   });
   return findingAbout(lacking, {
     id: 'fastdp-missing',

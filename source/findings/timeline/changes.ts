@@ -16,6 +16,7 @@ import type { Entry } from './entry.ts';
 
 // Makes a timeline entry of each change (a maintenance procedure). A change holds a cluster-wide lock, and a `LockNote`
 // records that somebody took or released it. The `epoch` of the lock rises when it is taken over.
+// A forced unlock is noted like a takeover, with `FORCE_UNLOCK` as its procedure.
 
 /** The sources of information about changes. The audit logs of the peers are in the view. */
 export type ChangeSources = {
@@ -44,6 +45,12 @@ const peersNotes = memoize(({ peers }: ClusterView): readonly LockNote[] => {
   return [...new Set(lines)].flatMap((line) => parseLockNote(line) ?? []);
 });
 
+/**
+ * The outcomes of an unfinished change that leave nothing for a person to look at: it had changed nothing, it paused
+ * and released the lock, or the user only stopped watching it.
+ */
+const HARMLESS: readonly string[] = ['untouched', 'resting', 'unwatched'];
+
 /** Returns the notes that a log on this machine implies. They stand in where the peers can't be read, or say less. */
 function localNotes(record: ChangeRecord): readonly LockNote[] {
   const { opened, title, people, end, endedAt, epoch = 1 } = record;
@@ -52,14 +59,18 @@ function localNotes(record: ChangeRecord): readonly LockNote[] {
   const who = `${opened.who}@${opened.host}`;
   const did = opened.how === 'new' ? 'taken' : 'taken over';
   const taken: LockNote = { ...about, did, epoch: opened.epoch ?? 1, who, at };
-  const wasLockReleased = ['finished', 'untouched', 'resting', 'unwatched'].includes(end);
+  const wasLockReleased = end === 'finished' || HARMLESS.includes(end);
   if (!wasLockReleased) return [taken];
-  const releasedBy = epoch === taken.epoch ? who : (people.at(-1) ?? who);
+  const wasTakenOver = epoch !== taken.epoch;
+  const releasedBy = wasTakenOver ? (people.at(-1) ?? who) : who;
   const outcome = recordedOutcome(record);
   return [taken, { ...about, did: 'released', epoch, who: releasedBy, at: endedAt, outcome }];
 }
 
-/** Returns the skew of the clock that dates the lock: that of the first peer, or else the most common skew. */
+/**
+ * Returns by how many ms the clock that dates the lock is ahead of ours. That is the clock of the peer whose address
+ * sorts first. If that was not read, the most common skew stands in, for which skews are rounded to seconds.
+ */
 function lockClockSkew({ peers }: ClusterView): number {
   const sorted = peers.toSorted((a, b) => (a.id < b.id ? -1 : 1));
   const seconds = sorted.map(
@@ -80,9 +91,6 @@ function titleOf(view: ClusterView, notes: Group<LockNote>): string {
 }
 
 type Outcome = Pick<Entry, 'severity' | 'text'> & { readonly isFinished?: true };
-
-/** The outcomes that leave nothing for a person to look at. */
-const HARMLESS: readonly string[] = ['untouched', 'resting', 'unwatched'];
 
 /**
  * Says how a change ended or where it stands, by the notes of whoever held the lock last.
@@ -136,11 +144,12 @@ function changeEntry(sources: ChangeSources, notes: Group<LockNote>, skew: numbe
   const last = notes.at(-1) ?? notes[0];
   const lastEpochNotes = notes.filter(({ epoch }) => epoch === last.epoch);
   const recordedTimes = lastEpochNotes.flatMap(({ at }) => (at === undefined ? [] : Date.parse(at)));
+  // Without a dated note only the start of the change is known, by the clock of a peer.
   const wall = recordedTimes.length > 0 ? Math.max(...recordedTimes) : Date.parse(last.startedAt) - skew;
   if (Number.isNaN(wall) || wall <= 0) return [];
   const outcome = outcomeOf(lastEpochNotes, last, sources);
-  const ticket = notes.find(({ procedure, reason }) => procedure !== FORCE_UNLOCK && reason)?.reason;
-  const details = [...outcomeWithPeople(outcome, first, last), ticket].filter(Boolean).join(', ');
+  const reasonForChange = notes.find(({ procedure, reason }) => procedure !== FORCE_UNLOCK && reason)?.reason;
+  const details = [...outcomeWithPeople(outcome, first, last), reasonForChange].filter(Boolean).join(', ');
   return { wall, severity: outcome.severity, text: `${titleOf(sources.view, notes)}: ${details}` };
 }
 

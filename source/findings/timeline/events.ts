@@ -26,22 +26,31 @@ import {
 // Compares two successive views of the cluster, and makes an event (a `ViewChange`) of each difference.
 // `view.change` is something else: the maintenance procedure that is running.
 
-const peerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
+const toPeerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
   ...toViewChange(id, { tone, text: `${displayName(view, id)}: ${text}` }),
   what: text,
 });
 
 /** Returns the events of the cluster, of its peers and of their containers. */
-const stateChanges = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
-  ...clusterChanges(previous, next).map((text) => toViewChange(null, text)),
-  ...next.peers.flatMap((peer) => peerChanges(previous, next, peer)),
-  ...containerLosses(previous, next).map(({ id, text }) => peerEvent(next, id, { tone: 'warning', text })),
+const stateEvents = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
+  ...clusterEvents(previous, next).map((text) => toViewChange(null, text)),
+  ...next.peers.flatMap((peer) => peerEvents(previous, next, peer)),
+  ...containerLosses(previous, next).map(({ id, text }) => toPeerEvent(next, id, { tone: 'warning', text })),
 ];
 
-const problemChanges = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
-  ...linkChanges(previous, next),
+const problemEvents = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
+  ...linkEvents(previous, next),
   ...findingChanges(previous, next),
 ];
+
+/**
+ * Returns the events of links and findings, but none while only some reports show that a peer came or went.
+ * `memory.settled` is set only meanwhile. It keeps the view from before, which is compared once the reports agree.
+ */
+function settledProblemEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  if (next.memory.settled) return [];
+  return problemEvents(previous.memory.settled ?? previous, next);
+}
 
 /**
  * Returns the events between two views. While a change runs, what it may have caused is held back. When it ends, the
@@ -49,10 +58,9 @@ const problemChanges = (previous: ClusterView, next: ClusterView): readonly View
  */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const events = [
-    ...memberChanges(previous, next),
-    ...stateChanges(previous, next),
-    // `settled` is set while reports disagree. Events then wait, and later compare with the view from before that.
-    ...(next.memory.settled ? [] : problemChanges(previous.memory.settled ?? previous, next)),
+    ...memberEvents(previous, next),
+    ...stateEvents(previous, next),
+    ...settledProblemEvents(previous, next),
   ];
   const change = next.change ?? previous.change;
   if (!change) return events;
@@ -60,7 +68,7 @@ export function viewChanges(previous: ClusterView, next: ClusterView): readonly 
   const isStillRunning = Boolean(next.change);
   const { beforeChange } = previous.memory;
   if (isStillRunning || !beforeChange) return unrelated;
-  const lasting = [...stateChanges(beforeChange, next), ...problemChanges(beforeChange, next)];
+  const lasting = [...stateEvents(beforeChange, next), ...problemEvents(beforeChange, next)];
   return [...unrelated, ...lasting.filter((event) => mayBeEffectOf(change, event))];
 }
 
@@ -69,7 +77,7 @@ const knownMajority = ({ mesh: { majorityState, connected } }: ClusterView['quor
   majorityState === 'unknown' || connected === 0 ? null : majorityState;
 
 /** Returns the event for a new phase of address allocation, for progress of prime, or for a majority won or lost. */
-function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
+function clusterEvents({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
   const now = next.quorum;
   const isNewPhase = before.ipam.phase !== now.ipam.phase;
   const areBothPhasesKnown = before.ipam.phase !== 'unknown' && now.ipam.phase !== 'unknown';
@@ -81,6 +89,7 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
         : 'weave prime is done: addresses are allocated';
     return [{ tone: 'good', text }];
   }
+  // `weave prime` starts the election that divides the addresses. `known` counts the peers that take part so far.
   const isProgress = isNewPhase ? areBothPhasesKnown : before.ipam.known !== now.ipam.known;
   const oldMajority = knownMajority(before);
   const newMajority = knownMajority(now);
@@ -92,23 +101,23 @@ function clusterChanges({ quorum: before }: ClusterView, next: ClusterView): rea
  * Returns the peers that joined or left PEERS, unless a change runs. Until all hosts were read, the members are only a
  * guess.
  */
-function memberChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+function memberEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const before = previous.memory.members;
   const now = next.memory.members;
   if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
   // A move takes the old address out of the config before it is out of PEERS.
   const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
-  const eventsFor = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
+  const eventsForPeersNotIn = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
     view.peers
       .filter(({ id }) => !other.has(id) && !isMoving(id))
       .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
   return [
-    ...eventsFor(previous, now, 'is no longer in PEERS'),
-    ...eventsFor(next, before, 'is in PEERS now'),
+    ...eventsForPeersNotIn(previous, now, 'is no longer in PEERS'),
+    ...eventsForPeersNotIn(next, before, 'is in PEERS now'),
   ];
 }
 
-/** For each state of a peer, what it says about its absence. */
+/** Marks an event as a peer's going or coming back, so that it can be matched with the history that its host tells. */
 const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kind']>>> = {
   stopped: 'stopped',
   down: 'down',
@@ -133,7 +142,7 @@ function describeNewState(view: ClusterView, old: PeerView, now: PeerView): Styl
   return { tone, text: error ? `${text}. ${error}` : text };
 }
 
-function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
+function peerEvents(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
   const { id, name, version } = now;
   const old = previous.peers.find((peer) => peer.id === id);
   if (old === undefined) return [];
@@ -143,14 +152,14 @@ function peerChanges(previous: ClusterView, next: ClusterView, now: PeerView): r
   if (oldState !== newState && oldState !== 'unseen' && newState !== 'unseen') {
     const kind = ABSENCE_BY_STATE[newState];
     events.push({
-      ...peerEvent(next, id, describeNewState(next, old, now)),
+      ...toPeerEvent(next, id, describeNewState(next, old, now)),
       ...(kind && { absence: { kind, groups: [[id]] } }),
     });
   }
   if (old.name !== null && name !== null && old.name !== name)
-    events.push(peerEvent(next, id, { tone: 'warning', text: `peer name is ${name}, was ${old.name}` }));
+    events.push(toPeerEvent(next, id, { tone: 'warning', text: `peer name is ${name}, was ${old.name}` }));
   if (old.version !== null && version !== null && old.version !== version)
-    events.push(peerEvent(next, id, { tone: 'plain', text: `weave is ${version}, was ${old.version}` }));
+    events.push(toPeerEvent(next, id, { tone: 'plain', text: `weave is ${version}, was ${old.version}` }));
   return events;
 }
 
@@ -165,7 +174,7 @@ function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
 }
 
 /** Returns at most two events: one for all links that were lost, and one for all that came up. */
-function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+function linkEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   if (previous.reports === next.reports) return [];
   const old = new Map(previous.peers.map((peer) => [peer.id, peer]));
   const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
@@ -173,7 +182,12 @@ function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewCha
   const peers = next.peers
     .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
     .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
-  const eventsFor = (isUp: boolean, tone: StyledText['tone'], words: string): readonly ViewChange[] => {
+  const eventsFor = (
+    newState: 'up' | 'down',
+    tone: StyledText['tone'],
+    words: string,
+  ): readonly ViewChange[] => {
+    const isUp = newState === 'up';
     const hasChanged = (a: PeerView, b: PeerView) =>
       isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp;
     const links = peers.flatMap((a, at) =>
@@ -187,5 +201,5 @@ function linkChanges(previous: ClusterView, next: ClusterView): readonly ViewCha
     const event = toViewChange(null, { tone, text: `${words}: ${listNames(names)}` });
     return [{ ...event, peers: [...new Set(links.flat())], absence: { kind: 'link', groups: links } }];
   };
-  return [...eventsFor(false, 'warning', 'Link lost'), ...eventsFor(true, 'good', 'Link up')];
+  return [...eventsFor('down', 'warning', 'Link lost'), ...eventsFor('up', 'good', 'Link up')];
 }

@@ -15,11 +15,14 @@ import {
 import { traitsOf } from '../table.ts';
 import { stateIgnoringLinks, toViewChange, type ViewChange } from './view-change.ts';
 
-/** Returns the kind of a finding: its family if it has one, otherwise its id. */
+// Makes timeline events (`ViewChange`) by comparing the findings, the reported problems, of two successive views of the
+// cluster. `traitsOf` gives the fixed properties that `table.ts` declares for each id of a finding.
+
+/** Returns the kind of a finding: its id, or the family of ids that count as one problem, such as `tcp`. */
 const kindOf = (finding: Finding): string => traitsOf(finding).family ?? finding.id;
 
 /** Returns the key by which findings are compared, so that a change of wording alone makes no event. */
-const keyOf = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
+const comparisonKey = ({ id, severity, peers }: Finding): string => `${id} ${severity} ${peers.join(' ')}`;
 
 const isNonEmptySubset = (peers: readonly HostAddress[], all: readonly HostAddress[]): boolean =>
   peers.length > 0 && peers.every((id) => all.includes(id));
@@ -30,11 +33,11 @@ const findingsWithoutSymptoms = (view: ClusterView): readonly Finding[] =>
 
 /** Returns the events for new findings, for findings that now affect fewer peers, and for solved ones. */
 export function findingChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const before = new Set(findingsWithoutSymptoms(previous).map(keyOf));
-  const now = new Set(findingsWithoutSymptoms(next).map(keyOf));
-  const ended = findingsWithoutSymptoms(previous).filter((finding) => !now.has(keyOf(finding)));
+  const before = new Set(findingsWithoutSymptoms(previous).map(comparisonKey));
+  const now = new Set(findingsWithoutSymptoms(next).map(comparisonKey));
+  const ended = findingsWithoutSymptoms(previous).filter((finding) => !now.has(comparisonKey(finding)));
   const added = findingsWithoutSymptoms(next).filter(
-    (finding) => !before.has(keyOf(finding)) && !isBeingFixed(next, finding),
+    (finding) => !before.has(comparisonKey(finding)) && !isBeingFixed(next, finding),
   );
   // What the first reading of a host shows is not new.
   const isFirst = isFirstReading(previous, next);
@@ -47,6 +50,10 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   ];
 }
 
+/**
+ * Returns how an event is treated during maintenance: no maintenance explains an `urgent` one, and any may cause a
+ * `minor` one. `isAboutAbsence` says that the finding is about peers that are gone, such as stopped ones.
+ */
 function weightOf(finding: Finding, isAboutAbsence: boolean): ViewChange['weight'] {
   if (isDanger(finding)) return 'urgent';
   if (finding.severity !== 'critical' && !isAboutAbsence) return 'minor';
@@ -64,8 +71,11 @@ function toEvent(finding: Finding, tone: StyledText['tone'], text: string): View
   };
 }
 
+const isAtLeastAsSevere = (other: Finding, finding: Finding): boolean =>
+  SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity];
+
 const isSameKindAndAsSevere = (other: Finding, finding: Finding): boolean =>
-  kindOf(other) === kindOf(finding) && SEVERITY_RANK[other.severity] <= SEVERITY_RANK[finding.severity];
+  kindOf(other) === kindOf(finding) && isAtLeastAsSevere(other, finding);
 
 /** Whether an event for this finding would repeat that of a `previous` finding, or that of a peer's state. */
 function isAlreadyReported(finding: Finding, previous: readonly Finding[], view: ClusterView): boolean {
@@ -110,28 +120,32 @@ function eventsForNewFinding(
   return [toEvent({ ...finding, peers: recovered }, setting ? 'good' : 'info', text)];
 }
 
+/**
+ * Whether a `current` finding suggests the same command with arguments, as for a host's move to a new address.
+ * Once the config has that address, another finding reports the same move.
+ */
+function isMoveStillSuggested({ suggestedChange: fix }: Finding, current: readonly Finding[]): boolean {
+  if (!fix?.args) return false;
+  const commandKey = (suggested?: Fix) => suggested && messageKey(fixCommand(suggested));
+  return current.some((other) => commandKey(other.suggestedChange) === commandKey(fix));
+}
+
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
 function isSolved(finding: Finding, view: ClusterView): boolean {
   const { peers, change } = view;
   const findings = collectFindings(view);
   // Most findings leave out the target of a running change.
   if (finding.peers.some((id) => id === change?.target)) return false;
-  // Once the config has a moved host's new address, another finding reports that move and suggests the same command.
-  const { suggestedChange: fix } = finding;
-  const commandKey = (suggested?: Fix) => suggested && messageKey(fixCommand(suggested));
-  if (fix?.args && findings.some((other) => commandKey(other.suggestedChange) === commandKey(fix)))
-    return false;
+  if (isMoveStillSuggested(finding, findings)) return false;
   const kind = kindOf(finding);
   const ofSameKind = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return ofSameKind.length === 0;
   const sharesPeer = (other: Finding) => other.peers.some((id) => finding.peers.includes(id));
-  // Whatever else is wrong there now, it is not solved.
+  // The problem may go on under another id. `link-missing` has no known cause yet, so it counts whatever its severity.
   const isReplaced = findings
     .filter(sharesPeer)
-    .some(
-      ({ id, severity }) =>
-        SEVERITY_RANK[severity] <= SEVERITY_RANK[finding.severity] || id === 'link-missing',
-    );
+    .some((other) => isAtLeastAsSevere(other, finding) || other.id === 'link-missing');
+  // Some problems can't be seen while their peer is in a certain state, such as a TCP error while weave is stopped.
   const isHidden = peers.some(
     ({ id, state }) => state === traitsOf(finding).maskedWhile && finding.peers.includes(id),
   );

@@ -16,6 +16,9 @@ import {
   sharedOptions,
 } from './host-specific-settings.ts';
 
+// Edits the text of a systemd environment file. A variable such as PEERS holds arguments of `weave launch`, as in
+// PEERS="--mtu 1376 10.0.0.1 10.0.0.2". Parsed, an argument whose `option` is null is a peer.
+
 /** A change to a list of peers: the entries to add, and those to remove. */
 export type ListChange = { readonly add?: readonly string[]; readonly remove?: readonly string[] };
 
@@ -45,7 +48,8 @@ const asPeer = (entry: string): LaunchArgument => ({ option: null, value: entry,
 export const withVariable = (text: string, variable: string, value: string): string => {
   const { lines, entries } = parseEnvironmentFile(text);
   const entry = entries.findLast(({ name }) => name === variable);
-  const keepsSingleQuotes = entry && /^[^=]*=\s*'/.test(lines[entry.firstLine] ?? '') && !value.includes("'");
+  const hadSingleQuotes = entry && /^[^=]*=\s*'/.test(lines[entry.firstLine] ?? '');
+  const keepsSingleQuotes = hadSingleQuotes && !value.includes("'");
   const escaped = value.replace(/["\\$`]/g, '\\$&');
   const line = keepsSingleQuotes ? `${variable}='${value}'` : `${variable}="${escaped}"`;
   if (entry === undefined) {
@@ -53,8 +57,8 @@ export const withVariable = (text: string, variable: string, value: string): str
     const terminated = text === '' || text.endsWith('\n') ? text : text + newline;
     return terminated + line + newline;
   }
-  const end = /\r?\n$/.exec(lines[entry.lastLine] ?? '')?.[0] ?? '';
-  return [...lines.slice(0, entry.firstLine), line, end, ...lines.slice(entry.lastLine + 1)].join('');
+  const lineEnding = /\r?\n$/.exec(lines[entry.lastLine] ?? '')?.[0] ?? '';
+  return [...lines.slice(0, entry.firstLine), line, lineEnding, ...lines.slice(entry.lastLine + 1)].join('');
 };
 
 /** Returns the text of an environment file without any assignment of a variable. All other lines stay. */
@@ -67,9 +71,8 @@ export const withoutVariable = (text: string, variable: string): string => {
 };
 
 /**
- * Returns the text of an environment file in whose `variable` a launch option has this value, or is removed if that
- * is null.
- * Null if the variable can't be edited safely.
+ * Returns the text of an environment file with a launch option in `variable` set to `value`. A null `value` removes the
+ * option. Returns null if the variable can't be edited safely.
  */
 export const withLaunchOption = (
   text: string,
@@ -82,7 +85,7 @@ export const withLaunchOption = (
   if (value === null && existing.length === 0) return text;
   if (existing.length === 1 && existing[0]?.value === value) return text;
   const added = value === null ? [] : parseLaunchArguments(`--${option} ${value}`);
-  // Weaver reads options only before the first peer.
+  // The option goes to the front, since weave reads options only before the first peer.
   return withArguments(text, [...added, ...all.filter((argument) => !existing.includes(argument))], variable);
 };
 
@@ -103,8 +106,8 @@ export const withListChange = (text: string, change: ListChange, variable = 'PEE
   const all = parseLaunchArguments(list);
   const added = (change.add ?? []).filter((entry) => !parsePeers(list).includes(entry));
   const lastPeer = all.findLastIndex(({ option }) => option === null);
-  const end = lastPeer < 0 ? all.length : lastPeer + 1;
-  const withAdded = all.toSpliced(end, 0, ...added.map(asPeer));
+  const insertAt = lastPeer < 0 ? all.length : lastPeer + 1;
+  const withAdded = all.toSpliced(insertAt, 0, ...added.map(asPeer));
   const isRemovedPeer = ({ option, value }: LaunchArgument) =>
     option === null && change.remove?.includes(value);
   const remaining = withAdded.filter((argument) => !isRemovedPeer(argument));
@@ -133,7 +136,7 @@ const replaceMatching = <T>(
 export type CopyRules = {
   /** The variables that hold arguments of `weave launch`. */
   readonly holders: readonly string[];
-  /** Tells which settings are host-specific. These are not copied. */
+  /** Tells which settings are a host's own (host-specific), such as its nickname. These are not copied. */
   readonly isOwn: HostSpecificTest;
   /**
    * Returns the value for a target that lacks this setting of the source, if it follows from the target's name or
@@ -144,6 +147,7 @@ export type CopyRules = {
 
 const usualRules: CopyRules = { holders: ['PEERS'], isOwn: isHostSpecific };
 
+/** Finds the assignments that are host-specific as a whole. `withTargetOptions` deals with single launch options. */
 const findHostSpecificLines = (text: string, { holders, isOwn }: CopyRules) => {
   const { lines, entries } = parseEnvironmentFile(text);
   const settings = entries.filter((entry) => !holders.includes(entry.name) && isOwn(entry));
@@ -164,6 +168,10 @@ const deriveMissingSettings = (
     return value && PLAIN_WORD.test(value) ? { name, value } : [];
   });
 
+/** Converts a setting back to an option. A setting's name always has two dashes, but weave's option -H takes one. */
+const toLaunchArguments = ({ name, value }: Setting) =>
+  parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`);
+
 /** Replaces the host-specific launch options in the `variable` of `text` by those of the file `target`. */
 const withTargetOptions = (
   text: string,
@@ -180,14 +188,11 @@ const withTargetOptions = (
     targetOptions.map(asSetting),
     rules,
   );
-  const kept = [
-    ...targetOptions,
-    ...derived.flatMap(({ name, value }) => parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`)),
-  ];
-  if (joinArguments(all.filter(isHostOption)) === joinArguments(kept)) return text;
-  if (hasSpecialCharacters(joinArguments(kept))) return null;
+  const forTarget = [...targetOptions, ...derived.flatMap(toLaunchArguments)];
+  if (joinArguments(all.filter(isHostOption)) === joinArguments(forTarget)) return text;
+  if (hasSpecialCharacters(joinArguments(forTarget))) return null;
   // New options go to the front, since weave reads options only before the first peer.
-  return withArguments(text, replaceMatching(all, isHostOption, kept, 0), variable);
+  return withArguments(text, replaceMatching(all, isHostOption, forTarget, 0), variable);
 };
 
 /**
@@ -197,13 +202,19 @@ const withTargetOptions = (
 export const copyEnvironmentFile = (source: string, target: string, rules = usualRules): string | null => {
   const inSource = findHostSpecificLines(source, rules);
   const inTarget = findHostSpecificLines(target, rules);
-  const kept = [
+  const forTarget = [
     ...inTarget.lines.filter(inTarget.isHostSpecificLine),
     ...deriveMissingSettings(inSource.settings, inTarget.settings, rules).map(
       ({ name, value }) => `${name}=${value}\n`,
     ),
   ];
-  const lines = replaceMatching(inSource.lines, inSource.isHostSpecificLine, kept, inSource.lines.length);
+  const lines = replaceMatching(
+    inSource.lines,
+    inSource.isHostSpecificLine,
+    forTarget,
+    inSource.lines.length,
+  );
+  // The last line of either file may lack its newline, and may now be in the middle.
   const terminated = lines.map((line, at) =>
     line.endsWith('\n') || at === lines.length - 1 ? line : `${line}\n`,
   );

@@ -35,7 +35,7 @@ export type FilePart = {
 
 /**
  * Returns a function that tests a text against `pattern`.
- * Patterns are strings, because redact.awk uses the same ones.
+ * Patterns are strings, because redact.awk, which redacts on the hosts themselves, uses the same ones.
  */
 export const matcher = (pattern: string, flags = '') => {
   const expression = new RegExp(pattern, flags);
@@ -66,7 +66,7 @@ const hasExpectedFormat = (name: string, value: string): boolean => {
 export type PassedVariables = {
   /** The variables that hold whole arguments of `weave launch`, such as PEERS. */
   readonly holders: readonly string[];
-  /** The variables that hold the value of a harmless option. */
+  /** The variables that hold the value of a harmless option, such as MTU in `--mtu $MTU`. */
   readonly values: readonly string[];
   /** All variables that `weave launch` or `weave expose` refers to. */
   readonly names: readonly string[];
@@ -105,7 +105,9 @@ const PART_OF_UNIT =
 export const redactSettingName = (name: string, passed = USUAL_VARIABLES, file = ''): string => {
   if (/^--/.test(name))
     return isShownOption(name) || isCommonName(name) ? name : 'an option with a hidden name';
-  if (PART_OF_UNIT.test(name) || isHarmlessName(name.replace(/^\$|^options in /, ''), passed)) return name;
+  // A setting may name its variable as `$PEERS` or as `options in PEERS`.
+  const variable = name.replace(/^\$|^options in /, '');
+  if (PART_OF_UNIT.test(name) || isHarmlessName(variable, passed)) return name;
   const entry = parseEnvironmentFile(file).entries.findLast((assignment) => assignment.name === name);
   return entry ? variableInLine(entry.firstLine) : UNNAMED;
 };
@@ -145,6 +147,7 @@ export const redactArguments = (all: readonly Word[]): ShownWords => {
   // The loop shares this iterator with `rest.next()`, which consumes the value of an option.
   const rest = all.values();
   for (const { text, written } of rest) {
+    // This splits `--mtu=1376` at the equals sign. A word without a leading dash is no option.
     const [, option, inlineValue] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
     if (option === undefined) {
       if (!isPeer(text)) return cutAfter(words);
@@ -153,44 +156,50 @@ export const redactArguments = (all: readonly Word[]): ShownWords => {
     }
     const takesValue = OPTIONS_WITH_VALUE.has(option.replace(/^--?/, ''));
     if (!takesValue && !isShownOption(option)) return cutAfter(words);
-    const next = takesValue && inlineValue === undefined ? rest.next().value : undefined;
-    const value = inlineValue ?? next?.text ?? '';
+    const valueWord = takesValue && inlineValue === undefined ? rest.next().value : undefined;
+    const value = inlineValue ?? valueWord?.text ?? '';
     if (isHarmlessOptionValue(option, value)) {
       words.push(written);
-      if (next) words.push(next.written);
+      if (valueWord) words.push(valueWord.written);
       continue;
     }
+    // A password with `$` or a backtick may be a shell expression that goes on in the next words.
     const isLiteralPassword = /^--?password$/.test(option) && !/[$`]/.test(value);
     if (!isLiteralPassword) return cutAfter([...words, option]);
-    words.push(next ? `${option} ${REDACTED}` : `${option}=${REDACTED}`);
+    words.push(valueWord ? `${option} ${REDACTED}` : `${option}=${REDACTED}`);
   }
   return { words, isCut: false };
 };
 
-/** Redacts the value of a variable. A value without secrets is returned unchanged. */
-export const redactValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
-  if (value === '') return value;
-  const isHarmless = isShownVariable(name)
-    ? hasExpectedFormat(name, value)
-    : values.includes(name) && isPlain(value);
-  if (!holders.includes(name)) return isHarmless ? value : REDACTED;
+/** Redacts the value of a variable that holds arguments of `weave launch`. */
+const redactArgumentList = (value: string): string => {
+  // With backslashes it is not certain where a word ends.
   if (value.includes('\\')) return REDACTED;
   const { words } = redactArguments(splitArguments(value));
   return words.some((word) => word.endsWith(REDACTED)) ? words.join(' ') : value;
 };
 
+/** Redacts the value of a variable. A value without secrets is returned unchanged. */
+export const redactValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
+  if (value === '') return value;
+  if (holders.includes(name)) return redactArgumentList(value);
+  if (isShownVariable(name)) return hasExpectedFormat(name, value) ? value : REDACTED;
+  return values.includes(name) && isPlain(value) ? value : REDACTED;
+};
+
 /** Redacts an assignment of an environment file. The result has as many lines as the original. */
 const assignmentPart = (text: string, line: number, passed: PassedVariables): FilePart => {
-  const [first, second] = parseEnvironmentFile(text).entries;
-  const { name = '', value = '' } = first ?? {};
+  const [assignment, extraAssignment] = parseEnvironmentFile(text).entries;
+  const { name = '', value = '' } = assignment ?? {};
   const lineEnds = '\n'.repeat(text.split('\n').length - 1);
   if (!isHarmlessName(name, passed)) return { text, shown: REDACTED + lineEnds, sets: variableInLine(line) };
-  // A carriage return ends a line for systemd, too.
-  const mayHideAnotherLine = second !== undefined || /\r(?!\n)/.test(text);
-  const shown = mayHideAnotherLine ? REDACTED : redactValue(name, value, passed);
+  // A carriage return ends a line for systemd too, so what looks like one line may hold another assignment.
+  const mayHideAnotherLine = extraAssignment !== undefined || /\r(?!\n)/.test(text);
+  const shownValue = mayHideAnotherLine ? REDACTED : redactValue(name, value, passed);
   const key = /^[^\r=]*=/.exec(text)?.[0] ?? `${name}=`;
-  const part = { text, shown: shown === value ? text : `${key}"${shown}${lineEnds}"`, sets: name };
-  return passed.holders.includes(name) && !second ? { ...part, launchArguments: value } : part;
+  const shown = shownValue === value ? text : `${key}"${shownValue}${lineEnds}"`;
+  const part = { text, shown, sets: name };
+  return passed.holders.includes(name) && !extraAssignment ? { ...part, launchArguments: value } : part;
 };
 
 /** Hides the text of a comment, which may hold an old password. */

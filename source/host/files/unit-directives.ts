@@ -1,4 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
+
+// Parses systemd units into directives, commands and words, to find where they call weave. All keep their offsets, so
+// that a unit can be edited in place.
+
 /** A line of a file on a host, counted from 1. */
 export type FileLocation = { readonly path: string; readonly line: number };
 
@@ -68,6 +72,7 @@ export const parseDirectives = (text: string, path: string): readonly Directive[
  */
 export const effectiveDirectives = (all: readonly Directive[]): readonly Directive[] =>
   all.filter(({ key }, at) => {
+    // This is no directive of systemd, so an empty value resets nothing.
     if (key === 'ScriptSets') return true;
     const isReset = all.slice(at).some((later) => later.key === key && later.value === '');
     return !isReset;
@@ -80,12 +85,16 @@ const SHELL_WORD = new RegExp(
   String.raw`(?:${QUOTED}|\$\([^)]*\)|\x60[^\x60]*\x60|\\.|>&|[^\s;&|])+|[;&|]+`,
   'g',
 );
+/** Matches sh, bash, dash or ash, also after a path or systemd's prefix `-`. */
 const SHELL = /(?:^|[/-])(?:ba|da|a)?sh$/;
+
+const withoutQuotes = (word: string): string => word.replace(/"((?:\\.|[^"\\])*)"|'([^']*)'/g, '$1$2');
+const withoutEscapes = (word: string): string => word.replace(/\\(.)/g, '$1');
 
 /** Returns the matches of `pattern` as words without quotes and escapes. `offset` is added to their positions. */
 const split = (text: string, pattern: RegExp, offset: number): readonly Word[] =>
   [...text.matchAll(pattern)].map(({ 0: raw, index }) => ({
-    text: raw.replace(/"((?:\\.|[^"\\])*)"|'([^']*)'/g, '$1$2').replace(/\\(.)/g, '$1'),
+    text: withoutEscapes(withoutQuotes(raw)),
     start: offset + index,
     end: offset + index + raw.length,
   }));
@@ -160,6 +169,7 @@ export type TextEdit = { readonly start: number; readonly end: number; readonly 
 /** Applies edits to a text. They must not overlap. Insertions at the same offset keep their order. */
 export const applyEdits = (text: string, edits: readonly TextEdit[]): string =>
   // From the end of the text backwards, so that the offsets of the remaining edits stay valid.
+  // Of two insertions at one offset the later must be applied first, hence the reversal before the stable sort.
   edits
     .toReversed()
     .toSorted((a, b) => b.start - a.start || b.end - a.end)

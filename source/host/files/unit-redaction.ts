@@ -31,6 +31,8 @@ import { findWeaveCalls, parseDirectives, referencedVariable, splitUnitWords } f
 
 // Redacts systemd units for display: each line is shown up to the first word that is not known to be harmless.
 // `passed` are the variables that the unit passes to weave, whose names are therefore safe to show.
+// A `Word` is judged by its `text`, which has no quotes, and shown as it is `written`. `isCut` means that the rest of
+// the line is hidden.
 
 const isAddress = matcher(ADDRESS_WORD);
 const isExposed = matcher(EXPOSED_WORD);
@@ -81,7 +83,9 @@ const prepend = ({ written }: Word, { words, isCut }: ShownWords): ShownWords =>
 
 /** Redacts the script of `sh -c`, which stays one word. */
 const redactShellScript = (script: Word, passed: PassedVariables): ShownWords => {
-  const { words, isCut } = redactCommands(unitWords(script.text.replace(/;(?=\s)/g, ' ;')), passed);
+  // In `a; b` the semicolon must become a word of its own to be seen as an operator.
+  const scriptWords = unitWords(script.text.replace(/;(?=\s)/g, ' ;'));
+  const { words, isCut } = redactCommands(scriptWords, passed);
   const hidesNothing = !words.some((word) => word.includes(REDACTED));
   return { words: [hidesNothing ? script.written : `'${words.join(' ')}'`], isCut };
 };
@@ -119,12 +123,15 @@ const redactProgramArguments = (
   );
 };
 
+/** Matches what separates two commands: `;`, `&&`, `||` or `|`. */
+const SHELL_OPERATOR = /^(?:;|&&|\|\|?)$/;
+
 /** Redacts the commands of an `Exec` directive, or of the script that it gives to a shell. */
 const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWords => {
   const [first, ...rest] = all;
   if (first === undefined) return { words: [], isCut: false };
 
-  const end = all.findIndex(({ written }) => /^(?:;|&&|\|\|?)$/.test(written));
+  const end = all.findIndex(({ written }) => SHELL_OPERATOR.test(written));
   const operator = all[end];
   if (operator) {
     const firstCommand = redactCommands(all.slice(0, end), passed);
@@ -137,6 +144,7 @@ const redactCommands = (all: readonly Word[], passed: PassedVariables): ShownWor
   return prepend(first, redactProgramArguments(first.text, rest, passed));
 };
 
+/** Directives whose value is free text for people. */
 const PROSE = /^(?:Description|Documentation)$/;
 /** Directives whose value is data for the service. */
 const DATA = /^(?:SetCredential|StandardInput(?:Text|Data))/;
@@ -151,8 +159,9 @@ const redactDirective = (key: string, all: readonly Word[], passed: PassedVariab
     if (DATA.test(key)) return false;
     if (key === 'EnvironmentFile') return at === 0 && /^-?[/%][\w./%*?@+-]*$/.test(text);
     if (TAKES_NAME.test(key)) return at === 0 && /^[a-z_][a-z\d_-]*$/.test(text);
-    // The word after one such as "password" may be an ordinary word, too.
+    // In "password sunshine" the second word looks harmless, but may be the secret.
     if (PROSE.test(key) && namesSecret(all[at - 1]?.text ?? '')) return false;
+    // Systemd allows modifiers in front of a path, as in `ConditionPathExists=!/etc/x`.
     return isHarmlessText(text) || isUnitName(text) || isPath(text.replace(/^[-!|+]+/, ''));
   });
 };
@@ -168,14 +177,14 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
   // Systemd joins continued lines without the comments between them.
   const code = lines.filter((line) => !isComment(line));
   const joined = code.map((line, at) => (at < code.length - 1 ? line.replace(/\\$/, ' ') : line)).join('');
-  const [, start = '', key, value = ''] = /^(\s*([^=\s[]+)\s*=)(.*)$/s.exec(joined) ?? [];
+  const [, keyAndEquals = '', key, value = ''] = /^(\s*([^=\s[]+)\s*=)(.*)$/s.exec(joined) ?? [];
   if (key === undefined) return { text, ...UNPARSABLE };
   if (!isHarmlessText(key)) return { text, shown: REDACTED, sets: 'a directive with a hidden name' };
   const { words } = redactDirective(key, unitWords(value), passed);
   const hidesNothing = !words.some((word) => word.includes(REDACTED));
   const shown = hidesNothing
     ? lines.map((line) => (isComment(line) ? redactComment(line) : line)).join('\n')
-    : start + words.join(' ');
+    : keyAndEquals + words.join(' ');
   return { text, shown, sets: key, isProse: PROSE.test(key) };
 };
 
@@ -193,6 +202,7 @@ const findPassedVariables = (text: string): PassedVariables => {
     const followsUnknownOption =
       previous?.option && previous.value === '' && !isShownOption(`--${previous.option}`);
     if (followsUnknownOption) continue;
+    // A variable holds either whole arguments, as `$PEERS` does, or the value of an option, as in `--mtu $MTU`.
     if (option === null) holders.push(name);
     if (isShownOption(`--${option}`)) values.push(name);
   }

@@ -5,7 +5,9 @@ import type { HostFacts } from '../host-facts.ts';
 import { analyzeStartup } from './startup.ts';
 import { settingsOfHost, type UnitSetting, unitSettings } from './startup-settings.ts';
 
-// Adapts the unit files of one host for another one. All facts here must come from `withSecretsRevealed`.
+// Adapts the unit files of one host for another one. A setting is a launch option, a variable or a whole directive.
+// Host-specific ones, such as `--nickname h1`, must not be copied as they are.
+// All facts here must come from `withSecretsRevealed`, since redacted values could be neither copied nor compared.
 
 /** The facts of a host with its `names`: the host name, the short host name and the address, in this order. */
 export type NamedHost = { readonly facts: HostFacts; readonly names: readonly string[] };
@@ -13,6 +15,7 @@ export type NamedHost = { readonly facts: HostFacts; readonly names: readonly st
 /** Replaces each name or address of `from` in a text by the corresponding one of `to`. */
 const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string =>
   text.replace(/\d+(?:\.\d+){3}|[A-Za-z0-9][A-Za-z0-9-]*/g, (word) => {
+    // A host may be called "weave", but the word also occurs in paths and commands, which must stay.
     if (word === 'weave') return word;
     const at = from.names.indexOf(word);
     if (at < 0) return word;
@@ -21,7 +24,8 @@ const replaceHostNames = (text: string, from: NamedHost, to: NamedHost): string 
 
 /**
  * Returns the rules for copying files from one host to another. A host-specific value that the target lacks is
- * derived from its name or address only if the values of all `others` follow the same pattern.
+ * derived from its name or address only if the values of all `others` follow the same pattern: if h1 has
+ * `--nickname edge.h1` and h2 has `--nickname edge.h2`, then h3 gets `--nickname edge.h3`.
  */
 export const copyRules = (
   from: NamedHost,
@@ -29,6 +33,7 @@ export const copyRules = (
   others: readonly NamedHost[],
   isHostSpecific: HostSpecificTest,
 ): CopyRules => ({
+  // These are the variables that hold arguments of `weave launch`, such as PEERS.
   holders: [...new Set([...analyzeStartup(from.facts).holders, from.facts.file.variable])],
   isOwn: isHostSpecific,
   derive: ({ name, value }) => {
@@ -51,23 +56,26 @@ export const settingsInUnit = (facts: HostFacts): readonly UnitSetting[] =>
 
 /** Returns the edits that give a directive's settings their new `values`: null removes one, and no entry keeps it. */
 const directiveEdits = (
-  { at }: UnitSetting['directive'],
+  { at: position }: UnitSetting['directive'],
   settings: readonly UnitSetting[],
   values: ReadonlyMap<UnitSetting, string | null>,
 ): readonly TextEdit[] => {
-  if (at === undefined) return [];
+  if (position === undefined) return [];
+  // Edits need offsets into the file, but the spans of a setting count from the start of the directive's value.
+  const { value: valueOffset } = position;
   const removesAll = settings.every((setting) => values.get(setting) === null);
-  if (removesAll) return [{ start: at.start, end: at.end, text: '' }];
+  if (removesAll) return [{ start: position.start, end: position.end, text: '' }];
   return settings.flatMap((setting) => {
     const value = values.get(setting);
     if (value === undefined) return [];
     if (value !== null) {
       const [start, end] = setting.valueSpan;
-      return { start: at.value + start, end: at.value + end, text: value };
+      return { start: valueOffset + start, end: valueOffset + end, text: value };
     }
     const [start, end] = setting.span ?? setting.valueSpan;
+    // The space in front of a removed setting goes with it.
     const leadingBlank = start > 0 ? 1 : 0;
-    return { start: at.value + start - leadingBlank, end: at.value + end, text: '' };
+    return { start: valueOffset + start - leadingBlank, end: valueOffset + end, text: '' };
   });
 };
 
@@ -100,7 +108,9 @@ export const copyUnitText = (
 const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean => {
   if (key === 'EnvironmentFile') return true;
   const isWholeDirective = span === null;
-  return !isWholeDirective && !name.endsWith(' launch');
+  // The text around the arguments of `weave launch` is in settings named like `ExecStart launch` and `after launch`.
+  const isAroundArguments = name.endsWith(' launch');
+  return !isWholeDirective && !isAroundArguments;
 };
 
 /**

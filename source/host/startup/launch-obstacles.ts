@@ -14,7 +14,8 @@ import { nextLaunch, nextRange } from './next-launch.ts';
 import { fatalObstacle, nextVersion, type Obstacle } from './start-obstacles.ts';
 import { analyzeStartup, launchOption, launchVariable, namesAfterPeers } from './startup.ts';
 
-// Finds the launch options and variables in a host's files at which weave exits.
+// Finds the launch options and variables in a host's files that would make weave exit at its start.
+// The systemd unit calls the `weave` script, which starts the router, weave's daemon, with these options.
 
 /** A function that returns the last value that the router gets for an option; null if it gets none. */
 type OptionLookup = (option: string) => string | null;
@@ -51,16 +52,20 @@ const LISTEN_OPTIONS = {
   'http-addr': 'its control API',
   'status-addr': 'its status API',
   'metrics-addr': 'its metrics',
+  // The option `-H`, named after Docker's own.
   H: 'its Docker proxy',
 };
 
+/** Whether a switch is given, and not turned off as in `--no-dns=false`. */
 const isOn = (value: string | null): boolean => value !== null && !/^(?:false|f|0)$/i.test(value);
+
+/** Matches `[tcp://]HOST:PORT`. It captures the port, and the host unless that stands for all addresses. */
+const LISTEN_ADDRESS = /^(?:tcp:\/\/)?(?:0\.0\.0\.0|\[::\]|([^/]*)):(\d+)$/;
 
 /** Returns the ports that a router with these options opens. */
 export const listeners = (option: OptionLookup): readonly Listener[] => {
   const listenersAt = (address: string | null, use: string, ...protocols: readonly string[]) => {
-    const [, host = '', port] =
-      /^(?:tcp:\/\/)?(?:0\.0\.0\.0|\[::\]|([^/]*)):(\d+)$/.exec(address ?? '') ?? [];
+    const [, host = '', port] = LISTEN_ADDRESS.exec(address ?? '') ?? [];
     return port ? protocols.map((protocol) => ({ port: `${port}/${protocol}`, host, use })) : [];
   };
   const host = option('host') ?? '';
@@ -94,7 +99,8 @@ const isBadSubnet = (text: string | null): boolean => {
   const range = ipv4Range(text);
   if (range === null) return false;
   const [first, last] = range;
-  return last - first < 3 || !text.startsWith(`${formatIpv4(first)}/`);
+  const size = last - first + 1;
+  return size < 4 || !text.startsWith(`${formatIpv4(first)}/`);
 };
 
 /** Returns why the router refuses options that are each valid alone. */
@@ -110,7 +116,8 @@ const whyOptionsConflict = (
 
   if (hasVpc && password?.value) return "--awsvpc doesn't work with a password";
   if (hasVpc && isOn(option('no-masq-local'))) return "--awsvpc doesn't work with --no-masq-local";
-  if (range === '' && (hasVpc || subnet || option('ipalloc-init')))
+  const isAllocationOff = range === '';
+  if (isAllocationOff && (hasVpc || subnet || option('ipalloc-init')))
     return '--awsvpc, --ipalloc-init and --ipalloc-default-subnet need an --ipalloc-range';
   if (range && isIpv4Range(subnet) && !rangesOverlap(range, subnet))
     return `--ipalloc-default-subnet is outside the IP range ${range}`;
@@ -121,6 +128,7 @@ const whyOptionsConflict = (
   if (isOn(option('resume')) && peers?.length) return "--resume doesn't work with a list of peers";
   if (!areAllOptionsKnown) return undefined;
 
+  // `optionsAfterPeers` doesn't know the order within the variable with the list of peers, so that is read here.
   const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
   const misplaced = [...optionsAfterPeers, ...namesAfterPeers(list)]
     .filter((name) => !SCRIPT_OPTION.test(name))

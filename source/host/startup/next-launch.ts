@@ -7,6 +7,10 @@ import type { HostFacts } from '../host-facts.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
 import { analyzeStartup, launchOption, launchVariable, type Startup } from './startup.ts';
 
+// Predicts weave's options at its next start. The systemd unit has a launch line, such as `weave launch $PEERS`, whose
+// variables come from environment files. `weave` is a shell script, which adds options of its own: defaults
+// (`BY_SCRIPT`), and those that it makes of variables such as WEAVE_MTU (`FROM_VARIABLE`).
+
 /**
  * An option that the files give to weave.
  * `value` is empty for a switch, and null if it is hidden or computed at the start.
@@ -15,7 +19,7 @@ export type GivenOption = { readonly option: string; readonly value: string | nu
 
 /** What the unit and its files will give to the weave script at the next start. */
 export type NextLaunch = {
-  /** The options that the script makes of variables, then those of the launch line. The last one counts. */
+  /** The options that the script makes of variables, then those of the launch line. Of repeats, the last counts. */
   readonly options: readonly GivenOption[];
   /** Whether the launch line can have no other options than these. */
   readonly hasAllOptions: boolean;
@@ -23,7 +27,10 @@ export type NextLaunch = {
   readonly hasAllVariables: boolean;
 };
 
-/** Matches a word in front of the weave script that passes the unit's variables on as they are. */
+/**
+ * Matches a word in front of the weave script that passes the unit's variables on: env, exec or a shell (with any path,
+ * and systemd's prefixes such as `-`), the shell's `-c` or `-ec`, or a plain `NAME=VALUE`.
+ */
 const TRANSPARENT_WORD = /^(?:[-@:+!]*(?:\S*\/)?(?:env|exec|(?:ba|da)?sh)|-e?c|\w+=[^;&|$`]*)$/;
 
 /**
@@ -31,7 +38,8 @@ const TRANSPARENT_WORD = /^(?:[-@:+!]*(?:\S*\/)?(?:env|exec|(?:ba|da)?sh)|-e?c|\
  * script.
  */
 const isDirect = ({ directive, verb }: WeaveCall): boolean => {
-  if (directive.key === 'Script') return false;
+  const isInWrapperScript = directive.key === 'Script';
+  if (isInWrapperScript) return false;
   const wordsBeforeVerb = directive.value.slice(0, verb.start).match(/[^\s"']+/g) ?? [];
   const wordsBeforeScript = wordsBeforeVerb.slice(0, -1);
   return wordsBeforeScript.every((word) => TRANSPARENT_WORD.test(word));
@@ -45,7 +53,7 @@ export const literalValue = (value: string): string | null =>
 
 /**
  * Returns the options of the launch line whose values use a variable that no file sets.
- * A shell may know it, as HOSTNAME.
+ * Their values are unknown rather than empty, because a shell sets some variables itself, such as HOSTNAME.
  */
 const optionsWithUnsetVariables = (launch: WeaveCall, variables: Startup['variables']) =>
   parseArguments(launch.words).flatMap(({ option, value }) => {
@@ -67,9 +75,18 @@ const optionsFromVariables = (facts: HostFacts): readonly GivenOption[] => {
 
 /** Works out what weave gets at its next start on a host; null if its unit is missing, unreadable or not understood. */
 export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
-  const { launch, list, files, variables, holders, options, peers, directives } = analyzeStartup(facts);
+  const {
+    launch,
+    list: peerSource,
+    files,
+    variables,
+    holders: argumentVariables,
+    options,
+    peers,
+    directives,
+  } = analyzeStartup(facts);
   if (!facts.setup?.directives || launch === null) return null;
-  if (list.kind === 'unclear' || list.kind === 'no-unit') return null;
+  if (peerSource.kind === 'unclear' || peerSource.kind === 'no-unit') return null;
   if (files.some(({ state }) => state === 'unreadable')) return null;
   // A script without a version may be the site's own wrapper.
   const isOriginalScript = facts.scriptVersion.known;
@@ -81,17 +98,21 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
   const fromVariables = getsUnitVariables ? optionsFromVariables(facts) : [];
   const fromLine = options.flatMap(({ option, value }) => {
     if (option === null) return [];
+    // An empty range turns address allocation off, so it is kept as known even if it comes from an unset variable.
     const isEmptyRange = option === 'ipalloc-range' && value === '' && getsUnitVariables;
     const isValueUnknown = unresolvedOptions.includes(option) && !isEmptyRange;
     return { option, value: isValueUnknown ? null : literalValue(value) };
   });
   const words = [...(peers ?? []), ...fromLine.map(({ option }) => option)];
+  // A word that a shell computes, or a variable like $PEERS with an unknown value, may stand for further options.
   const hasComputedWord = words.some((word) => /[$`(]/.test(word));
-  const areArgumentVariablesKnown = getsUnitVariables || holders.every((name) => variables.has(name));
+  const areArgumentVariablesKnown =
+    getsUnitVariables || argumentVariables.every((name) => variables.has(name));
   const hasAllOptions = isOriginalScript && areArgumentVariablesKnown && !hasComputedWord;
   return {
     options: [...fromVariables, ...fromLine],
     hasAllOptions,
+    // These are arguments for the script's own `docker run`, which may set further variables.
     hasAllVariables: getsUnitVariables && launchVariable(facts, 'WEAVEEXEC_DOCKER_ARGS') === null,
   };
 });
@@ -101,8 +122,12 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
  */
 export const nextRange = (facts: HostFacts | null): string | null => {
   const next = facts && nextLaunch(facts);
-  const given = next?.options.findLast(({ option }) => option === 'ipalloc-range');
-  if (given === undefined) return next?.hasAllOptions ? (BY_SCRIPT['ipalloc-range'] ?? null) : null;
+  if (!next) return null;
+  const given = next.options.findLast(({ option }) => option === 'ipalloc-range');
+  if (given === undefined) {
+    const defaultRange = BY_SCRIPT['ipalloc-range'] ?? null;
+    return next.hasAllOptions ? defaultRange : null;
+  }
   return given.value === '' || isIpv4Range(given.value ?? '') ? given.value : null;
 };
 

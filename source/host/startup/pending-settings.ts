@@ -7,6 +7,10 @@ import { type GivenOption, literalValue, type NextLaunch, nextLaunch } from './n
 import { nextVersion } from './start-obstacles.ts';
 import { launchOption, launchVariable } from './startup.ts';
 
+// Compares the options of a running weave with those that its systemd unit and environment files would give it now.
+// The unit calls the `weave` script, which starts the router in a container and adds options of its own: those in
+// `BY_SCRIPT`, and those that it makes of variables (`FROM_VARIABLE`).
+
 /** A setting that is different in the files of a host and in its running weave, so that the next start changes it. */
 export type PendingSetting = {
   /** The router's option without dashes, or the name of a variable that becomes no option. */
@@ -19,12 +23,16 @@ export type PendingSetting = {
   readonly next: string;
 };
 
+/** The option `-H`, an address on which weave's Docker proxy listens. It may be given several times. */
+const PROXY_ADDRESS = 'H';
+
 const SET = 'set';
 const UNSET = 'unset';
 
 /**
  * Matches the options that are not compared here. The range, the password and the restart policy have findings of their
- * own. The script rewrites the TLS options, and copies them from Docker. The last is an option whose name is redacted.
+ * own. The script rewrites the TLS options, and copies them from Docker.
+ * It also matches an empty name, and one with a bracket, which is the placeholder of a redacted name.
  */
 const NOT_COMPARED = /^(?:ipalloc-range|password|no-restart|no-detect-tls|tls.*|.*\(.*|)$/;
 
@@ -42,7 +50,7 @@ const effectiveValue = (all: readonly GivenOption[], option: string): OptionValu
   const values = all.filter((given) => given.option === option).map(({ value }) => value);
   const last = values.at(-1);
   if (last === undefined) return ABSENT;
-  if (option === 'H') return values.includes(UNKNOWN) ? UNKNOWN : values.toSorted().join(' ');
+  if (option === PROXY_ADDRESS) return values.includes(UNKNOWN) ? UNKNOWN : values.toSorted().join(' ');
   if (last === UNKNOWN || OPTIONS_WITH_VALUE.has(option)) return last;
   const isSwitchedOff = /^(?:false|f|0)$/i.test(last);
   return isSwitchedOff ? ABSENT : SET;
@@ -50,13 +58,16 @@ const effectiveValue = (all: readonly GivenOption[], option: string): OptionValu
 
 /** The options that the script always passes with the same value, unless it is told otherwise. */
 const SCRIPT_DEFAULTS: readonly GivenOption[] = Object.entries(BY_SCRIPT).flatMap(([option, value]) =>
-  value === null || option === 'H' ? [] : { option, value },
+  value === null || option === PROXY_ADDRESS ? [] : { option, value },
 );
 
 const isGiven = ({ options }: NextLaunch, name: string): boolean =>
   options.some(({ option }) => option === name);
 
-/** Returns the container's options, without those that the script took from the host and that the files don't give. */
+/**
+ * Returns the container's options. Those that the script works out on the host, such as the nickname, can't be
+ * predicted. They would look like differences, so they are left out unless the files give them too.
+ */
 const runningOptions = (
   containerArguments: string,
   next: NextLaunch,
@@ -67,9 +78,10 @@ const runningOptions = (
   const lastOfScript = all.findIndex(({ option }) => option === 'resolv-conf');
   const isFromHost = (option: string, value: string, at: number): boolean => {
     const isFromScript = at <= lastOfScript;
-    if (option === 'H') return PROXY_DEFAULTS.includes(value);
+    if (option === PROXY_ADDRESS) return PROXY_DEFAULTS.includes(value);
     if (option === 'nickname') return isFromScript || value === hostname;
-    return isFromScript && BY_SCRIPT[option] === null;
+    const hasNoFixedDefault = BY_SCRIPT[option] === null;
+    return isFromScript && hasNoFixedDefault;
   };
   return all.flatMap(({ option, value }, at) => {
     if (option === null) return [];
@@ -88,14 +100,15 @@ const differ = (a: OptionValue, b: OptionValue): boolean => {
 /** Whether the files tell enough about an option to compare it with the running weave. */
 const isComparable = (next: NextLaunch, option: string): boolean => {
   if (NOT_COMPARED.test(option)) return false;
-  // An MTU in the files counts only when the bridge is made, so it is compared with the bridge.
+  // An MTU in the files counts only when the bridge is made, so `reportPendingMtu` compares it with the bridge.
   if (isGiven(next, option)) return option !== 'mtu';
+  // That the files lack an option is certain only if all places that could give it are known.
   return next.hasAllOptions && (FROM_VARIABLE[option] === undefined || next.hasAllVariables);
 };
 
 /** Returns the name by which a person finds an option in the files: its flag, its variable, or both. */
 const settingName = (facts: HostFacts, next: NextLaunch, option: string): string => {
-  const flag = option === 'H' ? '-H' : `--${option}`;
+  const flag = option === PROXY_ADDRESS ? '-H' : `--${option}`;
   const variable = FROM_VARIABLE[option];
   if (!variable || launchOption(facts, option) !== null) return flag;
   return isGiven(next, option) ? variable : `${variable} (${flag})`;
@@ -110,11 +123,11 @@ const pendingOptions = (
   containerArguments: string,
 ): readonly PendingSetting[] => {
   const running = runningOptions(containerArguments, next, facts.hostname);
-  const later = [...SCRIPT_DEFAULTS, ...next.options];
-  const options = new Set([...running, ...later].map(({ option }) => option));
+  const afterRestart = [...SCRIPT_DEFAULTS, ...next.options];
+  const options = new Set([...running, ...afterRestart].map(({ option }) => option));
   return [...options].flatMap((key) => {
     const runningValue = effectiveValue(running, key);
-    const nextValue = effectiveValue(later, key);
+    const nextValue = effectiveValue(afterRestart, key);
     if (!differ(runningValue, nextValue) || !isComparable(next, key)) return [];
     return {
       key,
