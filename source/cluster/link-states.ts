@@ -13,7 +13,10 @@ import {
 import type { HostReport } from './ipam/owners.ts';
 import type { PeerDirectory } from './members/peer-directory.ts';
 
-/** State of a link as one of its ends reports it. */
+/**
+ * The state of a link between two peers, as one of its ends reports it. `pending`: it is connected, but waits for UDP.
+ * `none`: that end lists no such link.
+ */
 export type LinkState = 'established' | 'pending' | 'connecting' | 'retrying' | 'failed' | 'none' | 'unknown';
 
 /** A link that a peer can't make, and why. */
@@ -36,7 +39,7 @@ export type ReportedLinks = {
   readonly states: ReadonlyMap<HostAddress, LinkState>;
   readonly established: readonly HostAddress[];
   readonly pending: readonly HostAddress[];
-  /** All peers in its Router.Peers, and itself. */
+  /** The peers that it knows to be in the mesh, even without a direct link, and itself. */
   readonly sees: ReadonlySet<HostAddress>;
   readonly faults: readonly LinkFault[];
 };
@@ -81,6 +84,7 @@ function readLinks(
   const addFault = (to: HostAddress | null, connection: Connection): void => {
     const { address, info, retry } = connection;
     const fault = currentFault(connection);
+    // Weave appends the time of the next attempt to its error text.
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
     if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };
@@ -88,10 +92,14 @@ function readLinks(
   const best = new Map<HostAddress, Connection>();
   const toNonMembers: Connection[] = [];
   for (const connection of connections) {
-    if (connection.fault === 'ourself') continue;
+    const hasDialledItself = connection.fault === 'ourself';
+    if (hasDialledItself) continue;
     const to = otherEnd(connection, directory);
-    if (to === null) toNonMembers.push(connection);
-    if (to === null || to === from) continue;
+    if (to === null) {
+      toNonMembers.push(connection);
+      continue;
+    }
+    if (to === from) continue;
     const before = best.get(to);
     if (before === undefined || RANK[connection.state] > RANK[before.state]) best.set(to, connection);
   }
@@ -109,8 +117,8 @@ function readLinks(
 }
 
 /**
- * Returns the peer at the other end of a connection. For a live connection the peer name decides.
- * The address counts only for outbound connections, because inbound ones have ephemeral ports.
+ * Returns the member at the other end of a connection; null if it is none. The peer name goes first, but for a failed
+ * connection the address does. Only outbound addresses count, because inbound ones have ephemeral ports.
  */
 function otherEnd(connection: Connection, directory: PeerDirectory): HostAddress | null {
   const memberByName = connection.peer && directory.byRef(connection.peer);
@@ -120,12 +128,14 @@ function otherEnd(connection: Connection, directory: PeerDirectory): HostAddress
   if (memberByAddress === null || !connection.peer) return memberByAddress;
   // The name in the connection matches no member. The address decides, unless its member has another, unique name.
   const memberName = directory.refs.get(memberByAddress)?.name;
-  return memberName === undefined || directory.shared.has(memberName) ? memberByAddress : null;
+  const hasUniqueName = memberName !== undefined && !directory.shared.has(memberName);
+  return hasUniqueName ? null : memberByAddress;
 }
 
 /** Whether two peers see each other. Both must say so. */
-type Linked<T> = (a: T, b: T) => boolean;
+type SeeEachOther<T> = (a: T, b: T) => boolean;
 
+/** Splits the peers that have a report into groups in which all see each other. */
 const reportingGroups = memoize((reported: ReadonlyMap<HostAddress, Pick<ReportedLinks, 'sees'>>) => {
   const peers = [...reported].map(([id, { sees }]) => ({ id, sees }));
   const cliques = splitIntoCliques(peers, (a, b) => a.sees.has(b.id) && b.sees.has(a.id));
@@ -159,26 +169,27 @@ export function findConnectedGroups(
 }
 
 /**
- * Splits the reporting peers into parts that see each other, and says whether that is a partition (`split`). It is only
- * `settling` if every part touches the largest: weave routes around missing links, so the reports just differ in age.
+ * Splits the reporting peers into parts in which all see each other. The state is `whole` with at most one part. It is
+ * `settling` if each smaller part has a peer in contact with the largest: weave routes around missing links, so the
+ * reports just differ in age. Otherwise it is `split`, a real partition.
  */
 export const detectPartition = (reports: readonly HostReport[]) => {
-  const linked: Linked<HostReport> = ({ report: a }, { report: b }) =>
+  const seeEachOther: SeeEachOther<HostReport> = ({ report: a }, { report: b }) =>
     seesPeer(a, b.name) && seesPeer(b, a.name);
-  const parts = splitIntoCliques(reports, linked)
+  const parts = splitIntoCliques(reports, seeEachOther)
     .map((part) => reports.filter((report) => part.has(report)))
     .sort(largestFirst);
-  const [first = [], ...rest] = parts;
+  const [largest = [], ...rest] = parts;
   if (rest.length === 0) return { state: 'whole', parts } as const;
-  const allTouchLargest = rest.every((part) => part.some((a) => first.some((b) => linked(a, b))));
+  const allTouchLargest = rest.every((part) => part.some((a) => largest.some((b) => seeEachOther(a, b))));
   return { state: allTouchLargest ? 'settling' : 'split', parts } as const;
 };
 
-/** Splits peers into groups in which all are linked to each other, largest first. */
-const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => {
+/** Splits peers into groups in which all see each other, largest first. */
+const splitIntoCliques = <T>(ids: readonly T[], seeEachOther: SeeEachOther<T>): Set<T>[] => {
   const groups: Set<T>[] = [];
   for (let remaining = ids; remaining.length > 0; ) {
-    const group = largestGroup(remaining, linked);
+    const group = findLargeClique(remaining, seeEachOther);
     groups.push(group);
     remaining = remaining.filter((id) => !group.has(id));
   }
@@ -186,18 +197,18 @@ const splitIntoCliques = <T>(ids: readonly T[], linked: Linked<T>): Set<T>[] => 
 };
 
 /**
- * Finds a large group in which all see each other, greedily from the peer with most links.
+ * Finds a large group in which all see each other, greedily from the peer that sees most others.
  * That is enough in a real mesh, where peers that see a third one nearly always see each other.
  */
-function largestGroup<T>(remaining: readonly T[], linked: Linked<T>): Set<T> {
+function findLargeClique<T>(remaining: readonly T[], seeEachOther: SeeEachOther<T>): Set<T> {
   let best: readonly T[] = [];
   for (const seed of remaining) {
-    const neighbours = [seed, ...remaining.filter((other) => other !== seed && linked(seed, other))];
+    const neighbours = [seed, ...remaining.filter((other) => other !== seed && seeEachOther(seed, other))];
     if (neighbours.length > best.length) best = neighbours;
     if (best.length === remaining.length) break;
   }
   const group: T[] = [];
-  for (const id of best) if (group.every((member) => linked(member, id))) group.push(id);
+  for (const id of best) if (group.every((member) => seeEachOther(member, id))) group.push(id);
   return new Set(group);
 }
 

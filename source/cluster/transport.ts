@@ -68,21 +68,24 @@ export const loggedFallback = ({ peers }: Peers, { from, to }: LinkEnd) => {
 };
 
 /**
- * How long a new link may use sleeve before fast datapath is confirmed. `probe/bridge.sh` calls the same time recent.
+ * How long a new link may use sleeve before fast datapath is confirmed. `probe/bridge.sh` uses the same limit for
+ * `isRecent` of a logged fallback.
  */
-const NEW_LINK: Millis = 15_000;
+const NEW_LINK_GRACE: Millis = 15_000;
 
-/** Returns when each peer last got a link, if that was a moment ago. */
+/** Returns when each peer last got a link, if within `NEW_LINK_GRACE`. The view keeps this as `memory.linkedAt`. */
 export const trackNewLinks = (
   peers: readonly PeerView[],
   previous: ClusterView | undefined,
   now: Millis,
 ): ReadonlyMap<HostAddress, Millis> => {
   const before = new Map(previous?.peers.map((peer) => [peer.id, peer]));
-  const recent = [...(previous?.memory.linkedAt ?? [])].filter(([, at]) => now - at < NEW_LINK);
+  const recent = [...(previous?.memory.linkedAt ?? [])].filter(([, at]) => now - at < NEW_LINK_GRACE);
   const gained = peers.filter(({ id, links }) => {
     const old = before.get(id);
-    return old?.host.poll && old.host.poll.kind !== 'garbled' && links.established > old.links.established;
+    // Without a readable earlier poll, old links would look new.
+    if (!old?.host.poll || old.host.poll.kind === 'garbled') return false;
+    return links.established > old.links.established;
   });
   return new Map([...recent, ...gained.map(({ id }) => [id, now] as const)]);
 };
@@ -90,7 +93,7 @@ export const trackNewLinks = (
 /** Returns the fallbacks that have lasted for more than the first seconds of a link. */
 export const lastingFallbacks = memoize((view: Peers & Pick<ClusterView, 'memory'>): readonly Fallback[] =>
   fallbacks(view).filter((end) => {
-    // Only a link that has used fast datapath has left flows behind.
+    // Only a link that has used fast datapath has left flows behind, so this one is not new.
     if (hasStaleFlows(view, end)) return true;
     const logged = loggedFallback(view, end);
     if (logged) return !logged.isRecent;
@@ -111,7 +114,7 @@ export type StaleFlows = {
  * Returns the hosts whose running containers have stale flows.
  * Weave deletes flows when its routes change, but not when a link changes its transport, and a flow that is in use
  * never expires. New containers get new flows, and so does a traffic test.
- * Where the ends disagree, packets are lost whatever the flows, so clearing them would not help.
+ * One-sided fallbacks are left out: they lose packets whatever the flows, so clearing these would not help.
  */
 export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
   groupsBy(
@@ -123,6 +126,7 @@ export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
     const { report, facts } = peer ? currentHost(peer.host) : {};
     const containersByMac = facts?.path?.containerMacs;
     const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) => {
+      // Only the flows of running containers count. If these containers are not known, all flows do.
       if (containersByMac && !containersByMac.has(mac)) return [];
       return ends.filter(({ address }) => tunnels.includes(address)).map(({ to }) => ({ to, mac }));
     });

@@ -63,7 +63,9 @@ export type DemoCluster = {
   /** Name of the cluster in the config file. */
   readonly cluster: string;
   readonly peers: readonly DemoHost[];
+  /** Hosts that are no peers yet, and can be added. */
   readonly spares: readonly DemoHost[];
+  /** The menu of faults that the user can cause and cure. */
   readonly faults: Faults;
   /** The simulation itself, for tests. */
   readonly stage: Stage;
@@ -72,15 +74,15 @@ export type DemoCluster = {
 };
 
 /**
- * Returns the address on which a host's SSH server listens.
+ * Returns the address on which a host's SSH server listens, unless the host has moved.
  * Linux answers on all of 127.0.0.0/8, so each host has its own.
  * Elsewhere only the ports differ.
  */
-const listenAddress = ({ host }: Machine): string =>
+const configuredAddress = ({ host }: Machine): string =>
   process.platform === 'linux' ? loopbackAddress(host.id) : '127.0.0.1';
 
 /**
- * Whether a scenario has moved a host.
+ * Whether a scenario has given a host a new IP address.
  * The config and known_hosts still have its old address, as they would in real life.
  */
 const hasMoved = ({ host }: Machine): boolean => host.address === movedAddress(host.id);
@@ -132,7 +134,9 @@ const createHosts = (
 ): Pick<Context, 'stage' | 'copies'> => {
   const { scenario, release = '2.8.1', seed = Math.floor(Math.random() * 2 ** 31) } = options;
   writePrograms(join(folder, 'bin'), path, release);
-  const stage = new Stage(seededRandom(seed), Date.now() - 10 * 60_000, folder);
+  // Simulated time starts in the past, since setting up a scenario advances it.
+  const epoch = Date.now() - 10 * 60_000;
+  const stage = new Stage(seededRandom(seed), epoch, folder);
   stage.containersPerPeer = options.containers ?? null;
   if (typeof scenario !== 'string') return { stage, copies: addCopies(stage, scenario, path) };
 
@@ -143,7 +147,10 @@ const createHosts = (
   return { stage, copies: new Map() };
 };
 
-/** Starts to answer the calls of simulated programs, such as `docker`, on all hosts. */
+/**
+ * Starts to answer the calls of simulated programs, such as `docker`, on all hosts. The hosts' shells are real, and
+ * pass these calls to this process through files (the spool). A stand-in is the function that acts as the program.
+ */
 const servePrograms = ({ options, stage, tick }: Context) =>
   openSpool(
     join(stage.folder, 'requests'),
@@ -166,7 +173,8 @@ const createSshd = (machine: Machine, { options, stage, user, path, clientKey, t
   const hostKey = newKey(host.id);
   const server = createSshServer({
     user,
-    listen: () => (hasMoved(machine) && process.platform === 'linux' ? host.address : listenAddress(machine)),
+    listen: () =>
+      hasMoved(machine) && process.platform === 'linux' ? host.address : configuredAddress(machine),
     hostKey,
     clientKey,
     delay: () => stage.delays.get(host.id) ?? 0,
@@ -202,7 +210,7 @@ type Endpoint = ReturnType<typeof createSshd> & { readonly port: number };
 
 const knownHostsLine = ({ machine, port, hostKey }: Endpoint): string => {
   const [type, key] = hostKey.public.split(' ');
-  return `[${listenAddress(machine)}]:${port} ${type} ${key}\n`;
+  return `[${configuredAddress(machine)}]:${port} ${type} ${key}\n`;
 };
 
 /** Returns the entry of a simulated host in the demo's config. Its paths lead into the host's own folder. */
@@ -211,7 +219,7 @@ const configEntry = ({ machine, port }: Endpoint, copies: Copies) => {
   const original = copies.get(machine);
   return {
     address: original?.address ?? loopbackAddress(host.id),
-    host: listenAddress(machine),
+    host: configuredAddress(machine),
     port,
     weave: files.path('bin/weave'),
     environmentFile: files.path(original?.startup.environmentPath ?? hostPaths.environmentFile),
@@ -240,7 +248,7 @@ const writeClientFiles = (
     knownHosts: [knownHostsFile],
     sudo: 'passwordless',
     intervalMs: interval,
-    // No delay before dangerous keys if the demo runs faster than real weave.
+    // A sped-up demo turns off the console's pause before it accepts a dangerous key press.
     quietMs: speed > 1 ? 0 : undefined,
     hosts: endpoints.map((endpoint) => configEntry(endpoint, copies)),
   };
@@ -287,7 +295,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     cleanUp.add(clock.stop);
 
     const logins = endpoints.map(({ machine, port }) => ({
-      address: listenAddress(machine),
+      address: configuredAddress(machine),
       port,
       user,
       identity,

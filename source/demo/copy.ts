@@ -13,14 +13,18 @@ import { derivePeerName } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 import { parseRange, type Ring } from './world/ring.ts';
 
+// Builds a simulated copy of a real cluster, on which a change can be rehearsed. A blueprint is what a snapshot of that
+// cluster says about its hosts.
+
 /** The simulated hosts of a rehearsal, each with the blueprint of the real host that it copies. */
 export type Copies = ReadonlyMap<Machine, HostBlueprint>;
 
+/** Returns the simulated release that stands for a version: 2.9.0 for weave's fork, 2.8.1 for the original. */
 const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
 
 /** Adds a simulated host with the ids, Docker version, unit, environment file and tombstones of a real one. */
 const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine => {
-  const { unit, startup, docker, marks } = original;
+  const { unit, startup, docker, marks: tombstones } = original;
   const release = nearestRelease(original.scriptVersion);
   const machine = stage.add(
     original.isPeer ? stage.peers : stage.spares,
@@ -47,7 +51,8 @@ const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine =
   if (startup.unit !== null) files.write(unitPath, startup.unit);
   if (unit?.isEnabled) files.link(wantsLink(startup.unitName), files.path(unitPath));
   files.folder(hostPaths.stateDir, 0o700);
-  if (marks !== '') files.write(`${hostPaths.stateDir}/reclaimed`, marks, 0o600);
+  // Tombstones record the peers that were removed as dead.
+  if (tombstones !== '') files.write(`${hostPaths.stateDir}/reclaimed`, tombstones, 0o600);
   return machine;
 };
 
@@ -55,12 +60,13 @@ const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine =
 export const addCopies = (stage: Stage, blueprint: Blueprint, path: string): Copies =>
   new Map(blueprint.map((original) => [addCopy(stage, original, path), original]));
 
-/** Builds the simulated ring from the one that a real peer reported. */
+/** Builds the simulated ring, weave's table of who owns which addresses, from the one that a real peer reported. */
 const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
   const nicknames = new Map(ring.map(({ owner, nickname }) => [owner, nickname]));
   return {
     range: parseRange(range),
-    // Reports don't name the seeds. It only matters whether they differ.
+    // The seeds are the peers that created the ring, and reports don't name them. It only matters that rings which
+    // were created apart get different ones, so that they can't merge.
     seeds: isSeededApart ? [...nicknames].sort().map(([name, nickname]) => ({ name, nickname })) : [],
     tokens: ring
       .map(({ token, owner, version }) => ({ start: parseRange(`${token}/32`).start, owner, version }))
@@ -89,7 +95,9 @@ const restorePath = (host: Host, { path: real }: HostBlueprint): void => {
 
 const restoreContainers = ({ world, host }: Machine, { containers }: HostBlueprint): void => {
   for (const { id, ...real } of containers) {
-    Object.assign(createContainer(world, host, real, id.padEnd(64, '0')), real);
+    const fullLengthId = id.padEnd(64, '0');
+    const container = createContainer(world, host, real, fullLengthId);
+    Object.assign(container, real);
     host.weaver?.allocated.push(...real.addresses.map(addressNumber));
   }
 };
@@ -101,6 +109,7 @@ const launchCopy = (machine: Machine, weave: NonNullable<HostBlueprint['weave']>
   // The blueprint has no other options of the running weave, so the copy runs with those of its files.
   const unit = machine.readUnit();
   const fromFiles = unit && unitLaunchOptions(files, unit, host.name);
+  // `typed` has the arguments of `weave launch`. Its options stay, and the real weave's peers replace the rest.
   const words = (fromFiles?.typed ?? []).map((text) => ({ text }));
   const options = parseArguments(words)
     .filter(({ option }) => option !== null)
@@ -130,6 +139,8 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
       machine.unit = { active: 'failed', sub: 'failed', result: 'exit-code', mainStatus: 1 };
     if (state === 'off') world.powerOff(host.id);
   }
+  // The peers connect in the first half of the time before the demo starts. Only then do some hang or start an
+  // election.
   await stage.pass(startTime / 2);
   for (const [{ host }, { state, weave }] of copies) {
     if (weave?.isPriming && host.weaver) prime(world, host.weaver);

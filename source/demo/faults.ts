@@ -9,18 +9,24 @@ import { trafficCures, trafficFaults } from './traffic-faults.ts';
 import { runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
+const SIGKILL_EXIT_CODE = 137;
+const systemWithDocker28 = systemByRelease['2.9.0'];
+
 const isUp = (machine: Machine) => machine.host.up;
 const isRunning = (machine: Machine) => runningWeaver(machine.host) !== null;
 const isHung = (machine: Machine) => runningWeaver(machine.host)?.hung === true;
 const isAnswering = (machine: Machine) => isRunning(machine) && !isHung(machine);
 
-/** The faults and repairs for one host, by verb. `*` in their texts stands for the host's name. */
+/**
+ * What the user of the demo can do to one simulated host, by verb: faults and their repairs. `done` is shown
+ * afterwards, unless `run` returns a text. `*` in the texts stands for the host's name.
+ */
 const faults: Readonly<Record<string, Fault>> = {
   kill: {
     label: 'Kill weave on *',
     done: 'weave on * was killed with SIGKILL.',
     possible: isRunning,
-    run: ({ world, host }) => world.exit(host.id, 137),
+    run: ({ world, host }) => world.exit(host.id, SIGKILL_EXIT_CODE),
   },
   stop: {
     label: 'Stop weave on *',
@@ -117,9 +123,9 @@ const faults: Readonly<Record<string, Fault>> = {
   upgrade: {
     label: 'Upgrade * to Docker 28',
     done: "* has Docker 28 now. Weave 2.8.1 can't start on it.",
-    possible: (machine) => isUp(machine) && machine.system !== systemByRelease['2.9.0'],
+    possible: (machine) => isUp(machine) && machine.system !== systemWithDocker28,
     run: (machine) => {
-      machine.system = systemByRelease['2.9.0'];
+      machine.system = systemWithDocker28;
     },
   },
   ...trafficFaults,
@@ -154,7 +160,7 @@ export const createFaultMenu = (
   const labelOf = (name: string) => labels.get(name) ?? name;
   const formatSide = (ids: readonly string[]) =>
     formatHostRange(ids.map((id) => labelOf(world.host(id).name)));
-  const network = [
+  const networkActions = [
     {
       id: 'cut',
       label: `Cut the network: ${formatSide(left)} | ${formatSide(right)}`,
@@ -177,7 +183,7 @@ export const createFaultMenu = (
       },
     },
   ];
-  // In a large cluster only the first and the last peers.
+  // In a large cluster, the menu lists only the first and the last three peers.
   const listedPeers = peers.length <= 8 ? peers : [...peers.slice(0, 3), ...peers.slice(-3)];
   // To keep the menu short, it lists the faults of traffic for one peer. By their id they run on any.
   const trafficFaultPeer = peers[1] ?? peers[0];
@@ -185,7 +191,7 @@ export const createFaultMenu = (
     if (verb in trafficFaults) return machine === trafficFaultPeer;
     return verb in trafficCures || listedPeers.includes(machine) || spares.includes(machine);
   };
-  const onHosts = [...peers, ...spares].flatMap((machine) => {
+  const hostActions = [...peers, ...spares].flatMap((machine) => {
     const server = servers.get(machine) as SshServer;
     const withHostName = (words: string) => words.replace('*', labelOf(machine.host.name));
     return Object.entries(faults).map(([verb, fault]) => ({
@@ -205,7 +211,7 @@ export const createFaultMenu = (
       },
     }));
   });
-  const all = [...network, ...onHosts];
+  const all = [...networkActions, ...hostActions];
   const listed = all.filter((action) => action.isListed);
   return {
     items: () =>

@@ -8,6 +8,9 @@ import type { Machine } from './machine/machine.ts';
 import { startTime } from './scenarios.ts';
 import type { Stage } from './stage.ts';
 
+// Invents a history for the demo's cluster. A scenario builds that cluster between the simulated times 0 and
+// `startTime`, when the demo starts. So something of a given age happened at `startTime - age`, which may be negative.
+
 const SECOND = 1000;
 const MINUTE = 60_000;
 const HOUR = 3_600_000;
@@ -17,11 +20,11 @@ const DAY = 86_400_000;
 const SETUP_END: Millis = 4 * MINUTE;
 
 // How long before the start of the demo each thing happened.
-const FIRST_BOOT = 41 * DAY + 3 * HOUR;
-const ROLLING_RESTART = 12 * DAY + 2 * HOUR;
-const ADDITION = 6 * DAY + 5 * HOUR;
-const SYNC = 2 * DAY + 4 * HOUR;
-const REBOOT = 3 * HOUR + 6 * MINUTE;
+const FIRST_BOOT_AGE = 41 * DAY + 3 * HOUR;
+const ROLLING_RESTART_AGE = 12 * DAY + 2 * HOUR;
+const ADDITION_AGE = 6 * DAY + 5 * HOUR;
+const SYNC_AGE = 2 * DAY + 4 * HOUR;
+const REBOOT_AGE = 3 * HOUR + 6 * MINUTE;
 
 /** How long the rolling restart took for each peer. */
 const RESTART_PACE = 40 * SECOND;
@@ -46,22 +49,24 @@ type Past = {
 function pastOf(index: number, count: number): Past {
   const wasAddedLater = index === count - 1 && count > 2;
   if (wasAddedLater)
-    return { boots: [ADDITION + 25 * MINUTE], messages: [], lastStart: ADDITION + 20 * SECOND };
-  const restart = ROLLING_RESTART + (count - index) * RESTART_PACE;
+    return { boots: [ADDITION_AGE + 25 * MINUTE], messages: [], lastStart: ADDITION_AGE + 20 * SECOND };
+  const restart = ROLLING_RESTART_AGE + (count - index) * RESTART_PACE;
   const messages = [
-    [FIRST_BOOT - 25 * MINUTE, STARTED],
+    [FIRST_BOOT_AGE - 25 * MINUTE, STARTED],
     [restart + 5 * SECOND, STOPPED],
   ] as const;
-  if (index !== 1) return { boots: [FIRST_BOOT], messages, lastStart: restart };
+  const wasRebooted = index === 1;
+  if (!wasRebooted) return { boots: [FIRST_BOOT_AGE], messages, lastStart: restart };
   return {
-    boots: [FIRST_BOOT, REBOOT],
-    messages: [...messages, [restart, STARTED], [REBOOT + MINUTE, STOPPED]],
-    lastStart: REBOOT - 15 * SECOND,
+    boots: [FIRST_BOOT_AGE, REBOOT_AGE],
+    messages: [...messages, [restart, STARTED], [REBOOT_AGE + MINUTE, STOPPED]],
+    lastStart: REBOOT_AGE - 15 * SECOND,
   };
 }
 
 /** Moves what a host logged while its cluster was built into the past, and puts its earlier life in front. */
 function backdate({ host }: Machine, { boots, messages, lastStart }: Past): void {
+  // The scenario launched weave at about time 0, which becomes the age `lastStart`. Its later fault stays recent.
   const shift = (at: Millis) => (at < SETUP_END ? at + startTime - lastStart : at);
   const earlier = messages.map(([age, text]) => ({ at: startTime - age, from: 'systemd', text }));
   const scenarioLines = host.log.splice(0).map((line) => ({ ...line, at: shift(line.at) }));
@@ -70,7 +75,7 @@ function backdate({ host }: Machine, { boots, messages, lastStart }: Past): void
   if (host.weaver !== null) host.weaver.startedAt = shift(host.weaver.startedAt);
 }
 
-/** Returns the notes that the past changes have left in the audit log of a peer. */
+/** Returns the audit log of the past changes: each has taken the cluster's maintenance lock, and released it. */
 function pastNotes({ world, peers }: Stage): readonly LockNote[] {
   const timeOf = (age: Millis) => new Date(world.epoch + startTime - age).toISOString();
   const change = (
@@ -86,21 +91,21 @@ function pastNotes({ world, peers }: Stage): readonly LockNote[] {
   };
   const first = peers[0]?.host.address ?? null;
   const last = peers.at(-1)?.host.address ?? null;
-  const restart = change(ROLLING_RESTART, (peers.length + 1) * RESTART_PACE, {
+  const restart = change(ROLLING_RESTART_AGE, (peers.length + 1) * RESTART_PACE, {
     id: 'demo-restart',
     who: 'anna@laptop',
     procedure: restartAllPeers.kind,
     target: null,
     reason: 'OPS-398',
   });
-  const addition = change(ADDITION, MINUTE, {
+  const addition = change(ADDITION_AGE, MINUTE, {
     id: 'demo-add',
     who: 'ops@bastion',
     procedure: addPeer.kind,
     target: last,
     reason: 'OPS-412',
   });
-  const sync = change(SYNC, MINUTE, {
+  const sync = change(SYNC_AGE, MINUTE, {
     id: 'demo-sync',
     who: 'anna@laptop',
     procedure: syncConfig.kind,
@@ -117,7 +122,9 @@ function pastNotes({ world, peers }: Stage): readonly LockNote[] {
  */
 export function addPast(stage: Stage): void {
   const { peers } = stage;
-  if (!peers.some(({ host }) => host.weaver?.ring.tokens.length)) return;
+  // Priming divides the address range among the peers, which gives the ring its first tokens.
+  const isPrimed = peers.some(({ host }) => host.weaver?.ring.tokens.length);
+  if (!isPrimed) return;
   const log = pastNotes(stage).map((note) => `${JSON.stringify(note)}\n`);
   for (const [index, machine] of peers.entries()) {
     backdate(machine, pastOf(index, peers.length));

@@ -8,11 +8,16 @@ import { runWorkload } from './workload.ts';
 import { runningWeaver } from './world/host.ts';
 import { allocate, prime, takeOverAddresses } from './world/ipam.ts';
 
+// The states in which the demo's simulated cluster can start. To prime a cluster is to have a quorum of its peers
+// divide the address range. The resulting table of owners is the ring. `stage.pass` lets simulated ms pass.
+
 /** Brings fresh hosts into the state that a scenario shows. */
 type Scenario = (stage: Stage) => Promise<void>;
 
 /** The simulated time at which the demo starts. It is long enough for all retries and timeouts of a scenario. */
 export const startTime: Millis = 10 * 60_000;
+
+const SIGKILL_EXIT_CODE = 137;
 
 const primeOn = ({ world }: Stage, machine: Machine | undefined): void => {
   const weaver = machine && runningWeaver(machine.host);
@@ -65,6 +70,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   idle,
   big: healthy,
   containers: withContainers(healthy),
+  // One peer has lost weave's firewall rules, and two others lose large packets between them.
   'cut-off': withContainers(
     healthyThen(({ world, peers }) => {
       const flushed = peers[1] ?? last(peers);
@@ -73,6 +79,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
       if (one && other) world.loseLargePackets(one.host.id, other.host.id, true);
     }),
   ),
+  // A newer Docker is on offer everywhere. The last two peers, but never the first, can't pull images.
   'old-weave': healthyThen(({ peers }) => {
     for (const machine of peers) machine.dockerUpdate = systemByRelease['2.9.0'].docker;
     for (const machine of peers.slice(1).slice(-2)) machine.reachesRegistry = false;
@@ -83,6 +90,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
       stage.delays.set(host.id, stage.world.random.between(75, 300));
     await healthy(stage);
   },
+  // Only half of the peers start, which is no majority.
   'waiting-for-quorum': async (stage) => {
     for (const machine of stage.peers) stage.install(machine);
     await stage.start(stage.peers.slice(0, Math.max(1, Math.floor(stage.peers.length / 2))));
@@ -91,6 +99,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   partition: healthyThen((stage) => stage.world.cut(...stage.sides)),
   'dead-peer': healthyThen((stage) => stage.world.powerOff(last(stage.peers).host.id)),
   'stopped-peer': healthyThen((stage) => stage.complete(last(stage.peers).stop())),
+  // One peer doesn't start weave at boot, one has an incomplete list of peers, and one has an edited unit.
   drift: healthyThen((stage) => {
     const [, second, third, fourth] = stage.peers;
     second?.files.remove(hostPaths.wants);
@@ -121,7 +130,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await stage.pass(5000);
     await stage.complete(Promise.all(splitOff.map((machine) => machine.stop())));
     for (const machine of splitOff) stage.writeList(machine);
-    // One of two peers has no quorum with the whole list.
+    // In a cluster of two, the other peer alone has no quorum. So it lists only itself until it is primed.
     const soleOther = others.length === 1 ? others : [];
     for (const machine of soleOther) stage.writeList(machine, [machine.host.address]);
     await stage.start(others);
@@ -135,17 +144,20 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   }),
   // Hosts with docker and the weave script, but without unit and environment file.
   'fresh-hosts': async () => {},
+  // A peer is killed and removed as dead, and then starts again with its old ring.
   'returned-peer': healthyThen(async (stage) => {
     const [first] = stage.peers;
     const returned = last(stage.peers);
     const { host } = returned;
-    stage.world.exit(host.id, 137);
+    stage.world.exit(host.id, SIGKILL_EXIT_CODE);
     await stage.pass(10_000);
     const remaining = first && runningWeaver(first.host);
-    if (remaining) takeOverAddresses(stage.world, remaining, host.bridge ?? '');
+    // The name of a peer is the MAC address of its bridge.
+    const peerName = host.bridge;
+    if (remaining) takeOverAddresses(stage.world, remaining, peerName ?? '');
     // The tombstone that the console leaves when it removes a dead peer.
     const seconds = Math.floor((stage.world.epoch + stage.world.now) / 1000);
-    const line = `${host.bridge} ${host.address} ${host.id} ${seconds} demo-reclaim ${first?.host.address} begun\n`;
+    const line = `${peerName} ${host.address} ${host.id} ${seconds} demo-reclaim ${first?.host.address} begun\n`;
     for (const { files } of stage.peers.slice(0, -1)) {
       // The console trusts it only in a folder that others can't write to.
       files.folder(hostPaths.stateDir, 0o700);
@@ -154,6 +166,7 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
     await stage.pass(10_000);
     await stage.start([returned]);
   }),
+  // Two hosts share a machine id, from which weave derives the same peer name.
   clones: async (stage) => {
     const [first, second] = stage.peers.slice(-2);
     if (first !== undefined && second !== undefined) {

@@ -83,8 +83,10 @@ export const createSshServer = (options: SshServerOptions) => {
     serve(client, options),
   );
   const sockets = new Set<DelayedSocket>();
+  // With 0 the system picks a free port, which is then kept.
   let port = 0;
   let frozen = false;
+  // ssh2 doesn't listen itself: this server hands it each socket in a wrapper that can delay or hold back data.
   let tcp: TcpServer | null = null;
 
   const dropConnections = () => {

@@ -10,7 +10,7 @@ import type { Random } from './world/random.ts';
 import { World } from './world/world.ts';
 
 /**
- * Returns the loopback address of host `hN`.
+ * Returns the loopback address of host `hN`: `127.77.0.11` for h1.
  * That is also its address in the simulation, unless it copies a real host.
  */
 export const loopbackAddress = (id: HostId): string => {
@@ -21,12 +21,15 @@ export const loopbackAddress = (id: HostId): string => {
 /** Returns the loopback address that host `hN` has after a move: `127.78.0.15` for `127.77.0.15`. */
 export const movedAddress = (id: HostId): string => loopbackAddress(id).replace('127.77.', '127.78.');
 
+const MIN_STEP: Millis = 50;
+
 /**
  * The simulated hosts of a demo and their network, with the helpers by which scenarios install weave and let time pass.
  */
 export class Stage {
   readonly world: World;
   readonly peers: Machine[] = [];
+  /** The hosts that are no peers yet, and can be added. */
   readonly spares: Machine[] = [];
   /** One-way delay between the console and a host. */
   readonly delays = new Map<HostId, Millis>();
@@ -81,12 +84,12 @@ export class Stage {
     return [ids.slice(0, first), ids.slice(first)];
   }
 
-  /** Writes PEERS to the environment file. */
+  /** Writes PEERS, the peers that weave is launched with, to the environment file. */
   writeList(machine: Machine, addresses: readonly string[] = this.addresses): void {
     machine.files.write(hostPaths.environmentFile, `PEERS="${addresses.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);
   }
 
-  /** Writes the documented unit and PEERS, and enables the unit. */
+  /** Writes the systemd unit of weave's documentation and PEERS, and enables the unit. */
   install(machine: Machine): void {
     machine.files.write(hostPaths.unit, documentedUnit);
     machine.files.link(hostPaths.wants, machine.files.path(hostPaths.unit));
@@ -98,7 +101,7 @@ export class Stage {
     const end = this.world.now + time;
     while (this.world.now < end) {
       const next = this.world.timeline.nextAt() ?? end;
-      this.world.advance(Math.min(end, Math.max(next, this.world.now + 50)));
+      this.world.advance(Math.min(end, Math.max(next, this.world.now + MIN_STEP)));
       await new Promise((resolve) => setImmediate(resolve));
     }
   }
@@ -109,7 +112,7 @@ export class Stage {
     const finished = work.finally(() => {
       done = true;
     });
-    while (!done) await this.pass(50);
+    while (!done) await this.pass(MIN_STEP);
     return finished;
   }
 
@@ -129,18 +132,21 @@ const shortestSleep = 5;
  */
 export const startRealTimeClock = ({ world }: Stage, speed: number) => {
   const startedAt = performance.now();
-  const offset = world.now;
-  world.realTime = { since: offset, wall: Date.now(), speed };
+  const simulatedStart = world.now;
+  world.realTime = { since: simulatedStart, wall: Date.now(), speed };
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
-  const sleep = (time: number) => {
+  const scheduleTick = (time: number) => {
     clearTimeout(timer);
     if (!isStopped) timer = setTimeout(tick, Math.min(1000, Math.max(shortestSleep, time)));
   };
   const tick = () => {
-    world.advance(offset + (performance.now() - startedAt) * speed);
+    world.advance(simulatedStart + (performance.now() - startedAt) * speed);
     // Promises that waited for this time go on first, and may add earlier events.
-    setImmediate(() => sleep(((world.timeline.nextAt() ?? Number.POSITIVE_INFINITY) - world.now) / speed));
+    setImmediate(() => {
+      const nextEventAt = world.timeline.nextAt() ?? Number.POSITIVE_INFINITY;
+      scheduleTick((nextEventAt - world.now) / speed);
+    });
   };
   tick();
   return {

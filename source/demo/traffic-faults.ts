@@ -5,7 +5,10 @@ import { removeDnsNames, restartContainer, restoreContainers } from './world/con
 import { type Container, type Host, newPath, runningWeaver } from './world/host.ts';
 import { deleteBridge, isConntrackFull } from './world/path.ts';
 
-const hasBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
+// Entries of the demo's menu of faults. Each is offered for a simulated host if it is `possible` there. After `run`,
+// the user sees `done`, or the text that `run` returns. `host.path` has the state of the host's bridge and firewall.
+
+const runsWithBridge = ({ host }: Machine): boolean => runningWeaver(host) !== null && host.bridge !== null;
 
 const isBlockedByFirewalld = ({ host: { path } }: Machine): boolean =>
   path.firewalld?.forwards === false || path.firewalld?.answersLookups === false;
@@ -15,8 +18,8 @@ const findAttachedByHand = ({ host }: Machine) =>
   host.containers.find(({ method, link }) => method === 'attach' && link !== null);
 const lacksLinkOrName = ({ link, dnsNames }: Container): boolean => link !== 'ok' || dnsNames.length === 0;
 
-/** Returns the next host that has weave, with which a host loses its large packets. */
-const neighbourOf = ({ world, host }: Machine): Host | undefined => {
+/** Returns the next host that has weave, or the first one after the last. */
+const nextWeaveHost = ({ world, host }: Machine): Host | undefined => {
   const hosts = [...world.hosts.values()].filter(({ weaver }) => weaver !== null);
   return hosts.length > 1 ? hosts[(hosts.indexOf(host) + 1) % hosts.length] : undefined;
 };
@@ -24,7 +27,7 @@ const neighbourOf = ({ world, host }: Machine): Host | undefined => {
 /**
  * Returns the hosts further down the list with which a host loses large packets, so that the menu has each pair once.
  */
-const blackHolesOf = ({ world, host }: Machine): readonly Host[] => {
+const largePacketLossPartners = ({ world, host }: Machine): readonly Host[] => {
   const hosts = [...world.hosts.values()];
   return hosts.slice(hosts.indexOf(host)).filter(({ id }) => world.losesLargePackets(host.id, id));
 };
@@ -46,14 +49,14 @@ export const trafficFaults = {
   flush: {
     label: 'Flush iptables on *',
     done: "The firewall of * has lost weave's rules. A restart of weave adds them again.",
-    possible: (machine) => hasBridge(machine) && machine.host.path.hasWeaveRules,
+    possible: (machine) => runsWithBridge(machine) && machine.host.path.hasWeaveRules,
     run: changePath({ hasWeaveRules: false, blockingRule: null }),
   },
   'drop-rule': {
     label: 'Add a DROP rule to DOCKER-USER on *',
     done: 'The firewall of * drops the packets of containers. A restart of weave does not change that.',
     possible: (machine) =>
-      hasBridge(machine) && machine.system.isUserChainFirst && machine.host.path.blockingRule === null,
+      runsWithBridge(machine) && machine.system.isUserChainFirst && machine.host.path.blockingRule === null,
     run: changePath({ blockingRule: { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' } }),
   },
   firewalld: {
@@ -61,7 +64,7 @@ export const trafficFaults = {
     done:
       "firewalld on * has weave's ports open, but rejects the packets of containers. " +
       'Only a traffic test shows that.',
-    possible: (machine) => hasBridge(machine) && !isBlockedByFirewalld(machine),
+    possible: (machine) => runsWithBridge(machine) && !isBlockedByFirewalld(machine),
     run: changePath({ firewalld: { forwards: false, answersLookups: false } }),
   },
   vxlan: {
@@ -70,7 +73,7 @@ export const trafficFaults = {
       'Fast datapath to and from * is dropped. ' +
       'After a minute its links use sleeve, but running containers stay cut off.',
     possible: (machine) =>
-      hasBridge(machine) && machine.host.path.hasFastdp && machine.host.vxlanBlockedAt === null,
+      runsWithBridge(machine) && machine.host.path.hasFastdp && machine.host.vxlanBlockedAt === null,
     run: ({ world, host }) => {
       host.vxlanBlockedAt = world.now;
     },
@@ -78,23 +81,23 @@ export const trafficFaults = {
   'bridge-down': {
     label: 'Take the bridge down on *',
     done: 'The bridge "weave" on * is down.',
-    possible: (machine) => hasBridge(machine) && machine.host.path.isBridgeUp,
+    possible: (machine) => runsWithBridge(machine) && machine.host.path.isBridgeUp,
     run: changePath({ isBridgeUp: false }),
   },
   'delete-bridge': {
     label: 'Delete the bridge on *',
     done: 'The bridge "weave" on * is gone. A restart of weave makes a new one, without the containers.',
-    possible: hasBridge,
+    possible: runsWithBridge,
     run: ({ host }) => deleteBridge(host),
   },
   'lose-large': {
     label: 'Lose large packets between * and the next peer',
     possible: (machine) => {
-      const other = neighbourOf(machine);
+      const other = nextWeaveHost(machine);
       return other !== undefined && !machine.world.losesLargePackets(machine.host.id, other.id);
     },
     run: (machine) => {
-      const other = neighbourOf(machine) as Host;
+      const other = nextWeaveHost(machine) as Host;
       machine.world.loseLargePackets(machine.host.id, other.id, true);
       return `Large packets between * and ${other.name} vanish. Only a traffic test shows that.`;
     },
@@ -102,20 +105,20 @@ export const trafficFaults = {
   mtu: {
     label: 'Reboot * with WEAVE_MTU=1300',
     done: '* goes down, and comes back in about 20 s with a smaller MTU.',
-    possible: (machine) => hasBridge(machine) && settingsOf(machine)?.includes('WEAVE_MTU=') === false,
+    possible: (machine) => runsWithBridge(machine) && settingsOf(machine)?.includes('WEAVE_MTU=') === false,
     run: (machine) => rebootWithSettings(machine, `${settingsOf(machine)}${MTU_LINE}`),
   },
   'fill-conntrack': {
     label: 'Fill the conntrack table on *',
     done: 'The conntrack table on * is full, so new connections and lookups fail.',
-    possible: (machine) => hasBridge(machine) && !isConntrackFull(machine.host),
+    possible: (machine) => runsWithBridge(machine) && !isConntrackFull(machine.host),
     run: ({ host: { path } }) => {
       path.conntrack = { ...path.conntrack, count: path.conntrack.max };
     },
   },
   'remove-name': {
     label: 'Remove the name of a container on *',
-    possible: (machine) => hasBridge(machine) && findContainerWithDnsName(machine) !== undefined,
+    possible: (machine) => runsWithBridge(machine) && findContainerWithDnsName(machine) !== undefined,
     run: (machine) => {
       const container = findContainerWithDnsName(machine) as Container;
       removeDnsNames(container);
@@ -124,7 +127,7 @@ export const trafficFaults = {
   },
   'dead-name': {
     label: 'Add a name for a dead address on *',
-    possible: (machine) => hasBridge(machine) && machine.host.path.foreignNames.length === 0,
+    possible: (machine) => runsWithBridge(machine) && machine.host.path.foreignNames.length === 0,
     run: (machine) => {
       const name = findContainerWithDnsName(machine)?.dnsNames[0] ?? 'db.weave.local';
       machine.host.path.foreignNames = [{ owner: 'weave:extern', address: '10.32.9.9', name }];
@@ -133,7 +136,7 @@ export const trafficFaults = {
   },
   'restart-attached': {
     label: 'Restart a container of weave attach on *',
-    possible: (machine) => hasBridge(machine) && findAttachedByHand(machine) !== undefined,
+    possible: (machine) => runsWithBridge(machine) && findAttachedByHand(machine) !== undefined,
     run: (machine) => {
       const container = findAttachedByHand(machine) as Container;
       restartContainer(machine.world, machine.host, container);
@@ -179,9 +182,10 @@ export const trafficCures = {
   'pass-large': {
     label: 'Let large packets through to *',
     done: 'Large packets to and from * get through again.',
-    possible: (machine) => blackHolesOf(machine).length > 0,
+    possible: (machine) => largePacketLossPartners(machine).length > 0,
     run: (machine) => {
-      for (const { id } of blackHolesOf(machine)) machine.world.loseLargePackets(machine.host.id, id, false);
+      for (const { id } of largePacketLossPartners(machine))
+        machine.world.loseLargePackets(machine.host.id, id, false);
     },
   },
   'no-mtu': {
@@ -199,7 +203,7 @@ export const trafficCures = {
   'bring-back': {
     label: 'Bring the containers on * back',
     done: 'The containers on * run, with their links and names.',
-    possible: (machine) => hasBridge(machine) && machine.host.containers.some(lacksLinkOrName),
+    possible: (machine) => runsWithBridge(machine) && machine.host.containers.some(lacksLinkOrName),
     run: ({ world, host }) => restoreContainers(world, host),
   },
 } satisfies Record<string, Fault>;

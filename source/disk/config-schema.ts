@@ -1,6 +1,9 @@
 import { isIP } from 'node:net';
 import * as z from 'zod';
 
+// The schema of the console's config file. The old "format 1" lists `peers` and `spares`, and the current format lists
+// `hosts`. The field `schema` is 1 in both.
+
 const port = z.int().min(1).max(65535);
 const hostPort = z
   .string()
@@ -13,6 +16,7 @@ const hostPort = z
  */
 export const isAddress = (text: string): boolean => {
   if (text.length > 253) return false;
+  // A zone, as in `fe80::1%eth0`, is refused.
   if (isIP(text) === 6) return !text.includes('%');
   return /^[0-9.]+$/.test(text) ? isIP(text) === 4 : /^[A-Za-z0-9_][A-Za-z0-9._-]*$/.test(text);
 };
@@ -22,13 +26,16 @@ const address = z.string().refine(isAddress, {
     `must be a host name or an IP address, not ${JSON.stringify(input)}: a port goes into "port", a user into "user"`,
 });
 const absolutePath = z.string().regex(/^\/[^\0\n]*$/, 'must be an absolute path');
-/** The schema of a user name as `ssh -l` takes it, such as `jane@corp.example` or `CORP\jane`. */
+/**
+ * The schema of a user name as `ssh -l` takes it, such as `jane@corp.example` or `CORP\jane`. No word may start with
+ * `-`, the name may not end in a backslash, and it has no control characters, quotes or shell operators.
+ */
 const userName = z.string().regex(/^(?!-|.*\s-|.*\\$)[^\p{C}'`";&<>|(){}]+$/u, 'must be a user name');
 
 /** Whether a text is a user name that is safe to give to ssh. */
 export const isUserName = (text: string): boolean => userName.safeParse(text).success;
 
-/** `[user@]host[:port]`, comma-separated as for `ssh -J`. IPv6 addresses in brackets; `none` for no jump host. */
+/** One jump host: `[user@]host[:port]`, with an IPv6 address in brackets. */
 const jumpPattern = /^(?:\w[\w.@\\+-]*@)?(?:\[[0-9a-fA-F:.]+\]|[A-Za-z0-9_][A-Za-z0-9._-]*)(?::\d{1,5})?$/;
 const isJumpHost = (text: string): boolean => {
   const port = /:(\d+)$/.exec(text)?.[1] ?? 22;
@@ -70,6 +77,7 @@ const settings = {
   controlAddress: hostPort.optional(),
 };
 
+/** A host: `address` identifies it in the cluster, and `host` is where SSH connects, if that differs. */
 const host = z.strictObject({ address, host: address.optional(), ...settings });
 /** One host as the config file lists it, without defaults. */
 export type HostEntry = z.infer<typeof host>;
@@ -100,6 +108,7 @@ const storedCluster = cluster
     hosts: hosts.optional(),
     peers: hosts.optional(),
     spares: z.array(host).max(500).optional(),
+    // Old files may have this setting. `migrateConfig` drops it.
     transport: z.literal('ssh2').optional(),
   })
   .superRefine((stored, context) => {

@@ -20,13 +20,20 @@ import {
 import { describeFileError, readBytes, unlessMissing } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
+// Reads and validates the console's config, a JSON file of clusters. A `StoredConfig` is the file as written, maybe in
+// the old format with `peers` in place of `hosts`. `migrateConfig` converts that. Both formats have `"schema": 1`.
+
+const MAX_FIELD_LENGTH = 120;
+const MAX_PROBLEM_LENGTH = 200;
+const MAX_ISSUES_SHOWN = 20;
+
 const describeIssues = (issues: readonly z.core.$ZodIssue[]): string[] =>
   issues.map((issue) => {
     const isUnknownKey = issue.code === 'unrecognized_keys';
     const fieldPath = isUnknownKey ? [...issue.path, issue.keys[0] ?? ''] : issue.path;
     const problem = isUnknownKey ? 'is not a setting this version knows' : issue.message;
-    const field = clean(formatFieldPath(fieldPath), 120) || '(the whole file)';
-    return `  ${field}: ${clean(problem, 200)}`;
+    const field = clean(formatFieldPath(fieldPath), MAX_FIELD_LENGTH) || '(the whole file)';
+    return `  ${field}: ${clean(problem, MAX_PROBLEM_LENGTH)}`;
   });
 
 const typeNames: Readonly<Record<string, string>> = {
@@ -67,7 +74,7 @@ const unusableConfigError = (path: string, error: unknown): UsageProblem =>
       'Fix that, or name another file with --config.',
   );
 
-/** Reads a config file; null if there is none. Throws UsageProblem. */
+/** Reads a config file; null if there is none. With `pipes`, it may also be a pipe. Throws UsageProblem. */
 export const readConfigFile = (path: string, options?: { readonly pipes: boolean }): Buffer | null => {
   try {
     return unlessMissing(() => readBytes(path, CONFIG_BYTES, options));
@@ -80,6 +87,7 @@ export const readConfigFile = (path: string, options?: { readonly pipes: boolean
 export const decodeConfig = (bytes: Uint8Array, path: string): string => {
   const text = decodeFile(bytes);
   if (isUtf8(bytes) || detectUtf16(bytes) !== null) return text;
+  // Decoding has replaced the invalid bytes with U+FFFD.
   const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length;
   throw new UsageProblem(
     `${path}: line ${line} is not text in UTF-8.\nSave the file as UTF-8 and try again.`,
@@ -107,7 +115,7 @@ const parseJson = (raw: string, path: string): unknown => {
 const validate = (json: unknown, path: string): StoredConfig => {
   const read = configSchema.safeParse(json, { error: expectedValue, jitless: true });
   if (read.success) return read.data;
-  const lines = describeIssues(read.error.issues).slice(0, 20);
+  const lines = describeIssues(read.error.issues).slice(0, MAX_ISSUES_SHOWN);
   const heading = lines.length === 1 ? 'a setting is wrong' : 'settings are wrong';
   throw new UsageProblem([`${path}: ${heading}:`, ...lines, nextStep].join('\n'));
 };
@@ -148,7 +156,7 @@ type Parser<T> = (text: string, path: string) => T;
 
 /** Opens a config file with the `conf` package, which leaves the parsing to `parse`. */
 const openStore = <T extends Record<string, unknown>>(file: string, parse: Parser<T>): Conf<T> => {
-  // `conf` reads the file again for each access.
+  // `conf` reads the file again for each access, so the first result of parsing is kept.
   let stored: T | undefined;
   return new Conf<T>({
     projectName: 'weave-console',
@@ -162,7 +170,7 @@ const openStore = <T extends Record<string, unknown>>(file: string, parse: Parse
 };
 
 /**
- * Checks that each `unitFile` setting names a usable unit.
+ * Checks that each `unitFile` setting names a usable systemd unit.
  * Throws UsageProblem with the file name and each wrong field.
  */
 export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void => {
@@ -172,7 +180,7 @@ export const checkUnitFiles = ({ clusters }: StoredConfig, path: string): void =
       if (unitFile !== undefined) readSiteUnit(unitFile);
     } catch (error) {
       problems.push(
-        `  ${clean(formatFieldPath([...fieldPath, 'unitFile']), 120)}: ${(error as Error).message}`,
+        `  ${clean(formatFieldPath([...fieldPath, 'unitFile']), MAX_FIELD_LENGTH)}: ${(error as Error).message}`,
       );
     }
   };
@@ -203,8 +211,8 @@ const loadFile = <T extends Record<string, unknown>>(file: string | undefined, p
     const isFile = statSync(path).isFile();
     if (!isFile) pipedConfigs.set(path, bytes);
     // `conf` takes neither a pipe nor UTF-16.
-    const isPlain = isFile && detectUtf16(bytes) === null;
-    return { path, stored: isPlain ? { ...openStore(path, parse).store } : parse(text, path) };
+    const canUseConf = isFile && detectUtf16(bytes) === null;
+    return { path, stored: canUseConf ? { ...openStore(path, parse).store } : parse(text, path) };
   } catch (error) {
     throw error instanceof UsageProblem ? error : unusableConfigError(path, error);
   }
@@ -226,7 +234,7 @@ export type ConfigEntry = { readonly name: string } & (
   | {
       readonly problem?: undefined;
       readonly config: ClusterConfig;
-      /** Hosts that a config of format 1 keeps out of a new cluster. */
+      /** The hosts that a config in the old format lists as `spares`. They stay out of a new cluster. */
       readonly spares?: readonly string[];
     }
   | { readonly problem: string }

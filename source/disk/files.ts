@@ -43,7 +43,7 @@ export const tooLargeError = (limit: number): Error =>
 /** How long a pipe may be without a writer, in ms. A shell may start the writer after us. */
 const writerTimeout = 2_000;
 
-/** Reads a file or pipe to its end. A writer may take any time: it may ask for a passphrase. */
+/** Reads a file or pipe to its end. Once a pipe has a writer, there is no timeout: it may ask for a passphrase. */
 const readToEnd = (file: number, limit: number, { isPipe }: { readonly isPipe: boolean }): Buffer => {
   const began = performance.now();
   const buffer = Buffer.allocUnsafe(65_536);
@@ -53,6 +53,7 @@ const readToEnd = (file: number, limit: number, { isPipe }: { readonly isPipe: b
     try {
       length = readSync(file, buffer);
     } catch (error) {
+      // The pipe is non-blocking, so EAGAIN means that it has a writer but no data yet.
       if (systemErrorCode(error) !== 'EAGAIN') throw error;
       blockBriefly();
       continue;
@@ -82,6 +83,8 @@ export const withOpenFile = <T>(path: string, read: (file: number) => T): T => {
   }
 };
 
+const STDIN_DESCRIPTOR = 0;
+
 /** What came through pipes, by path. A pipe can be read only once. */
 const piped = new Map<string, Buffer>();
 
@@ -102,7 +105,7 @@ export const readBytes = (path: string, limit: number, { pipes = false } = {}): 
   if (!isPipe) throw new Error('it is a device, not a file');
   if (!pipes) throw new Error('it is a pipe, not a file');
   const read = (file: number) => readToEnd(file, limit, { isPipe });
-  const bytes = piped.get(path) ?? (isStdinSocket ? read(0) : withOpenFile(path, read));
+  const bytes = piped.get(path) ?? (isStdinSocket ? read(STDIN_DESCRIPTOR) : withOpenFile(path, read));
   piped.set(path, bytes);
   return bytes;
 };
@@ -170,8 +173,10 @@ export const rewriteFile = (path: string, text: string): void => {
   accessSync(path, constants.W_OK);
   withDraft(path, text, (draft) => {
     try {
-      if (stats.nlink === 1 && copyOwnership(draft, stats)) return renameSync(draft, path);
+      const isOnlyHardLink = stats.nlink === 1;
+      if (isOnlyHardLink && copyOwnership(draft, stats)) return renameSync(draft, path);
     } catch (error) {
+      // EBUSY means that the file is a mount point, which no rename can replace.
       if (systemErrorCode(error) !== 'EBUSY') throw error;
     }
     rmSync(draft);

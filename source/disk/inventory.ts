@@ -11,6 +11,8 @@ import type { ClusterConfig, HostEntry } from './config-schema.ts';
 import { expandHome } from './files.ts';
 import { readSiteUnit } from './site-unit.ts';
 
+// Turns a cluster of the config file into an inventory: the complete settings with which each host is reached.
+
 /** Command-line options that override the config. */
 export type Overrides = Omit<SshTarget, 'host'> & {
   readonly identity?: readonly string[];
@@ -61,20 +63,20 @@ const toSshTarget = ({ address, host = address, user, port, jump }: Settings): S
 });
 
 /** Whether the settings say all about the login, so that ssh_config isn't needed. */
-const isComplete = ({ user, port, identity, knownHosts }: Settings): boolean =>
+const hasCompleteLogin = ({ user, port, identity, knownHosts }: Settings): boolean =>
   user !== undefined && port !== undefined && identity !== undefined && knownHosts !== undefined;
 
 /** Returns the hosts of a cluster that must be looked up in ssh_config. */
 export const sshTargets = (cluster: ClusterConfig, overrides: Overrides = {}): readonly SshTarget[] =>
   cluster.hosts
     .map((host) => mergeSettings(cluster, host, overrides))
-    .filter((settings) => !isComplete(settings))
+    .filter((settings) => !hasCompleteLogin(settings))
     .map(toSshTarget);
 
 /** Completes the settings of a host from ssh_config and the defaults. */
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = toSshTarget(settings);
-  const fromSshConfig = isComplete(settings) ? null : sshConfig.settingsOf(target);
+  const fromSshConfig = hasCompleteLogin(settings) ? null : sshConfig.settingsOf(target);
   const { unitFile, ...merged } = { ...hostDefaults, user: localUserName(), ...fromSshConfig, ...settings };
   // The files that our own config names. The system's `ssh` must be told these, and finds all others by itself.
   const given = {
@@ -88,6 +90,7 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
       ...jump,
       identity: keyFiles.map(expandHome),
       knownHosts: jump.knownHosts?.map(expandHome),
+      // If ssh_config names the keys of the jump host, `ssh` finds them itself and is given none.
       ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
     };
   };
@@ -154,7 +157,10 @@ export type InventoryReading = {
   readonly whole: () => Promise<Inventory>;
 };
 
-/** Marks a host as one whose ssh_config is not read, so that nobody connects to it. */
+/**
+ * Marks a host as one whose ssh_config is not read, so that nobody connects to it. `waitsFor` is set while the lookup
+ * still runs, and missing once it has failed.
+ */
 const unresolved = (peer: HostConfig, why: Pick<ConnectionProblem, 'text' | 'waitsFor'>): HostConfig => ({
   ...peer,
   unresolved: {
@@ -180,6 +186,7 @@ export const readInventory = async (
   ssh: SshConfig,
   patience: Millis = 1000,
 ): Promise<InventoryReading> => {
+  // Without the argument `ssh`, nothing from ssh_config is cached, so these settings are provisional.
   const withoutSshConfig = buildInventory(name, config, overrides);
   const hosts = withoutSshConfig.hosts.map((peer) =>
     unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
@@ -204,6 +211,7 @@ export const readInventory = async (
     if (fatal !== undefined) throw fatal;
     return { ...withoutSshConfig, hosts: [...hosts] };
   };
+  // With `ref: false`, the timer doesn't keep the program from exiting.
   await Promise.race([Promise.all(resolving), pause(patience, undefined, { ref: false })]);
   return {
     inventory: currentInventory(),

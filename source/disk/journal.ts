@@ -18,6 +18,9 @@ import { formatJournalLine, type JournalEntry, type ParsedJournal, parseJournal 
 import { timeInUniqueId } from '../ssh/local-identity.ts';
 import { attempt, describeFileError, readBytes, unlessMissing, withOpenFile } from './files.ts';
 
+// Stores the journals, which messages call logs. Each change to a cluster, such as adding a peer, has one: a file with
+// a JSON entry on each line, named after the id of the change (`run`).
+
 /** Returns the folder of this user's logs, which has one file per change. */
 export const journalFolder = (env: Readonly<Record<string, string | undefined>> = process.env): string => {
   const state = env.XDG_STATE_HOME?.startsWith('/') ? env.XDG_STATE_HOME : join(homedir(), '.local', 'state');
@@ -55,7 +58,7 @@ export const openJournal = (folder: string, run: string) => {
     append: (entry: JournalEntry): void => {
       const { size } = fstatSync(file);
       try {
-        // On a full disk, writeSync may write a part without an error. This goes on to the end, or throws.
+        // On a full disk, writeSync may write a part without an error. writeFileSync writes all, or throws.
         writeFileSync(file, formatJournalLine(entry));
         fsyncSync(file);
       } catch (error) {
@@ -139,6 +142,7 @@ export const loadJournal = (folder: string, run: string): ParsedJournal | null =
 /** Returns the entries of the newest log of a cluster. Empty if there is none, or if the logs can't be read. */
 export const lastJournal = (folder: string, cluster: string): readonly JournalEntry[] => {
   for (const heading of attempt(() => readHeadings(folder))?.toReversed() ?? []) {
+    // A log with an unreadable first line may still be of this cluster, so its entries decide.
     if (heading.cluster !== null && heading.cluster !== cluster) continue;
     const entries = loadJournal(folder, heading.run)?.entries ?? [];
     if (entries.some((entry) => entry.kind === 'opened' && entry.cluster === cluster)) return entries;

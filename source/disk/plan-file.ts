@@ -9,6 +9,9 @@ import { type PlanDocument, planSchema } from '../change/review/plan-schema.ts';
 import { attempt, describeFileError, readBytes, writeAtomically } from './files.ts';
 import { unwrapJson } from './snapshot-file.ts';
 
+// Saves and loads a plan: the steps of a change to a cluster, as JSON for review. A plan may come back pasted from a
+// ticket, so loading tolerates new formatting and a Markdown fence, while a checksum detects edits.
+
 const MAX_BYTES = 16_000_000;
 /**
  * The most objects and lists of a plan, and how deep they may be nested.
@@ -50,9 +53,9 @@ export const formatPlan = (plan: PlanDocument): string => JSON.stringify(plan, n
 
 /** Parses the JSON of a plan file; undefined if it isn't valid JSON. */
 const parseJson = (text: string): unknown => {
-  if (text.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS)
-    throw new Error('it has more rows than any plan');
-  // Web pages indent with no-break spaces.
+  const hasTooManyBrackets = text.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS;
+  if (hasTooManyBrackets) throw new Error('it has more rows than any plan');
+  // Web pages indent with no-break spaces, which JSON doesn't allow, so all indentation is removed.
   return tryParseJson(text.replace(/^[^\S\r\n]+/gm, ''));
 };
 

@@ -72,6 +72,7 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
   let seen = { identity: '', since: 0 };
   while (!tryLock(lock)) {
     const stats = lstatSync(lock, { throwIfNoEntry: false });
+    // This changes when another process takes the lock, which restarts the wait.
     const identity = `${stats?.ino} ${stats?.ctimeMs}`;
     if (identity !== seen.identity) seen = { identity, since: performance.now() };
     else if (stats !== undefined && performance.now() - seen.since >= staleAfter) removeStaleLock(lock);
@@ -84,7 +85,10 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
   }
 };
 
-/** Whether a config is in the old format, which lists `peers` in place of `hosts`. Both have `"schema": 1`. */
+/**
+ * Whether a config is in the old format, "format 1", which lists `peers` in place of `hosts`. The field `schema` does
+ * not tell, since it is 1 in both.
+ */
 const isFormat1 = (text: string | null): boolean => /"peers"\s*:\s*\[/.test(text ?? '');
 
 /**
@@ -177,8 +181,8 @@ const changeHosts = (
   });
 
 /**
- * Records a new peer in a cluster of the config file, as `withNewPeer` does.
- * Throws UsageProblem if the cluster is gone.
+ * Records a new peer among the hosts of the cluster `name` in the config file. `clusterAddress` is the address by which
+ * the other peers know it. Throws UsageProblem if the cluster is gone.
  */
 export const addHost = (path: string, name: string, host: HostEntry, clusterAddress?: string): void =>
   changeHosts(path, name, (hosts) => withNewPeer(hosts, host, clusterAddress));
@@ -205,13 +209,14 @@ export const removeCluster = (name: string, file?: string) => {
 
 /**
  * Adds a cluster to `file`, or to the user's own config file, and creates the file if necessary. Returns the path and
- * the name used. Throws UsageProblem for a taken name without `numberIfTaken`, an invalid cluster, or a file that
- * can't be written.
+ * the name used: with `numberIfTaken`, a taken `prod` becomes `prod-2`. Throws UsageProblem for a taken name otherwise,
+ * for an invalid cluster, or for a file that can't be written.
  */
 export const addCluster = (name: string, cluster: ClusterConfig, file?: string, numberIfTaken = false) => {
   const path = file === undefined ? configPath() : resolve(file);
   let freeName = name;
   changeClusters(path, (taken) => {
+    // This function runs again if somebody else has written to the file meanwhile.
     freeName = name;
     if (numberIfTaken)
       for (let next = 2; Object.hasOwn(taken, freeName); next++) freeName = `${name}-${next}`;
@@ -222,12 +227,12 @@ export const addCluster = (name: string, cluster: ClusterConfig, file?: string, 
           `weave-console config edit${option} changes it.`,
       );
     }
-    const next = parseConfig(
+    const validated = parseConfig(
       JSON.stringify({ schema: 1, clusters: { ...taken, [freeName]: cluster } }),
       path,
     );
-    checkUnitFiles(next, path);
-    return next.clusters;
+    checkUnitFiles(validated, path);
+    return validated.clusters;
   });
   return { path, name: freeName };
 };

@@ -10,10 +10,15 @@ import {
   type RingEntry,
 } from '../../weave/peer-report.ts';
 import type { PeerDirectory } from '../members/peer-directory.ts';
-import { entriesByToken, type PeerGroups, type RingVersion, TAKEOVER_VERSION_STEP } from './ring.ts';
+import {
+  entriesByToken,
+  type PeerGroups,
+  type RingVersion as RingCopy,
+  TAKEOVER_VERSION_STEP,
+} from './ring.ts';
 
 // A ring is weave's table of address ranges. Each entry has a token (its first address), an owner and a version, and
-// the highest version wins when peers gossip. A `RingVersion` is one copy of the table; its `observers` report it.
+// the highest version wins when peers gossip. A `RingCopy` is one copy of the table; its `observers` report it.
 
 /** A range of addresses on whose owner the peers disagree. */
 export type RingConflict = {
@@ -37,28 +42,32 @@ export type RingConflict = {
 /** Whether a conflict proves that two peers hand out the same addresses. Old data alone does no harm yet. */
 export const isProvenConflict = ({ kind, certain }: RingConflict): boolean => certain && kind !== 'stuck';
 
-/** When each difference between ring versions was first seen. */
+/** When each difference between copies of the ring was first seen. */
 export type RingDifferenceTimes = ReadonlyMap<string, Millis>;
 
+/** What the searches for conflicts need to know besides the rings. */
 type Comparison = {
   readonly hosts: readonly HostState[];
   readonly directory: PeerDirectory;
+  /** The groups of peers that see each other, and so can gossip. */
   readonly groups: PeerGroups;
   readonly now: Millis;
   /** How long gossip may take. */
   readonly lag: Millis;
-  readonly isFirstView: boolean;
+  /** Whether the rings were never compared before, so that every difference is new. */
+  readonly isFirstComparison: boolean;
   /** Records that the difference with this key exists now, and returns when it was first seen. */
   readonly trackFirstSeen: (difference: string) => Millis;
 };
 
 /**
  * Finds the address ranges on whose owner the peers of a cluster disagree for another reason than the lag of gossip.
+ * `clusters` has, for each separate cluster, the distinct copies of its ring.
  * `differences` says when each disagreement was first seen: pass it as `before` in the next call.
  */
 export function findRingConflicts(
-  clusters: readonly (readonly RingVersion[])[],
-  given: Omit<Comparison, 'trackFirstSeen' | 'lag' | 'isFirstView'>,
+  clusters: readonly (readonly RingCopy[])[],
+  given: Omit<Comparison, 'trackFirstSeen' | 'lag' | 'isFirstComparison'>,
   before: RingDifferenceTimes | undefined,
 ): { readonly conflicts: readonly RingConflict[]; readonly differences: RingDifferenceTimes } {
   const differences = new Map<string, Millis>();
@@ -69,9 +78,9 @@ export function findRingConflicts(
   };
   // Peers gossip whether the config here has them or not.
   const peerCounts = given.hosts.map(({ lastReport }) => lastReport?.report.peers.length ?? 0);
-  const versions = given.hosts.flatMap(({ lastReport }) => lastReport?.report.version ?? []);
-  const lag = maxGossipTime(Math.max(given.hosts.length, ...peerCounts), versions);
-  const comparison = { ...given, lag, trackFirstSeen, isFirstView: before === undefined };
+  const weaveReleases = given.hosts.flatMap(({ lastReport }) => lastReport?.report.version ?? []);
+  const lag = maxGossipTime(Math.max(given.hosts.length, ...peerCounts), weaveReleases);
+  const comparison = { ...given, lag, trackFirstSeen, isFirstComparison: before === undefined };
   const conflicts = clusters
     .filter(({ length }) => length > 1)
     .flatMap((rings) => {
@@ -92,10 +101,10 @@ export function findRingConflicts(
 
 /**
  * Finds ranges that have two owners in one version.
- * That happens if both sides of a partition ran rmpeer for one peer.
+ * That happens if both sides of a partition took over the ranges of one peer with `weave rmpeer`.
  */
-function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparison): RingConflict[] {
-  const first = new Map<string, { readonly ring: RingVersion; readonly owner: PeerName }>();
+function findDoubleOwners(rings: readonly RingCopy[], { directory }: Comparison): RingConflict[] {
+  const first = new Map<string, { readonly ring: RingCopy; readonly owner: PeerName }>();
   const found = new Map<string, RingConflict>();
   for (const ring of rings)
     for (const { token, owner, version } of ring.entries) {
@@ -107,6 +116,7 @@ function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparis
       }
       if (other.owner === owner || found.has(token)) continue;
       const owners = [other.owner, owner] as const;
+      // The nickname only tells apart hosts that share a peer name, so without it such an owner finds no host.
       const ownerHosts = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
       const peers = ownerHosts.length > 0 ? ownerHosts : [...other.ring.observers, ...ring.observers];
       found.set(token, { token, kind: 'two-owners', certain: true, lasts: true, peers, owners });
@@ -115,59 +125,71 @@ function findDoubleOwners(rings: readonly RingVersion[], { directory }: Comparis
 }
 
 /**
+ * The smallest lead in an entry's version that counts as a takeover by `weave rmpeer` or `reset`. It is 1 less than a
+ * takeover adds, so it is still reached if the old owner has updated its own entry once.
+ */
+const MIN_TAKEOVER_LEAD = TAKEOVER_VERSION_STEP - 1;
+
+/** An entry by which `host` says that it owns a range, and when the poll that fetched it began. */
+type Claim = { readonly entry: RingEntry; readonly host: HostAddress; readonly pollStart: Millis };
+
+/** Returns the conflict if `rivalRing` gives the claimed range to a newer owner; null if not, or if it may be lag. */
+function checkClaim(
+  { entry: { token, owner, version }, host, pollStart }: Claim,
+  rivalRing: RingCopy,
+  { directory, trackFirstSeen, isFirstComparison, now, lag }: Comparison,
+): RingConflict | null {
+  const rivalEntry = entriesByToken(rivalRing).get(token);
+  if (rivalEntry === undefined) return null;
+  const hasNewerOwner = rivalEntry.owner !== owner && rivalEntry.version > version;
+  if (!hasNewerOwner) return null;
+
+  const firstSeen = trackFirstSeen(`claimed ${token} ${owner}`);
+  const newOwner = directory.byRef({ name: rivalEntry.owner, nickname: '' });
+  const conflict: RingConflict = {
+    token,
+    kind: 'claimed',
+    // If the owner still claims the range in a poll begun after the conflict was seen, its report isn't just older.
+    certain: pollStart > firstSeen,
+    lasts: now - firstSeen >= lag,
+    peers: newOwner === null ? [host] : [host, newOwner],
+    owners: [owner, rivalEntry.owner],
+  };
+  if (conflict.certain) return conflict;
+  if (!isFirstComparison) return null;
+
+  // The first comparison has no later poll that could confirm the conflict, so either of two signs is enough.
+  if (rivalEntry.version - version >= MIN_TAKEOVER_LEAD) return conflict;
+  // In a normal handover both owners claim the range for a few ms only, so to see both claims suggests a conflict.
+  const newOwnerClaimsItToo = newOwner !== null && rivalRing.observers.includes(newOwner);
+  return newOwnerClaimsItToo ? conflict : null;
+}
+
+/**
  * Finds ranges whose owner doesn't know that it lost them: rmpeer was run for a live peer, or a removed peer runs
  * again.
  */
-function findClaimedRanges(
-  rings: readonly RingVersion[],
-  { hosts, directory, trackFirstSeen, isFirstView, now, lag }: Comparison,
-): RingConflict[] {
-  const findRivalClaim = (
-    { token, owner, version }: RingEntry,
-    id: HostAddress,
-    pollStart: Millis,
-  ): RingConflict[] => {
-    for (const other of rings) {
-      const rivalEntry = entriesByToken(other).get(token);
-      if (rivalEntry === undefined) continue;
-      const hasNewerOwner = rivalEntry.owner !== owner && rivalEntry.version > version;
-      if (!hasNewerOwner) continue;
-      const firstSeen = trackFirstSeen(`claimed ${token} ${owner}`);
-      // If the owner still claims the range in a poll begun after the conflict was seen, its report isn't just older.
-      const certain = pollStart > firstSeen;
-      const newOwner = directory.byRef({ name: rivalEntry.owner, nickname: '' });
-      // While a range changes hands, both owners report it as theirs for a few ms only.
-      const bothOwn = newOwner !== null && other.observers.includes(newOwner);
-      const looksLikeTakeover = rivalEntry.version - version >= TAKEOVER_VERSION_STEP - 1;
-      // The first view has no later poll that could confirm the conflict, so strong signs are enough there.
-      const isLikely = isFirstView && (looksLikeTakeover || bothOwn);
-      if (!certain && !isLikely) continue;
-      const peers = newOwner === null ? [id] : [id, newOwner];
-      return [
-        {
-          token,
-          kind: 'claimed',
-          certain,
-          lasts: now - firstSeen >= lag,
-          peers,
-          owners: [owner, rivalEntry.owner],
-        },
-      ];
+function findClaimedRanges(rings: readonly RingCopy[], comparison: Comparison): RingConflict[] {
+  const firstConflictOf = (claim: Claim): RingConflict | null => {
+    for (const ring of rings) {
+      const conflict = checkClaim(claim, ring, comparison);
+      if (conflict !== null) return conflict;
     }
-    return [];
+    return null;
   };
-  return hosts.flatMap(({ peer: { address: id }, poll }) => {
-    const name = directory.refs.get(id)?.name;
-    const hostRing = rings.find(({ observers }) => observers.includes(id));
+  return comparison.hosts.flatMap(({ peer: { address: host }, poll }) => {
+    const name = comparison.directory.refs.get(host)?.name;
+    const hostRing = rings.find(({ observers }) => observers.includes(host));
     if (hostRing === undefined || poll?.kind !== 'report') return [];
+    const pollStart = poll.at - poll.took;
     return hostRing.entries
       .filter(({ owner }) => owner === name)
-      .flatMap((entry) => findRivalClaim(entry, id, poll.at - poll.took));
+      .flatMap((entry) => firstConflictOf({ entry, host, pollStart }) ?? []);
   });
 }
 
 /** Returns, for each range, the entry with the highest version in any of these rings. */
-function newestEntries(rings: readonly RingVersion[]): readonly RingEntry[] {
+function newestEntries(rings: readonly RingCopy[]): readonly RingEntry[] {
   const newest = new Map<string, RingEntry>();
   for (const { entries } of rings)
     for (const entry of entries)
@@ -175,13 +197,14 @@ function newestEntries(rings: readonly RingVersion[]): readonly RingEntry[] {
   return [...newest.values()];
 }
 
+/** Returns the key for `trackFirstSeen`. Any update of the entry gives a new key, which restarts the wait. */
 const staleEntryKey = memoize(({ token, owner, version }: RingEntry) => `stuck ${token} ${owner} ${version}`);
 
 /**
  * Finds old data that gossip fails to update. It compares only peers that see each other, since a partition may last.
  */
 function findStuckRanges(
-  rings: readonly RingVersion[],
+  rings: readonly RingCopy[],
   { groups, now, trackFirstSeen, lag }: Comparison,
 ): RingConflict[] {
   return groups.flatMap((group) => {
@@ -219,8 +242,8 @@ export const hasStaleRing = (report: PeerReport, other: PeerReport): boolean => 
   const wasTakenOver = entries.some(({ token, owner, version }) => {
     const otherEntry = otherByToken.get(token);
     if (owner !== report.name || otherEntry?.owner === owner) return false;
-    const versionJump = (otherEntry?.version ?? 0) - version;
-    return versionJump >= TAKEOVER_VERSION_STEP - 1;
+    const lead = (otherEntry?.version ?? 0) - version;
+    return lead >= MIN_TAKEOVER_LEAD;
   });
   return wasTakenOver || entries.every(({ owner }) => !otherOwners.has(owner));
 };

@@ -13,6 +13,7 @@ import type { HostReport } from './owners.ts';
 
 // Weave's ring divides the IP addresses into ranges. Each entry has the first address of a range (`token`), its
 // `owner`, a `version` that grows with each update, and whether the reporting peer can reach the owner (`known`).
+// The first peers of a cluster create ("seed") the ring in an election. Then each peer keeps its own copy of it.
 
 /** An owner of addresses, with how many it owns. */
 export type OwnerShare = PeerRef & {
@@ -23,19 +24,19 @@ export type OwnerShare = PeerRef & {
   readonly known: boolean;
 };
 
-/** One version of the address allocation (weave's ring), and the peers that hold it. */
+/** One distinct copy of the whole ring, and the peers that hold it. It is unrelated to the `version` of an entry. */
 export type RingVersion = {
-  /** The peers that report this version. */
+  /** The peers that report this copy. */
   readonly observers: readonly HostAddress[];
   readonly shares: readonly OwnerShare[];
   readonly entries: readonly RingEntry[];
 };
 
-/** The address range of a cluster, and the versions of the ring that its peers report. */
+/** The address range of a cluster, and the distinct copies of the ring that its peers report. */
 export type AddressSpace = {
   readonly range: string | null;
   readonly rangeSize: number | null;
-  /** The version that most peers hold comes first. More than one for longer than gossip takes is an alarm. */
+  /** The copy that most peers hold comes first. More than one for longer than gossip takes is an alarm. */
   readonly rings: readonly RingVersion[];
 };
 
@@ -53,7 +54,10 @@ type RingReport = {
   readonly text: string;
 };
 
-/** Builds a version of the ring from the reports that agree on it. `referenceEntries` only serve to save work. */
+/**
+ * Builds a copy of the ring from the reports that agree on it. `referenceEntries` are those of any one ring, whose
+ * cached shares are reused if they are the same.
+ */
 function toRingVersion(agreeing: Group<RingReport>, referenceEntries: readonly RingEntry[]): RingVersion {
   const { entries } = agreeing[0].ipam;
   const observers = agreeing.map(({ id }) => id);
@@ -69,7 +73,7 @@ function toRingVersion(agreeing: Group<RingReport>, referenceEntries: readonly R
 const mostHeldThenNewest = (a: RingVersion, b: RingVersion): number =>
   b.observers.length - a.observers.length || versionSum(b.entries) - versionSum(a.entries);
 
-/** Collects the versions of the ring that the peers report. */
+/** Collects the distinct copies of the ring that the peers report. */
 export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
   const reports: RingReport[] = [];
   for (const { id, report } of all)
@@ -104,7 +108,8 @@ function computeShares(
   const shares = new Map<PeerName, OwnerShare>();
   for (const { owner: name, nickname, size: entrySize } of entries) {
     const size = (shares.get(name)?.size ?? 0) + entrySize;
-    shares.set(name, { name, nickname, size, share: total && size / total, known: reachable.has(name) });
+    const share = total === 0 ? 0 : size / total;
+    shares.set(name, { name, nickname, size, share, known: reachable.has(name) });
   }
   return [...shares.values()];
 }
@@ -112,7 +117,10 @@ function computeShares(
 /** Groups of peers that see each other. */
 export type PeerGroups = readonly (readonly HostAddress[])[];
 
-/** What `weave rmpeer` and `reset` add to the version of a ring entry. An allocation adds only 1. */
+/**
+ * What a takeover adds to the version of a ring entry: `weave rmpeer` and `reset` give a peer's ranges to another one.
+ * An allocation adds only 1.
+ */
 export const TAKEOVER_VERSION_STEP = 100;
 
 const ownersOf = memoize(({ shares }: RingVersion) => new Set(shares.map(({ name }) => name)));
@@ -145,16 +153,18 @@ const wereSeededApart = (
     [sideA, sideB].every((side) => side.some((id) => id === from || id === to));
   if (faults.some((link) => link.fault === 'seeded-apart' && isBetweenSides(link))) return true;
 
+  // The rings share no owner. If they were once the same ring, takeovers must have caused that.
   const wasNeverTakenOver = (entry: RingEntry | undefined) =>
     entry !== undefined && entry.version < TAKEOVER_VERSION_STEP;
   if (a.entries.every(wasNeverTakenOver) && b.entries.every(wasNeverTakenOver)) return true;
+  // One range that has two owners without a takeover on either side is proof, too.
   return a.entries.some(
     (entry) => wasNeverTakenOver(entry) && wasNeverTakenOver(entriesByToken(b).get(entry.token)),
   );
 };
 
 /**
- * Groups the versions of the ring by the election that they come from.
+ * Groups the distinct copies of the ring by the election that they come from.
  * Normally there is one group: several mean separate clusters, which can never merge.
  */
 export function separateClusters(

@@ -8,18 +8,21 @@ import { launchOption, launchVariable } from '../../host/startup/startup.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
 import { inferFromNumbering } from './numbering.ts';
 
+// PEERS is the list of peers with which a host launches weave. Its entries may name a host differently than the config
+// does: `db1`, `db1.example.com` and `10.0.0.5:6783` can be one host. That host's id is its `peer.address`.
+
 /** A function that finds the host that an entry of PEERS means; null if it matches no host, or several. */
 export type EntryResolver = (entry: string) => HostAddress | null;
 
-/** Hosts by a name or an address. The value is null where several hosts have the same one. */
+/** Hosts by an alias: a name or an address, without a port. The value is null where several hosts share one. */
 type Index = ReadonlyMap<string, HostAddress | null>;
 
-/** Builds a map from names and addresses to their host. One that several hosts share maps to null. */
-const buildIndex = (words: readonly (readonly [word?: string, id?: HostAddress | null])[]): Index => {
+/** Builds an index from pairs of an alias and its host. Incomplete pairs are skipped. */
+const buildIndex = (aliases: readonly (readonly [alias?: string, id?: HostAddress | null])[]): Index => {
   const found = new Map<string, HostAddress | null>();
-  for (const [word, id] of words) {
-    if (!word || !id) continue;
-    const key = hostPart(word);
+  for (const [alias, id] of aliases) {
+    if (!alias || !id) continue;
+    const key = hostPart(alias);
     found.set(key, found.has(key) && found.get(key) !== id ? null : id);
   }
   return found;
@@ -27,8 +30,8 @@ const buildIndex = (words: readonly (readonly [word?: string, id?: HostAddress |
 
 const indexBy = (
   hosts: readonly HostState[],
-  wordsOf: (host: HostState) => readonly (string | undefined)[],
-) => buildIndex(hosts.flatMap((host) => wordsOf(host).map((word) => [word, host.peer.address] as const)));
+  aliasesOf: (host: HostState) => readonly (string | undefined)[],
+) => buildIndex(hosts.flatMap((host) => aliasesOf(host).map((alias) => [alias, host.peer.address] as const)));
 
 const selfDialledEndpoints = memoize((connections: PeerReport['connections']) =>
   connections.filter(({ outbound, fault }) => outbound && fault === 'ourself').map(({ address }) => address),
@@ -38,6 +41,7 @@ const selfDialledEndpoints = memoize((connections: PeerReport['connections']) =>
 export const selfConnectionAddresses = ({ lastReport }: HostState): readonly string[] =>
   lastReport ? selfDialledEndpoints(lastReport.report.connections) : [];
 
+/** Returns what a host is called by the config, by SSH, by itself and by its weave. */
 const namesOf = ({ peer, poll, lastReport, lastReading }: HostState): readonly string[] => [
   peer.address,
   loginName(poll?.route?.login ?? peer),
@@ -46,6 +50,7 @@ const namesOf = ({ peer, poll, lastReport, lastReading }: HostState): readonly s
   lastReport?.report.nickname ?? '',
 ];
 
+/** Returns the ports on which a host's weave is seen or configured to listen, as suffixes such as `:6790`. */
 const portsOf = (host: HostState): readonly string[] => {
   const facts = host.lastReading?.facts;
   const port = facts && (launchOption(facts, 'port') ?? launchVariable(facts, 'WEAVE_PORT'));
@@ -103,35 +108,37 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
     loginInUse(host).host,
     ...selfConnectionAddresses(host),
   ]);
-  const assigned = indexBy(
+  const onInterfaces = indexBy(
     hosts,
     ({ lastReading }) => lastReading?.facts.addresses?.map(({ ip }) => ip) ?? [],
   );
+  // For a host that was never read, this guesses the address in PEERS from the one that SSH uses.
   const inferred = buildIndex(inferFromNumbering(hosts));
   // The first index with an unambiguous match decides.
-  const byAddress = (word: string) =>
-    configured.get(word) ??
-    loginOrSelfDialled.get(word) ??
-    indexByDialledAddress(hosts).get(word) ??
-    assigned.get(word) ??
-    inferred.get(word);
+  const byAddress = (alias: string) =>
+    configured.get(alias) ??
+    loginOrSelfDialled.get(alias) ??
+    indexByDialledAddress(hosts).get(alias) ??
+    onInterfaces.get(alias) ??
+    inferred.get(alias);
   const resolutions = collectResolutions(hosts);
   return {
     // The port suffixes that an entry may have. The empty one stands for an entry without a port.
+    // 6783 is weave's default.
     ports: new Set(['', ':6783', ...hosts.flatMap(portsOf)]),
     byAddress,
     // The hosts by the names that resolve to them. A name that resolves to loopback means the host that looked it up.
-    resolved: buildIndex(
+    byResolvedName: buildIndex(
       resolutions.map(({ entry, ip, resolvedOn }) => [
         entry,
         byAddress(ip) ?? (LOOPBACK.includes(ip) ? resolvedOn : null),
       ]),
     ),
     // The hosts by the addresses that their names resolve to.
-    resolvedTo: buildIndex(
+    byResolvedIp: buildIndex(
       resolutions.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
-    // `db1.other.example` is not our db1 if it resolves to another address.
+    // The names that resolve to no host of the config. Such a `db1.other.example` must not match our db1.
     foreignNames: new Set(resolutions.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
     names: indexBy(hosts, namesOf),
     shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),
@@ -143,18 +150,20 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
  * The address that an entry resolves to counts before the names that hosts give themselves.
  */
 export const createEntryResolver = (hosts: readonly HostState[]): EntryResolver => {
+  // This cache starts with the ids, so the indexes are built only if an entry is something else.
   const found = new Map<string, HostAddress | null>(hosts.map(({ peer }) => [peer.address, peer.address]));
   const find: EntryResolver = (entry) => {
-    const { ports, byAddress, resolved, resolvedTo, foreignNames, names, shortNames } = buildIndexes(hosts);
+    const { ports, byAddress, byResolvedName, byResolvedIp, foreignNames, names, shortNames } =
+      buildIndexes(hosts);
     if (!ports.has(portSuffix(entry))) return null;
-    const word = hostPart(entry);
-    const matchByAddress = byAddress(word) ?? resolved.get(word) ?? resolvedTo.get(word);
+    const alias = hostPart(entry);
+    const matchByAddress = byAddress(alias) ?? byResolvedName.get(alias) ?? byResolvedIp.get(alias);
     if (matchByAddress) return matchByAddress;
-    const matchByName = names.get(word) ?? shortNames.get(word);
+    const matchByName = names.get(alias) ?? shortNames.get(alias);
     if (matchByName) return matchByName;
     // As a last resort the entry's domain is ignored, unless the entry resolves to a machine outside the config.
-    if (foreignNames.has(word)) return null;
-    return names.get(shortName(word)) ?? null;
+    if (foreignNames.has(alias)) return null;
+    return names.get(shortName(alias)) ?? null;
   };
   return (entry) => {
     if (!found.has(entry)) found.set(entry, find(entry));

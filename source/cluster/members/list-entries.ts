@@ -17,7 +17,10 @@ import { type ClusterAddress, possibleIps } from './cluster-address.ts';
 import { createEntryResolver } from './entry-resolver.ts';
 import { findPeerNetwork } from './peer-network.ts';
 
-/** Returns the entry that PEERS has for each host. */
+// Decides how a host is written in PEERS, the list of peers with which each host launches weave.
+// In a `HostConfig`, `address` is the name or IP address that identifies the host, and `host` is what SSH connects to.
+
+/** Returns the entry that PEERS has for each host. The key null has the first entry that matches no host. */
 const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
   const hostOf = createEntryResolver([...peers.map(({ host }) => host), ...outside]);
   const entries = new Set(peers.flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? []));
@@ -39,8 +42,9 @@ const addressInSubnetOf = (
 };
 
 /**
- * Returns the entry that PEERS has for a host, which the config may call by a name that only this machine knows. A peer
- * that no list has gets its address on the peers' network, or on that of the `newcomers` (addresses or subnets).
+ * Returns the entry that PEERS has for a host. It can differ from `id`, which may be a name that only this machine
+ * knows. An unlisted peer with several addresses gets the one that shares a subnet with the listed peers, or else with
+ * `newcomers`, the addresses or subnets of hosts being added. The last resort is `id`.
  */
 export const listEntryFor = (
   view: ClusterView,
@@ -63,6 +67,7 @@ export const withListPort = (view: ClusterView, address: string): string =>
  * Returns null if IP addresses are more common, or if there are no entries.
  */
 const usualDomain = (entries: readonly string[]): string | null => {
+  // `mostCommon` ignores null, so IP addresses need another marker to be counted.
   const IP_ADDRESS = false;
   const usual = mostCommon(
     entries.map((entry) => (isIp(entry) ? IP_ADDRESS : hostPart(entry).replace(/^[^.]*/, ''))),
@@ -73,24 +78,27 @@ const usualDomain = (entries: readonly string[]): string | null => {
 /** Returns the names or addresses of a new host that have the style of the existing `entries`. */
 const entriesInListStyle = (
   view: ClusterView,
-  { address, host }: HostConfig,
+  { address, host: sshHost }: HostConfig,
   entries: readonly string[],
 ): readonly string[] => {
   const domain = usualDomain(entries);
   if (domain !== null) {
     const hostname = view.outside.find(({ peer }) => peer.address === address)?.lastReading?.facts.hostname;
-    const names = [address, hostname ?? '', host].filter((name) => name !== '' && !isIp(name));
+    const names = [address, hostname ?? '', sshHost].filter((name) => name !== '' && !isIp(name));
     return names.map((name) => shortName(hostPart(name)) + domain);
   }
-  if (isIp(address) || !isIp(host)) return [];
-  // SSH may use another network than weave does.
+  if (isIp(address) || !isIp(sshHost)) return [];
+  // SSH may use another network than weave does, so its address fits only if a member is listed by its own.
   const listsSshAddresses = view.peers.some(
-    (peer) => hostPart(listEntryFor(view, peer.id)) === peer.host.peer.host,
+    ({ id, host: { peer: config } }) => hostPart(listEntryFor(view, id)) === config.host,
   );
-  return listsSshAddresses ? [host] : [];
+  return listsSshAddresses ? [sshHost] : [];
 };
 
-/** Returns the entries by which PEERS could name a new host. Those most like the existing entries come first. */
+/**
+ * Returns the entries by which PEERS could name a new host. Those most like the existing entries come first.
+ * `inCluster` is the result of looking for its IP address on the peers' network; `as-named` adds no such address.
+ */
 export const possibleEntries = (
   view: ClusterView,
   target: HostConfig,
@@ -101,17 +109,19 @@ export const possibleEntries = (
   if (listed !== undefined) return [listed];
 
   const entries = view.peers.map(({ id }) => listEntryFor(view, id));
-  const words = [...entriesInListStyle(view, target, entries), address];
-  if (!isIp(address) && !isLoopback(host)) words.push(host);
-  words.push(...possibleIps(inCluster));
+  const candidates = [...entriesInListStyle(view, target, entries), address];
+  if (!isIp(address) && !isLoopback(host)) candidates.push(host);
+  candidates.push(...possibleIps(inCluster));
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
-  return [...new Set(words.map((word) => (word.includes(':') ? word : word + port)))];
+  return [
+    ...new Set(candidates.map((candidate) => (candidate.includes(':') ? candidate : candidate + port))),
+  ];
 };
 
 /**
- * Chooses the entry in PEERS for a new host: the first of `possibleEntries` that works on all hosts, or else its
- * address. A name must resolve on all members to the host's address in the cluster.
- * If that is not known, a name of the config is trusted.
+ * Chooses the entry in PEERS for the new host `target`: the first of `possibleEntries` that works, or else its address.
+ * An entry works if no host fails to resolve it, and it is the target's address or resolves to that on all members.
+ * That address is the IP address in `inCluster` if one was found. Otherwise the config is trusted.
  */
 export const chooseNewEntry = (
   view: ClusterView,
@@ -149,9 +159,8 @@ export const chooseNewEntry = (
 export const matchListStyle = (view: ClusterView, entry: string, members: readonly HostFacts[]): string => {
   const [ip = '', ...others] = new Set(members.map(({ file }) => file.resolved[entry]));
   const hasOnlyAddresses = [...entriesByHost(view).values()].every(isIp);
-  return hasOnlyAddresses && others.length === 0 && isIpv4(ip) && !isLoopback(ip)
-    ? ip + portSuffix(entry)
-    : entry;
+  const membersAgree = others.length === 0;
+  return hasOnlyAddresses && membersAgree && isIpv4(ip) && !isLoopback(ip) ? ip + portSuffix(entry) : entry;
 };
 
 /**

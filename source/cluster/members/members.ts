@@ -13,6 +13,7 @@ import type { RemovedPeer } from './removed-peers.ts';
 
 // Decides which hosts of the config are members of the cluster. The main evidence is PEERS, the list of peers with
 // which each host launches weave. `hostOf` maps an entry of such a list to a host of the config, or to null.
+// A host's `lastReport` is the status that its weave last gave, and `lastReading` what SSH last read of its setup.
 
 /** Whether weave ever ran on this host. */
 const everRan = (host: HostState): boolean => {
@@ -74,7 +75,7 @@ const unreadLinkedHosts = (
 
 /**
  * Whether most running hosts have the same list, with or without themselves.
- * If not, weave finds its peers by discovery.
+ * If not, weave relies on discovery: it learns of the unlisted peers from the listed ones.
  */
 const haveUniformLists = (hosts: readonly HostState[], hostOf: EntryResolver): boolean => {
   const hostsInList = memoizeByList(
@@ -105,12 +106,16 @@ const withMeshPeers = (
     .filter(({ peer }) => members.has(peer.address))
     .flatMap((host) => currentReport(host) ?? []);
   const names = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
-  const owners = new Set(reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []));
+  const ownerNicknames = new Set(
+    reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []),
+  );
   const isPeer = ({ peer, lastReport, lastReading }: HostState) => {
-    if (lastReport) return names.has(lastReport.report.name) || owners.has(lastReport.report.nickname);
+    if (lastReport)
+      return names.has(lastReport.report.name) || ownerNicknames.has(lastReport.report.nickname);
+    // A nickname is the host name by default. Weave's data volume shows that weave did run on this host.
     if (lastReading)
-      return lastReading.facts.leftovers.volume === true && owners.has(lastReading.facts.hostname);
-    return [...owners].some((nickname) => hostOf(nickname) === peer.address);
+      return lastReading.facts.leftovers.volume === true && ownerNicknames.has(lastReading.facts.hostname);
+    return [...ownerNicknames].some((nickname) => hostOf(nickname) === peer.address);
   };
   const reportedPeers = hosts.filter(isPeer).map(({ peer }) => peer.address);
   return new Set([...members, ...reportedPeers, ...unreadLinkedHosts(hosts, hostOf, members)]);
@@ -129,8 +134,12 @@ const resolveLists = (
   const hosts = new Set<HostAddress>();
   for (const entry of entries) {
     const id = hostOf(entry);
-    if (id !== null) hosts.add(id);
-    else if (!isIp(entry) || !usesConfigAddresses) return null;
+    if (id !== null) {
+      hosts.add(id);
+      continue;
+    }
+    const isOutsideConfig = isIp(entry) && usesConfigAddresses;
+    if (!isOutsideConfig) return null;
   }
   return hosts;
 };
@@ -166,7 +175,7 @@ const hostsNamedBy = (
 };
 
 /** Returns the members according to the lists of the hosts; null if no host has a list, or if an entry is ambiguous. */
-const listedHosts = (
+const membersByLists = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
   removed: readonly RemovedPeer[],
@@ -186,7 +195,8 @@ const listedHosts = (
 
   const hasListsFromMostOf = (hostCount: number) => lists.length >= majorityOf(hostCount);
   if (hasListsFromMostOf(hosts.length)) return named;
-  // Without the linked hosts, a short list on the only host that answers would make that host the majority.
+  // Few lists were read. They are trusted only if they are from most possible members, including the unread hosts
+  // with a link. Otherwise a short list on the only host that answers would make that host the majority.
   const possibleMembers = new Set([...namedOrRunning, ...unreadLinkedHosts(hosts, hostOf, namedOrRunning)]);
   return hasListsFromMostOf(possibleMembers.size) ? named : possibleMembers;
 };
@@ -203,28 +213,39 @@ export const findMembers = (
   before: ReadonlySet<HostAddress> | null,
   change: RunningChange | null,
 ): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
-  const listed = listedHosts(hosts, hostOf, removed) ?? before;
+  const listed = membersByLists(hosts, hostOf, removed) ?? before;
   if (listed === null) {
     const hasEmptyList = (host: HostState) => peerListOf(host)?.length === 0;
     const likely = hosts.filter((host) => !hasEmptyList(host) || everRan(host));
     return { members: new Set(likely.map(({ peer }) => peer.address)), known: null };
   }
   const members = new Set(listed);
-  // A change edits one file after the other, so the lists don't decide about its hosts. Until it has verified its
-  // result (and set `isPeer`), its target stays what it was, and its new hosts stay outside.
-  if (before !== null && change?.target) {
-    const isVerified = change.isPeer !== undefined;
-    const isTargetMember = change.isPeer ?? before.has(change.target);
-    if (isTargetMember) members.add(change.target);
-    else members.delete(change.target);
-    for (const id of change.newHosts ?? []) {
-      if (id === change.target) continue;
-      if (isVerified) members.add(id);
-      else members.delete(id);
-    }
-  }
+  if (before !== null && change) overrideChangedHosts(members, before, change);
   return { members, known: members };
 };
+
+/**
+ * Corrects `members` for the hosts that a running change adds or removes. It edits one file after the other, so the
+ * lists don't decide about them. Until it has verified its result (and set `isPeer`), its target stays what it was
+ * `before`, and its new hosts stay outside.
+ */
+function overrideChangedHosts(
+  members: Set<HostAddress>,
+  before: ReadonlySet<HostAddress>,
+  { target, isPeer, newHosts }: RunningChange,
+): void {
+  if (!target) return;
+  const isTargetMember = isPeer ?? before.has(target);
+  if (isTargetMember) members.add(target);
+  else members.delete(target);
+
+  const isVerified = isPeer !== undefined;
+  for (const id of newHosts ?? []) {
+    if (id === target) continue;
+    if (isVerified) members.add(id);
+    else members.delete(id);
+  }
+}
 
 /**
  * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
@@ -240,8 +261,9 @@ export const hostsForChange = (
 ): readonly HostConfig[] => {
   if (selection === 'new') return hosts;
   const members = new Set(view.peers.map(({ id }) => id));
+  const isInOtherCluster = (id: HostAddress) => view.elsewhere.has(id);
   const mayBeLinked = (id: HostAddress) =>
-    !view.elsewhere.has(id) && !view.removed.some(({ address }) => address === id);
+    !isInOtherCluster(id) && !view.removed.some(({ address }) => address === id);
   const candidates = allHosts(view).filter(
     ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
   );

@@ -16,22 +16,28 @@ import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import type { HostReport } from '../ipam/owners.ts';
 import { createEntryResolver } from './entry-resolver.ts';
 
-/** A peer that is linked from another address than PEERS has for it. `host`: its entry in the config. */
+/** A peer whose IP address has changed, while PEERS, the list of peers that weave is launched with, has the old one. */
 export type Move = {
   readonly name: PeerName;
+  /** Its host in the config. */
   readonly host: HostAddress;
   readonly nickname: string;
+  /** The old address. */
   readonly from: string;
+  /** The address from which it is linked now. */
   readonly to: string;
   /** Whether the move is proven. If false, `from` and `to` were paired only because no other address fits. */
   readonly isSure: boolean;
 };
 
-/** The errors that mean that nothing answers at an address. With any other error, a weave answers there. */
+/**
+ * The errors that mean that no weave answers at an address. Null is a connection without a current error, as during a
+ * retry. With any other error, a weave answers there.
+ */
 const NO_ANSWER: readonly (ConnectionFault | null)[] = [null, 'no-route', 'timeout', 'refused'];
 
 /**
- * Returns the addresses in PEERS of a host, without ports. If PEERS is not known, these are the targets of its weave.
+ * Returns the addresses in PEERS of a host, without ports. If PEERS is not known, these are those that its weave dials.
  */
 export const listedAddresses = (host: HostState): readonly string[] =>
   (launchPeers(currentHost(host).facts) ?? currentReport(host)?.targets ?? []).map(hostPart);
@@ -73,17 +79,21 @@ const linkedPeers = ({ reports }: ClusterView) => {
   return [...found.values()];
 };
 
+const isSshDown = ({ state }: PeerView): boolean => state === 'silent';
+
 /** Whether the host of a member seems to have left the address `from`, at which no weave answers. */
 const hasLeftAddress = (member: PeerView, from: string, reports: readonly HostReport[]): boolean => {
-  const answers = member.reported !== null;
+  const hasReport = member.reported !== null;
   const isConfiguredAtOldAddress = member.id === from;
-  if (!isConfiguredAtOldAddress) return answers;
-  if (member.state === 'silent') return true;
-  // SSH may take another way to the host. A firewall mostly causes a timeout, and an unused address has no route.
+  // Its weave runs, and the config reaches it by something other than the old address.
+  if (!isConfiguredAtOldAddress) return hasReport;
+  if (isSshDown(member)) return true;
+  // SSH still works, but it may take another way to the host. So the error that the peers get decides: an address
+  // that was left has no route, while a firewall mostly causes a timeout.
   const hasNoRoute = reports.some(({ report }) =>
     report.connections.some(({ address, fault }) => fault === 'no-route' && hostPart(address) === from),
   );
-  return answers && hasNoRoute;
+  return hasReport && hasNoRoute;
 };
 
 const findNonMember = ({ outside }: ClusterView, name: PeerName): HostState | undefined =>
@@ -109,10 +119,12 @@ const guessMove = (
   moved: LinkedPeer,
   member: PeerView | undefined,
 ): Move | null => {
+  // If an owner of container addresses is unreachable, `from` may be the address of that peer instead.
   const hasUnreachableOwner = view.space.rings.some(({ shares }) =>
     shares.some(({ known: isReachable }) => !isReachable),
   );
   if (hasUnreachableOwner) return null;
+  // A refused connection shows that a machine still has the address.
   const isHostStillThere = view.faults.some(
     ({ address, fault }) => fault === 'refused' && hostPart(address) === from,
   );
@@ -120,7 +132,7 @@ const guessMove = (
   // If PEERS has both addresses, the linked peer is just missing in the config.
   if (isListed(view, from, moved.to)) return null;
 
-  if (member) return member.state === 'silent' ? { ...moved, host: member.id, from, isSure: false } : null;
+  if (member) return isSshDown(member) ? { ...moved, host: member.id, from, isSure: false } : null;
   const nonMember =
     findNonMember(view, moved.name) ??
     view.outside.find((host) => host.peer.address === moved.to && !currentReport(host));
@@ -129,7 +141,7 @@ const guessMove = (
 
 /**
  * Finds the peers whose IP address has changed: nothing answers at the one in PEERS, and they are linked from another.
- * It finds none while a change with a target host runs.
+ * It finds none while a procedure works on one host, such as adding or removing it.
  */
 export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   const { peers, reports, removed, change } = view;
@@ -139,6 +151,7 @@ export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   if (dead.length === 0) return [];
   const linked = linkedPeers(view).filter(({ name }) => !removed.some((removal) => removal.name === name));
   const hostOf = createEntryResolver(allHosts(view));
+  // These peers have a name that no member is known to have.
   const unidentified = linked.filter(
     (peer) => directory.byRef(peer) === null && wasPeerBefore(view, peer.name, dead),
   );

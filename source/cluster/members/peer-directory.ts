@@ -8,7 +8,9 @@ import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
 import { createEntryResolver, selfConnectionAddresses } from './entry-resolver.ts';
 
 /**
- * The mapping between members and their weave peer names. A wrong match is worse than none, so any doubt gives null.
+ * The mapping between the member hosts and their identities in weave. Such an identity (`PeerRef`) is a peer name,
+ * which looks like a MAC address, and a nickname, by default the host name. A wrong match is worse than none, so any
+ * doubt gives null.
  */
 export type PeerDirectory = {
   /** The addresses of all members, in the order of the config. */
@@ -16,8 +18,8 @@ export type PeerDirectory = {
   /** The name and nickname of each member whose name is known. */
   readonly refs: ReadonlyMap<HostAddress, PeerRef>;
   /**
-   * A guess: if just one member has no known name, and just one unreachable owner has no known host, they are
-   * likely the same.
+   * A guess: if just one member has no known name, and just one unreachable peer that owns container addresses has no
+   * known host, they are likely the same.
    */
   readonly likely: { readonly id: HostAddress; readonly ref: PeerRef } | null;
   /** Names that several peers report as their own. */
@@ -64,7 +66,7 @@ const selfReportedRef = (report: PeerReport | null | undefined): PeerRef | null 
   report?.name ? { name: report.name, nickname: report.nickname } : null;
 
 /**
- * Finds the name of each peer: by its current report, else by what others call it, its last report, or its host name.
+ * Finds the name of each peer: by its current report, else by what others call it, its last report, or its nickname.
  */
 function findPeerNames(
   hosts: readonly HostState[],
@@ -72,11 +74,11 @@ function findPeerNames(
 ): ReadonlyMap<HostAddress, PeerRef> {
   const currentRef = (host: HostState) => selfReportedRef(currentReport(host));
   const needsGuesses = hosts.some((host) => currentRef(host) === null);
-  const refByOthers = needsGuesses ? namesByPeers(hosts, endpoints) : null;
+  const refByOthers = needsGuesses ? createLookupByOthers(hosts, endpoints) : null;
   const guessRef = (host: HostState) =>
     refByOthers?.(host.peer.address) ??
     selfReportedRef(host.lastReport?.report) ??
-    refByHostname(host, hosts);
+    refByNickname(host, hosts);
 
   const candidates: { id: HostAddress; ref: PeerRef; isGuess: boolean }[] = [];
   for (const host of hosts) {
@@ -90,7 +92,10 @@ function findPeerNames(
   return new Map(accepted.map(({ id, ref }) => [id, ref]));
 }
 
-/** Finds the owner of addresses that can only be the one peer without a name: it died before anybody polled it. */
+/**
+ * Makes the guess for `PeerDirectory.likely`. The member must never have answered, as when it died before the first
+ * poll.
+ */
 function likelyOwner(
   hosts: readonly HostState[],
   refs: ReadonlyMap<HostAddress, PeerRef>,
@@ -116,6 +121,7 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
     }
   }
   // A host that is down can't say where it listens, and the config may have only a name for it.
+  // So the addresses that the other peers dial are matched to such hosts.
   const down = new Set(hosts.filter(({ lastReport }) => !lastReport).map(({ peer }) => peer.address));
   if (down.size === 0) return endpoints;
   const hostOf = createEntryResolver(hosts);
@@ -130,7 +136,8 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
 type NamedEndpoint = { readonly endpoint: string; readonly ref: PeerRef };
 
 /**
- * Returns the peers that a report names, by address: those that are dialled (`listening`), and those that dialled in.
+ * Returns the peers that a report names, each with the `IP:PORT` on which it listens. That is certain for a peer that
+ * was dialled (`listening`). One that dialled in (`inbound`) shows only an ephemeral port, so the default is assumed.
  */
 const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
   const listening: NamedEndpoint[] = [];
@@ -150,41 +157,42 @@ const namedEndpoints = memoize(({ connections, peers }: PeerReport) => {
  * Returns a lookup of what other peers call a peer.
  * It gives null if they disagree, as when several share one gateway.
  */
-function namesByPeers(
+function createLookupByOthers(
   hosts: readonly HostState[],
   endpoints: ReadonlyMap<string, HostAddress | null>,
 ): (id: HostAddress) => PeerRef | null {
   const reports = hosts.flatMap((host) => currentReport(host) ?? []).map(namedEndpoints);
-  const collect = (named: readonly NamedEndpoint[]) => {
+  const agreedRefsByHost = (named: readonly NamedEndpoint[]) => {
     const refs = new Map<HostAddress, PeerRef | null>();
     for (const { endpoint, ref } of named) {
       const { name, nickname } = ref;
       const id = endpoints.get(endpoint);
       if (!id) continue;
+      // Undefined means that this is the first mention. Null marks an earlier disagreement, and stays.
       const before = refs.get(id);
       const allAgree = before === undefined || before?.name === name;
       refs.set(id, allAgree ? { name, nickname } : null);
     }
     return refs;
   };
-  const listening = collect(reports.flatMap((report) => report.listening));
-  const inbound = collect(reports.flatMap((report) => report.inbound));
+  const listening = agreedRefsByHost(reports.flatMap((report) => report.listening));
+  const inbound = agreedRefsByHost(reports.flatMap((report) => report.inbound));
   // The address that a peer dialled in from counts only if nobody dials that peer.
   return (id) => (listening.has(id) ? listening : inbound).get(id) ?? null;
 }
 
 /**
- * Finds the name of a peer whose weave is down but whose SSH works: the only name that others know with its host name.
+ * Finds the name of a peer whose weave is down but whose SSH works: the only name that others know with its nickname.
  */
-function refByHostname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
+function refByNickname(host: HostState, hosts: readonly HostState[]): PeerRef | null {
   const { facts } = currentHost(host);
-  const hostname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';
-  if (hostname === '') return null;
+  const nickname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';
+  if (nickname === '') return null;
   const names = new Set<PeerName>();
   for (const report of hosts.map(currentReport)) {
-    for (const peer of report?.peers ?? []) if (peer.nickname === hostname) names.add(peer.name);
-    for (const entry of report?.ipam?.entries ?? []) if (entry.nickname === hostname) names.add(entry.owner);
+    for (const peer of report?.peers ?? []) if (peer.nickname === nickname) names.add(peer.name);
+    for (const entry of report?.ipam?.entries ?? []) if (entry.nickname === nickname) names.add(entry.owner);
   }
   const [name, ...more] = names;
-  return name === undefined || more.length > 0 ? null : { name, nickname: hostname };
+  return name === undefined || more.length > 0 ? null : { name, nickname };
 }

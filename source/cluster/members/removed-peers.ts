@@ -10,6 +10,7 @@ import type { EntryResolver } from './entry-resolver.ts';
 
 // `weave rmpeer` takes the addresses of a dead peer away. The removal leaves a tombstone on the remaining hosts: a
 // record with the peer's name, the id of the removal (`run`), and the host that is to run rmpeer (`executor`).
+// Before rmpeer starts, `begun` is set in the executor's copy only.
 
 /**
  * The placeholder address in the tombstone of a peer name that no host has any more, as after a new installation.
@@ -43,12 +44,13 @@ export const hasRmpeerNeverStarted = (
   );
 };
 
+/** Returns the tombstones that a reading of a host has found; null if they could not be read. */
 const tombstonesIn = (reading: HostState['reading']): readonly Tombstone[] | null =>
   reading?.kind === 'facts' && reading.facts.reclaimed.known ? reading.facts.reclaimed.value : null;
 
 /**
- * Whether a removed peer was added again.
- * That deletes its tombstones, except on hosts that were down then, so the files of most hosts decide.
+ * Whether a removed peer was added again. That deletes its tombstones, except on hosts that were down then. So it
+ * counts as added if most hosts have no tombstone for it, and have it in their list of peers.
  */
 const wasAddedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: EntryResolver): boolean => {
   // A host whose list could not be read counts, too. Only one with an empty list does not.
@@ -67,6 +69,7 @@ export const findRemovedPeers = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
 ): readonly RemovedPeer[] => {
+  // `reading` is the latest attempt to read a host, and `lastReading` the last one that worked.
   // The tombstones of a host that doesn't answer now may be out of date, so they don't prove that rmpeer never started.
   const currentTombstones = new Map(
     hosts.map(({ peer, reading }) => [peer.address, tombstonesIn(reading) ?? []]),
@@ -96,7 +99,7 @@ export type ReturnedPeer = RemovedPeer & {
 
 /**
  * Finds the removed peers that run again, each with the address where it runs now.
- * `reports` are those of the members.
+ * `reports` are those of the members, while `hosts` may have non-members, too.
  */
 export const findReturnedPeers = (
   removed: readonly RemovedPeer[],
@@ -106,12 +109,14 @@ export const findReturnedPeers = (
   lastRemovalPerPeer(removed).flatMap((tombstone) => {
     const isRemovedPeer = ({ report }: HostReport) => report.name === tombstone.name;
     const member = reports.find(isRemovedPeer);
-    const address = (member ?? currentReports(hosts).find(isRemovedPeer))?.id ?? tombstone.address;
+    const ownReport = member ?? currentReports(hosts).find(isRemovedPeer);
+    const address = ownReport?.id ?? tombstone.address;
     const seenBy = reports
       .filter((other) => other !== member && seesPeer(other.report, tombstone.name))
       .map(({ id }) => id);
     const runs = hosts.some((host) => host.peer.address === address && runsWeave(host));
     if (!runs && seenBy.length === 0) return [];
+    // Each side is a group of members that agree on who owns which addresses. A lone member has nobody to agree with.
     const { sides } = groupByOwnership(reports);
     const agreesWithOthers = sides.length === 1 && (sides[0]?.length ?? 0) >= 2;
     const isMember = member !== undefined;

@@ -24,11 +24,17 @@ import {
   unlessFileMissing,
 } from './rule.ts';
 
+// The rules that check that all peers are set up alike. A systemd unit launches weave, with variables from environment
+// files. Values that may be secret are hidden when a host is read, so they are compared by their digests.
+
 /** The difference from the median clock that is still normal. */
 const CLOCK_TOLERANCE: Millis = 60_000;
 /** The difference between two clocks beyond which weave refuses a link. */
 export const CLOCK_LIMIT: Millis = 900_000;
 
+const MAX_SHOWN_LENGTH = 300;
+
+/** Returns the test for settings that are meant to differ between these hosts, and so are not compared. */
 const hostSpecificTestFor = (hosts: readonly Host[]) =>
   inferHostSpecificTest(hosts.flatMap(({ facts }) => facts ?? []));
 
@@ -45,20 +51,22 @@ type FileVariable = {
 /** Returns the variables in a host's environment files, by their label in messages; null if a file can't be read. */
 const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
   if (facts === null || facts.file.state !== 'there') return null;
-  const { files, variables: all, holders } = analyzeStartup(facts);
+  const { files, variables: all, holders: argumentVariables } = analyzeStartup(facts);
   if (files.some(({ state }) => state === 'unreadable')) return null;
   const entries = new Map<string, FileVariable>();
   for (const [name, { value, digest, file }] of all) {
-    const isMainList = name === facts.file.variable;
-    const holdsLaunchArguments = isMainList || holders.includes(name);
+    const isPeerList = name === facts.file.variable;
+    const holdsLaunchArguments = isPeerList || argumentVariables.includes(name);
+    // Of the arguments of `weave launch`, this keeps the options, without peers and host-specific ones.
     const shared = holdsLaunchArguments ? sharedOptions(value, isHostSpecific) : value;
-    if (!file || shared === '' || name === PASSWORD) continue;
+    const isSetInUnit = !file;
+    if (isSetInUnit || shared === '' || name === PASSWORD) continue;
     let label = name;
-    if (isMainList) label = 'launch options';
+    if (isPeerList) label = 'launch options';
     else if (holdsLaunchArguments) label = `launch options in ${name}`;
     entries.set(label, {
       compared: `${digest ?? ''} ${shared}`,
-      shown: shared.includes(REDACTED) ? 'another value (hidden)' : clean(shared, 300),
+      shown: shared.includes(REDACTED) ? 'another value (hidden)' : clean(shared, MAX_SHOWN_LENGTH),
       mayDiffer: !holdsLaunchArguments && isHostSpecific({ name, value }),
     });
   }
@@ -109,6 +117,7 @@ export const settingsRule: Rule = unlessFileMissing({
         differences: [],
       }),
     );
+    // Only some versions of Docker need these variables, so they may differ.
     const dockerSpecific = dockerSpecificVariables(hosts.flatMap(({ facts }) => facts ?? []));
     const names = new Set(compared.flatMap(({ variables }) => [...(variables?.keys() ?? [])]));
     for (const name of names) {
@@ -133,19 +142,23 @@ const settingsOfUnit = memoize((facts: HostFacts) =>
 const unitReader = memoize((all: readonly Host[]) => {
   const isHostSpecific = hostSpecificTestFor(all);
   const digests = all.flatMap(({ facts, unit }) => (facts?.setup ? [unit?.digest] : []));
-  // The digest covers the rest of the unit. If it differs on every host, that is taken to be intended.
+  // A unit is compared in two parts: the settings that were read, and `unit.digest` for everything else in it.
+  // If that digest differs on every host, the difference is taken to be intended.
   const differsOnEveryHost = areAllDistinct(digests);
   return ({ facts, unit }: Host): string | null => {
     if (unit?.load === 'not-found') return 'no unit';
     if (!facts || !unit?.digest) return null;
-    const { holders } = analyzeStartup(facts);
+    const { holders: argumentVariables } = analyzeStartup(facts);
     const settings = settingsOfUnit(facts)
       .map(({ name, value }) => ({
         name,
-        value: holders.includes(name) ? sharedOptions(value, isHostSpecific) : value,
+        value: argumentVariables.includes(name) ? sharedOptions(value, isHostSpecific) : value,
       }))
       .filter((setting) => !isHostSpecific(setting))
-      .map(({ name, value }) => `${name} ${facts.setup?.hidden[name] ?? ''} ${value}`);
+      .map(({ name, value }) => {
+        const digestOfHiddenValue = facts.setup?.hidden[name] ?? '';
+        return `${name} ${digestOfHiddenValue} ${value}`;
+      });
     return [differsOnEveryHost ? '' : unit.digest, ...settings].join('\n');
   };
 });
@@ -193,7 +206,8 @@ export const versionRule: Rule = majorityRule({
 const hasSubnetPerHost = memoize((all: readonly Host[]): boolean => {
   const reports = all.flatMap(({ report }) => report?.ipam ?? []);
   const subnets = reports.map(({ range, defaultSubnet }) => (defaultSubnet === range ? null : defaultSubnet));
-  return areAllDistinct(subnets, 2);
+  const minHosts = 2;
+  return areAllDistinct(subnets, minHosts);
 });
 
 /** The rule that all peers have the same address range, and the same default subnet unless each has its own. */
@@ -222,6 +236,7 @@ export const clockRule: Rule = {
   action: 'Fix time synchronization.',
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
+    // A skew is the clock of a host minus the console's.
     const sortedSkews = hosts.flatMap(({ skew }) => skew ?? []).sort((a, b) => a - b);
     const median = sortedSkews[Math.floor((sortedSkews.length - 1) / 2)] ?? 0;
     const hasTooFewClocks = sortedSkews.length < 2 && ids.length > 1;

@@ -12,12 +12,12 @@ import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unkn
 /** A list of peers; null if it is not known. */
 type List = readonly string[] | null;
 
-/** The list that a host launches weave with. */
-const fileList = ({ facts }: Host): List => launchPeers(facts);
+/** Returns PEERS: the list of peers that a host launches weave with. */
+const launchList = ({ facts }: Host): List => launchPeers(facts);
 /**
  * Returns the peers that a running weave dials: those it was started with, as changed by `weave connect` and `forget`.
  */
-const targetList = ({ report }: Host): List => report?.targets ?? null;
+const dialledList = ({ report }: Host): List => report?.targets ?? null;
 
 const nullIfEmpty = (list: List): List => (list?.length ? list : null);
 
@@ -32,8 +32,9 @@ const describeDifference = (list: readonly string[], expected: readonly string[]
 };
 
 /**
- * Compares lists of peers. Neither the order nor the own address matters to weave.
- * `expected`: the peers themselves if any host lists exactly these, else what most hosts list; null without any list.
+ * Compares the list of each member in `ids` with the expected one. Neither the order nor a host's own address matters
+ * to weave. `expected` is all members if any host lists exactly these, else the most common list; null without any
+ * list.
  */
 const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
   const { hostOf, changing } = cluster;
@@ -46,13 +47,13 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
       .join(' ');
   const resolveList = memoizeByList((list) => {
     const peers = [...new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)))];
-    // Names that match no host can't be compared with an address.
-    const isComparable = peers.length === 0 || peers.some((peer) => members.has(peer));
-    return { peers: new Set(peers), isComparable, key: keyOf(peers) };
+    // If no entry matches a member, one of them may be the host itself, so its address must not be added.
+    const canAddOwnAddress = peers.length === 0 || peers.some((peer) => members.has(peer));
+    return { peers: new Set(peers), canAddOwnAddress, key: keyOf(peers) };
   });
   const keyWithOwnAddress = (list: readonly string[], id: HostAddress): string => {
-    const { peers, isComparable, key } = resolveList(list);
-    return isComparable && !peers.has(id) ? keyOf([...peers, id]) : key;
+    const { peers, canAddOwnAddress, key } = resolveList(list);
+    return canAddOwnAddress && !peers.has(id) ? keyOf([...peers, id]) : key;
   };
   const hosts = selectHosts(cluster, ids).map((host) => {
     const list = listOf(host);
@@ -66,11 +67,11 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
 
   // Lists that are all equal pass even if they are incomplete, as when all hosts name only the first one.
   const lists = hosts.map(({ list }) => list).filter((list) => list !== null);
-  const areAlike =
+  const areEquallyIncomplete =
     expectedKey !== completeKey && new Set(lists.map((list) => resolveList(list).key)).size === 1;
   const results = hosts.map(({ id, key }) => {
     if (key === null || expected === null) return unknownResult(id);
-    if (key === expectedKey || areAlike) return okResult(id);
+    if (key === expectedKey || areEquallyIncomplete) return okResult(id);
     return problemResult(id, describeDifference(key.split(' '), expected));
   });
   return { expected, results };
@@ -78,16 +79,16 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
 
 /**
  * Whether PEERS is known on a majority of the hosts, and none of these lists names all running peers. Weave
- * then finds the rest by discovery, and a sync has no list to copy.
+ * then finds the rest by discovery, and "Sync the config" has no list to copy.
  */
 export const hasNoFullList = (cluster: RuleContext, ids: readonly HostAddress[]): boolean => {
   const hostsInList = memoizeByList((list) => new Set(list.map((entry) => cluster.hostOf(entry))));
-  const hostsWithList = selectHosts(cluster, ids).filter((host) => fileList(host) !== null);
+  const hostsWithList = selectHosts(cluster, ids).filter((host) => launchList(host) !== null);
   const running = selectHosts(cluster, ids)
     .filter(({ report }) => report !== null)
     .map(({ id }) => id);
   const isFull = (host: Host) => {
-    const listedHosts = hostsInList(fileList(host) ?? []);
+    const listedHosts = hostsInList(launchList(host) ?? []);
     // An entry that matches no host may be any of them.
     const hasUnmatchedEntry = listedHosts.has(null);
     if (hasUnmatchedEntry) return true;
@@ -104,14 +105,15 @@ export const peerListRule: Rule = {
   from: 'host',
   action: msg`${changeRef('Sync the config')}.`,
   check: (cluster, ids) => {
+    // In a partial mesh, discovery is off and some hosts leave each other out, so the lists are meant to differ.
     if (isPartialMesh(cluster, ids)) return ids.map((id) => okResult(id));
-    const { expected, results } = compareLists(cluster, ids, (host) => nullIfEmpty(fileList(host)));
+    const { expected, results } = compareLists(cluster, ids, (host) => nullIfEmpty(launchList(host)));
     const namedTwice = memoizeByList((list) =>
       list.toSorted().find((entry, at, all) => entry === all[at + 1]),
     );
     return selectHosts(cluster, ids).map((host, index) => {
       const { id } = host;
-      const list = fileList(host);
+      const list = launchList(host);
       if (list === null) return unknownResult(id);
       // If no host sets PEERS, weave gets it from elsewhere.
       if (list.length === 0) return expected === null ? okResult(id) : problemResult(id, 'not set');
@@ -137,7 +139,7 @@ export const activePeerListRule: Rule = {
   check: (cluster, ids) =>
     isPartialMesh(cluster, ids)
       ? ids.map((id) => okResult(id))
-      : compareLists(cluster, ids, targetList).results,
+      : compareLists(cluster, ids, dialledList).results,
 };
 
 /** The peers that the cluster lists, but that the config of this console doesn't have. */
@@ -155,16 +157,16 @@ export const findUnconfiguredPeers = (
   cluster: RuleContext,
   ids: readonly HostAddress[],
 ): UnconfiguredPeers => {
-  const files = compareLists(cluster, ids, (host) => nullIfEmpty(fileList(host))).expected;
+  const files = compareLists(cluster, ids, (host) => nullIfEmpty(launchList(host))).expected;
   const expected =
-    files ?? compareLists(cluster, ids, (host) => nullIfEmpty(targetList(host))).expected ?? [];
-  const isComparable = expected.some((entry) => ids.includes(entry));
+    files ?? compareLists(cluster, ids, (host) => nullIfEmpty(dialledList(host))).expected ?? [];
+  const namesAnyMember = expected.some((entry) => ids.includes(entry));
   const by = files === null ? 'peers' : 'files';
-  if (!isComparable) return { hosts: [], count: 0, by };
+  if (!namesAnyMember) return { hosts: [], count: 0, by };
   const stableMembers = ids.filter((id) => !cluster.changing.includes(id));
   return {
     hosts: expected.filter((entry) => !ids.includes(entry)),
-    // An entry that matches no host may be a member under another name.
+    // An entry that matches no host may be a member under another name, so this can be less than `hosts.length`.
     count: Math.max(0, expected.length - stableMembers.length),
     by,
   };

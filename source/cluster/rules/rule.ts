@@ -9,7 +9,7 @@ import { createEntryResolver, type EntryResolver } from '../members/entry-resolv
 /** The input of rules: the hosts that they compare. */
 export type RuleContext = {
   readonly hosts: ReadonlyMap<HostAddress, Host>;
-  /** Finds the host that an entry of PEERS means. */
+  /** Finds the host that an entry of PEERS, the list of peers that weave is launched with, means. */
   readonly hostOf: EntryResolver;
   /** The hosts that a running change adds or removes. Some lists have them, some don't. */
   readonly changing: readonly HostAddress[];
@@ -30,7 +30,7 @@ export const createRuleContext = (
 export type RuleResult = {
   readonly host: HostAddress;
   readonly state: 'ok' | 'problem' | 'unknown';
-  /** What is wrong, to follow `SUBJECT on HOSTS: `. */
+  /** What is wrong: the `lacks h6` in `PEERS on h1 h2: lacks h6.` It is empty unless the state is `problem`. */
   readonly reason: Message;
 };
 
@@ -40,9 +40,9 @@ export type RuleResult = {
  */
 export type Rule = {
   readonly id: string;
-  /** The subject of its sentences. */
+  /** What it checks, as the start of a sentence: `Clock`. */
   readonly subject: string;
-  /** What is wrong, to stand before `on HOSTS`; default: SUBJECT differs. */
+  /** What is wrong: the `Wrong time` in `Wrong time on h1`. The default is the subject followed by `differs`. */
   readonly headline?: string;
   /** The sentence that is true if it holds. */
   readonly title: string;
@@ -88,6 +88,7 @@ export const describeProblems = ({ subject }: Rule, results: readonly RuleResult
 type MajorityRuleDefinition = Omit<Rule, 'check'> & {
   /** Returns the value of a host; null if it is not known. */
   readonly read: (host: Host, all: readonly Host[]) => string | null;
+  /** Says how the value of a host differs from the most common one. */
   readonly reason: (hostValue: string, usual: string) => string;
 };
 
@@ -109,6 +110,7 @@ export const majorityRule = ({ read, reason, ...given }: MajorityRuleDefinition)
 /** Says which value a host has, and which the others have. */
 export const bothValues = (hostValue: string, usual: string): string => `${hostValue}, the others ${usual}`;
 
+/** Whether a host has no environment file, and no password from another place that could still be compared. */
 const lacksFile = (host: Host | undefined): boolean =>
   host?.facts?.file.state === 'missing' && !analyzeStartup(host.facts).password?.value;
 

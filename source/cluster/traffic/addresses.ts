@@ -1,6 +1,8 @@
 import { formatIpv4, ipv4Range } from '../../host/address.ts';
 import type { PeerReport } from '../../weave/peer-report.ts';
 
+// A traffic test puts a temporary endpoint on each host and sends packets between them. This picks their addresses.
+
 /**
  * How many tests can run at once.
  * Each has a number, by which its links and addresses differ from those of all others.
@@ -14,10 +16,12 @@ export const MOST_TESTS = 8;
  */
 export const standInAddress = (testNumber: number, index: number): string => {
   const hostNumber = index + 1;
+  // A /22 covers 4 values of the third octet: test 0 has 64 to 67, test 1 has 68 to 71.
   const thirdOctet = 64 + testNumber * 4 + Math.floor(hostNumber / 256);
   return `169.254.${thirdOctet}.${hostNumber % 256}/22`;
 };
 
+/** A range of IPv4 addresses as numbers, including both ends. */
 type Span = readonly [first: number, last: number];
 
 /**
@@ -25,7 +29,10 @@ type Span = readonly [first: number, last: number];
  * Docker give out the lowest free one, so the margin keeps the test clear of new containers.
  */
 const MARGIN = 16;
-/** After how many free addresses the search ends, so that firewall rules for the containers still apply to the test. */
+/**
+ * After how many free addresses the search ends, if it has a match. The address thus stays near those of the
+ * containers, so that firewall rules for them still apply to the test.
+ */
 const REACH = 128;
 
 /**
@@ -36,10 +43,12 @@ const takeAddress = (spans: readonly Span[], used: Set<string>, testNumber: numb
   let freeCount = 0;
   let found = null as string | null;
   for (const [first, last] of spans)
-    for (let at = first; at <= last && (freeCount < REACH || found === null); at += 1) {
+    for (let at = first; at <= last; at += 1) {
+      if (found !== null && freeCount >= REACH) break;
       if (used.has(formatIpv4(at))) continue;
       freeCount += 1;
-      // Each test number has its own residue, so concurrent tests never collide. The last match wins.
+      // Each test number has its own residue, so concurrent tests never collide. The last match wins,
+      // which is the farthest from the addresses that new containers get.
       if (freeCount > MARGIN && at % MOST_TESTS === testNumber) found = formatIpv4(at);
     }
   if (found !== null) used.add(found);
@@ -52,9 +61,13 @@ const hostSpan = (subnet: string): Span => {
   return [first + 1, last - 1];
 };
 
+/** Gives an address the prefix length of a subnet: `10.32.0.9` and `10.32.0.0/12` make `10.32.0.9/12`. */
 const withPrefix = (address: string | null, subnet: string) => address && subnet.replace(/^[^/]*/, address);
 
-/** Returns the part of the default subnet that a peer owns. Before prime, nobody owns or uses any of it. */
+/**
+ * Returns the parts of the default subnet that a peer owns. Weave lists them in `ipam.entries`, each with its first
+ * address as `token`. Without entries the subnet is not divided yet, so all of it is free.
+ */
 const ownedSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
   if (ipam === null) return [];
   const [from, to] = hostSpan(ipam.defaultSubnet);
@@ -69,7 +82,7 @@ const ownedSpans = ({ ipam, name }: PeerReport): readonly Span[] => {
 };
 
 /**
- * Returns an address of weave's range, with its prefix length, for the end of a test on each of these peers; null
+ * Returns an address of weave's range, with its prefix length, for the test endpoint on each of these peers; null
  * where none is left. It is from the peer's own share, or else from that of another one.
  * `used` has the addresses of all their containers.
  */
@@ -92,10 +105,12 @@ export const chooseWeaveAddresses = (
     }
     return null;
   };
-  return shares.map(take).map((address) => address ?? borrow());
+  // Every peer takes from its own share before any peer borrows.
+  const ownAddresses = shares.map(take);
+  return ownAddresses.map((address) => address ?? borrow());
 };
 
-/** Returns an address on Docker's bridge, whose own is `gateway`, such as `172.17.0.1/16`; null if none is left. */
+/** Returns an address on Docker's bridge, whose address is `gateway`, as in `172.17.0.1/16`; null if none is left. */
 export const chooseDockerAddress = (
   gateway: string,
   used: Iterable<string>,

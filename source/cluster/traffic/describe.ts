@@ -20,6 +20,9 @@ import {
   trafficVerdict,
 } from './traffic-test.ts';
 
+// Puts a traffic test into sentences and tables. The test sends packets between temporary endpoints on the hosts, as
+// new containers would. A pair is one direction between two hosts. A host's `notTested` is a reason, or null if tested.
+
 /** Describes the faults that a test has found on single hosts, each as a clause. */
 const faultsOfHosts = ({ hosts }: TrafficTest): readonly string[] => {
   const faults = new Set(hosts.flatMap((host) => host.faults));
@@ -40,15 +43,18 @@ export const describeTraffic = (test: TrafficTest): StyledText => {
   return { tone: 'critical', text: faultsOfHosts(test).join(', and ') };
 };
 
-/** Returns the time since a test ended. `wall` is the time now. */
-export const testAge = (test: TrafficTest, wall: number): number => wall - test.wall - test.tookMs;
+/** Returns the time since a test ended. `now` is wall-clock time. */
+export const testAge = (test: TrafficTest, now: number): number => {
+  const startedAt = test.wall;
+  return now - startedAt - test.tookMs;
+};
 
-/** Returns when traffic was last proved, or what the last test found instead. `wall` is the time now. */
-export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, wall: number) => {
+/** Returns when traffic was last proved, or what the last test found instead. `now` is wall-clock time. */
+export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, now: number) => {
   const { traffic: test } = view;
   const verdict = test && trafficVerdict(test);
   const isStale = verdict === 'ok' && changedSinceTest(view).length > 0;
-  const ago = test && formatTimeAgo(testAge(test, wall));
+  const ago = test && formatTimeAgo(testAge(test, now));
   const words = {
     ok: isStale ? `tested ${ago}, hosts changed since` : `proved ${ago}`,
     failed: `failed ${ago}`,
@@ -69,7 +75,7 @@ export const describeStaleness = (view: Pick<ClusterView, 'peers' | 'traffic'>):
   ];
 };
 
-/** Formats a round trip time in ms, with a decimal only below 10: `0.4`, `12`. */
+/** Formats a round trip time in ms, with a decimal only if it rounds to less than 10.0: `0.4`, `12`. */
 const formatRtt = (ms: number): string => (ms < 9.95 ? Math.max(0.1, ms).toFixed(1) : String(Math.round(ms)));
 
 /** Returns one sentence with the numbers of a test. */
@@ -87,6 +93,7 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
   const faults = new Set(hosts.flatMap((host) => host.faults));
 
   let text = `${working} of ${plural(pairs.length, 'direction')} between ${testedHosts} work`;
+  // These faults hit only running containers or names, so the sentence limits what it says works.
   if (faults.has('flows') || faults.has('containers')) text += ' for new containers';
   if (faults.has('names') || hosts.some(({ dns }) => isDnsFailure(dns))) text += ' by address';
   if (failed > 0) text += `, ${failed} fail`;
@@ -158,12 +165,10 @@ const dnsCell = ({ dns }: TestedHost): StyledText => {
   return { tone: dns === 'unknown' ? 'warning' : 'plain', text };
 };
 
-/**
- * A test as a table, and the sentence that explains its cells.
- * The first row has the headings, unless `headings` counts more.
- */
+/** A test as a table, and the sentence that explains its cells. */
 export type TrafficTable = {
   readonly rows: readonly (readonly StyledText[])[];
+  /** How many of the first rows are headings; 1 by default. */
   readonly headings?: number;
   readonly legend: string;
 };
@@ -176,6 +181,7 @@ export type TrafficTable = {
  *     121
  */
 const columnLabels = (names: readonly string[]): readonly string[] => {
+  // A letter of another width than 1 would shift the columns.
   const columns = names.map((name) => [...name].map((letter) => (width(letter) === 1 ? letter : '?')));
   const height = Math.max(...columns.map(({ length }) => length));
   const lines: string[][] = [];
@@ -308,7 +314,8 @@ export const trafficTable = (
   if (widthOfColumns(names) <= room) return fullMatrix(test, sources, names);
 
   const numbers = sources.map((_, at) => `#${at + 1}`);
-  if (widthOfColumns(numbers) + width('#10 ') <= room) {
+  const roomForRowNumber = width('#10 ');
+  if (widthOfColumns(numbers) + roomForRowNumber <= room) {
     const numbered = sources.map((source, at) => ({ ...source, name: `${numbers[at]} ${source.name}` }));
     return fullMatrix(test, numbered, numbers);
   }
@@ -346,6 +353,7 @@ export const describeUnchecked = (view: Pick<ClusterView, 'peers' | 'traffic'>):
       msg`Not checked on ${hosts}: whether the firewall lets containers talk, because ${because}`,
     );
   });
+  // Hosts are grouped by the words that each would get alone.
   const untested = groupsBy(untestedFilters(view), (path) => describeFilters(path, 1)).map((group) => {
     const filters = msg`${listHosts(group)} ${describeFilters(group[0], group.length)}`;
     return msg`${filters}; only a test can tell whether containers can talk: ${consoleCommand('traffic')}`;

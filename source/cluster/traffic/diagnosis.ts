@@ -8,6 +8,11 @@ import type { Flow } from './exceptions.ts';
 import { blockingVerdict, type TrafficPath, testOfRules } from './path-faults.ts';
 import { repairFor, routersOf } from './repair.ts';
 
+// Explains why containers on a host can't talk, and what to do. Their packets cross the bridge "weave", the host's
+// firewall, and the link vethwe-bridge to weave's router. A `TrafficPath` is what a host shows of these, and a `Drop`
+// is a firewall rule or chain policy that stops packets.
+
+/** The peers, and the last traffic test. */
 type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
 /**
@@ -60,7 +65,7 @@ export const diagnoseBridge = ({ bridge, routerLinkFaults }: TrafficPath): Diagn
   };
 };
 
-/** Diagnoses the rules that drop packets on a host. With a `flow`, the repair opens only that. */
+/** Diagnoses the rules that drop packets on a host. A `flow` limits the repair to one container's packets. */
 export const diagnoseDrops = (
   view: Tested,
   id: HostAddress,
@@ -69,6 +74,7 @@ export const diagnoseDrops = (
 ): Diagnosis => {
   const repairs = drops.map((drop) => repairFor(view, id, drop, routersOf(view, id), flow));
   const commands = [...new Set(repairs.flatMap((repair) => repair.commands))];
+  // `lasting` says how to keep a repair over a reboot or, if it has no commands, what to do by hand.
   const lasting = [...new Set(repairs.map((repair) => repair.lasting))].join(' ');
   const because = describeDrops(
     drops,
@@ -86,12 +92,15 @@ export const diagnoseDrops = (
   };
 };
 
-/** Returns the kind of iptables to which weave writes its rules, if the host and its Docker use the other one. */
+/**
+ * Returns the backend of iptables (legacy or nft) to which weave writes its rules, if the host and its Docker use the
+ * other one; otherwise undefined. `otherIptables` describes the backend that the host doesn't use.
+ */
 const foreignBackend = ({ peers }: Tested, { id, otherIptables }: TrafficPath) => {
   if (!otherIptables) return undefined;
   const host = peers.find((peer) => peer.id === id)?.host;
   const version = (host && currentReport(host))?.version ?? '';
-  // RHEL 8 has no program that lists the legacy tables, so only the version tells there.
+  // RHEL 8 has no program that lists the legacy tables, so only weave's version tells there.
   const writesThere = isVersion(version) && iptablesBackend(version) === otherIptables.backend;
   return writesThere || otherIptables.hasWeaveRules ? otherIptables.backend : undefined;
 };
@@ -118,7 +127,7 @@ const seenDrops = (view: Tested, path: TrafficPath, ...kinds: readonly Drop['pac
 
 /**
  * Diagnoses a host whose firewall drops all packets between containers.
- * What a test saw replaces the reading of its rules.
+ * It uses the drops that a test saw, or else those that the listed rules predict.
  */
 export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => {
   const seen = seenDrops(view, path, 'ping', 'tcp');
@@ -130,6 +139,7 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
     ({ rule, tool, table }) => rule === null && tool === 'iptables' && table === 'filter',
   );
   if (!isOnlyPolicy) return diagnosis;
+  // Weave's own rules accept these packets before the policy applies. So they are in the other backend, or gone.
   const backend = foreignBackend(view, path);
   if (backend) {
     const { cause, cure } = MIXED_BACKENDS[backend];

@@ -12,11 +12,16 @@ const PLAIN_NAME = /^[\w/][\w./+-]{0,99}$/;
 /** The schema of a `Drop`: a firewall rule that stops packets. It checks what hosts report, and what was stored. */
 export const dropSchema = z.lazy(() => {
   const name = z.string().regex(PLAIN_NAME);
+  // Such a text is only displayed, so it is cleaned and shortened instead of refused.
   const shownOnly = z.string().transform((raw) => clean(raw, 300));
   return z.object({
-    /** `link`: the packets between the routers, which carry all others. */
+    /** What is dropped. `lookup` is DNS. `link` is the packets between weave's routers, which carry all others. */
     packets: z.enum(['ping', 'tcp', 'lookup', 'link']),
-    /** `busy-counter`: the counter rose without the test's packets, too. `reading`: no packet was sent. */
+    /**
+     * The evidence. `trace`: the kernel traced a test packet to the rule. `counter`: the rule's counter rose in the
+     * test. `busy-counter`: it rose without the test's packets, too. `reading`: no packet was sent, the rules were only
+     * read.
+     */
     seenBy: z.enum(['trace', 'counter', 'busy-counter', 'reading']),
     /** The program that changes its table. */
     tool: z.enum(['nft', 'iptables', 'iptables-legacy', 'iptables-nft']),
@@ -25,9 +30,11 @@ export const dropSchema = z.lazy(() => {
     chain: shownOnly,
     /** The text of the rule, or only its position; null for the policy of the chain. */
     rule: z.union([z.string().max(400), z.int()]).nullable(),
-    /** The chain at whose top an exception belongs, and the hook that leads there. */
+    /** The chain at whose top a repair puts the rule that accepts the packets. */
     entry: name,
+    /** The netfilter hook that leads to `entry`. */
     hook: z.enum(['prerouting', 'input', 'forward', 'output', 'postrouting']),
+    /** The program that manages the rule; null if none of these does. */
     owner: z.enum(['firewalld', 'ufw', 'docker']).nullable(),
     /** The file that defines a table of nftables. */
     file: shownOnly.optional(),
@@ -64,9 +71,11 @@ export const iptablesOwner = (
 ): Drop['owner'] => {
   const isChainPolicy = rule === null;
   if (chain.startsWith('ufw-') || (isChainPolicy && programs.includes('ufw'))) return 'ufw';
+  // Docker leaves DOCKER-USER to the site's own rules.
   if (chain.startsWith('DOCKER')) return chain === 'DOCKER-USER' ? null : 'docker';
   // With its backend iptables, firewalld removes all rules but its own.
   if (programs.includes('firewalld')) return 'firewalld';
+  // Docker sets the policy of FORWARD to DROP.
   return isChainPolicy && chain === 'FORWARD' && programs.includes('docker') ? 'docker' : null;
 };
 
@@ -76,6 +85,7 @@ export const predictedDrop = (
   verdict: BlockingVerdict,
   { runsUfw, hasFirewalldChains, droppedLookups }: BridgeFacts,
 ): Drop => {
+  // Lookups and the routers' packets are addressed to the host itself. Those between containers pass through it.
   const hook = packets === 'lookup' || packets === 'link' ? 'input' : 'forward';
   const builtInChain = hook.toUpperCase();
   const chain = verdict.kind === 'rule' ? verdict.chain : builtInChain;
@@ -91,7 +101,8 @@ export const predictedDrop = (
     table: 'filter',
     chain,
     rule,
-    // FORWARD may lead to the same chain as INPUT, so an exception there would also open a port of other machines.
+    // For input, the repair goes into INPUT itself. The dropping chain may be reached from FORWARD, too, so accepting
+    // the packets there would also open that port of other machines.
     entry: hook === 'forward' && PLAIN_NAME.test(chain) ? chain : builtInChain,
     hook,
     owner: iptablesOwner(chain, rule, programs),
@@ -128,7 +139,7 @@ const nameRule = ({ tool, family, table, chain, rule }: Drop): string => {
 
 /**
  * Returns the sentences that quote a rule, and say what it drops and whose it is.
- * `packets` replaces the drop's own kind.
+ * `packets` are the words for what it drops.
  */
 export const describeDrop = (drop: Drop, packets = PACKETS[drop.packets]): string => {
   const rule = nameRule(drop);

@@ -12,16 +12,21 @@ export type Flow =
       readonly source: string;
       readonly target: string;
       readonly port: number | null;
+      /** Whether the target is on the weave network. */
       readonly isOnWeave: boolean;
     };
 
 /** What an exception needs to know about weave on its host. */
 export type WeaveNetwork = {
+  /** The IP addresses of the other peers. */
   readonly peers: readonly string[];
   /** Those of the peers whose links are encrypted. */
   readonly encrypted: readonly string[];
+  /** Weave's port for TCP and UDP. VXLAN uses the next one. */
   readonly port: number;
+  /** The subnet of all containers; undefined if it is not known. */
   readonly range: string | undefined;
+  /** The host's own addresses on the weave network, from `weave expose`. */
   readonly exposed: readonly string[];
 };
 
@@ -38,7 +43,7 @@ export type Exception = {
   readonly isReply?: true;
   /** Set if the packets must travel inside IPsec. */
   readonly isEncrypted?: true;
-  /** Leaves out the host's own packets. It has these addresses on weave now. */
+  /** If set, the host's own packets are not accepted. The value is its current addresses on weave. */
   readonly exceptHost?: readonly string[];
 };
 
@@ -54,8 +59,15 @@ const replyTo = (request: Exception): Exception => ({
   isReply: true,
 });
 
-/** Returns the directions of an exchange that pass the hook of a drop. `isForHost`: the host itself answers. */
-const bothWays = (drop: Drop, request: Exception, { isForHost = false } = {}): readonly Exception[] => {
+/**
+ * Returns those of a request and its reply that pass the hook of a drop. Forwarded traffic passes it both ways. If the
+ * host itself answers (`isForHost`), an incoming hook sees only the request, and an outgoing one only the reply.
+ */
+const directionsAtHook = (
+  drop: Drop,
+  request: Exception,
+  { isForHost = false } = {},
+): readonly Exception[] => {
   if (isForHost || drop.hook === 'input' || drop.hook === 'output')
     return [isLeaving(drop) ? replyTo(request) : request];
   return [request, replyTo(request)];
@@ -69,7 +81,7 @@ const weaveLinks = ({ family }: Drop): Exception => {
   return { inLink: link, outLink: link };
 };
 
-/** Returns the exception for ARP, which only the nftables family `bridge` sees. It comes before all other packets. */
+/** Returns the exception for ARP, which only the nftables family `bridge` sees. Without ARP no other packet is sent. */
 const arpBetween = ({ family }: Drop, ends: Exception): readonly Exception[] =>
   family === 'bridge' ? [{ ...ends, protocol: 'arp' }] : [];
 
@@ -79,30 +91,34 @@ const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): r
     if (addresses.length === 0) return [];
     return [isLeaving(drop) ? { ...packets, targets: addresses } : { ...packets, sources: addresses }];
   };
-  // Weave's guard against unencrypted VXLAN is at the end of this table, so a plain exception would get around it.
+  const vxlanPort = port + 1;
+  // At the end of iptables' table `filter`, weave drops unencrypted VXLAN from peers whose links are encrypted.
+  // An exception comes before that guard, so for these peers it must itself require encryption.
   const guarded = drop.tool !== 'nft' && drop.table === 'filter' ? encrypted : [];
-  const others = peers.filter((peer) => !guarded.includes(peer));
+  const unguarded = peers.filter((peer) => !guarded.includes(peer));
   return [
     ...withPeers(peers, { protocol: 'tcp', ports: [port] }),
-    ...withPeers(others, { protocol: 'udp', ports: [port, port + 1] }),
+    ...withPeers(unguarded, { protocol: 'udp', ports: [port, vxlanPort] }),
     ...withPeers(guarded, { protocol: 'udp', ports: [port] }),
-    ...withPeers(guarded, { protocol: 'udp', ports: [port + 1], isEncrypted: true }),
+    ...withPeers(guarded, { protocol: 'udp', ports: [vxlanPort], isEncrypted: true }),
     ...withPeers(encrypted, { protocol: 'esp' }),
   ];
 };
 
 /** Returns the firewall exceptions for the DNS lookups of containers. */
 const toNameServer = (drop: Drop, flow: Flow | undefined): readonly Exception[] => {
+  // `link` and `network` are Docker's bridge and its subnet. `address` and `port` are those of the name server.
   const { link, port, address, network } = drop.resolver ?? { link: 'docker0', port: 53 };
   const inLink = drop.family === 'bridge' ? 'veth*' : link;
   const ends = { inLink, sources: flow && [flow.source], targets: address ? [address] : undefined };
+  // Without a flow the name server is weaveDNS on the host. A flow's server is the host if it is on Docker's bridge.
   const isForHost = drop.hook !== 'forward' && (!flow || rangesOverlap(address ?? '', network ?? ''));
   const requests: readonly Exception[] = [
     { ...ends, protocol: 'udp', ports: [port] },
     { ...ends, protocol: 'tcp', ports: [port] },
     ...arpBetween(drop, { inLink }),
   ];
-  return requests.flatMap((request) => bothWays(drop, request, { isForHost }));
+  return requests.flatMap((request) => directionsAtHook(drop, request, { isForHost }));
 };
 
 /** Returns the firewall exceptions for one connection of a container. */
@@ -111,16 +127,18 @@ const ofConnection = (drop: Drop, flow: Flow & { kind: 'connection' }): readonly
   const links = isOnWeave ? weaveLinks(drop) : {};
   const ends = { ...links, sources: [source], targets: [target] };
   const service: Exception = port === null ? { protocol: 'icmp' } : { protocol: 'tcp', ports: [port] };
-  // For a target outside weave, the container asks for its gateway.
+  // For a target outside weave, the container asks ARP for its gateway, so the target is left open.
   const arp = arpBetween(drop, isOnWeave ? ends : { sources: [source] });
-  return [{ ...ends, ...service }, ...arp].flatMap((request) => bothWays(drop, request));
+  return [{ ...ends, ...service }, ...arp].flatMap((request) => directionsAtHook(drop, request));
 };
 
+/** Returns the firewall exceptions for all traffic between containers; none if they cannot be limited to that. */
 const betweenContainers = (drop: Drop, { range, exposed }: WeaveNetwork): readonly Exception[] => {
   const links = weaveLinks(drop);
   if (drop.hook === 'forward') return [links];
   if (drop.hook === 'input' || drop.hook === 'output' || range === undefined) return [];
-  // These hooks know only one link, and also see what containers exchange with the host and with other networks.
+  // Prerouting and postrouting know only one link, and also see what containers exchange with the host and with
+  // other networks. So the addresses must limit the exception.
   return [{ ...links, sources: [range], targets: [range], exceptHost: exposed }, ...arpBetween(drop, links)];
 };
 

@@ -14,7 +14,7 @@ import {
   type TrafficTest,
 } from './traffic-test.ts';
 
-/** Failures of a traffic test that probably have one cause. */
+/** Failures that probably have one cause, from a traffic test, which sends packets between pairs of hosts. */
 export type FailureGroup = {
   readonly failure: TrafficFailure;
   readonly hosts: readonly HostAddress[];
@@ -75,7 +75,10 @@ const groupAroundHubs = (failure: TrafficFailure, edges: readonly Edge[]): reado
   }));
 };
 
-/** Whether a fault of a host can be the cause of this failure. */
+/**
+ * Whether a fault in a host's setup can cause this failure. A wrong MTU loses only large packets. A broken bridge, a
+ * blocking firewall or a full connection tracking table can cause any failure.
+ */
 const explains = (fault: PathFault, failure: TrafficFailure): boolean =>
   fault === 'mtu' ? failure === 'no-large' : ['bridge', 'firewall', 'conntrack'].includes(fault);
 
@@ -148,9 +151,9 @@ export const groupFailures = memoize((test: TrafficTest): readonly FailureGroup[
   // The working edges stay in: they show that a host doesn't fail with all of its partners.
   const unexplained = allEdges.filter((edge) => !isExplained(edge));
   // These hosts have no edge in `unexplained`, but a rule that was seen to drop packets there must still be reported.
-  const withFaultyPartners = edgesByHost(allEdges).filter(isExplainedOnlyByPartners);
+  const hostsWithOnlyFaultyPartners = edgesByHost(allEdges).filter(isExplainedOnlyByPartners);
 
-  const ruleGroups = groupByRules([...edgesByHost(unexplained), ...withFaultyPartners], test);
+  const ruleGroups = groupByRules([...edgesByHost(unexplained), ...hostsWithOnlyFaultyPartners], test);
   const edgesAfterRules = edgesOutside(ruleGroups, unexplained);
   const isolated = groupIsolated(edgesByHost(edgesAfterRules));
   const remainingEdges = edgesOutside(isolated, edgesAfterRules);
@@ -170,7 +173,7 @@ export const cutOffTitle = (hosts: HostList): Message =>
 export const failureTitle = ({ failure, hosts, partners }: FailureGroup): Message => {
   const between = msg`between ${listHosts(hosts)} and ${partners ? listHosts(partners) : 'other hosts'}`;
   switch (failure) {
-    case 'none':
+    case 'none': // No packet came back.
       if (!partners) return cutOffTitle(hosts);
       return msg`Containers on ${listHosts(hosts)} can't reach ${listHosts(partners)}`;
     case 'lossy':

@@ -10,10 +10,14 @@ import { staleFlows } from '../transport.ts';
 import { deadNames } from './dead-names.ts';
 import type { PathFault, TestedHost } from './traffic-test.ts';
 
-/** A peer whose weave runs, with what its host shows of the path of traffic. */
+/**
+ * A peer whose weave runs, with the state of what the packets of containers cross on its host, such as weave's bridge
+ * and the firewall. That state is read without sending packets. A traffic test, which sends some, can overrule it.
+ */
 export type TrafficPath = BridgeFacts & { readonly id: HostAddress; readonly facts: HostFacts };
 
 type Peers = Pick<ClusterView, 'peers'>;
+/** The peers, and the last traffic test. */
 type Tested = Pick<ClusterView, 'peers' | 'traffic'>;
 
 /** Returns the facts of a host if they were read since its weave last started or stopped; otherwise null. */
@@ -76,22 +80,25 @@ export const testOfRules = (view: Tested, { id, rulesDigest }: TrafficPath): Tes
   return rulesDigest !== undefined && tested?.rulesDigest === rulesDigest ? tested : undefined;
 };
 
-/** Whether packets have got through the rules that seem to drop them. */
+/** Whether packets have got through rules that seem to drop them: a test of the same rules ended without this fault. */
 const isDisprovedByTest = (view: Tested, path: TrafficPath, fault: PathFault): boolean =>
   testOfRules(view, path)?.faults.includes(fault) === false;
 
-/** The test for each kind of fault that a host shows without a traffic test. */
+/** The check for each kind of fault that a host shows without a traffic test. */
 const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => boolean>> = {
   bridge: ({ bridge, routerLinkFaults, facts }) => {
     if (!bridge.known) return false;
-    // Without any trace of weave, this login may be in another network namespace than the router.
+    // A missing bridge counts only if weave's container is seen to run. Otherwise the SSH session may just be in
+    // another network namespace than weave.
     const isGone = bridge.value.state === 'missing' && isContainerRunning(facts);
     return isGone || bridge.value.state === 'down' || routerLinkFaults.length > 0;
   },
   firewall: (path, view) => blockingVerdict(path) !== null && !isDisprovedByTest(view, path, 'firewall'),
   containers: ({ facts }) => cutOffContainers(facts).length > 0,
   lookups: (path, view) => path.droppedLookups !== undefined && !isDisprovedByTest(view, path, 'lookups'),
+  // The kernel has outdated forwarding entries of weave, which cut off running containers.
   flows: ({ id }, view) => staleFlows(view).some((host) => host.id === id),
+  // weaveDNS has a name that leads nowhere.
   names: ({ id }, view) => deadNames(view).some(({ host }) => host === id),
   conntrack: ({ conntrack }) => conntrack !== null && conntrack.count >= conntrack.max * NEARLY_FULL,
   mtu: (path, view) => {
@@ -116,8 +123,8 @@ const whyUnchecked = (host: HostState): string | null => {
   const wasFirewallSkipped = firewall === null;
   if (wasFirewallSkipped) {
     if (!container.known && timedOut?.includes('docker')) return container.because;
-    if (!container.known || setup?.platform === 'kubernetes' || setup?.platform === 'plugin')
-      return "weave's container was not found";
+    const runsAsPodOrPlugin = setup?.platform === 'kubernetes' || setup?.platform === 'plugin';
+    if (!container.known || runsAsPodOrPlugin) return "weave's container was not found";
   }
   if (firewall?.known === false) return firewall.because;
   if (bridge?.known === false) return bridge.because;
@@ -138,13 +145,14 @@ export const uncheckedPeers = memoize(
 );
 
 /**
- * Returns the peers with a filter that only a test can judge, unless its current rules were tested with a weave
- * address.
+ * Returns the peers with a packet filter whose effect can't be read from its rules, and that no test has settled. A
+ * test from a stand-in, which has an address outside weave's range, misses rules for the containers' addresses.
  */
 export const untestedFilters = memoize((view: Tested): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => {
     const tested = testOfRules(view, path);
-    const wasTestedWithWeaveAddress = tested?.notTested === null && !tested.isStandIn;
+    const wasTested = tested !== undefined && tested.notTested === null;
+    const wasTestedWithWeaveAddress = wasTested && !tested.isStandIn;
     return path.unjudgedFilters.length > 0 && !wasTestedWithWeaveAddress;
   }),
 );

@@ -2,6 +2,9 @@ import type { Drop } from './drop.ts';
 import type { Exception } from './exceptions.ts';
 import { forEachPeer, iptablesInsertions, iptablesRule, type Repair, words } from './rule-syntax.ts';
 
+// Writes the firewall-cmd commands that let dropped packets pass. A `Drop` is the rule in the way, and an `Exception`
+// describes packets to accept. A `Repair` has the commands, and in `lasting` the note that is shown with them.
+
 const PERMANENT = 'firewall-cmd --permanent';
 const NOW_AND_PERMANENT = ['firewall-cmd', PERMANENT];
 const PERMANENCE_NOTE = 'With --permanent, that lasts over a reload and a reboot.';
@@ -14,6 +17,10 @@ const CLOSED_ZONES = ['block', 'drop'];
 /** The policy for packets that pass through the host, to which the rules of zones don't apply. */
 const POLICY = 'weave-allowed';
 
+/** The chains that firewalld makes in iptables for a zone, such as `IN_public` or `FWDI_public`. */
+const ZONE_CHAIN = /^(?:IN|FWD[IO]?)_/;
+const DEFAULT_DOCKER_SUBNET = '172.17.0.0/16';
+
 const nowAndPermanent = (options: string): readonly string[] =>
   NOW_AND_PERMANENT.map((program) => `${program} ${options}`);
 
@@ -22,10 +29,12 @@ const nowAndPermanent = (options: string): readonly string[] =>
  * accepted.
  */
 const isAfterDirectRules = ({ chain, rule, hook }: Drop): boolean =>
-  /^(?:IN|FWD[IO]?)_/.test(chain) ||
-  rule === `-A ${hook.toUpperCase()} -j REJECT --reject-with icmp-host-prohibited`;
+  ZONE_CHAIN.test(chain) || rule === `-A ${hook.toUpperCase()} -j REJECT --reject-with icmp-host-prohibited`;
 
-/** Returns the repair for a host whose firewalld keeps its rules in iptables. It removes all others when it reloads. */
+/**
+ * Returns the repair for a host whose firewalld keeps its rules in iptables. A reload removes rules that firewalld does
+ * not know, so they are added through it, as "direct" rules in the syntax of iptables.
+ */
 export const repairByDirectRules = (drop: Drop, exceptions: readonly Exception[]): Repair => {
   const builtInChain = drop.hook.toUpperCase();
   if (drop.table === 'filter' && isAfterDirectRules(drop)) {
@@ -34,6 +43,7 @@ export const repairByDirectRules = (drop: Drop, exceptions: readonly Exception[]
     );
     return { commands: rules.flatMap(nowAndPermanent), lasting: PERMANENCE_NOTE };
   }
+  // An ordinary direct rule may come too late here. A passthrough can insert one at the top of a chain.
   const isDockerChain = drop.entry === 'DOCKER-USER';
   const insertions = iptablesInsertions(drop, exceptions, isDockerChain ? drop.entry : builtInChain);
   const commands = insertions.flatMap((insertion) =>
@@ -49,6 +59,7 @@ const addRichRule = (command: string, exception: Exception): string =>
   forEachPeer(exception, (source, target) => {
     const { protocol, ports } = exception;
     const rule = words(
+      // The lower the priority, the earlier a rule applies.
       'rule priority=-32000 family=ipv4',
       source && `source address=${source}`,
       target && `destination address=${target}`,
@@ -62,10 +73,11 @@ const addRichRule = (command: string, exception: Exception): string =>
 
 /** Returns the repair that adds the exceptions to the zone which has dropped the packets. */
 const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonly Exception[]): Repair => {
+  // The chains of the zone `public` are `filter_IN_public`, `filter_IN_public_deny` and so on.
   const zone = zones.findLast((name) => `${chain}_`.startsWith(`filter_IN_${name}_`));
   const commands = exceptions.flatMap((exception) => {
     // A rich rule can't name a link, so the lookups of containers are known by their subnet.
-    const sources = exception.sources ?? [resolver?.network ?? '172.17.0.0/16'];
+    const sources = exception.sources ?? [resolver?.network ?? DEFAULT_DOCKER_SUBNET];
     return NOW_AND_PERMANENT.map((program) =>
       addRichRule(words(program, zone && `--zone=${zone}`), { ...exception, sources }),
     );
@@ -90,6 +102,16 @@ const repairByPolicy = (exceptions: readonly Exception[]): Repair => {
   };
 };
 
+/** Returns the repair that moves weave's bridge into an unused closed zone, and allows forwarding within that zone. */
+const repairByClosedZone = (zone: string): Repair => ({
+  commands: [`--zone=${zone} --change-interface=weave`, `--zone=${zone} --add-forward`].flatMap(
+    nowAndPermanent,
+  ),
+  lasting:
+    `${PERMANENCE_NOTE} That zone has no other use there, and opens no port of the host. ` +
+    'If containers use services at an address of weave expose, add these to the zone first.',
+});
+
 /** Returns the repair for a rule in firewalld's own table of nftables. `range` has the addresses of all containers. */
 export const repairFirewalld = (
   drop: Drop,
@@ -98,18 +120,11 @@ export const repairFirewalld = (
 ): Repair => {
   if (drop.hook === 'input') return repairInZone(drop, exceptions);
   if (drop.hook === 'forward') {
+    // The rich rules of a policy match addresses. Exceptions that name only links need a zone, or else `range`.
     if (exceptions.some(({ sources }) => sources)) return repairByPolicy(exceptions);
     const isBetweenContainers = exceptions.every(({ protocol }) => !protocol);
-    const zone = CLOSED_ZONES.find((name) => !drop.zones?.includes(name));
-    if (isBetweenContainers && zone)
-      return {
-        commands: [`--zone=${zone} --change-interface=weave`, `--zone=${zone} --add-forward`].flatMap(
-          nowAndPermanent,
-        ),
-        lasting:
-          `${PERMANENCE_NOTE} That zone has no other use there, and opens no port of the host. ` +
-          'If containers use services at an address of weave expose, add these to the zone first.',
-      };
+    const unusedZone = CLOSED_ZONES.find((name) => !drop.zones?.includes(name));
+    if (isBetweenContainers && unusedZone) return repairByClosedZone(unusedZone);
     if (isBetweenContainers && range)
       return repairByPolicy(
         exceptions.map((exception) => ({ ...exception, sources: [range], targets: [range] })),

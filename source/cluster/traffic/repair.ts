@@ -11,6 +11,10 @@ import { trafficPaths } from './path-faults.ts';
 import { repairByDirectRules, repairFirewalld } from './repair-firewalld.ts';
 import { forEachPeer, iptablesInsertions, nftCommand, type Repair, words } from './rule-syntax.ts';
 
+// Writes the commands that let weave's packets through a firewall. A `Drop` is the rule in the way, and its `entry` is
+// the chain in which to accept them. An `Exception` describes these packets. A `Repair` has the commands for the user,
+// and in `lasting` how to keep them over a reboot, or what to do if there are none.
+
 export type { Repair };
 
 /** The addresses of the other peers as weave on a host sees them, and weave's port. */
@@ -36,6 +40,7 @@ const describeNetwork = (
 ): WeaveNetwork => {
   const host = view.peers.find((peer) => peer.id === id)?.host;
   const hostReport = host && currentReport(host);
+  // The range and the use of encryption are cluster-wide, so any peer's report will do for them.
   const report = hostReport ?? view.peers.map((peer) => currentReport(peer.host)).find(Boolean);
   // Links within --trusted-subnets are not encrypted, in spite of a password.
   const trusted = (hostReport?.connections ?? []).flatMap(({ transport, address }) =>
@@ -50,7 +55,11 @@ const describeNetwork = (
   };
 };
 
-/** Whether the rules that `ufw` adds come before this one. Those of before.rules and DOCKER-USER come earlier still. */
+/**
+ * Whether a rule added with the `ufw` command would apply before this drop. The rules of before.rules and DOCKER-USER
+ * come earlier than that. On output it helps only between the routers (`link`): other packets there are replies, for
+ * which `repairUfw` adds no rule.
+ */
 const isAfterUfwRules = ({ owner, table, chain, entry, packets, hook }: Drop): boolean =>
   owner === 'ufw' &&
   table === 'filter' &&
@@ -66,8 +75,10 @@ const ufwCommand = ({ hook }: Drop, exception: Exception): string =>
     const { inLink, outLink, protocol, ports } = exception;
     return words(
       hook === 'forward' ? 'ufw route prepend allow' : 'ufw prepend allow',
-      inLink ? `in on ${inLink}` : hook === 'input' && 'in',
-      outLink ? `out on ${outLink}` : hook === 'output' && 'out',
+      inLink && `in on ${inLink}`,
+      !inLink && hook === 'input' && 'in',
+      outLink && `out on ${outLink}`,
+      !outLink && hook === 'output' && 'out',
       source && `from ${source}`,
       protocol && `to ${target ?? 'any'}`,
       ports && `port ${ports.join(':')}`,
@@ -130,7 +141,8 @@ export const repairFor = (
       ? repairFirewalld(drop, exceptions, network.range)
       : repairNftables(drop, exceptions);
   const runsFirewalld = trafficPaths(view).some((path) => path.id === id && path.hasFirewalldChains);
-  // A permanent rule that names a chain of weave would keep firewalld from starting.
+  // In a table `mangle` with weave's IPsec rules, the repair may name a chain of weave. As a permanent rule, that
+  // would keep firewalld from starting.
   const namesWeaveChain = drop.hasIpsecRules && drop.table === 'mangle';
   if (drop.tool === 'iptables' && (runsFirewalld || drop.owner === 'firewalld') && !namesWeaveChain)
     return repairByDirectRules(drop, exceptions);

@@ -20,24 +20,23 @@ export const dnsResults = ['ok', 'off', 'silent', 'wrong', 'unknown'] as const;
 /** The result of a lookup in weaveDNS on one host. */
 export type DnsResult = (typeof dnsResults)[number];
 
-/**
- * The kinds of faults that a host shows without a traffic test. `containers`: some have lost their link.
- * `names`: some lead nowhere. `flows`: see `staleFlows`.
- */
+/** The kinds of faults that a host shows without a traffic test. */
 export const pathFaults = [
-  'bridge',
-  'firewall',
-  'lookups',
-  'conntrack',
-  'mtu',
-  'containers',
-  'names',
-  'flows',
+  'bridge', // Weave's bridge, or its link to the router, is down or gone.
+  'firewall', // The firewall drops all packets between containers.
+  'lookups', // The firewall drops the DNS lookups of containers.
+  'conntrack', // The connection tracking table is nearly full.
+  'mtu', // The MTU of the bridge is not the most common one.
+  'containers', // Some containers have lost their link to the bridge.
+  'names', // Some names in weaveDNS lead nowhere.
+  'flows', // Outdated forwarding rules in the kernel cut off running containers.
 ] as const;
-/** A fault on the path of traffic that a host shows at every reading. */
+/** A fault in what the packets of containers cross on one host. */
 export type PathFault = (typeof pathFaults)[number];
 
-/** The reasons for not testing a host that quote nothing from it, so that an anonymous snapshot keeps them. */
+/**
+ * The fixed values of `TestedHost.notTested`. They quote nothing from a host, so an anonymized snapshot can keep them.
+ */
 export const NOT_TESTED = {
   stopped: 'weave is stopped there',
   silent: 'weave does not answer there',
@@ -46,7 +45,7 @@ export const NOT_TESTED = {
   standIn: 'weave has no address to spare for the test, and the packets of a stand-in were lost',
 };
 
-/** One host in a traffic test. */
+/** One host in a traffic test. Its "end" of the test is a temporary endpoint that acts like a container. */
 export type TestedHost = {
   readonly id: HostAddress;
   /** Why its end of the test didn't run, as a clause; null if it ran. */
@@ -86,7 +85,7 @@ export type TrafficTest = {
   readonly withTcp: boolean;
   readonly hosts: readonly TestedHost[];
   readonly pairs: readonly TestedPair[];
-  /** The hosts that an earlier test has failed, and that this one could not test. */
+  /** The hosts that failed an earlier test, and that this one could not test. */
   readonly failedBefore?: readonly HostAddress[];
 };
 
@@ -107,7 +106,7 @@ const failsAlone = (host: TestedHost): boolean =>
   host.faults.some((fault) => fault === 'containers' || fault === 'names' || fault === 'flows') ||
   isDnsFailure(host.dns);
 
-/** Returns the hosts that a test has failed, or that have not passed one since an earlier test did. */
+/** Returns the hosts that failed this test, or that failed an earlier one and have not passed since. */
 export const failedHosts = (test: TrafficTest | undefined): readonly HostAddress[] => {
   if (test === undefined) return [];
   const { hosts, pairs, failedBefore = [] } = test;

@@ -12,6 +12,9 @@ import { parseArguments } from '../../weave/launch-arguments.ts';
 import type { LaunchOptions } from '../world/host.ts';
 import type { HostFiles } from './files.ts';
 
+// Works out the options with which weave starts on a simulated host, as systemd and the weave script would: from the
+// unit, its drop-ins and its environment files.
+
 const UNIT_FOLDER = 'etc/systemd/system';
 
 /** A unit as the systemd of a simulated host reads it. */
@@ -58,8 +61,9 @@ export const unitValue = (unit: Unit | null, key: string): string | null =>
   unit?.directives.findLast((directive) => directive.key === key)?.value ?? null;
 
 /**
- * Expands variables and `%H` in the words of a command line. `$NAME` becomes one word for each word of its value,
- * and the weave script does the same to `${NAME}`. `$(…)` prints nothing.
+ * Expands variables and `%H` (the host name) in the words of a command line. `$NAME` becomes one word for each word of
+ * its value, and the weave script does the same to `${NAME}`. `$(…)` is not run: it is dropped, with the rest of its
+ * word.
  */
 const expandWords = (
   words: readonly Word[],
@@ -76,6 +80,9 @@ const expandWords = (
     return isPassword ? filled : splitUnitWords(filled).map((word) => word.text);
   });
 
+/** The options that the weave script handles itself. It passes all other arguments to the router as `typed`. */
+const SCRIPT_OPTIONS = ['password', 'ipalloc-range', 'no-restart', 'port'];
+
 /** Parses the arguments of `weave launch`. Without `--password`, the password is WEAVE_PASSWORD of `environment`. */
 export const parseWeaverOptions = (
   args: readonly string[],
@@ -83,8 +90,7 @@ export const parseWeaverOptions = (
 ): LaunchOptions => {
   const parsed = parseArguments(args.map((text) => ({ text })));
   const value = (name: string) => parsed.findLast(({ option }) => option === name)?.value ?? null;
-  const isForRouter = ({ option }: (typeof parsed)[number]) =>
-    !['password', 'ipalloc-range', 'no-restart', 'port'].includes(option ?? '');
+  const isForRouter = ({ option }: (typeof parsed)[number]) => !SCRIPT_OPTIONS.includes(option ?? '');
   const variables = Object.fromEntries([...environment].filter(([name]) => name !== 'WEAVE_PASSWORD'));
   const port = value('port');
   if (port !== null) variables.WEAVE_PORT = port;

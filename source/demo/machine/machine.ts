@@ -14,6 +14,8 @@ import { type HostFiles, hostPaths, wantsLink } from './files.ts';
 import { readUnit, type Unit, unitLaunchOptions, unitValue, weaveUnitName } from './launch.ts';
 import { ProcFiles } from './proc.ts';
 
+const IP_WITH_OPTIONAL_PORT = /^[\d.]+(:\d+)?$/;
+
 /** The state of weave.service, in the words of systemctl. */
 type UnitState = {
   readonly active: 'active' | 'activating' | 'deactivating' | 'inactive' | 'failed';
@@ -27,7 +29,7 @@ export const INACTIVE: UnitState = { active: 'inactive', sub: 'dead', result: 's
 
 /**
  * A simulated host with its files, its Docker, and its systemd, which runs the unit of weave.
- * `Host` is its part in the network.
+ * `host` is its part in the simulated network (`world`), and `host.weaver` its weave router, running or exited.
  */
 export class Machine {
   readonly world: World;
@@ -44,8 +46,9 @@ export class Machine {
   /** The Docker that its package lists offer, if that is another one. */
   dockerUpdate: string | null = null;
   unit = INACTIVE;
+  /** The state at the last `#hostChanged`, by which it tells what has changed. */
   #wasUp = true;
-  #wasRunning = false;
+  #wasWeaveRunning = false;
 
   constructor(world: World, host: Host, files: HostFiles, release: Release) {
     this.#release = release;
@@ -84,7 +87,9 @@ export class Machine {
     return /^SCRIPT_VERSION="?([\w.]+)/m.exec(this.files.read('bin/weave') ?? '')?.[1] ?? this.#release;
   }
 
-  /** Whether Docker is too new for the API version of the installed weave. */
+  /**
+   * Whether Docker is too new for the installed weave: from 25 on it refuses the API version of all but weave's fork.
+   */
   get dockerRefusesWeave(): boolean {
     return !isFork(this.scriptVersion) && Number.parseInt(this.system.docker, 10) >= 25;
   }
@@ -111,7 +116,10 @@ export class Machine {
     appendToJournal(this.host, this.world.now, text, from);
   }
 
-  /** Runs the `weave launch` line of the unit. Returns null on success, else an error message, maybe empty. */
+  /**
+   * Runs the `weave launch` line of the unit. Returns null on success, else an error message. That is empty if the host
+   * has gone down, or if weave runs already.
+   */
   async #launch(): Promise<string | null> {
     const { world, host } = this;
     const unit = this.readUnit();
@@ -127,11 +135,12 @@ export class Machine {
     }
     if (!host.up || runningWeaver(host) !== null) return '';
     if (this.dockerRefusesWeave) return `unable to create container: ${apiTooOldError('1.18')}`;
+    // The original weave and its fork don't recognize each other's stopped container.
     if (host.weaver !== null && isFork(host.weaver.version) !== isFork(this.scriptVersion))
       return "Found another container named 'weave'. Aborting.";
     const weaver = world.launch(host.id, options, this.scriptVersion);
     const unresolvablePeer = options.peers.find(
-      (peer) => world.resolve(peer) === null && !/^[\d.]+(:\d+)?$/.test(peer),
+      (peer) => world.resolve(peer) === null && !IP_WITH_OPTIONAL_PORT.test(peer),
     );
     if (unresolvablePeer !== undefined) {
       world.log(weaver, `lookup ${unresolvablePeer} on 10.255.255.53:53: no such host`, 'FATA');
@@ -151,6 +160,7 @@ export class Machine {
     this.#log('Starting weave.service - Weave Network...');
     this.unit = { ...INACTIVE, active: 'activating', sub: 'start-pre' };
     const failure = await this.#launch();
+    // The unit may have been stopped during the launch.
     if (this.unit.active !== 'activating') return false;
     if (failure !== null) {
       this.#log(failure, 'weave');
@@ -158,6 +168,7 @@ export class Machine {
       this.#log('Failed to start weave.service - Weave Network.');
       return false;
     }
+    // `docker attach`, `logs` or `wait` gives the unit a main process that lives as long as weave does.
     const isAttached = /\b(?:attach|logs|wait)\b/.test(unitValue(this.readUnit(), 'ExecStart') ?? '');
     if (isAttached) this.unit = { ...INACTIVE, active: 'active', sub: 'running' };
     else if (this.#remainsAfterExit) this.unit = { ...INACTIVE, active: 'active', sub: 'exited' };
@@ -201,6 +212,7 @@ export class Machine {
     this.#log('weave.service: Deactivated successfully.');
   }
 
+  /** Marks the unit as failed. systemd calls the process of ExecStart `Main`, and that of ExecStartPre `Control`. */
   #fail(process: 'Control' | 'Main', code: number): void {
     this.unit = {
       active: 'failed',
@@ -217,14 +229,14 @@ export class Machine {
     const { host } = this;
     if (this.#wasUp !== host.up) {
       this.#wasUp = host.up;
-      this.#wasRunning = false;
+      this.#wasWeaveRunning = false;
       this.unit = INACTIVE;
       if (host.up) this.#boot();
       return;
     }
     const running = runningWeaver(host) !== null;
-    const ended = this.#wasRunning && !running;
-    this.#wasRunning = running;
+    const ended = this.#wasWeaveRunning && !running;
+    this.#wasWeaveRunning = running;
     if (!ended || this.unit.active !== 'active' || this.#remainsAfterExit) return;
     const code = host.weaver?.exitCode ?? 0;
     if (code === 0) this.#succeed();

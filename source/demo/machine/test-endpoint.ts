@@ -2,10 +2,10 @@ import { type Host, runningWeaver, type Weaver } from '../world/host.ts';
 import { lookUpName, sendPackets } from '../world/traffic.ts';
 import type { Machine } from './machine.ts';
 
-/**
- * A script of a traffic test on a simulated host.
- * It speaks as `traffic/endpoint.sh` or `trace.sh`, but only asks the simulation.
- */
+// Simulates the two scripts of a traffic test. An endpoint sends packets to the endpoints on other hosts, and a trace
+// reports the firewall rules that drop them. The console sends requests as lines, and each answer ends with `done`.
+
+/** A running script. It prints what `traffic/endpoint.sh` or `trace.sh` would, but sends no real packets. */
 export type TestScript = {
   /** The lines that it prints first. */
   readonly start: readonly string[];
@@ -21,6 +21,7 @@ type TestEndpoint = TestScript & { readonly test: number; address?: string };
 /** How long the three pings to a silent end take, and a test that passes, in ms. */
 const FAILED_TEST_DURATION = 3000;
 const PASSED_TEST_DURATION = 100;
+const BASE_ROUND_TRIP_MS = 0.412;
 
 const endpointsByWeaver = new WeakMap<Weaver, readonly TestEndpoint[]>();
 
@@ -28,6 +29,7 @@ const endpointsByWeaver = new WeakMap<Weaver, readonly TestEndpoint[]>();
 export const endpointsOn = ({ weaver }: Host): readonly TestEndpoint[] =>
   (weaver && endpointsByWeaver.get(weaver))?.filter(({ isThere }) => isThere()) ?? [];
 
+/** For each simulation, the hosts by the address with which their endpoint has joined. */
 const hostsByAddress = new WeakMap<Machine['world'], Map<string, Host>>();
 
 // These two build the end of a trace's `drop` line: TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE.
@@ -77,6 +79,7 @@ export const openTestScript = (
   hostsByAddress.set(world, hosts);
   let hasTcp = true;
 
+  /** Returns `lookup RESULT` for the target `dns`, and `to ADDRESS RESULT ROUND_TRIP_MS` for an address. */
   const resultLine = (target: string): string => {
     if (target === 'dns') return `lookup ${lookUpName(host)}`;
     const other = hosts.get(target);
@@ -84,24 +87,27 @@ export const openTestScript = (
     const result = isUp ? sendPackets(world, host, other) : 'none';
     if (result === 'none') return `to ${target} none -`;
     const reported = !hasTcp && result === 'no-tcp' ? 'ok' : result;
-    const roundTrip = (world.latency + 0.412).toFixed(3);
+    const roundTrip = (world.latency + BASE_ROUND_TRIP_MS).toFixed(3);
     return `to ${target} ${reported} ${roundTrip}`;
   };
   const answer = async (line: string): Promise<readonly string[]> => {
     const [request, ...words] = line.split(' ');
     // The requests that matter here are `join tcp|icmp ADDRESS/LENGTH` and `test TARGET...`. An empty line is ignored.
     if (request === 'join') {
-      hasTcp = words[0] === 'tcp';
-      endpoint.address = `${words[1]}`.replace(/\/.*/, '');
+      const [protocol, addressWithLength] = words;
+      hasTcp = protocol === 'tcp';
+      endpoint.address = `${addressWithLength}`.replace(/\/.*/, '');
       hosts.set(endpoint.address, host);
     }
-    if (request !== 'test') return request ? ['done'] : [];
+    if (!request) return [];
+    if (request !== 'test') return ['done'];
     const targets = words.filter((word) => word !== 'dns');
     const hasFailure = () => targets.some((target) => !resultLine(target).includes(' ok '));
     if (targets.length > 0) await machine.sleep(hasFailure() ? FAILED_TEST_DURATION : PASSED_TEST_DURATION);
     return [...words.map(resultLine), 'done'];
   };
   const used = ['used', ...host.containers.flatMap(({ addresses }) => addresses)].join(' ');
+  // The greeting says that TCP can be tested, and names the addresses in use, Docker's bridge and the DNS port.
   const start = ['tcp', used, 'docker 172.17.0.1/16', 'dns 53', 'done'];
   const endpoint: TestEndpoint = { test: role, start, isThere, answer };
   endpointsByWeaver.set(weaver, [...endpointsOn(host), endpoint]);

@@ -7,6 +7,10 @@ import { runningWeaver } from '../world/host.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 import { endpointId } from './network.ts';
 
+// The simulated docker commands for containers. A `StandIn` acts as a program on a simulated host: it gets the
+// arguments, and returns `result(exit code, stdout, stderr)`. A container's `method` says how it joined weave: by
+// weave's Docker proxy, by its plugin, or by `weave attach`.
+
 const { RUNNING_FORMAT, ENDPOINTS_FORMAT, POLICY_FORMAT, PROCESS_FORMAT, NAME_SERVERS_FORMAT } =
   CONTAINER_QUERIES;
 
@@ -16,6 +20,7 @@ type Listed = Partial<Pick<Container, 'dnsNames'>> &
 
 /** Returns all containers of a host, including weave's own, newest first as `docker ps` lists them. */
 export const listContainers = ({ host, scriptVersion }: Machine): readonly Listed[] => {
+  // `index` only makes the invented id unique on the host.
   const weaveContainer = (index: number, name: string, command: string, pid: number | null): Listed => ({
     id: `${index}${host.machineId.slice(-11)}`.padEnd(64, 'e'),
     name,
@@ -24,18 +29,16 @@ export const listContainers = ({ host, scriptVersion }: Machine): readonly Liste
     restartPolicy: 'no',
   });
   const volumes = host.volume === null ? [] : [`weavevolumes-${scriptVersion}`, 'weavedb'];
-  return [
-    ...host.containers
-      .map((container) => ({
-        ...container,
-        command: `${container.method === 'proxy' ? '/w/w ' : ''}/bin/serve`,
-      }))
-      .toReversed(),
-    ...(host.weaver
-      ? [weaveContainer(1, 'weave', '/home/weave/weaver …', runningWeaver(host)?.pid ?? null)]
-      : []),
-    ...volumes.map((name, index) => weaveContainer(index + 2, name, 'data-only', null)),
-  ];
+  const applications = host.containers.map((container) => {
+    // Weave's proxy puts its own entry point before the command.
+    const entryPoint = container.method === 'proxy' ? '/w/w ' : '';
+    return { ...container, command: `${entryPoint}/bin/serve` };
+  });
+  const router = host.weaver
+    ? [weaveContainer(1, 'weave', '/home/weave/weaver …', runningWeaver(host)?.pid ?? null)]
+    : [];
+  const volumeContainers = volumes.map((name, index) => weaveContainer(index + 2, name, 'data-only', null));
+  return [...applications.toReversed(), ...router, ...volumeContainers];
 };
 
 const shortId = ({ id }: Listed): string => id.slice(0, 12);
@@ -83,7 +86,7 @@ export const inspectContainers: StandIn = (machine, args) => {
 /** The simulated `docker network`, which knows the network of weave's plugin. */
 export const dockerNetwork: StandIn = ({ host }, args) => {
   const linked = host.containers.filter(({ method, link }) => method === 'plugin' && link !== null);
-  // A reset can't remove the network while containers use it.
+  // `weave reset` removes weave's volume and the network, but the network stays while containers use it.
   if (args[0] === 'ls') return result(0, host.volume === null && linked.length === 0 ? '' : 'weave\n');
   if (optionValue(args, '-f') !== ENDPOINTS_FORMAT) return unknownCall('docker network', args);
   const endpoints = linked.map(
@@ -101,11 +104,14 @@ export const weaveIsNotRunning = (machine: Machine): Result => {
   );
 };
 
+const SIGKILL_EXIT_CODE = 137;
+
 const scriptsByPid = new WeakMap<Machine, Map<string, TestScript>>();
 
 /**
  * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test:
- * `PID start ROLE ARGUMENT...`, and then `PID LINE` for each line of input.
+ * `PID start ROLE ARGUMENT...`, and then `PID LINE` for each line of input. PID is the calling process. ROLE is
+ * `trace`, or else the script is an endpoint, whose first argument is the number of its test.
  */
 export const trafficScript: StandIn = async (machine, [pid = '', line = '', role = '', ...args]) => {
   const earlierScripts = [...(scriptsByPid.get(machine) ?? [])];
@@ -114,6 +120,7 @@ export const trafficScript: StandIn = async (machine, [pid = '', line = '', role
   if (line === 'start') {
     if (runningWeaver(machine.host) === null) return weaveIsNotRunning(machine);
     const traceOrTestNumber = role === 'trace' ? role : Number(args[0]);
+    // Signal 0 only checks that the process exists.
     const isCallerAlive = () => sendSignal(Number(pid), 0);
     const opened = openTestScript(machine, traceOrTestNumber, isCallerAlive);
     if (typeof opened === 'string') return result(0, `${opened}\n`);
@@ -123,5 +130,5 @@ export const trafficScript: StandIn = async (machine, [pid = '', line = '', role
   const script = scripts.get(pid);
   const answer = await script?.answer(line);
   // The end of weave's container kills what runs in it.
-  return answer && script?.isThere() ? result(0, lines(answer)) : result(137);
+  return answer && script?.isThere() ? result(0, lines(answer)) : result(SIGKILL_EXIT_CODE);
 };

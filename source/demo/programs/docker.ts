@@ -16,6 +16,10 @@ import {
 } from './docker-containers.ts';
 import { containerArguments, containerVariables } from './weave-container.ts';
 
+// Simulates the calls of docker that the console makes. A `StandIn` acts as a program on a simulated host: it gets the
+// arguments, and returns `result(exit code, stdout, stderr)`. `host.weaver` is the container `weave`, running or
+// exited; null if there is none.
+
 /**
  * Formats when weave was started, in nanoseconds as Docker does. The simulated hosts share a clock of milliseconds,
  * so the number of the host fills the rest: as on real hosts, no two starts have the same time.
@@ -26,7 +30,9 @@ const formatStart = ({ startedAt, host }: Weaver, world: World): string => {
 };
 
 /** The output of `docker inspect -f FORMAT weave`, for each format that the console uses. */
-const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world: World) => string>> = {
+const weaveInspectFormats: Readonly<
+  Record<string, (weaver: Weaver, running: boolean, world: World) => string>
+> = {
   '{{.State.Running}}': (_, running) => `${running}`,
   [CONTAINER_FORMAT]: (weaver, running, world) => {
     const { exitCode, pid } = weaver;
@@ -43,7 +49,10 @@ const formats: Readonly<Record<string, (weaver: Weaver, running: boolean, world:
   },
 };
 
-/** Returns the images on a host. A script that somebody installs by hand brings its images along. */
+/**
+ * Returns the images on a host. One that came without weave (`wasBare`) has only those that it pulled or loaded. Any
+ * other also has those of its weave script, even if that was replaced by hand.
+ */
 const imagesOn = ({ images, scriptVersion, wasBare }: Machine): readonly string[] =>
   wasBare ? [...images] : [...new Set([...releaseImages(scriptVersion), ...images])];
 
@@ -57,6 +66,7 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
   pull: async (machine, [name = '']) => {
     await machine.sleep(500);
     if (!machine.reachesRegistry || !releases.flatMap(releaseImages).includes(name)) {
+      // The part before the first slash names a registry if it has a dot or a colon.
       const registry = /^[^/]*[.:][^/]*(?=\/)/.exec(name)?.[0] ?? 'registry-1.docker.io';
       return failure(
         1,
@@ -103,6 +113,7 @@ const dockerLogs: StandIn = ({ host, world }, args) => {
   if (host.weaver === null) return failure(1, 'Error: No such container: weave');
   const requestedSince = optionValue(args, '--since') === '15s' ? world.now - 15_000 : 0;
   const since = Math.max(host.weaver.startedAt, requestedSince);
+  // Weave logs each link that falls back from fast datapath to its slower transport, sleeve.
   const fallbacks = [...host.weaver.ends].flatMap((end) => {
     const at = fellBackAt(world, end);
     if (at === null) return [];
@@ -124,7 +135,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
   const running = runningWeaver(host) !== null;
   switch (verb) {
     case 'inspect': {
-      const print = formats[optionValue(args, '-f') ?? ''];
+      const print = weaveInspectFormats[optionValue(args, '-f') ?? ''];
       if (print === undefined) return inspectContainers(machine, args);
       return host.weaver === null
         ? result(1, '\n', 'Error: No such object: weave\n')
@@ -134,6 +145,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return dockerPs(machine, args);
     case 'network':
       return dockerNetwork(machine, args);
+    // This is no verb of Docker: `stand-in.sh` turns the `docker exec` of a traffic test into it.
     case 'traffic-script':
       return trafficScript(machine, args);
     case 'exec':

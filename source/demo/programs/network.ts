@@ -2,7 +2,12 @@ import { endpointsOn } from '../machine/test-endpoint.ts';
 import type { Container, Host } from '../world/host.ts';
 import { failure, lines, result, type StandIn, unknownCall } from './command.ts';
 
-/** Returns the id of the endpoint by which Docker links a container of the plugin. */
+// The simulated programs that show a host's interfaces and firewall, whose state is in `host.path`. A `StandIn` acts as
+// a program on a simulated host: it gets the arguments, and returns `result(exit code, stdout, stderr)`.
+
+/**
+ * Invents the id of the endpoint by which Docker links a container of weave's plugin, by reordering the container's id.
+ */
 export const endpointId = ({ id }: Container): string => `${id.slice(7, 12)}${id.slice(0, 7)}${id.slice(12)}`;
 
 /** Returns the name of the host's end of a container's link. */
@@ -18,6 +23,7 @@ const listLinks = (host: Host): readonly string[] => {
   const { bridge, path, containers } = host;
   const hardware = `link/ether ${bridge ?? '02:42:ac:11:00:01'} brd ff:ff:ff:ff:ff:ff`;
   const links = [LOOPBACK_LINK];
+  // `state` is `ok`, `down`, or `off-bridge` for an interface that is detached from its `master`.
   const add = (name: string, mtu: number, state: string, master?: string) => {
     const isUp = state !== 'down';
     const flags = isUp ? 'BROADCAST,MULTICAST,UP,LOWER_UP' : 'BROADCAST,MULTICAST';
@@ -31,6 +37,7 @@ const listLinks = (host: Host): readonly string[] => {
 
   add('eth0', 1500, 'ok');
   if (bridge !== null) add('weave', path.mtu, path.isBridgeUp ? 'ok' : 'down');
+  // A veth pair joins the bridge to weave's router. Its far end depends on whether fast datapath is used.
   if (path.hasRouterLink && stateOf('vethwe-bridge') !== 'missing') {
     const routerEnd = path.hasFastdp ? 'vethwe-datapath' : 'vethwe-pcap';
     add(`${routerEnd}@vethwe-bridge`, path.mtu, stateOf(routerEnd));
@@ -94,7 +101,7 @@ export const ip: StandIn = ({ host, proc }, args) => {
   return line ? result(0, `${line}\n`) : failure(1, `Device "${name}" does not exist.`);
 };
 
-/** The simulated iptables, which tells a plan that every release of weave works on the host. */
+/** The simulated iptables. Its fixed answers let the checks before a change accept every release of weave. */
 export const iptables: StandIn = (_, [option]) =>
   result(0, option === '-S' ? '-P FORWARD ACCEPT\n' : 'iptables v1.8.9 (nf_tables)\n');
 
@@ -112,13 +119,14 @@ const MAX_RULES = 10_000;
 /** Returns the rules of the filter table of a host. */
 const listRules = ({ path: { blockingRule, hasWeaveRules } }: Host): readonly string[] => {
   const { chain = 'DOCKER-USER', position = 1, target } = blockingRule ?? {};
-  const unrelated = Array.from(
+  // Filler rules put the blocking rule at its `position`.
+  const fillers = Array.from(
     { length: Math.min(position, MAX_RULES) - 1 },
     (_, at) => `-A ${chain} -i eth${at + 1} -j ACCEPT`,
   );
   const rules: string[] = [];
   if (chain !== 'FORWARD') rules.push(`-A FORWARD -j ${chain}`);
-  if (target) rules.push(...unrelated, `-A ${chain} -j ${target}`);
+  if (target) rules.push(...fillers, `-A ${chain} -j ${target}`);
   if (hasWeaveRules) rules.push(...WEAVE_RULES);
   return rules;
 };

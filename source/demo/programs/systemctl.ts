@@ -3,6 +3,9 @@ import { readUnit, unitValue } from '../machine/launch.ts';
 import { INACTIVE, type Machine } from '../machine/machine.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 
+// A `StandIn` acts as a program on a simulated host: it gets the arguments, and returns `result(exit code, stdout,
+// stderr)`.
+
 const unitFileState = ({ files }: Machine, name: string, canBeEnabled: boolean): string => {
   if (files.has(wantsLink(name))) return 'enabled';
   return canBeEnabled ? 'disabled' : 'static';
@@ -58,11 +61,12 @@ const showTimes = ({ host, world, files }: Machine, propertyNames: readonly stri
 
 /** Simulates `systemctl show UNIT -p PROPERTY,...`. */
 const show = (machine: Machine, args: readonly string[]): Result => {
-  const propertyNames = optionValue(args, '-p') ?? '';
-  if (propertyNames.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames.split(','));
-  const name = args.slice(1).find((word) => !word.startsWith('-') && word !== propertyNames) ?? '';
+  const propertyArgument = optionValue(args, '-p') ?? '';
+  const propertyNames = propertyArgument.split(',');
+  if (propertyArgument.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames);
+  const name = args.slice(1).find((word) => !word.startsWith('-') && word !== propertyArgument) ?? '';
   const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
-  const shown = all.filter(([key]) => propertyNames.split(',').includes(key));
+  const shown = all.filter(([key]) => propertyNames.includes(key));
   return result(
     0,
     lines(shown.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}`))),
@@ -82,13 +86,15 @@ const start = async (machine: Machine, name: string): Promise<Result> => {
 const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   if (verb === 'enable' || verb === 'disable')
     return failure(1, `Failed to ${verb} unit: ${system.noUnitFile.replace('weave.service', name)}`);
-  const state = verb.endsWith('start') ? 'found' : 'loaded';
+  const isStartOrRestart = verb.endsWith('start');
+  const state = isStartOrRestart ? 'found' : 'loaded';
   return failure(5, `Failed to ${verb} ${name}: Unit ${name} not ${state}.`);
 };
 
 /** The simulated systemctl, for the unit of weave, and for the targets that it is enabled with. */
 export const systemctl: StandIn = async (machine, args) => {
-  const { files, system, enabled } = machine;
+  // `system` has the version of this host's systemd, and the wording of its messages.
+  const { files, system, enabled: wasEnabled } = machine;
   const verb = args[0] ?? '';
   const name = args.at(-1) ?? '';
   if (verb === 'daemon-reload') return result(0);
@@ -114,14 +120,14 @@ export const systemctl: StandIn = async (machine, args) => {
     case 'enable': {
       for (const unit of [name, ...args.filter((word) => word.endsWith('.target'))])
         files.link(wantsLink(unit), files.path(unitFile(unit)));
-      const linkMessage = enabled ? '' : `${system.linkMade(linkPath, unitPath)}\n`;
+      const linkMessage = wasEnabled ? '' : `${system.linkMade(linkPath, unitPath)}\n`;
       const { code, stderr } = args.includes('--now') ? await start(machine, name) : result(0);
       return result(code, '', linkMessage + stderr);
     }
     case 'disable':
       files.remove(wantsLink(name));
       if (args.includes('--now')) await machine.stop();
-      return result(0, '', enabled ? `${system.linkRemoved(linkPath)}\n` : '');
+      return result(0, '', wasEnabled ? `${system.linkRemoved(linkPath)}\n` : '');
     default:
       return unknownCall('systemctl', args);
   }

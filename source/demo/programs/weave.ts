@@ -6,6 +6,13 @@ import { handOverAddresses, prime, takeOverAddresses } from '../world/ipam.ts';
 import { addTarget, removeTarget } from '../world/mesh.ts';
 import { failure, lines, type Result, result, type StandIn, unknownCall } from './command.ts';
 
+// Simulates the `weave` script, which talks to weave's router (the weaver) with curl. A `StandIn` acts as a program on
+// a simulated host: it gets the arguments, and returns `result(exit code, stdout, stderr)`.
+
+// Exit codes for when weave doesn't run.
+const SCRIPT_ERROR = 1;
+const CURL_CANNOT_CONNECT = 7;
+
 const emptyReply = failure(52, 'curl: (52) Empty reply from server');
 const notRunning = 'Weave is not running (ignore on Kubernetes).\n';
 
@@ -62,7 +69,9 @@ const reset = async (machine: Machine, args: readonly string[]): Promise<Result>
     return result(0, '', notRunning);
   }
   // The script ignores the result.
-  await withWeaver(machine, 7, (weaver) => result(handOverAddresses(world, weaver) ? 0 : 1));
+  await withWeaver(machine, CURL_CANNOT_CONNECT, (weaver) =>
+    result(handOverAddresses(world, weaver) ? 0 : 1),
+  );
   if (machine.dockerRefusesWeave) return resetRefused;
   await machine.sleep(900);
   world.exit(host.id, 0);
@@ -104,24 +113,24 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
             lines([`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)]),
           );
     case 'status':
-      if (peer !== 'peers') return unknownCall('weave status', args);
-      return withWeaver(machine, 1, (weaver) =>
+      if (args[0] !== 'peers') return unknownCall('weave status', args);
+      return withWeaver(machine, SCRIPT_ERROR, (weaver) =>
         result(0, [weaver, ...weaver.known.keys()].map(peerWithLinks).join('')),
       );
     case 'prime':
-      return withWeaver(machine, 7, async (weaver) => {
+      return withWeaver(machine, CURL_CANNOT_CONNECT, async (weaver) => {
         const isPrimed = await new Promise<boolean>((resolve) => prime(world, weaver, resolve));
         return isPrimed ? result(0) : emptyReply;
       });
     case 'connect':
     case 'forget':
-      return withWeaver(machine, 7, (weaver) => {
+      return withWeaver(machine, CURL_CANNOT_CONNECT, (weaver) => {
         const changeTarget = name === 'connect' ? addTarget : removeTarget;
         for (const target of args) changeTarget(world, weaver, target);
         return result(0);
       });
     case 'rmpeer':
-      return withWeaver(machine, 1, (weaver) =>
+      return withWeaver(machine, SCRIPT_ERROR, (weaver) =>
         result(0, `${takeOverAddresses(world, weaver, peer)} IPs taken over from ${peer}\n`),
       );
     case 'stop':

@@ -3,6 +3,9 @@ import { allocate } from './ipam.ts';
 import type { Network } from './network.ts';
 import { parseRange } from './ring.ts';
 
+// Simulates the containers on the weave network. `method` says how one joins it: by weave's Docker `proxy`, by its
+// Docker `plugin`, or by hand with `weave attach`. Its `link` is its interface on weave's bridge.
+
 /** What `docker run` is told about a container. */
 export type ContainerSpec = Pick<Container, 'name' | 'method' | 'restartPolicy'>;
 
@@ -15,7 +18,7 @@ const startProcess = (host: Host, container: Container): void => {
   container.pid = host.lastPid;
 };
 
-/** Adds a running container without a link to a host. */
+/** Adds a running container to a host. It has no link yet. */
 export const createContainer = (
   world: Network,
   host: Host,
@@ -125,13 +128,14 @@ export const resetContainers = ({ containers }: Host): void => {
       container.link = null;
       container.addresses = [];
     }
+    // The reset deletes the entry point that the proxy gave the container, so it can't start again.
     if (container.method === 'proxy') container.lacksEntryPoint = true;
   }
 };
 
 /**
- * Gives each container only its first name, its host name, as weave does at its start.
- * It finds those on its bridge, and those of its proxy.
+ * Rebuilds the DNS names as weave does at its start. A container that weave finds, on its bridge or through its proxy,
+ * gets back only its first name, which is its host name.
  */
 export const registerNames = ({ containers }: Host): void => {
   for (const container of containers.filter(({ link }) => link !== null)) {

@@ -6,6 +6,9 @@ import type { PeerName, PeerRef } from '../../weave/peer-report.ts';
 import type { Random } from './random.ts';
 import type { Ring } from './ring.ts';
 
+// The state of the demo's simulated hosts, and of weave's router (`Weaver`) on each. Routers carry packets by fast
+// datapath in the kernel, or by the slower sleeve. The ring is their shared table of who owns which addresses.
+
 /** The id of a simulated host, such as `h1`. It names the host's folder, and is usually its host name. */
 export type HostId = string;
 
@@ -94,8 +97,8 @@ export type Host = {
   /** MAC of the bridge `weave`. While the bridge exists, this is the peer's name. */
   bridge: PeerName | null;
   /**
-   * The MTU of a new bridge without WEAVE_MTU, where a rehearsal knows it.
-   * That of sleeve means a kernel without fast datapath.
+   * The MTU of a new bridge without WEAVE_MTU, if this host copies a real one of which it is known. `SLEEVE_MTU` means
+   * a kernel without fast datapath.
    */
   defaultMtu: number | null;
   path: Path;
@@ -137,19 +140,23 @@ export const newHost = (id: HostId, address: string, random: Random, name = id):
  */
 export const derivePeerName = ({ machineId }: Host): PeerName => {
   const digest = createHash('sha256').update(machineId).digest('hex');
-  // Locally administered, unicast.
+  // A 2 as the second digit marks a MAC address as locally administered and unicast.
   return [`${digest.slice(0, 1)}2`, ...(digest.slice(2, 12).match(/../g) ?? [])].join(':');
 };
 
+const MAX_JOURNAL_LINES = 400;
+const TRIMMED_LINES = 150;
+const KEPT_SYSTEMD_LINES = 50;
+
 /**
- * Adds a line to a host's journal, which keeps at most 400. Old lines of systemd are kept longer than others.
+ * Adds a line to a host's journal, and trims a full one. Old lines of systemd are kept longer than others.
  * `from` is the program that wrote it.
  */
 export const appendToJournal = (host: Host, at: Millis, text: string, from = 'docker'): void => {
   host.log.push({ at, from, text });
-  if (host.log.length <= 400) return;
-  const old = host.log.splice(0, 150);
-  host.log.unshift(...old.filter((line) => line.from === 'systemd').slice(-50));
+  if (host.log.length <= MAX_JOURNAL_LINES) return;
+  const old = host.log.splice(0, TRIMMED_LINES);
+  host.log.unshift(...old.filter((line) => line.from === 'systemd').slice(-KEPT_SYSTEMD_LINES));
 };
 
 /** Options of `weave launch`. */
@@ -173,6 +180,7 @@ export type LaunchOptions = {
 
 /** An address that weave connects to (`connection_maker.go`). */
 export type Target = {
+  /** `suspended`: there is no need to dial it, since that peer is connected already. */
   state: 'waiting' | 'attempting' | 'connected' | 'suspended';
   lastError: string | null;
   /** Time of the next attempt; null for never. */
@@ -225,7 +233,7 @@ export type Weaver = {
   readonly pid: number;
   readonly options: LaunchOptions;
   startedAt: Millis;
-  /** When its flows were last deleted by a command. */
+  /** When its flows, the forwarding rules cached in the kernel, were last deleted by a command. */
   flowsClearedAt?: Millis;
   running: boolean;
   /** Set by `docker update --restart=no`. */
@@ -233,8 +241,9 @@ export type Weaver = {
   /** SIGSTOP: accepts connections but never answers. */
   hung: boolean;
   exitCode: number;
-  /** `Targets` in the report: PEERS, plus `weave connect`, minus `weave forget`. */
+  /** The peers that it was told to dial: at launch, plus `weave connect`, minus `weave forget`. */
   direct: string[];
+  /** The state of its attempts to connect, by `IP:PORT`, for direct and discovered peers. */
   readonly targets: Map<string, Target>;
   readonly ends: Set<LinkEnd>;
   /** The other peers it knows, and since when each is unreachable; null while it is reachable. */

@@ -27,9 +27,13 @@ import {
 
 // Simulates weave's IP address allocation (IPAM). A weaver is the weave router of a host. Each has a copy of the ring,
 // the table of which peer owns which addresses. The first ring is made by an election, and changes spread by gossip.
+// A token is one entry of the ring. A `LinkEnd` is a connection as its `owner` sees it, with `peer` at the other side.
+
+/** The delay before a weaver announces that it has given addresses away. */
+const GIVE_AWAY_DELAY: Millis = 60;
 
 /**
- * Gives a weaver a ring and saves it in the volume.
+ * Gives a weaver a ring and saves it in its host's data volume.
  * A ring that isn't empty ends the election, and wakes those who wait for it.
  */
 const setRing = (weaver: Weaver, ring: Ring): void => {
@@ -42,7 +46,7 @@ const setRing = (weaver: Weaver, ring: Ring): void => {
   for (const waiter of waiting) waiter(true);
 };
 
-/** When a peer last refused another one. Real weave drops the connection every 25 s or so for a ring conflict. */
+/** When each weaver last closed its connection to another one because their rings conflict. */
 const refusals = new WeakMap<Weaver, Map<Weaver, Millis>>();
 
 /**
@@ -57,6 +61,8 @@ const receiveRing = (world: Network, end: LinkEnd, { isNewLink = false } = {}): 
   }
   const times = refusals.get(end.owner) ?? new Map<Weaver, Millis>();
   const lastRefusedAt = times.get(end.peer) ?? Number.NEGATIVE_INFINITY;
+  // These two errors of `mergeRings` dispute the owner of a range. Real weave then drops the connection only every 25 s
+  // or so, and not at each message. Any other conflict always closes it.
   const isOwnershipConflict = /^(?:Received update|Inconsistent)/.test(result.conflict);
   const minRefusalGap = isNewLink ? 25_000 : 2000;
   if (isOwnershipConflict && world.now - lastRefusedAt < minRefusalGap) return false;
@@ -64,6 +70,8 @@ const receiveRing = (world: Network, end: LinkEnd, { isNewLink = false } = {}): 
   refuseLink(world, end, result.conflict);
   return false;
 };
+
+const reachableFrom = (world: Network, weaver: Weaver) => computeReachability(world.weavers())(weaver);
 
 const canTalk = (world: Network, end: LinkEnd): boolean =>
   end.up &&
@@ -91,8 +99,10 @@ export const startGossip = (world: Network, weaver: Weaver): void => {
 /** Lets both ends of a new connection send each other their rings. Closes the connection if their passwords differ. */
 export const exchangeRings = (world: Network, { dialer, acceptor }: Link): void => {
   if (!canTalk(world, dialer)) return;
-  if (dialer.owner.options.password !== acceptor.owner.options.password)
-    return void refuseLink(world, dialer, 'Unable to decrypt TCP msg');
+  if (dialer.owner.options.password !== acceptor.owner.options.password) {
+    refuseLink(world, dialer, 'Unable to decrypt TCP msg');
+    return;
+  }
   // The dialer usually reads first, so it is the one that reports an error.
   const ends = world.random.next() < 0.8 ? [dialer, acceptor] : [acceptor, dialer];
   const snapshots = ends.map(({ owner }) => ({ owner, ringBefore: owner.ring }));
@@ -127,7 +137,8 @@ const broadcast = (world: Network, from: Weaver, delay = world.random.between(50
 };
 
 /**
- * Returns the quorum that weave assumes: a majority of the weaver and its targets, without targets known to be itself.
+ * Returns the quorum that weave assumes: a majority of the weaver and the peers that it was told to dial (`direct`),
+ * without those known to be itself.
  */
 const quorumOf = (world: Network, weaver: Weaver): number => {
   const others = weaver.direct.filter((peer) => {
@@ -135,11 +146,12 @@ const quorumOf = (world: Network, weaver: Weaver): number => {
     const isItself = target?.lastError === 'cannot connect to ourself' && target.tryAfter === null;
     return !isItself;
   });
-  return Math.floor((others.length + 1) / 2) + 1;
+  const clusterSize = others.length + 1;
+  return Math.floor(clusterSize / 2) + 1;
 };
 
 /**
- * Simulates `weave prime`: starts the election, and calls `waiter` once there is a ring.
+ * Simulates `weave prime`: starts the election, and calls `waiter` with true once there is a ring.
  * The election goes on even if nobody waits any more.
  */
 export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {}): void => {
@@ -157,14 +169,14 @@ export const prime = (world: Network, weaver: Weaver, waiter: Waiter = () => {})
 };
 
 /**
- * Counts the votes in a weave router's election of the first ring, if the router runs one. Once a quorum is reachable,
+ * Counts the votes in a weaver's election of the first ring, if the weaver runs one. Once a quorum is reachable,
  * schedules the creation of that ring.
  */
 export const tallyElection = (world: Network, weaver: Weaver): void => {
   const { election } = weaver;
   if (election === null || !weaver.running) return;
   for (const other of weaver.known.keys()) election.known.add(other);
-  if (election.forming || computeReachability(world.weavers())(weaver).size < election.quorum) return;
+  if (election.forming || reachableFrom(world, weaver).size < election.quorum) return;
   election.forming = true;
   world.after(world.random.between(80, 250) + 2 * world.latency, () =>
     finishElection(world, weaver, election),
@@ -174,16 +186,16 @@ export const tallyElection = (world: Network, weaver: Weaver): void => {
 /** Creates and broadcasts the first ring, if the quorum still holds. A ring that a peer has by now is used instead. */
 const finishElection = (world: Network, weaver: Weaver, election: Election): void => {
   election.forming = false;
-  const present = [...computeReachability(world.weavers())(weaver)].filter(({ hung }) => !hung);
+  const present = [...reachableFrom(world, weaver)].filter(({ hung }) => !hung);
   if (weaver.election !== election || !weaver.running || present.length < election.quorum) return;
-  const primedPeer = present.find(({ ring }) => !isEmpty(ring));
+  const peerWithRing = present.find(({ ring }) => !isEmpty(ring));
   // Late votes get no share. On a real cluster that was one peer of five and one of three.
   const votesInTime = present.length > 3 ? election.quorum + 1 : election.quorum;
   const seedCount = Math.min(present.length, votesInTime);
   const others = world.random.shuffle(present.filter((peer) => peer !== weaver));
   const seeds = [weaver, ...others].slice(0, seedCount).map(seedOf);
-  if (primedPeer === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
-  broadcast(world, primedPeer ?? weaver);
+  if (peerWithRing === undefined) setRing(weaver, seedRing(weaver.ring.range, seeds));
+  broadcast(world, peerWithRing ?? weaver);
 };
 
 /**
@@ -214,7 +226,7 @@ const askForSpace = (world: Network, weaver: Weaver): boolean => {
     const ring = donate(donor.ring, donor.name, seedOf(weaver), donor.allocated);
     if (ring === null) continue;
     setRing(donor, ring);
-    broadcast(world, donor, 60);
+    broadcast(world, donor, GIVE_AWAY_DELAY);
     const merged = mergeRings(weaver.ring, ring, weaver.name);
     if (!('ring' in merged)) continue;
     setRing(weaver, merged.ring);
@@ -234,24 +246,23 @@ const withAddressesFreed = (ring: Ring, heir: PeerName, before: Ring, from: Peer
     .reduce((next, { start }) => bumpTokenVersion(next, start), ring);
 
 /** Simulates `weave rmpeer`: takes over all addresses of a peer, dead or alive. Returns their number. */
-export const takeOverAddresses = (world: Network, weaver: Weaver, id: string): number => {
+export const takeOverAddresses = (world: Network, weaver: Weaver, nameOrNickname: string): number => {
   const entry = [...weaver.ring.nicknames].find(
-    ([peerName, nickname]) => peerName !== weaver.name && (peerName === id || nickname === id),
+    ([peerName, nickname]) =>
+      peerName !== weaver.name && (peerName === nameOrNickname || nickname === nameOrNickname),
   );
   if (entry === undefined) return 0;
   const [name] = entry;
   const count = countAddressesInRing(weaver.ring, name);
   if (count === 0) return 0;
-  setRing(
-    weaver,
-    withAddressesFreed(transfer(weaver.ring, name, seedOf(weaver)), weaver.name, weaver.ring, name),
-  );
+  const transferred = transfer(weaver.ring, name, seedOf(weaver));
+  setRing(weaver, withAddressesFreed(transferred, weaver.name, weaver.ring, name));
   broadcast(world, weaver);
   return count;
 };
 
 /**
- * Simulates the hand-over of `weave reset`: gives all addresses of a weave router to the first connected owner, or else
+ * Simulates the hand-over of `weave reset`: gives all addresses of a weaver to the first connected owner, or else
  * to any connected peer. Returns false if there is no such peer, or if packets don't reach it.
  */
 export const handOverAddresses = (world: Network, weaver: Weaver): boolean => {
@@ -261,7 +272,7 @@ export const handOverAddresses = (world: Network, weaver: Weaver): boolean => {
   const heir = connectedOwners[0] ?? neighbours[0];
   if (heir === undefined || !world.reaches(weaver.host.id, heir.host.id)) return false;
   setRing(weaver, transfer(weaver.ring, weaver.name, seedOf(heir)));
-  broadcast(world, weaver, 60);
+  broadcast(world, weaver, GIVE_AWAY_DELAY);
   // The heir then updates the versions once more. The others learn this with the next gossip.
   world.after(300, () => {
     if (!heir.running) return;

@@ -1,10 +1,14 @@
 import { formatPeer, isResponsive, type LinkEnd, otherEnd, type Target, type Weaver } from './host.ts';
 import type { Network } from './network.ts';
 
+// Simulates how connections between weave's routers (weavers) end. A connection has two `LinkEnd`s, which close
+// separately: each belongs to its `owner` and leads to `peer`. A `Target` has the retry state of a dialled address.
+
 /** The first interval between attempts to connect, in ms, as in weave's `connection_maker.go`. */
 export const initialInterval = 2000;
 const maxInterval = 6 * 60_000;
-const resetAfter = 60_000;
+/** A connection that ends this long after its attempt was due counts as having worked, and is redialled at once. */
+const backoffResetAfter = 60_000;
 
 /** Makes the next attempt to connect to a target due now, and resets its backoff. */
 export const nextTryNow = (world: Network, target: Target): void => {
@@ -37,7 +41,7 @@ export const closeEnd = (world: Network, end: LinkEnd, error: string): void => {
   if (target !== undefined) {
     target.state = 'waiting';
     target.lastError = error;
-    if (world.now > (target.tryAfter ?? 0) + resetAfter) nextTryNow(world, target);
+    if (world.now > (target.tryAfter ?? 0) + backoffResetAfter) nextTryNow(world, target);
     else nextTryLater(world, target);
   }
   world.topologyChanged();
@@ -70,40 +74,45 @@ export const closeAllLinks = (world: Network, weaver: Weaver): void => {
   networkChanged(world);
 };
 
-/**
- * Starts or cancels the timeouts of all connections. Call it when packets are lost or get through again.
- * An end that no longer hears its peer gives up after 34 to 53 s (TCP) or 45 to 60 s (only UDP blocked), as seen on
- * a real cluster.
- */
-export const networkChanged = (world: Network): void => {
-  const lostProtocol = (end: LinkEnd): 'tcp' | 'udp' | null => {
-    const localHost = end.owner.host;
-    const remoteHost = end.peer.host;
-    if (!world.reaches(localHost.id, remoteHost.id) || !isResponsive(end.peer)) return 'tcp';
-    return end.link.established && (localHost.udpBlocked || remoteHost.udpBlocked) ? 'udp' : null;
-  };
-  for (const end of [...world.hosts.values()].flatMap(({ weaver }) => [...(weaver?.ends ?? [])])) {
-    const why = lostProtocol(end);
-    if (why === null) {
-      end.cancelTimeout?.();
-      end.cancelTimeout = null;
-      // The peer gave up while we couldn't hear it. Now its kernel answers with a reset.
-      const other = otherEnd(end);
-      if (!other.up && other.owner.running)
-        world.after(world.random.between(200, 5000), () => {
-          if (lostProtocol(end) === null) dropByReset(world, end);
-        });
-      continue;
-    }
-    const timeout =
-      why === 'tcp' ? world.random.between(34_000, 53_000) : world.random.between(45_000, 60_000);
-    end.cancelTimeout ??= world.after(timeout, () => {
-      end.cancelTimeout = null;
-      const stillLost = lostProtocol(end);
-      if (stillLost === null || !isResponsive(end.owner)) return;
-      if (stillLost === 'tcp') closeEnd(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
-      else refuseLink(world, end, `no working forwarders to ${formatPeer(end.peer)}`);
+/** Returns what an end no longer receives: `tcp` for everything, `udp` for only UDP, null if all arrives. */
+const lostProtocol = (world: Network, end: LinkEnd): 'tcp' | 'udp' | null => {
+  const localHost = end.owner.host;
+  const remoteHost = end.peer.host;
+  if (!world.reaches(localHost.id, remoteHost.id) || !isResponsive(end.peer)) return 'tcp';
+  return end.link.established && (localHost.udpBlocked || remoteHost.udpBlocked) ? 'udp' : null;
+};
+
+/** Cancels the timeout of an end that hears its peer. If the peer has given up meanwhile, its kernel sends a reset. */
+const recoverEnd = (world: Network, end: LinkEnd): void => {
+  end.cancelTimeout?.();
+  end.cancelTimeout = null;
+  const other = otherEnd(end);
+  if (!other.up && other.owner.running)
+    world.after(world.random.between(200, 5000), () => {
+      if (lostProtocol(world, end) === null) dropByReset(world, end);
     });
+};
+
+/** Starts the timeout of an end that no longer hears its peer, unless one runs. The times are from a real cluster. */
+const startTimeout = (world: Network, end: LinkEnd, lost: 'tcp' | 'udp'): void => {
+  const timeout =
+    lost === 'tcp' ? world.random.between(34_000, 53_000) : world.random.between(45_000, 60_000);
+  end.cancelTimeout ??= world.after(timeout, () => {
+    end.cancelTimeout = null;
+    const stillLost = lostProtocol(world, end);
+    if (stillLost === null || !isResponsive(end.owner)) return;
+    if (stillLost === 'tcp') closeEnd(world, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
+    else refuseLink(world, end, `no working forwarders to ${formatPeer(end.peer)}`);
+  });
+};
+
+/** Starts or cancels the timeouts of all connections. Call it when packets are lost or get through again. */
+export const networkChanged = (world: Network): void => {
+  const ends = [...world.hosts.values()].flatMap(({ weaver }) => [...(weaver?.ends ?? [])]);
+  for (const end of ends) {
+    const lost = lostProtocol(world, end);
+    if (lost === null) recoverEnd(world, end);
+    else startTimeout(world, end, lost);
   }
 };
 

@@ -5,7 +5,6 @@ import {
   hasDiscovery,
   isResponsive,
   type Link,
-  type LinkEnd,
   runningWeaver,
   type Target,
   type Weaver,
@@ -27,7 +26,7 @@ const dialAddress = (world: Network, peer: string): string => {
 };
 
 /**
- * Returns the addresses that a weaver should dial: those of its targets and discovered peers that it has no link to.
+ * Returns the addresses that a weaver should dial: those of its direct and discovered peers that it has no link to.
  */
 const addressesToDial = (world: Network, weaver: Weaver): ReadonlySet<string> => {
   const ends = [...weaver.ends];
@@ -38,6 +37,7 @@ const addressesToDial = (world: Network, weaver: Weaver): ReadonlySet<string> =>
   for (const peer of weaver.direct) {
     const address = dialAddress(world, peer);
     const hasDialledIn = inboundHosts.has(address.slice(0, address.lastIndexOf(':')));
+    // An inbound connection doesn't show the port on which its sender listens, so it can't stand for such an entry.
     const hasExplicitPort = peer.includes(':');
     if (!hasDialledIn || hasExplicitPort) addresses.add(address);
   }
@@ -73,10 +73,12 @@ export const dialDueTargets = (world: Network, weaver: Weaver): void => {
   for (const [address, target] of weaver.targets) {
     if (target.state !== 'waiting' && target.state !== 'suspended') continue;
     if (!wanted.has(address)) {
+      // A direct peer is not wanted while it is connected, but its target is kept for when that link ends.
       if (direct.has(address)) target.state = 'suspended';
       else weaver.targets.delete(address);
       continue;
     }
+    // Null means that the target is never tried again.
     if (target.tryAfter === null) continue;
     target.state = 'waiting';
     if (target.tryAfter > world.now) nextAttemptAt = Math.min(nextAttemptAt, target.tryAfter);
@@ -104,8 +106,8 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
   const host = world.resolve(address);
   const later = (delay: Millis, run: () => void): void => {
     world.after(delay, () => {
-      // A hung weaver continues here when it wakes up.
       if (!weaver.running || weaver.targets.get(address) !== target) return;
+      // A hung weaver continues here when it wakes up.
       if (weaver.hung) later(1000, run);
       else run();
     });
@@ -128,6 +130,39 @@ const dial = (world: Network, weaver: Weaver, address: string, target: Target): 
 };
 
 const ephemeralPort = (world: Network) => 32_768 + world.random.below(28_000);
+
+const linksToName = (owner: Weaver, { name }: Weaver) =>
+  [...owner.ends].filter((end) => end.peer.name === name);
+
+const duplicateError = (owner: Weaver, peer: Weaver): string =>
+  `Multiple connections to ${formatPeer(peer)} added to ${formatPeer(owner)}`;
+
+/**
+ * Keeps a weaver from having two connections to one peer name. Returns the error that refuses the new connection, or
+ * null if it may open. Normally the old one stays. With a clone, a second weaver of the same name, either may win.
+ */
+const settleDuplicateLinks = (
+  world: Network,
+  weaver: Weaver,
+  peer: Weaver,
+  address: string,
+  local: string,
+): string | null => {
+  const ourLinks = linksToName(weaver, peer);
+  const theirLinks = linksToName(peer, weaver);
+  const oldLinks = [...ourLinks, ...theirLinks];
+  if (oldLinks.length === 0) return null;
+
+  const involvesClone = oldLinks.some((end) => end.peer !== peer && end.peer !== weaver);
+  const keepsOldLinks = !involvesClone || world.random.next() < 0.5;
+  if (keepsOldLinks) {
+    if (ourLinks.length > 0) return duplicateError(weaver, peer);
+    return `read tcp ${local}->${address}: read: connection reset by peer`;
+  }
+  for (const end of ourLinks) refuseLink(world, end, duplicateError(weaver, peer));
+  for (const end of theirLinks) refuseLink(world, end, duplicateError(peer, weaver));
+  return null;
+};
 
 /**
  * Connects two weavers, unless the other hangs, only one has a password, their names collide, or they are connected
@@ -157,27 +192,8 @@ const handshake = (world: Network, weaver: Weaver, host: Host, address: string, 
     return refuse('no password specified, but peer requested an encrypted connection');
   if (weaver.name === peer.name)
     return refuse(`local "${formatPeer(weaver)}" and remote "${formatPeer(peer)}" peer names collision`);
-  const linksToName = (side: Weaver, other: Weaver) =>
-    [...side.ends].filter((end) => end.peer.name === other.name);
-  const ourLinks = linksToName(weaver, peer);
-  const theirLinks = linksToName(peer, weaver);
-  const duplicateError = (end: Pick<LinkEnd, 'owner' | 'peer'>) =>
-    `Multiple connections to ${formatPeer(end.peer)} added to ${formatPeer(end.owner)}`;
-  if (ourLinks.length + theirLinks.length > 0) {
-    // A second connection to the same peer is refused. Between clones, which share a name, either one may win.
-    const involvesClone = [...ourLinks, ...theirLinks].some(
-      (end) => end.peer !== peer && end.peer !== weaver,
-    );
-    const keepsOldLinks = !involvesClone || world.random.next() < 0.5;
-    if (keepsOldLinks)
-      return refuse(
-        ourLinks.length > 0
-          ? duplicateError({ owner: weaver, peer })
-          : `read tcp ${local}->${address}: read: connection reset by peer`,
-      );
-    for (const end of ourLinks) refuseLink(world, end, duplicateError({ owner: weaver, peer }));
-    for (const end of theirLinks) refuseLink(world, end, duplicateError({ owner: peer, peer: weaver }));
-  }
+  const duplicateRefusal = settleDuplicateLinks(world, weaver, peer, address, local);
+  if (duplicateRefusal !== null) return refuse(duplicateRefusal);
   connect(world, weaver, peer, address, local, target);
 };
 
@@ -231,7 +247,7 @@ const connect = (
   });
 };
 
-/** Simulates `weave connect`: adds a target and connects to it at once. */
+/** Simulates `weave connect`: adds a direct peer and connects to it at once. */
 export const addTarget = (world: Network, weaver: Weaver, peer: string): void => {
   weaver.direct = [...new Set([...weaver.direct, peer])];
   const target = weaver.targets.get(dialAddress(world, peer));
@@ -240,7 +256,7 @@ export const addTarget = (world: Network, weaver: Weaver, peer: string): void =>
 };
 
 /**
- * Simulates `weave forget`: removes the target with exactly this text.
+ * Simulates `weave forget`: removes the direct peer with exactly this text.
  * Any other text is silently ignored, as by weave.
  */
 export const removeTarget = (world: Network, weaver: Weaver, peer: string): void => {

@@ -3,7 +3,7 @@ import { appendToJournal, type Host, type HostId, newHost, runningWeaver, type W
 import { type Random, seededRandom } from './random.ts';
 import { formatGoLogTime, Timeline } from './timeline.ts';
 
-const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
+const pairKey = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 
 /**
  * The simulated hosts and the network between them. Time passes only by `advance`. The subclass `World` adds how weave
@@ -12,7 +12,7 @@ const pair = (a: HostId, b: HostId) => (a < b ? `${a} ${b}` : `${b} ${a}`);
 export abstract class Network {
   readonly random: Random;
   /**
-   * Random numbers for reports.
+   * Random numbers for what is only shown, such as the order in weave's status reports.
    * They are separate from `random`, because reading a report must not change what happens later.
    */
   readonly dice: Random;
@@ -24,9 +24,9 @@ export abstract class Network {
   realTime?: { readonly since: Millis; readonly wall: number; readonly speed: number };
   /** Extra round-trip time between two hosts, in ms. */
   latency: Millis = 0;
-  readonly #byAddress = new Map<string, Host>();
-  readonly #cut = new Set<string>();
-  readonly #blackHoles = new Set<string>();
+  readonly #byAddressOrName = new Map<string, Host>();
+  readonly #cutPairs = new Set<string>();
+  readonly #pairsLosingLargePackets = new Set<string>();
 
   constructor(random: Random, epoch: number) {
     this.random = random;
@@ -38,7 +38,7 @@ export abstract class Network {
     return this.timeline.now;
   }
 
-  /** Returns the wall-clock time of a simulated moment. */
+  /** Returns the wall-clock time of a simulated moment. Only the time after `realTime.since` is sped up. */
   wallAt(at: Millis): number {
     const { wall, since, speed } = this.realTime ?? { wall: this.epoch, since: 0, speed: 1 };
     return wall + (at - since) / (at > since ? speed : 1);
@@ -62,14 +62,14 @@ export abstract class Network {
   addHost(id: HostId, address: string, names: readonly string[] = [id]): Host {
     const host = newHost(id, address, this.random, names[0]);
     this.hosts.set(id, host);
-    for (const word of [address, ...names]) this.#byAddress.set(word, host);
+    for (const word of [address, ...names]) this.#byAddressOrName.set(word, host);
     return host;
   }
 
   /** Gives a host another address. Nothing answers at the old one any more. */
   protected setAddress(host: Host, address: string): void {
-    this.#byAddress.delete(host.address);
-    this.#byAddress.set(address, host);
+    this.#byAddressOrName.delete(host.address);
+    this.#byAddressOrName.set(address, host);
     host.address = address;
   }
 
@@ -82,43 +82,43 @@ export abstract class Network {
   /** Finds a host by address or name, with or without a port. */
   resolve(peer: string): Host | null {
     const bare = peer.replace(/:\d+$/, '');
-    return this.#byAddress.get(bare) ?? null;
+    return this.#byAddressOrName.get(bare) ?? null;
   }
 
-  /** The running weavers. */
+  /** Returns the weave routers that run. */
   weavers(): Weaver[] {
     return [...this.hosts.values()].flatMap((host) => runningWeaver(host) ?? []);
   }
 
   get isCut(): boolean {
-    return this.#cut.size > 0;
+    return this.#cutPairs.size > 0;
   }
 
   /** Whether packets get from one host to the other. */
   reaches(a: HostId, b: HostId): boolean {
-    return !(this.isCut && this.#cut.has(pair(a, b))) && this.host(a).up && this.host(b).up;
+    return !(this.isCut && this.#cutPairs.has(pairKey(a, b))) && this.host(a).up && this.host(b).up;
   }
 
   /** Silently drops all packets between two groups of hosts. */
   cut(left: readonly HostId[], right: readonly HostId[]): void {
-    for (const a of left) for (const b of right) if (a !== b) this.#cut.add(pair(a, b));
+    for (const a of left) for (const b of right) if (a !== b) this.#cutPairs.add(pairKey(a, b));
     this.packetsChanged();
   }
 
   /** Undoes all cuts. */
   heal(): void {
-    this.#cut.clear();
+    this.#cutPairs.clear();
     this.packetsChanged();
   }
 
   /** Whether large packets vanish between two hosts. Weave doesn't notice that. */
   losesLargePackets(a: HostId, b: HostId): boolean {
-    return this.#blackHoles.has(pair(a, b));
+    return this.#pairsLosingLargePackets.has(pairKey(a, b));
   }
 
   loseLargePackets(a: HostId, b: HostId, areLost: boolean): void {
-    if (areLost) this.#blackHoles.add(pair(a, b));
-    else this.#blackHoles.delete(pair(a, b));
+    if (areLost) this.#pairsLosingLargePackets.add(pairKey(a, b));
+    else this.#pairsLosingLargePackets.delete(pairKey(a, b));
   }
 
   blockUdp(id: HostId, blocked: boolean): void {

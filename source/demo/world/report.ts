@@ -5,14 +5,17 @@ import { formatGoTime } from './timeline.ts';
 import { listStaleFlows, usesFastdp } from './transport.ts';
 import type { World } from './world.ts';
 
+const UNMEASURED_MTU = 65_535;
+
 /** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */
 const connections = (world: World, weaver: Weaver) => {
   const encrypted = weaver.options.password !== null;
-  const sleeveMtu = encrypted ? 1414 : 1438;
+  // A link uses fast datapath (`fastdp`), with the MTU of the bridge, or `sleeve`, which measures its own.
+  const measuredSleeveMtu = encrypted ? 1414 : 1438;
   const open = [...weaver.ends].map((end) => {
     const { address, outbound, link, peer } = end;
     const name = usesFastdp(world, end) ? 'fastdp' : 'sleeve';
-    const measured = link.established ? sleeveMtu : 65_535;
+    const sleeveMtu = link.established ? measuredSleeveMtu : UNMEASURED_MTU;
     const info = `${name} ${formatPeer(peer)}`;
     return {
       Address: address,
@@ -21,7 +24,7 @@ const connections = (world: World, weaver: Weaver) => {
       Info: encrypted ? `encrypted   ${info}` : info,
       Attrs: {
         ...(encrypted ? { encrypted } : {}),
-        mtu: name === 'fastdp' ? weaver.host.path.mtu : measured,
+        mtu: name === 'fastdp' ? weaver.host.path.mtu : sleeveMtu,
         name,
       },
     };
@@ -56,8 +59,8 @@ const peersOf = (weaver: Weaver): Weaver[] => {
 const orNull = <T>(items: T[]): T[] | null => (items.length === 0 ? null : items);
 
 /**
- * Builds the report of a simulated weaver, with the fields of `PROJECTION`.
- * The order of the lists is random, as in weave.
+ * Builds the JSON status report of a simulated weave router, with the fields that the console asks for. The order of
+ * the lists is random, as in weave.
  */
 export const buildWeaveReport = (world: World, weaver: Weaver) => {
   const { election, options, ring } = weaver;

@@ -31,7 +31,7 @@ export type Ring = {
   readonly nicknames: ReadonlyMap<PeerName, string>;
 };
 
-/** Returns the ring of a peer that isn't primed yet. */
+/** Returns the ring of a peer before the first peers have divided the range in an election. */
 export const emptyRing = (range: Range): Ring => ({ range, seeds: [], tokens: [], nicknames: new Map() });
 
 /** Whether a ring has no tokens, so that no peer owns addresses yet. */
@@ -48,7 +48,7 @@ export const seedRing = (range: Range, electorate: readonly PeerRef[]): Ring => 
       tokens.push({ start, owner: first.name, version: 0 });
       return;
     }
-    const middle = part.length >> 1;
+    const middle = Math.floor(part.length / 2);
     divide(start, size / 2, part.slice(0, middle));
     divide(start + size / 2, size / 2, part.slice(middle));
   };
@@ -84,7 +84,7 @@ export const bumpTokenVersion = (ring: Ring, start: number): Ring => ({
   ),
 });
 
-/** Returns the largest CIDR block between two addresses. */
+/** Returns the largest CIDR block from `from` to just before `end`. It halves `size` until an aligned block fits. */
 const largestBlock = (from: number, end: number, size = 2 ** 32): { start: number; size: number } => {
   const start = Math.ceil(from / size) * size;
   return start + size <= end || size <= 1 ? { start, size } : largestBlock(from, end, size / 2);
@@ -92,7 +92,7 @@ const largestBlock = (from: number, end: number, size = 2 ** 32): { start: numbe
 
 /**
  * Returns the donor's largest free CIDR block, with the `share` (token) that contains it. Only the space after a
- * share's last used address counts as free. `isUsed`: the share has addresses in use.
+ * share's last used address counts as free. `isShareInUse`: the share has addresses in use.
  */
 const largestFreeBlock = (ring: Ring, donor: PeerName, used: readonly number[]) => {
   const shares = tokensWithSize(ring).filter(({ owner }) => owner === donor);
@@ -100,7 +100,7 @@ const largestFreeBlock = (ring: Ring, donor: PeerName, used: readonly number[]) 
     const end = share.start + share.size;
     const afterUsed = used.filter((address) => address < end).map((address) => address + 1);
     const firstFree = Math.max(share.start, ...afterUsed);
-    return { ...largestBlock(firstFree, end), share, isUsed: firstFree > share.start };
+    return { ...largestBlock(firstFree, end), share, isShareInUse: firstFree > share.start };
   });
   return blocks.sort((a, b) => b.size - a.size || b.start - a.start)[0];
 };
@@ -126,9 +126,12 @@ export const donate = (
   const tokens = ring.tokens.filter((token) => token.start !== donorToken.start);
   // The donor keeps what its share has before and after the block.
   if (start > donorToken.start) {
-    tokens.push({ ...donorToken, version: donorToken.version + (block.isUsed ? 2 : 1) });
+    tokens.push({ ...donorToken, version: donorToken.version + (block.isShareInUse ? 2 : 1) });
     tokens.push({ start, owner: to.name, version: 0 });
-  } else tokens.push({ start, owner: to.name, version: donorToken.version + 1 });
+  } else {
+    // The gift starts where the share does, so its token replaces the donor's and must win in a merge.
+    tokens.push({ start, owner: to.name, version: donorToken.version + 1 });
+  }
   if (end < donorToken.start + shareSize) tokens.push({ start: end, owner: donor, version: 0 });
   tokens.sort((a, b) => a.start - b.start);
   return { ...ring, tokens, nicknames: new Map([...ring.nicknames, [to.name, to.nickname]]) };
@@ -165,6 +168,7 @@ export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   for (const token of theirs.tokens) {
     const myToken = merged.get(token.start);
     if (myToken === undefined || myToken.version < token.version) {
+      // A peer expects to be the only one that updates its own tokens.
       if (myToken?.owner === self)
         return {
           conflict:
@@ -183,7 +187,7 @@ export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   }
   if (isUnchanged) return { ring: mine };
   const tokens = [...merged.values()].sort((a, b) => a.start - b.start);
-  // Share equal rings between peers, so that most merges end at the first line.
+  // Share equal rings between peers, so that most later merges end at `theirs === mine`.
   const equalsTheirs =
     tokens.length === theirs.tokens.length && tokens.every((token, at) => token === theirs.tokens[at]);
   return {

@@ -23,6 +23,9 @@ import { setUpPath } from './path.ts';
 import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
 
+// A weaver is one run of weave's router. It saves its peer name and its ring, the table of who owns which addresses, in
+// the host's `volume`. `host.bridge` is the MAC address of weave's bridge, which is also the peer name.
+
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */
 type HostListener = (host: Host) => void;
 
@@ -48,7 +51,7 @@ export class World extends Network {
     this.#listeners.add(listener);
   }
 
-  #changed(host: Host): void {
+  #notifyListeners(host: Host): void {
     for (const listener of this.#listeners) listener(host);
   }
 
@@ -78,6 +81,7 @@ export class World extends Network {
       ring: reusesRing ? savedRing : emptyRing(range),
       election: null,
       waiters: new Set(),
+      // `host.weaver` is still the previous run.
       allocated: reusesRing ? (host.weaver?.allocated ?? []) : [],
       cancelCheck: () => {},
     };
@@ -91,13 +95,13 @@ export class World extends Network {
     dialDueTargets(this, weaver);
     startGossip(this, weaver);
     if (awaitingProxy(host).length > 0) this.after(500, () => this.#startProxy(weaver));
-    this.#changed(host);
+    this.#notifyListeners(host);
     return weaver;
   }
 
   /**
    * Attaches the containers that wait for weave's proxy.
-   * Their wish for an address starts the election, if there is no ring.
+   * They need addresses, so `prime` first has the peers agree on a ring, if there is none.
    */
   #startProxy(weaver: Weaver): void {
     const { host } = weaver;
@@ -107,10 +111,11 @@ export class World extends Network {
       });
   }
 
-  #end(weaver: Weaver, code: number): void {
+  #markExited(weaver: Weaver, code: number): void {
     weaver.running = false;
     weaver.hung = false;
     weaver.exitCode = code;
+    // Those who wait for the first ring learn that none will come.
     for (const waiter of [...weaver.waiters]) waiter(false);
     weaver.waiters.clear();
   }
@@ -120,9 +125,9 @@ export class World extends Network {
     const { weaver } = this.host(id);
     if (!weaver?.running) return;
     if (code === 0) this.log(weaver, '=== received SIGINT/SIGTERM ===');
-    this.#end(weaver, code);
+    this.#markExited(weaver, code);
     closeAllLinks(this, weaver);
-    this.#changed(weaver.host);
+    this.#notifyListeners(weaver.host);
   }
 
   /** Removes container, volume and bridge, like `weave reset`. */
@@ -134,7 +139,7 @@ export class World extends Network {
     host.bridge = null;
     host.path.hasRouterLink = false;
     resetContainers(host);
-    this.#changed(host);
+    this.#notifyListeners(host);
   }
 
   /**
@@ -146,7 +151,7 @@ export class World extends Network {
     this.setAddress(host, address);
     for (const end of [...(runningWeaver(host)?.ends ?? [])])
       refuseLink(this, end, `read tcp ${end.local}->${end.address}: i/o timeout`);
-    this.#changed(host);
+    this.#notifyListeners(host);
   }
 
   /** Makes weave hang or continue, as SIGSTOP and SIGCONT do. */
@@ -156,7 +161,7 @@ export class World extends Network {
     weaver.hung = hung;
     if (!hung) resumeLinks(this, weaver);
     networkChanged(this);
-    this.#changed(weaver.host);
+    this.#notifyListeners(weaver.host);
   }
 
   /** Cuts the power of a host. Its peers notice only by their timeouts. */
@@ -164,9 +169,9 @@ export class World extends Network {
     const host = this.host(id);
     if (!host.up) return;
     host.up = false;
-    if (host.weaver?.running) this.#end(host.weaver, 255);
+    if (host.weaver?.running) this.#markExited(host.weaver, 255);
     networkChanged(this);
-    this.#changed(host);
+    this.#notifyListeners(host);
   }
 
   /** Boots a host that is off. The bridge doesn't survive that. `Machine` then starts weave, if it is enabled. */
@@ -179,6 +184,6 @@ export class World extends Network {
     host.bridge = null;
     host.path = newPath();
     rebootContainers(host);
-    this.#changed(host);
+    this.#notifyListeners(host);
   }
 }
