@@ -5,7 +5,7 @@
 #            has them.
 # Arguments, output and exit code are those of the real program. The exit code is 127 if the demo has ended.
 
-# Each host has its own path to the programs, so $0 tells its root folder.
+# Each host has its own path to the programs, so $0 tells its root folder: ROOT/usr/local/bin/weave, say.
 root=${0%/bin/*}; root=${root%/local}; root=${root%/usr}; root=${root%/opt}
 
 # The calls that the demo can't answer from the arguments alone, or that come too often.
@@ -17,21 +17,25 @@ case "$PROGRAM $*" in
   exit ;;
 'systemctl show -p UnitPath') echo "UnitPath=$root/etc/systemd/system $root/run/systemd/system"; exit ;;
 'nft '*) read -r tables <"$root/proc/net/nftables"; [ -n "$tables" ] || exit 0 ;;
+# A traffic test asks which addresses containers use. The answer is empty.
 'docker inspect -f used '*) exit 0 ;;
 'docker exec -i '*' sh -c '*' traffic -p'*)
   # The scripts of a traffic test never run, so no packet is sent. The demo answers each line of their input.
+  # Drop `exec -i CONTAINER sh -c CHECK traffic NAMESPACES SCRIPT`, which leaves the role and arguments of the script.
   shift 9
   said=$("$0" traffic-script $$ start "$@") || exit
   echo "$said"
   case $said in *done) ;; *) exit ;; esac
   while read -r line; do [ -z "$line" ] || "$0" traffic-script $$ "$line" || exit; done
   exit 0 ;;
+# The demo needs only the last line of the simulated archive.
 'docker load' | 'docker load '*) set -- load "$(tail -n 1)" ;;
 esac
 
 # Hosts are read all the time and starting a program is slow, so the pipes to wait at are used again: `N.busy`
 # reserves `N.wake`.
 spool=$root/.world slot=0
+# With -C, creating a file fails if it exists, so only one caller gets each slot.
 set -C
 until true >"$spool/$slot.busy"; do [ -d "$spool" ] || exit 127; slot=$((slot + 1)); done 2>/dev/null
 set +C

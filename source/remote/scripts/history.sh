@@ -18,23 +18,28 @@ LC_ALL=C
 export PATH LC_ALL
 exec 2>/dev/null </dev/null
 
+# Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
 . ./lib/lock-folder.sh
+# Defines `export_settings UNIT FILE`, which exports the unit's variables, such as DOCKER_HOST.
 . ./lib/export-settings.sh
 
+# The prefix for commands that could hang. The console sets $slowness for a slow host.
 timeout=
-! command -v timeout >/dev/null || timeout="timeout $((4 * ${slowness:-1}))"
+if command -v timeout >/dev/null; then timeout="timeout $((4 * ${slowness:-1}))"; fi
 
 # emit_lines FIELD: prints the lines of its input. The length of each is limited.
 emit_lines() { awk -v field="$1" 'NF { print "= " field " " substr($0, 1, 2000) }'; }
 
 # Prints when the earlier boots began. The current one is known from the uptime, also without a journal.
 emit_boots() {
+  # A line is `OFFSET ID WEEKDAY DATE TIME ...`, and earlier boots have a negative offset.
   $timeout journalctl -q --list-boots --utc --no-pager | awk '$1 ~ /^-[0-9]+$/ { print $4 "T" $5 "Z" }' | tail -n 20 | emit_lines boot
 }
 
 # Prints `TIME lost|found NAME(NICKNAME)` for each peer that weave could no longer reach, and for its next connection.
 emit_contacts() {
   export_settings "$unit" ''
+  # The lines are `TIME ... Removed unreachable peer PEER` and `TIME ... [ADDRESS|PEER]: connection added`.
   $timeout docker logs -t --tail 5000 "$container" 2>&1 | awk '
     / Removed unreachable peer / { lost[$NF] = 1; print $1, "lost", $NF }
     /\]: connection added/ {
@@ -51,6 +56,7 @@ emit_journal() {
 
   # These are the exit codes of a command that `timeout` has ended.
   case $? in 124 | 137 | 143) echo '! journal slow'; return ;; esac
+  # If not even one message of systemd (process 1) is visible, this user may not read the journal.
   [ -n "$lines" ] || [ -n "$($timeout journalctl -q _PID=1 -n 1 -o cat --no-pager)" ] || { echo '! journal cannot'; return; }
   printf '%s\n' "$lines" | grep -E ': (Start|Stop|Finished|Failed to start|Failed with result|Deactivated|Succeeded|[Mm]ain process exited)|entered failed state' |
     emit_lines journal

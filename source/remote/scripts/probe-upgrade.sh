@@ -27,8 +27,11 @@ emit_upgrade() {
   emit architecture "$($docker version --format '{{.Server.Arch}}')"
   emit setting "$settings"
   # Report it if the unit launches another existing script than $weave.
-  case $launcher in /*) [ ! -e "$root$launcher" ] || [ "$root$launcher" -ef "$weave" ] || emit other-script "$launcher" ;; esac
+  case $launcher in
+  /*) if [ -e "$root$launcher" ] && [ ! "$root$launcher" -ef "$weave" ]; then emit other-script "$launcher"; fi ;;
+  esac
   images=$(list_images) || return
+  # Keep weave's images, except those with the tag `<none>`.
   images=$(printf '%s\n' "$images" | grep -E '/weave(exec|db)?:[^<]')
   [ -z "$images" ] || images=$($docker image inspect -f '{{.Architecture}}{{range .RepoTags}} {{.}}{{end}}' $images) || return
   emit image-for "$images"
@@ -37,6 +40,7 @@ emit_upgrade() {
 # Prints the version of Docker that an update would install, by the package lists as they are.
 emit_docker_update() {
   if has apt-cache; then
+    # The empty options keep apt from writing its cache. awk prints the candidate of an installed package if it differs.
     version=$($long_timeout apt-cache -o Dir::Cache::pkgcache= -o Dir::Cache::srcpkgcache= policy docker-ce docker.io moby-engine |
       awk '$1 == "Installed:" { now = $2 } $1 == "Candidate:" && now != "(none)" && now != $2 { print $2 }')
   elif has dnf; then
@@ -47,7 +51,7 @@ emit_docker_update() {
     version=$($sudo $long_timeout yum -C -q list updates docker-ce docker moby-engine |
       awk '/^(docker|moby)/ { if (NF > 1) print $2; else if ((getline) > 0) print $1 }')
   else return; fi
-  [ -z "$version" ] || emit docker-update "$version"
+  if [ -n "$version" ]; then emit docker-update "$version"; fi
 }
 
 . ./probe.sh

@@ -11,13 +11,16 @@
 #            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
 #            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
 #            Or `missing TOOL`, or `failed PROGRAM TEXT`.
+#            SOURCE is the address from which the container sends. A neighbour is an address that it reaches without a
+#            router. `no-large` means that only small packets get through.
 # Exit code: 0, or 1 if a program fails.
 
 # Defines `must NAME COMMAND...`, which sets $said to the command's output, or ends the script by `program_failed`.
 . ./lib/program-failed.sh
 
-# $seconds is both the timeout of one try and the number of tries. $slowness stretches time limits on a slow host.
-etc=/proc/$1/root/etc request=$2 seconds=2 slowness=${slowness:-1}
+etc=/proc/$1/root/etc request=$2
+# The timeout of one try, the number of tries, and the factor that stretches time limits on a slow host.
+seconds=2 tries=2 slowness=${slowness:-1}
 shift 2
 set -f
 
@@ -27,7 +30,7 @@ needs() { command -v "$1" >/dev/null || { echo "missing $1"; exit 0; }; }
 # source_for ADDRESS: prints the address from which packets go there, or `-`.
 source_for() { ip route get "$1" 2>/dev/null | awk '{ for (i = 1; i < NF; i++) if ($i == "src") s = $(i + 1) } END { print s ? s : "-" }'; }
 
-# ping_once ADDRESS [BYTES]: the size is that of the whole packet.
+# ping_once ADDRESS [BYTES]: whether a ping is answered. BYTES includes the 28 of the IP and ICMP headers.
 ping_once() {
   reply=$(busybox ping -c 1 -W "$slowness" -s $((${2:-84} - 28)) "$1" 2>&1) && return
   # If ping has printed its header, it works and the packet was lost.
@@ -47,17 +50,22 @@ link_to() {
 # loses_large ADDRESS: whether a neighbour answers small pings, but none of the link's MTU.
 # With weave's sleeve transport that MTU is 65535, so 1500 is tested instead.
 loses_large() {
-  link=$(link_to "$1") && mtu=$(ip -o link show "$link" | sed -n 's/.* mtu \([0-9]*\) .*/\1/p') && [ -n "$mtu" ] &&
-    ping_once "$1" && ! ping_thrice "$1" $((mtu == 65535 ? 1500 : mtu)) && ping_once "$1"
+  link=$(link_to "$1") || return
+  mtu=$(ip -o link show "$link" | sed -n 's/.* mtu \([0-9]*\) .*/\1/p') || return
+  [ -n "$mtu" ] || return
+  ping_once "$1" || return
+  if ping_thrice "$1" $((mtu == 65535 ? 1500 : mtu)); then return 1; fi
+  # Make sure that the neighbour has not just gone away.
+  ping_once "$1"
 }
 
 # query SERVER NAME: prints nslookup's answer about the IPv4 addresses of a name.
-query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$seconds" "$2." "$1" 2>&1; }
+query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$tries" "$2." "$1" 2>&1; }
 
 # connect ADDRESS PORT: tries a TCP connection, and prints open, refused, lost or unknown.
 # curl looks at telnet options only when it is connected, so an unknown one makes it hang up at once.
 connect() {
-  reply=$(curl -q -gsv --noproxy '*' -m $((seconds * seconds * slowness)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
+  reply=$(curl -q -gsv --noproxy '*' -m $((seconds * tries * slowness)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
 
   # curl's exit codes: 48 unknown option, 7 could not connect, 28 timed out. A time above zero also means connected.
   case "$? ${reply##*took }" in
@@ -83,15 +91,16 @@ reach() {
   elif ping_thrice "$1"; then result=pinged
   # Pings may be filtered, so try TCP on the discard port: even a refusal is an answer.
   else result=$(connect "$1" 9); fi
-  [ "$result" != unknown ] || program_failed curl
+  if [ "$result" = unknown ]; then program_failed curl; fi
   # If the requested test has passed, also try large packets.
-  case "$result $2" in 'pinged -' | 'open '[0-9]*) ! loses_large "$1" || result=no-large ;; esac
+  case "$result $2" in 'pinged -' | 'open '[0-9]*) if loses_large "$1"; then result=no-large; fi ;; esac
   case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
   echo "to $1 $result $arp $(source_for "$1")"
 }
 
 # count_lost LANES ROUNDS COMMAND...: prints `LOST/SENT`.
 # A lost packet takes a second to notice, so LANES background jobs each run the command ROUNDS times.
+# Each job counts down its own copy of $rounds.
 count_lost() {
   lanes=$1 rounds=$2
   shift 2
@@ -119,10 +128,11 @@ measure_loss() {
 }
 
 # read_file NAME: prints a file of the container's /etc. The container controls it, so it may be endless, or a pipe.
-read_file() { [ ! -f "$etc/$1" ] || head -c 1000000 "$etc/$1"; }
+read_file() { if [ -f "$etc/$1" ]; then head -c 1000000 "$etc/$1"; fi; }
 
 # candidates NAME: prints the names that a resolver tries, in its order.
-# Without a search list it takes the domain of the host name.
+# Without a search list it takes the domain of the host name. A name with at least `ndots` dots is tried as it is
+# first, and any other last. At most six search domains count.
 candidates() {
   { read_file hostname | sed -n 's/^[^.]*\./domain /p'; read_file resolv.conf; } | awk -v name="$1" '
     $1 == "search" || $1 == "domain" { count = split($0, domains) }
@@ -140,29 +150,32 @@ candidates() {
 # If a server is silent or fails, the next one is asked. If none has the name, the first one's result is printed.
 look_up() {
   found=$(read_file hosts | awk -v name="$1" '{ sub(/#.*/, "") } $1 ~ /^[0-9.]+$/ { for (i = 2; i <= NF; i++) if (tolower($i) == name) printf " %s", $1 }')
-  [ -z "$found" ] || { echo "lookup found - -$found"; return; }
+  if [ -n "$found" ]; then echo "lookup found - -$found"; return; fi
   needs nslookup
-  servers=$(read_file resolv.conf | awk '$1 == "nameserver" && $2 ~ /^[0-9a-fA-F.:]+$/ && count++ < 3 { print $2 }') first=
+  servers=$(read_file resolv.conf | awk '$1 == "nameserver" && $2 ~ /^[0-9a-fA-F.:]+$/ && count++ < 3 { print $2 }')
+  first_result=
   for server in ${servers:-127.0.0.1}; do
     result=missing
     for name in $(candidates "$1"); do
       reply=$(query "$server" "$name")
       found=$(echo "$reply" | awk '$1 == "Name:" { named = 1 } named && $1 == "Address:" { printf " %s", $2 }')
-      [ -z "$found" ] || { echo "lookup found $server -$found"; return; }
+      if [ -n "$found" ]; then echo "lookup found $server -$found"; return; fi
       case $reply in
       *NXDOMAIN* | *'No answer'*) ;;
       *"can't find"*) result=failed ;;
       *) is_unanswered "$reply" || program_failed nslookup "$reply"; result=silent; break ;;
       esac
     done
-    # Docker's own resolver passes a lookup on by the default route. Asking for a route sends nothing.
+    # Docker's own resolver passes a lookup on by the default route, for which 192.0.2.1 stands.
+    # Asking for a route sends nothing.
     case $server in 127.*) via=192.0.2.1 ;; *) via=$server ;; esac
-    first=${first:-$result $server $(source_for "$via")}
-    [ $result != missing ] || break
+    first_result=${first_result:-$result $server $(source_for "$via")}
+    if [ $result = missing ]; then break; fi
   done
-  echo "lookup $first"
+  echo "lookup $first_result"
 }
 
+# Each `must` tries a program first, since a broken one would look like a broken network.
 must awk awk 'BEGIN { }'
 case $request in
 lookup) must head head -c 1 /dev/null; must sed sed -n p /dev/null; look_up "$1" ;;
@@ -182,7 +195,7 @@ listeners)
   # In these tables, the state 0A means "listening".
   echo "listeners$({ echo "$said"; cat /proc/net/tcp6 2>/dev/null; } | awk '$4 == "0A" { printf " %s", $2 }')" ;;
 burst)
-  seconds=1
+  seconds=1 tries=1
   for _ in 1 2 3 4 5 6 7 8 9 10; do "$@" >/dev/null & done ;;
 esac
 wait

@@ -1,5 +1,5 @@
-# Compare-and-swap of a file: $file is replaced only if its sha256 is $base, or if $base is `missing` and there is no
-# file.
+# The "compare" of a compare-and-swap of a file: $file may be replaced only if its sha256 is $base, or if $base is
+# `missing` and there is no file. lib/write.sh does the swap, with the paths that are chosen here:
 #
 # - A rename in the folder of the real file replaces it: symlinks stay, and no reader sees half a file.
 # - The new file starts as a copy of the old one, with mode, owner and ACL. So nobody else can read it at any time.
@@ -12,6 +12,7 @@
 # Output:     a reason, if it fails.
 # Exit codes: 65 if the file is unchanged, 70 if it may have been replaced.
 
+# Defines `refuse CODE REASON [DATA]`, which prints the reason and exits.
 . ./lib/reason.sh
 
 umask 077
@@ -34,7 +35,7 @@ is_unchanged() {
 }
 
 # Follows symlinks to the real file, and refuses unless it is unchanged.
-# Sets $real, its $dir, and the paths $new and $backup.
+# Sets $real, its $dir, and the paths $new (the temporary file) and $backup.
 check_file() {
   real=$(readlink -f -- "$file" 2>/dev/null) || real=
   [ -n "$real" ] || real=$file
@@ -46,7 +47,7 @@ check_file() {
   [ "$backup_kind" != hidden ] || [ -e "$backup" ] || backup=$dir/.old.${backup##*/}
   [ -n "$(digest </dev/null)" ] || refuse 65 no-checksum-tool
 
-  # Create the folder if a new file is to be written.
+  # Create the folder if a new file is to be written: $base is `missing`, and there is a $mode.
   [ "$base" != missing ] || [ -z "$mode" ] || (umask 022; mkdir -p -- "$dir") 2>/dev/null
   [ -d "$dir" ] || refuse 65 no-folder "$dir"
   is_unchanged || refuse 65 file-changed "$file"

@@ -1,6 +1,7 @@
-# Adds `write_file` to lib/edit.sh, which describes the output and the exit codes.
+# Adds `write_file` to lib/edit.sh, to replace $file in one rename.
+# `refuse CODE REASON` ends the script: with 65 if the file is unchanged, and with 70 if it may have been replaced.
 #
-# With `private` as $mode, the file gets mode 600 even if it exists, and keeps only its owner.
+# $mode is for a new file. With `private`, the file gets mode 600 even if it exists, and keeps only its owner.
 #
 # Input: after the line of lib/edit.sh, the number of bytes on one line, then the new content.
 # Uses:  from lib/edit.sh, $base (the expected sha256, or `missing`), $real (the file after symlinks), its $dir, $new
@@ -22,6 +23,7 @@ create_new() {
   trap 'rm -f -- "$new"' EXIT
   trap "exit 65" HUP INT TERM
   rm -f -- "$new" 2>/dev/null
+  # With -C the shell creates the file anew, and follows no symlink that somebody has put there.
   (set -C; : >"$new") 2>/dev/null || refuse 65 read-only "$dir"
   if [ "$base" = missing ]; then
     [ "$mode" = private ] || chmod -- "$mode" "$new" || refuse 65 no-attributes "$real"
@@ -35,14 +37,16 @@ create_new() {
   fi
 }
 
-# Keeps the real file as $backup, renames $new to it, and reads it back.
+# Keeps the real file as $backup, renames $new over the real file, and reads that back.
 swap_in_new() {
   sync -- "$new" 2>/dev/null || sync
   is_unchanged || refuse 65 file-changed "$file"
   want=$(digest <"$new")
+  # Nothing is to be done if content and attributes are already right.
   if [ "$want" = "$base" ] && has_attributes "$new"; then rm -f -- "$new"; return 0; fi
 
   # A backup from an earlier step of this change stays: it has the original.
+  # $made is the backup if this call creates it, so that it can be removed if the rename fails.
   made=
   if [ "$base" != missing ] && [ ! -e "$backup" ]; then
     ln -- "$real" "$backup" 2>/dev/null || { copy_to "$backup" && has_attributes "$backup"; } ||
@@ -50,6 +54,7 @@ swap_in_new() {
     made=$backup
   fi
 
+  # From here on, the file may have been replaced.
   trap "exit 70" HUP INT TERM
   mv -f -- "$new" "$real" 2>/dev/null || { [ -z "$made" ] || rm -f -- "$made"; refuse 65 read-only "$real"; }
   sync -- "$dir" 2>/dev/null || sync

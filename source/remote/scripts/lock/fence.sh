@@ -1,4 +1,6 @@
-# Runs another script only while this peer's lease and lock record are ours.
+# Runs another script only while this peer's lease and lock record are ours, so that a console that has lost the
+# cluster's lock changes nothing. The lease is a file that a connected console keeps flocked, with that console's token
+# as its first line. The record says which change holds the lock.
 #
 # Arguments:  runtime folder, state folder; then name, text and arguments of the other script.
 # Input:      one line each: our token, the start of our record. The rest is for the other script.
@@ -8,8 +10,11 @@
 
 runtime=$1 lease=$1/lock state=$2 record=$2/lock.json
 
+# Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
 . ./lib/lock-folder.sh
+# Defines `holds_lease`: whether the file $lease is flocked, and its first line is $token.
 . ./lib/lock-holds-lease.sh
+# Defines `retry_flock DESCRIPTOR`, which tries for about 3 s to take an exclusive flock.
 . ./lib/lock-retry.sh
 
 refuse() { echo "weave-console-fence $1"; exit 73; }
@@ -21,6 +26,7 @@ is_safe "$state" || refuse record
 
 # `lock.running` stays flocked from the check until the command ends. A takeover needs the same flock, so nobody can
 # take over between check and run, and a retry never runs next to the first attempt.
+# The file is first opened in a subshell, since a failed `exec` would end this script without an answer.
 (: >>"$state/lock.running") 2>/dev/null || refuse record
 exec 8>>"$state/lock.running"
 retry_flock 8 || refuse busy
@@ -30,7 +36,7 @@ holds_lease 2>/dev/null || refuse lease
 [ -e "$record" ] && IFS= read -r line <"$record" || refuse record
 case $line in "$prefix"*) ;; *) refuse record ;; esac
 
-# Note the name of the script, so that other consoles can tell what runs.
+# Drop the two folders from the arguments. Note the name of the script, so that other consoles can tell what runs.
 shift 2
 printf '%s\n' "$1" >"$state/lock.running"
 name=$1 script=$2

@@ -1,6 +1,9 @@
 # Holds the lease of a peer while heartbeats arrive. lock/lease-launch.sh starts it in a shell that has `read -t`.
 # It ends at the end of input, when no heartbeat comes in time, or when the lease file was replaced.
 #
+# The lease is a file that stays flocked while one console is connected, and so keeps other consoles out. Its first line
+# is the token that identifies that console. Other releases of the console use other paths, so those are held too.
+#
 # Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.
 # Input:      our token on one line, then a number on a line for each heartbeat.
 # Output:     lines `weave-console-lease WORDS`: `held`, then `beat NUMBER` for each heartbeat, and `over`. Or one of
@@ -9,7 +12,9 @@
 
 runtime=$1 lease=$1/lock seconds=$2
 
+# Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
 . ./lib/lock-folder.sh
+# Defines `is_lease FILE`: whether it is a plain file of this account that no other user can replace.
 . ./lib/lock-is-lease.sh
 
 reply() { printf "weave-console-lease %s\n" "$1"; }
@@ -24,7 +29,8 @@ token=$line
 # shellcheck disable=SC2174 # Only the last folder is private.
 [ -e "$runtime" ] || [ -L "$runtime" ] || mkdir -p -m 700 -- "$runtime" 2>/dev/null || refuse cannot
 is_safe "$runtime" || refuse "$why"
-# `is_safe` has set $mode. Make the folder private, so that no other user can flock its files and block the lock.
+# `is_safe` has set $mode to the output of `ls -ld`.
+# Make the folder private, so that no other user can flock its files and block the lock.
 case $mode in d???------*) ;; *) chmod -- 700 "$runtime" ;; esac
 umask 077
 (: >>"$lease") 2>/dev/null || refuse cannot
@@ -35,8 +41,10 @@ shift 2
 for file do
   shift
   [ -e "${file%/*}" ] || mkdir -m 755 -- "${file%/*}" 2>/dev/null
+  # Create a missing file only in a folder that we own (-O).
   [ -e "$file" ] || [ ! -O "${file%/*}" ] || (set -C; : >"$file") 2>/dev/null
   is_lease "$file" || continue
+  # Skip a file that is also in "$@" under another path (-ef): our own flock would block the second one.
   for known do [ ! "$known" -ef "$file" ] || continue 2; done
   set -- "$@" "$file"
 done
@@ -45,11 +53,13 @@ done
 # Once they are held, no other program may start here: it would inherit them and keep the lease after we are gone.
 fd=9
 for file in "$lease" "$@"; do
+  # A redirection takes no variable as its descriptor, hence the eval.
   eval "exec $fd"'>>"$file"'
   # Try three times: a console that only tests the lease holds a shared flock for a moment.
   flock -n $fd || flock -n $fd || flock -n $fd
   case $? in
   0) fd=$((fd - 1)) ;;
+  # Another console holds it. Report its token.
   1) IFS= read -r first <"$file"; reply "busy $first"; exit 75 ;;
   *) refuse cannot ;;
   esac

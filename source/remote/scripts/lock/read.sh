@@ -12,7 +12,9 @@
 # heartbeats. The record describes the change. A fenced command is one that lock/fence.sh runs under the lock.
 runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running
 
+# Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
 . ./lib/lock-folder.sh
+# Defines `is_lease FILE`: whether it is a plain file of this account that no other user can replace.
 . ./lib/lock-is-lease.sh
 . ./lib/lock-checksum.sh
 
@@ -25,6 +27,7 @@ emit_age() { mtime=$(stat -c %Y -- "$1") && emit "$2" "$((now - mtime))"; }
 
 # is_usable FOLDER: whether it is safe, or missing where this account could create it. Sets $why.
 is_usable() {
+  # Find the nearest path that exists: the folder itself, or one above it.
   above=$1
   while [ ! -e "$above" ] && [ ! -L "$above" ]; do above=$(dirname -- "$above"); done
   if [ "$above" = "$1" ]; then is_safe "$1"; else why=cannot; [ -w "$above" ]; fi
@@ -39,7 +42,7 @@ emit clock "${time#* }"
 command -v flock >/dev/null || { emit cannot no-flock; finish; }
 is_usable "$1" && is_usable "$2" || { emit cannot "$why"; finish; }
 
-# Of several leases a live one counts, otherwise the newest.
+# Set $newest to the lease that counts: one that is held, otherwise the one that was written last.
 shift 2
 newest= state=free
 for file in "$lease" "$@"; do
@@ -48,6 +51,7 @@ for file in "$lease" "$@"; do
   # A shared flock succeeds (0) on a free lease, and fails (1) on one that is held.
   (exec flock -n -s 7) 7<"$file"
   case $? in
+  # Keep this file if it is the first, or newer than the one so far.
   0) [ -n "$newest" ] && [ ! "$file" -nt "$newest" ] || newest=$file ;;
   1) newest=$file state=busy; break ;;
   *) emit cannot flock; finish ;;
@@ -56,6 +60,7 @@ done
 emit lease $state
 if [ $state = busy ]; then
   IFS= read -r first <"$newest"
+  # $foreign says that another console holds the lease.
   [ "$first" = "$token" ] || foreign=yes
   emit token "$first"
   emit beat "$(tail -n 1 "$newest")"
@@ -68,7 +73,7 @@ if [ -e "$running" ]; then
 fi
 
 [ -e "$record" ] || finish
-# A takeover needs the checksum, so it is left out while somebody else holds the lease.
+# Only a takeover needs the checksum, and none is possible while another console holds the lease.
 [ -n "$foreign" ] || emit sum "$(checksum "$record")"
 emit_age "$record" record-age
 emit file "$record"

@@ -1,14 +1,19 @@
-# Replaces the lock record, if it is the expected one and we hold the lease.
+# Replaces the lock record, if it is the expected one and we hold the lease. The record says which change holds the
+# cluster's lock. The lease is a file that a connected console keeps flocked, with its token as the first line.
 #
-# Arguments: runtime folder, state folder, kind of the expected record.
+# Arguments: runtime folder, state folder, kind of the expected record:
+#              absent  there is none
+#              own     it is ours, and begins with the value
+#              exact   we take it over, and its checksum is the value
 # Input:     one line each: our token, the value that goes with the kind, a line for `lock.log` (or empty), the new
 #            record.
 # Output and exit codes: see lib/lock-record.sh.
 
 runtime=$1 lease=$1/lock state=$2 record=$2/lock.json kind=$3
 
-# Defines `compare`, and `end WORD CODE`, which prints the result and exits. $kind is `absent`, `own` or `exact`.
+# Defines `compare`, and `end WORD CODE`, which prints the result and exits.
 . ./lib/lock-record.sh
+# Defines `holds_lease`: whether the file $lease is flocked, and its first line is $token.
 . ./lib/lock-holds-lease.sh
 
 IFS= read -r token && IFS= read -r value && IFS= read -r note && IFS= read -r new || end guarded 75
@@ -19,7 +24,7 @@ compare
 # A delayed write must not land after a takeover.
 holds_lease 2>/dev/null || end no-lease 75
 
-# A takeover fails while a fenced command of the previous holder still runs.
+# A takeover fails while a command of the previous holder still runs: lock/fence.sh holds this flock for it.
 if [ "$kind" != own ]; then
   exec 6>>"$state/lock.running"
   # Try three times: a console that reads the lock holds this flock for a moment.

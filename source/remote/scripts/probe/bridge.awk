@@ -1,13 +1,17 @@
-# Part of probe.sh: joins the host's links, Docker's containers and weave's names into one line for each container on
-# weave.
+# Part of probe.sh: joins the host's links (network interfaces), Docker's containers and weave's names into one line
+# for each container on weave.
 #
-# Variables: proc, the path of /proc; wants_no_bridge, whether weave runs with --no-bridged-fastdp.
+# Variables: proc, the path of /proc; wants_no_bridge, whether weave runs with --no-bridged-fastdp;
+#            router, the name of weave's container.
 # Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a
 #            complete one.
-# Output:    `bridge STATE MTU`, `bridge-kind KIND` with fast datapath, `router-link NAME FAULT`, `vxlan-down NAME` and
-#            `conntrack COUNT MAX`.
-#            While a link has fallen back, `sleeve-since PEER TIME [recent]` and `container-mac NAME MAC,...`. Then,
-#            with `-` for none and `?` for not known:
+# Output:    `! FIELD REASON` for an unknown fact, and these facts, each after `= `. `-` is none, and `?` not known.
+#              bridge STATE MTU, bridge-kind KIND        weave's bridge: see bridge_kind
+#              router-link NAME FAULT, vxlan-down NAME   faults of weave's own network interfaces
+#              conntrack COUNT MAX                       how full the connection tracking table is
+#              sleeve-since PEER TIME [recent]           the connection to PEER has fallen back from fast datapath
+#                                                        (fastdp) to the slower transport, sleeve
+#              container-mac NAME MAC,...                only during such a fallback
 #              attached-container ID NAME METHOD LINK POLICY ADDRESS,... NAME,... REMOVED-NAME,...
 #                                                        LINK is `ok` or `FAULT:NAME`
 #              unlinked-container ID NAME ADDRESS,...    it runs and has no link, although weave has an address for it
@@ -37,7 +41,18 @@
 #   names[ID], removed_names[ID]    its names in weaveDNS
 #   entries["OWNER ADDRESS NAME"]   the address of each name in weaveDNS
 #   by_plugin, by_proxy             sets of ids: how the container was attached
-# containers.awk defines read_stopped, print_unattached, print_docker_faults and print_dns_listeners.
+#   is_new, is_starting             sets of ids: up for less than a minute; for less than 5 s
+#   is_held                         the set of addresses that a container has, or that weave has allocated here
+#   policy[ID]                      Docker's restart policy, also of stopped containers
+# containers.awk defines print_unattached, print_docker_faults, print_dns_listeners, and read_stopped, which fills the
+# `stopped_` tables and `maybe_failed`.
+
+# A bridge has at most 1024 ports. The limits keep the output small enough, whatever a host says.
+BEGIN {
+  MAX_PORTS = 1024
+  MAX_DNS_ENTRIES = 4 * MAX_PORTS
+  MAX_IDS = 10 * MAX_PORTS
+}
 
 # Returns the first line of a file, or "". As usual in awk, the parameters after two blanks are local variables.
 function first_line(file,  line) {
@@ -48,15 +63,20 @@ function first_line(file,  line) {
 }
 
 # Returns a comma-separated list with one more item, unless it has that item already or is too long.
-function add(list, item) { return list == "" ? item : length(list) > 500 || index("," list ",", "," item ",") ? list : list "," item }
+function add(list, item) {
+  if (list == "") return item
+  if (length(list) > 500 || index("," list ",", "," item ",")) return list
+  return list "," item
+}
 
+function short_id(id) { return substr(id, 1, 12) }
 function or_else(text, instead) { return text == "" ? instead : text }
 
-# Returns the byte with the index `at` of a hex string.
-function hex_byte(hex, at) {
-  # A digit's position in the string is its value. 0 is not found, which gives 0.
-  return (index("123456789ABCDEF", substr(hex, at * 2 + 1, 1))) * 16 + index("123456789ABCDEF", substr(hex, at * 2 + 2, 1))
-}
+# Returns the value of a hex digit, which is its position in the string. 0 is not found, which gives 0.
+function hex_digit(digit) { return index("123456789ABCDEF", digit) }
+
+# Returns the byte with the index `at` of a hex string, counted from 0.
+function hex_byte(hex, at) { return hex_digit(substr(hex, at * 2 + 1, 1)) * 16 + hex_digit(substr(hex, at * 2 + 2, 1)) }
 
 # Returns an IPv4 address in hex as a number. /proc/PID/net/route has addresses in the byte order of the processor.
 function hex_address(hex, is_reversed,  at, sum) {
@@ -75,7 +95,7 @@ function container_of(pid,  file, line, count, part, id) {
   file = proc "/" pid "/cgroup"
   while ((getline line < file) > 0)
     for (count = split(line, part, /[^0-9a-f]+/); count > 0; count--)
-      if (length(part[count]) == 64) { id = substr(part[count], 1, 12); break }
+      if (length(part[count]) == 64) { id = short_id(part[count]); break }
   close(file)
   return id
 }
@@ -109,10 +129,13 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
   return list
 }
 
+function link_state(name, fault) { return fault == "" ? "ok" : fault ":" name }
+
 # Reads a line of `ip -o link show`: `9: vethwepl4711@if8: <BROADCAST,UP> mtu 1376 qdisc noqueue master weave ...`.
 # A link's fault is `down`, `off-bridge`, or empty. Sets `bridge` (`up` or `down`) and `mtu` at weave's bridge.
-# The link `datapath` is only the host's own port, and may be down. Without a bridge, weave calls the datapath `weave`.
-function read_link(  name, fault, id) {
+# Fast datapath uses a switch in the kernel, whose link is `datapath`, or `weave` if there is no bridge. That link is
+# only the host's own port of the switch, so it is no fault if it is down.
+function read_link(  name, fault, pid, id) {
   name = $2
   sub(/[@:].*/, "", name)
   fault = $3 ~ /[<,]UP[,>]/ ? "" : "down"
@@ -128,31 +151,43 @@ function read_link(  name, fault, id) {
   if (name == "vethwe-bridge") has_router_link = 1
 
   # The links of containers: those made by the plugin, then those made by weave itself.
-  if (name ~ /^vethwl/) endpoint_link[substr(name, 7)] = fault == "" ? "ok" : fault ":" name
-  if (name !~ /^vethwepl[0-9]+$/ || (id = container_of(substr(name, 9))) == "") return
-  link[id] = fault == "" ? "ok" : fault ":" name
-  addresses[id] = addresses_of(substr(name, 9))
+  if (name ~ /^vethwl/) endpoint_link[substr(name, length("vethwl") + 1)] = link_state(name, fault)
+  if (name !~ /^vethwepl[0-9]+$/) return
+  pid = substr(name, length("vethwepl") + 1)
+  id = container_of(pid)
+  if (id == "") return
+  link[id] = link_state(name, fault)
+  addresses[id] = addresses_of(pid)
 }
 
 # Reads a line `CONTAINER ENDPOINT ADDRESS` about a container on a network of weave's plugin.
-function read_endpoint(  id, size) {
-  id = substr($1, 1, 12)
+function read_endpoint(  id, size, prefix) {
+  id = short_id($1)
   by_plugin[id] = 1
   addresses[id] = add(addresses[id], $3)
-  # Earlier releases use fewer digits of the endpoint.
-  for (size = 5; size <= 9; size++) if (substr($2, 1, size) in endpoint_link) link[id] = endpoint_link[substr($2, 1, size)]
+  # How many digits of the endpoint the link's name has depends on weave's release.
+  for (size = 5; size <= 9; size++) {
+    prefix = substr($2, 1, size)
+    if (prefix in endpoint_link) link[id] = endpoint_link[prefix]
+  }
 }
 
 # Reads `{"owned":[{"containerid":"ID","addrs":["ADDRESS",...]},...]}`.
 function read_allocations(  word, count, at, id) {
+  # Split at the quotes, a key is followed by `:` and then by its value.
   count = split($0, word, "\"")
   for (at = 1; at <= count; at++)
-    if (word[at] == "containerid") id = substr(word[at + 2], 1, 12)
+    if (word[at] == "containerid") id = short_id(word[at + 2])
     else if (word[at] ~ /^[0-9.]+\/[0-9]+$/) { allocated[id] = add(allocated[id], word[at]); hold(word[at]) }
 }
 
 # Notes that these addresses are in use here, or are kept for a container that has just stopped.
-function hold(list,  item, count) { for (count = split(list, item, ","); count > 0; count--) { sub(/\/.*/, "", item[count]); is_held[item[count]] = 1 } }
+function hold(list,  item, count) {
+  for (count = split(list, item, ","); count > 0; count--) {
+    sub(/\/.*/, "", item[count])
+    is_held[item[count]] = 1
+  }
+}
 
 # Whether a container has an address that weave has not allocated for it.
 function has_unallocated(id,  item, count) {
@@ -168,10 +203,12 @@ function has_unallocated(id,  item, count) {
 # Prints an attached container. A new one with a faulty link may still be attaching, so bridge.sh looks at it again.
 function print_container(id,  method, is_doubtful, kind) {
   # Collect the ids for the lines that END prints.
-  listed = listed " " id
+  attached_ids = attached_ids " " id
   if (id in is_new) new_ids = new_ids " " id
   if (id in is_new && has_unallocated(id)) unallocated = unallocated " " id
-  method = id in by_plugin ? "plugin" : id in by_proxy ? "proxy" : "attach"
+  if (id in by_plugin) method = "plugin"
+  else if (id in by_proxy) method = "proxy"
+  else method = "attach"
   # Only a faulty link's state has a colon.
   is_doubtful = (id in is_new) && link[id] ~ /:/
   kind = is_doubtful ? "ask-link " link[id] : "= attached-container"
@@ -180,40 +217,55 @@ function print_container(id,  method, is_doubtful, kind) {
 }
 
 # Prints this peer's names in weaveDNS, and their count, which tells whether the list is whole.
-function print_dns_entries(  entry, word, count) {
-  for (entry in entries) if (++count <= 4 * MOST && split(entry, word, " "))
-    print "= dns-entry", (word[1] ~ /^[0-9a-f]+$/ ? substr(word[1], 1, 12) : word[1]), word[2], word[3]
+function print_dns_entries(  entry, word, count, owner) {
+  for (entry in entries) {
+    if (++count > MAX_DNS_ENTRIES) continue
+    split(entry, word, " ")
+    # The owner is a container's id, or a word such as `weave:expose`.
+    owner = word[1]
+    if (owner ~ /^[0-9a-f]+$/) owner = short_id(owner)
+    print "= dns-entry", owner, word[2], word[3]
+  }
   print "= dns-entries", count + 0
 }
 
-# A bridge has no more ports than this. The limits keep the output small enough, whatever a host says.
-BEGIN { MOST = 1024 }
 { sub(/\r$/, "") }
 
 # A section begins, or is confirmed as complete.
-$1 == "@" { section = $2; begun[$2] = 1; if (sub(/-known$/, "", $2)) known[$2] = 1; next }
+$1 == "@" {
+  section = $2
+  begun[$2] = 1
+  if (sub(/-known$/, "", $2)) known[$2] = 1
+  next
+}
 section == "links" { read_link() }
 
 # A name in weaveDNS: `OWNER TOMBSTONE NAME ADDRESS`. TOMBSTONE is 0 unless the name was removed.
 section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
-  id = substr($1, 1, 12)
+  id = short_id($1)
   sub(/\.$/, "", $3)
   if ($2 == 0) { names[id] = add(names[id], $3); entries[$1 " " $4 " " $3] = $4 }
   else removed_names[id] = add(removed_names[id], $3)
 }
 
 # A line of weave's log: `TIME ... ->[PEER(NICKNAME)] using sleeve|fastdp`. The last one about a peer counts.
-# Store the time at which the link fell back to sleeve, weave's slower transport, or "" if it is on fastdp again.
-section ~ /transports$/ && match($0, /->\[[^(]+/) { sleeve_since[substr($0, RSTART + 3, RLENGTH - 3)] = $NF == "sleeve" ? $1 (section == "transports" ? "" : " recent") : "" }
+# The section `recent-transports` repeats the lines of the last few seconds.
+section ~ /transports$/ && match($0, /->\[[^(]+/) {
+  peer = substr($0, RSTART + 3, RLENGTH - 3)
+  if ($NF != "sleeve") sleeve_since[peer] = ""
+  else if (section == "transports") sleeve_since[peer] = $1
+  else sleeve_since[peer] = $1 " recent"
+}
 
-# Details of containers and networks. Containers are keyed by their short id, the first 12 digits.
-section == "host-names" && NF == 2 && substr($1, 1, 12) in names { print "= host-name", substr($1, 1, 12), $2 }
-section == "macs" && NF >= 3 { macs[substr($1, 1, 12)] = add(macs[substr($1, 1, 12)], $3) }
+# Details of containers and networks. A line is `CONTAINER HOST-NAME` in host-names, `CONTAINER LINK MAC ...` in macs,
+# `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY` in policies.
+section == "host-names" && NF == 2 && (short_id($1) in names) { print "= host-name", short_id($1), $2 }
+section == "macs" && NF >= 3 { macs[short_id($1)] = add(macs[short_id($1)], $3) }
 section == "allocated" { read_allocations() }
 section == "networks" { plugin_networks[$1] = 1 }
 section == "endpoints" && NF == 3 { read_endpoint() }
 section == "weave-ps" && $1 ~ /^[0-9a-f]+$/ { for (at = 3; at <= NF; at++) addresses[$1] = add(addresses[$1], $at) }
-section == "policies" { policy[substr($1, 1, 12)] = or_else($2, "no") }
+section == "policies" { policy[short_id($1)] = or_else($2, "no") }
 
 # A line of `docker ps -a`: id, names, quoted command, status and networks.
 section == "running" && $1 ~ /^[0-9a-f]+$/ {
@@ -225,16 +277,22 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
   name_of[$1] = listed_name
   if (listed_name == router) router_id = $1
 
-  # "New" is up for less than a minute, "young" for less than 5 s. Weave's proxy puts /w/w before the command.
+  # The status follows the closing quote. Weave's proxy puts /w/w before the command.
   if ($0 ~ /" Up [^"]*second[^"]*$/) is_new[$1] = 1
   if ($3 ~ /^"\/w\/w/) by_proxy[$1] = 1
-  if ($0 ~ /" Up (Less than a second|[1-4] seconds?)/) is_young[$1] = 1
+  if ($0 ~ /" Up (Less than a second|[1-4] seconds?)/) is_starting[$1] = 1
 }
 
-END {
-  # The bridge, the links that have fallen back, and the connection tracking table.
-  # `kind` is bridged_fastdp (a bridge and a datapath), fastdp (a datapath alone), or empty (a plain bridge).
-  kind = has_datapath ? "bridged_fastdp" : has_vxlan || (wants_no_bridge && !has_router_link) ? "fastdp" : ""
+# Returns `bridged_fastdp` (a bridge and a datapath), `fastdp` (a datapath alone), or "" (a plain bridge).
+function bridge_kind() {
+  if (has_datapath) return "bridged_fastdp"
+  if (has_vxlan || (wants_no_bridge && !has_router_link)) return "fastdp"
+  return ""
+}
+
+# Prints the bridge, the connections that have fallen back, and the connection tracking table.
+function print_network(  kind, peer, count) {
+  kind = bridge_kind()
   if (!known["links"]) print "! bridge failed ip link"
   else if (bridge == "") print "= bridge missing"
   else print "= bridge", (kind == "fastdp" ? "up" : bridge), mtu
@@ -243,53 +301,78 @@ END {
   for (peer in sleeve_since) if (sleeve_since[peer] != "") print "= sleeve-since", peer, sleeve_since[peer]
   count = first_line(proc "/sys/net/netfilter/nf_conntrack_count")
   if (count != "") print "= conntrack", count, first_line(proc "/sys/net/netfilter/nf_conntrack_max")
+}
 
-  # Without complete lists, say nothing about containers.
-  if (!known["running"]) { print "! containers unlisted"; exit }
-  if (!known["links"]) { print "! containers failed ip link"; exit }
-  if (begun["endpoints"] && !known["endpoints"]) { print "! containers failed docker network"; exit }
+# Returns why the input doesn't tell which containers are on weave, or "" if it does.
+function why_containers_unknown() {
+  if (!known["running"]) return "! containers unlisted"
+  if (!known["links"]) return "! containers failed ip link"
+  if (begun["endpoints"] && !known["endpoints"]) return "! containers failed docker network"
   # If process 1 can't be read, /proc hides other users' processes, and links can't be matched to containers.
-  if (total && first_line(proc "/1/cgroup") == "") { print "! containers links-hidden"; exit }
-  print "= containers-known yes"
+  if (total && first_line(proc "/1/cgroup") == "") return "! containers links-hidden"
+  return ""
+}
 
-  # The running containers. One with a link or an address is attached.
+# Prints the running containers. Counts them in `attached`, or lists their ids in `others` and `unlinked`.
+function print_running(  at, id) {
   for (at = 1; at <= total; at++) {
     id = running[at]
-    if (link[id] addresses[id] != "") {
+    if (link[id] != "" || addresses[id] != "") {
       hold(addresses[id])
-      if (++attached <= MOST) print_container(id)
+      if (++attached <= MAX_PORTS) print_container(id)
       continue
     }
-    if (at <= 10 * MOST) others = others " " id
-    print_unattached(id, name_of[id], (id in is_young) ? "starting" : "running")
+    if (at <= MAX_IDS) others = others " " id
+    print_unattached(id, name_of[id], (id in is_starting) ? "starting" : "running")
     # With an allocated address it has lost its link, unless it has just started and the proxy is about to attach it.
-    if (!(id in allocated) || (id in by_proxy && id in is_young)) continue
+    if (!(id in allocated) || (id in by_proxy && id in is_starting)) continue
     print "= unlinked-container", id, name_of[id], allocated[id]
-    suspects = suspects " " id
+    unlinked = unlinked " " id
     if (id in is_new) print "ask-later"
   }
+}
 
-  # The remaining lists of containers, names and addresses.
+# Has bridge.sh check each name whose address is not in use here, since its container may just have ended.
+function ask_about_foreign_names(  entry, count) {
+  for (entry in entries) {
+    if (entries[entry] in is_held) continue
+    if (++count <= MAX_PORTS) print "ask-name", entry
+  }
+}
+
+END {
+  print_network()
+  unknown_line = why_containers_unknown()
+  if (unknown_line != "") {
+    print unknown_line
+    exit
+  }
+  print "= containers-known yes"
+  print_running()
+
+  # The remaining lists of containers, names and addresses. The host's own have the owner `weave:expose`.
   # `policy` has all containers, and `name_of` only the running ones. An id takes 13 characters of the list.
-  for (id in policy) if (!(id in name_of) && length(stopped) < 130 * MOST) stopped = stopped " " id
-  # A name whose address is not in use here may be stale, so bridge.sh checks it again.
-  if (known["allocated"]) for (entry in entries) if (!(entries[entry] in is_held) && ++foreign <= MOST) print "ask-name", entry
+  for (id in policy) if (!(id in name_of) && length(stopped) < 13 * MAX_IDS) stopped = stopped " " id
+  if (known["allocated"]) ask_about_foreign_names()
   if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
   if (known["macs"]) print "= macs-known yes"
   for (id in macs) if (id in name_of) print "= container-mac", name_of[id], macs[id]
-  if (attached > MOST) print "= unlisted-containers", attached - MOST
+  if (attached > MAX_PORTS) print "= unlisted-containers", attached - MAX_PORTS
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
   if ("weave:expose" in names) print "= exposed-names", names["weave:expose"]
   if (new_ids != "") print "= new-containers" new_ids
   if (unallocated != "") print "= unallocated-containers" unallocated
-  for (at = 1; at <= stopped_total; at++) print_unattached(stopped_id[at], stopped_name[stopped_id[at]], stopped_state[stopped_id[at]])
+  for (at = 1; at <= stopped_total; at++) {
+    id = stopped_id[at]
+    print_unattached(id, stopped_name[id], stopped_state[id])
+  }
   # Weave opens its ports and creates its network a moment after its start.
-  if (router_id != "" && !(router_id in is_young)) { print_docker_faults(); print_dns_listeners() }
+  if (router_id != "" && !(router_id in is_starting)) { print_docker_faults(); print_dns_listeners() }
 
   # What bridge.sh must still ask Docker.
-  if (suspects != "") print "ask-unlinked" suspects
-  if (listed != "") print "ask-name-servers" listed
+  if (unlinked != "") print "ask-unlinked" unlinked
+  if (attached_ids != "") print "ask-name-servers" attached_ids
   if (maybe_failed != "") print "ask-failures" maybe_failed
 }

@@ -67,7 +67,7 @@ list_plugin_networks() {
   printf '\n@ endpoints-known\n'
 }
 
-# Prints the input of bridge.awk.
+# Prints the input of bridge.awk: sections that begin with `@ NAME`, and end with `@ NAME-known` if they are complete.
 # The links come before the containers, so that one that stops in between is in neither list.
 list_links_and_containers() {
   echo '@ links'
@@ -77,6 +77,7 @@ list_links_and_containers() {
     names=$(ask_router "$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
       ask_router /ip && printf '\n@ allocated-known'
     echo
+    # The format in $DNS_NAMES_PATH also prints `uses-sleeve` if a connection has fallen back.
     case $names in *uses-sleeve*) list_fallback_details ;; esac
     case $extras in *names*) echo '@ host-names'; inspect_briefly "$HOST_NAME_FORMAT" $($docker ps -q) ;; esac
   fi
@@ -107,7 +108,8 @@ list_container_details() {
   ids=$($docker ps -aq) && [ -n "$ids" ] && $docker inspect -f "$POLICY_FORMAT" --type container $ids
 }
 
-# Gives weave a second to finish attaching a new container, once in a reading. Sets $later_links.
+# Gives weave a second to finish attaching a new container, once in a reading.
+# Sets $later_links to a second listing of the links, or to `unknown`.
 let_settle() {
   [ -z "$later_links" ] || return 0
   sleep 1
@@ -119,7 +121,8 @@ let_settle() {
 confirm_link() {
   let_settle
   # $link_line is the listing from after ` NAME@` on. If the link is gone, nothing is cut and it equals the listing.
-  link_state=$1 link_line=${later_links#*" ${1#*:}@"}
+  link_state=$1 link_name=${1#*:}
+  link_line=${later_links#*" $link_name@"}
 
   # Find the link in the second listing. It may be gone by now, or up and on the bridge.
   case $later_links in

@@ -10,7 +10,7 @@ root=
 peers=
 # Weave's password, to keep it out of log lines.
 password=
-# The awk functions that remove secrets.
+# The awk functions that remove secrets. read-host.ts supplies those in $AWK_PATTERNS.
 redact_awk=$(cat ./probe/redact.awk)
 redact_awk=$AWK_PATTERNS$nl$redact_awk$nl
 
@@ -37,12 +37,16 @@ read_uptime() {
 # A slow run is repeated, and the fastest of three counts.
 pace=999999
 for _ in 1 2 3; do
-  read_uptime; began=$now; uid=$(id -u); read_uptime
+  read_uptime
+  began=$now
+  uid=$(id -u)
+  read_uptime
   if [ $((now - began)) -lt "$pace" ]; then pace=$((now - began)); fi
   if [ "$pace" -lt 3 ]; then break; fi
 done
 
-# Read the load, and count the processors.
+# Read the load, and count the processors: /proc/stat begins with a total, `cpu`,
+# and then has `cpu0`, `cpu1` and so on.
 load= processors=0
 read -r load _ </proc/loadavg
 while read -r word _; do case $word in cpu) ;; cpu*) processors=$((processors + 1)) ;; *) break ;; esac; done </proc/stat
@@ -97,12 +101,14 @@ emit_exact() {
 hash_text() { digest=$(printf '%s %s' "$salt" "$1" | $sha256); digest=${digest%% *}; }
 
 # hash_file FILE: sets $digest to the sha256 of the file.
+# sha256sum puts a backslash in front if it has to escape the name.
 hash_file() { digest=$($sudo $sha256 "$1"); digest=${digest#\\}; digest=${digest%% *}; }
 
 # emit_secret FIELD 'NAME VALUE': prints the name and the digest of the value. Remembers weave's password.
 emit_secret() {
   name=${2%% *} value=${2#* }
   case $name in WEAVE_PASSWORD | --password) password=$value ;; esac
+  # This value stays hidden, so tell separately that it gives weave's container a version of Docker's API.
   case $2 in 'WEAVE_DOCKER_ARGS '*DOCKER_API_VERSION*) emit api-passed yes ;; esac
   [ -n "$salt" ] && [ -n "$value" ] || return 0
   hash_text "$value"

@@ -12,22 +12,26 @@
 # called as the unit calls them. $plain_docker is that command without sudo and a time limit.
 use_unit_settings() {
   settings= container=weave
-  # The filters start several programs, so run them only if either text may set one of these variables.
+  # These filters of lib/weave-settings.sh pick the variables for Docker and weave. They start several programs, so run
+  # them only if either text may set such a variable.
   case $unit_text$env_text in
   *DOCKER* | *IPTABLES_* | *WEAVE_[VHC]* | *WEAVE_PORT*)
     settings=$({ printf %s "$unit_text" | unit_variables; printf %s "$env_text"; } | weave_settings) ;;
   esac
 
   # Pick out the container's name, and the variables that say how to reach Docker.
-  docker=
+  docker_variables=
   for word in $settings; do
-    case $word in WEAVE_CONTAINER_NAME=?*) container=${word#*=} ;; DOCKER_[HCT]*) docker="$docker $word" ;; esac
+    case $word in
+    WEAVE_CONTAINER_NAME=?*) container=${word#*=} ;;
+    DOCKER_[HCT]*) docker_variables="$docker_variables $word" ;;
+    esac
   done
   # An ordinary user may have chosen another Docker than the unit's.
   # So use the default context, unless Docker is called as root or by sudo, or the unit sets DOCKER_HOST.
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
   # For example `env DOCKER_HOST=... docker`, or just `docker`.
-  plain_docker="${docker:+env}$docker docker"
+  plain_docker="${docker_variables:+env}$docker_variables docker"
   docker="timed docker $sudo $timeout $plain_docker"
 }
 
@@ -83,9 +87,11 @@ emit_running_arguments() {
   case $config in *"$nl- "*) ;; *) return ;; esac
 
   # The unit doesn't show the peers if a script or a `$(...)` supplies them, or if it doesn't launch weave.
+  # $tells_peers then says that they must be taken from the container.
   case $launcher$parsed in *Script* | *\$\(* | *'program '*) tells_peers=yes ;; *) tells_peers= ;; esac
   if [ -z "$launcher" ]; then tells_peers=yes; fi
   if [ -z "$tells_peers" ] && ! is_running; then return; fi
+  # redact_list is in redact.awk. An empty argument becomes `-`, so that it still counts as an option's value.
   line=$(printf '%s\n' "$config" | awk -v salt="$salt" "$redact_awk"'
     /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
     END { print "arguments " redact_list(all) }')
@@ -119,6 +125,7 @@ emit_leftovers() {
   fi
   if has ip; then
     if ip -o link show dev weave >/dev/null; then emit left-bridge yes
+    # The bridge is known to be missing only if ip works, as it shows for loopback.
     elif ip -o link show dev lo >/dev/null; then emit left-bridge no; fi
   elif [ -d /sys/class/net/lo ]; then
     if [ -e /sys/class/net/weave ]; then emit left-bridge yes; else emit left-bridge no; fi

@@ -6,6 +6,10 @@
 # Output:    unattached-container ID NAME STATE    STATE is running, starting, created or stopped
 #            docker-fault stale-socket | no-network | no-data ROUTER
 #            dns-listeners ADDRESS...              where the host has UDP port 53 open, in the notation of /proc/net/udp
+#                                                  The list begins with `-`, so that it is never empty.
+#
+# From bridge.awk come `proc`, the path of /proc; `plugin_networks`, the set of Docker's networks that use weave's
+# plugin; `known["networks"]`, whether that set is complete; and first_line. Parameters after two blanks are local.
 
 # Whether a container is part of weave: the router, or one of its data containers.
 function is_weaves_own(name) { return name == router || name == router "db" || index(name, router "volumes-") == 1 }
@@ -26,10 +30,10 @@ function is_on_plugin_network(  count, network) {
 }
 
 # Reads a line of `docker ps` about a container that doesn't run.
-# After a failed start, the exit code is 126 to 128, or still 255.
-# $1 is its id, and $3 its command. bridge.awk prints the `stopped_` tables and `maybe_failed` at its end.
+# The line is `ID NAMES "COMMAND" STATUS on=NETWORKS`.
+# bridge.awk prints the `stopped_` tables and `maybe_failed` at its end.
 function read_stopped(name,  is_created, uses_plugin) {
-  if (name == router "db") has_data = 1
+  if (name == router "db") has_data_container = 1
   is_created = $0 ~ /" Created[^"]*$/
   uses_plugin = is_on_plugin_network()
   stopped_id[++stopped_total] = $1
@@ -37,7 +41,9 @@ function read_stopped(name,  is_created, uses_plugin) {
   stopped_state[$1] = is_created && uses_plugin ? "created" : "stopped"
   # Note up to 50 containers on weave whose start may have failed. Weave's proxy puts /w/w before the command.
   if (!uses_plugin && $3 !~ /^"\/w\/w/) return
-  if ((is_created || $0 ~ /" Exited \((12[678]|255)\)/) && ++doubtful <= 50) maybe_failed = maybe_failed " " $1
+  # After a failed start, it is still `Created`, or its exit code is 126 to 128, or still 255.
+  if (!is_created && $0 !~ /" Exited \((12[678]|255)\)/) return
+  if (++maybe_failed_count <= 50) maybe_failed = maybe_failed " " $1
 }
 
 # Whether weave's container has a socket of Docker that was deleted since. The kernel marks the source of such a mount.
@@ -55,7 +61,7 @@ function has_stale_socket(  file, line, field, is_stale) {
 function print_docker_faults() {
   if (has_stale_socket()) print "= docker-fault stale-socket"
   if (has_plugin && known["networks"] && !("weave" in plugin_networks)) print "= docker-fault no-network"
-  if (!has_data) print "= docker-fault no-data", router
+  if (!has_data_container) print "= docker-fault no-data", router
 }
 
 # Returns the addresses in a socket table of /proc that listen on port 53, which is 0035 in hex.

@@ -8,105 +8,189 @@
 # Needs:  redact.awk, and the variables `used`, `values` and `lists`, which unit.awk has found.
 # Input:  the file.
 # Output: `peers LIST`
-#         `flaw KIND LINE NAME` for each `FileFlaw`. A comment after a value is one; the value is shown without it.
+#         `flaw KIND LINE NAME` where systemd may not read what the author meant. KIND is byte-order-mark,
+#         continued-comment, trailing-comment (the value is shown without it) or not-utf-8 (without NAME).
 #         `secret NAME VALUE` for each removed value, as systemd passes it on. The shell replaces it by a digest.
 #         `= environment LINE` for each line of the remaining text.
 
-# Globals (parameters after two blanks are local variables):
-#   shown          the redacted text of the file so far
-#   row, began     the current line number, and that at which the current assignment began
-#   commented      whether the current value is followed by ` # ...`
-#   hidden         `KIND LINE` of a flaw by which systemd may overlook the current assignment, or empty
-#   lost[NAME]     that flaw for each variable
-#   remarks[NAME]  the line of its assignment if that has a trailing comment, or 0
-#   secret[NAME]   what was removed from its value; names[1..count] has the order
+# Parameters after two blanks are local variables. \047 is the single quote, and \140 the backtick.
+# The globals about the current assignment:
+#   key, first_row  its name, and the line on which it begins
+#   raw, value      its value as written, and as systemd passes it on
+#   quoted_length   the length of `value` up to its last quoted or escaped character
+#   is_commented    whether the value ends in ` # ...`; `meant` is the value without that
+#   key_flaw        `KIND LINE` of a flaw by which systemd may overlook the assignment, or empty
+# Those about the file:
+#   shown              its redacted text so far
+#   flaw_of[NAME]      the `key_flaw` of each variable
+#   comment_row[NAME]  the line of its assignment if that has a trailing comment, or 0
+#   secret[NAME]       what was removed from its value; names[1..count] has the order
+# The parser's `state` is one of:
+#   prekey, key            before and in the name
+#   prevalue, value        before and in an unquoted part of the value
+#   single, double         inside quotes
+#   escape, double-escape  after a backslash, outside and inside double quotes
+#   comment                in a comment line
 
 # Whether a list of words, each after a blank, has this one.
 function contains(all, name) { return index(all " ", " " name " ") }
 
-# Ends the assignment of `key`: adds what may be shown of it to `shown`, and notes its secret and its flaws.
-# `raw` is the value as written, `value` is what systemd passes on, and `meant` is that without a trailing comment.
-function end_assignment(  name, bytes, removed, sign) {
-  sub(/[ \t]+$/, "", key)
-  # Blanks at the end count only if they are quoted or escaped, as the first `kept` characters may be.
-  bytes = substr(value, kept + 1); sub(/[ \t]+$/, "", bytes); value = substr(value, 1, kept) bytes
-  # Check the encoding: take out all valid multi-byte UTF-8 characters. Any byte above 127 that is left is invalid.
-  bytes = key "=" value
+function is_newline(ch) { return ch == "\n" || ch == "\r" }
+function is_blank(ch) { return ch == " " || ch == "\t" }
+function is_unquoted() { return state == "prevalue" || state == "value" }
+
+function trim_end(string) {
+  sub(/[ \t]+$/, "", string)
+  return string
+}
+
+# Whether a text is valid UTF-8: without its valid characters of two, three and four bytes, it must be ASCII.
+function is_utf8(bytes) {
   gsub("[\302-\337][\200-\277]|(\340[\240-\277]|[\341-\354\356\357][\200-\277]|\355[\200-\237])[\200-\277]|(\360[\220-\277]|[\361-\363][\200-\277]|\364[\200-\217])[\200-\277][\200-\277]", "", bytes)
-  if (bytes ~ "[\200-\377]") print "flaw not-utf-8 " began
+  return bytes !~ "[\200-\377]"
+}
+
+# Notes the flaws of the current assignment, and what was removed from it. The last assignment to a name wins.
+function note_assignment(name, removed) {
+  flaw_of[name] = key_flaw
+  comment_row[name] = is_commented ? first_row : 0
+  gsub(/\n/, "\\n", removed)
+  if (!(name in secret)) names[++count] = name
+  secret[name] = removed
+}
+
+# Ends the current assignment, and adds what may be shown of it to `shown`.
+function end_assignment(  name, shown_value, removed) {
+  key = trim_end(key)
+  # Blanks at the end count only if they are quoted or escaped.
+  value = substr(value, 1, quoted_length) trim_end(substr(value, quoted_length + 1))
+  if (!is_utf8(key "=" value)) print "flaw not-utf-8 " first_row
 
   # Replace a name that may itself be a secret.
   name = toupper(key)
   if (!is_common_name(key) && (name ~ /[ \t]/ || !contains(used, name))) name = key = name_alias(key)
-  if (!commented) meant = value
-  sub(/[ \t]+$/, "", meant)
+  if (!is_commented) meant = value
+  meant = trim_end(meant)
 
-  # Decide what to show: a list without its secrets, a harmless value, or a placeholder. `sign` is the quote around it.
-  # redact_list sets `unlisted` to the words that it has removed, and `has_comment`.
-  if (is_list(name, meant, contains(lists, name))) { sign = "\""; raw = peers[name] = redact_list(meant); removed = unlisted; commented = commented || has_comment }
-  else if (value == "" || is_safe_variable(name, meant, contains(values, name))) { raw = meant; sign = raw ~ /^[A-Za-z0-9_.,:\/-]*$/ ? "" : "\047" }
-  else { raw = "(removed)"; removed = value }
-
-  # Note the flaws and the secret by name, so that the last assignment wins.
-  if (name ~ /^[A-Z_][A-Z0-9_]*$/) {
-    lost[name] = hidden; remarks[name] = commented ? began : 0
-    gsub(/\n/, "\\n", removed)
-    if (!(name in secret)) names[++count] = name
-    secret[name] = removed
+  if (is_list(name, meant, contains(lists, name))) {
+    # redact_list also sets `removed_words` and `has_comment`.
+    peers[name] = redact_list(meant)
+    shown_value = "\"" peers[name] "\""
+    removed = removed_words
+    if (has_comment) is_commented = 1
+  } else if (value == "" || is_safe_variable(name, meant, contains(values, name))) {
+    shown_value = meant
+    if (meant !~ /^[A-Za-z0-9_.,:\/-]*$/) shown_value = "\047" meant "\047"
+  } else {
+    shown_value = "(removed)"
+    removed = value
   }
-  shown = shown key "=" sign raw sign "\n"
-  key = value = raw = commented = ""
+
+  if (name ~ /^[A-Z_][A-Z0-9_]*$/) note_assignment(name, removed)
+  shown = shown key "=" shown_value "\n"
+  key = value = raw = is_commented = ""
+  state = "prekey"
+}
+
+function read_before_key(ch) {
+  if (ch == "#" || ch == ";") {
+    shown = shown ch
+    state = "comment"
+  } else if (is_newline(ch)) {
+    shown = shown ch
+  } else if (!is_blank(ch)) {
+    key = ch
+    first_row = row
+    key_flaw = line_flaw
+    state = "key"
+  }
+}
+
+function read_key(ch) {
+  if (is_newline(ch)) {
+    shown = shown "(unparsable line)\n"
+    key = ""
+    state = "prekey"
+  } else if (ch == "=") {
+    raw = value = ""
+    quoted_length = 0
+    state = "prevalue"
+  } else key = key ch
+}
+
+function read_comment(ch) {
+  if (!is_newline(ch)) return
+  shown = shown ch
+  state = "prekey"
+}
+
+function read_value(ch) {
+  # To systemd, a `#` here is part of the value, although the author meant a comment.
+  if (ch == "#" && !is_commented && raw ~ /[ \t]$/ && is_unquoted()) {
+    is_commented = 1
+    meant = value
+  }
+  raw = raw ch
+  if (state == "prevalue") {
+    if (ch == "\047") state = "single"
+    else if (ch == "\"") state = "double"
+    else if (ch == "\\") state = "escape"
+    else if (!is_blank(ch)) {
+      value = value ch
+      state = "value"
+    }
+  } else if (state == "value") {
+    if (ch == "\\") state = "escape"
+    else value = value ch
+  } else if (state == "escape") {
+    if (!is_newline(ch)) value = value ch
+    quoted_length = length(value)
+    state = "value"
+  } else if (state == "single") {
+    if (ch == "\047") state = "prevalue"
+    else value = value ch
+  } else if (state == "double") {
+    if (ch == "\"") state = "prevalue"
+    else if (ch == "\\") state = "double-escape"
+    else value = value ch
+  } else if (state == "double-escape") {
+    # The backslash is dropped only before a double quote, backslash, dollar sign, backtick or newline.
+    if (ch ~ /["\\$\140]/) value = value ch
+    else if (ch != "\n") value = value "\\" ch
+    state = "double"
+  }
+  if (state == "single" || state == "double") quoted_length = length(value)
+}
+
+# Sets `row` to the current line's number, and `line_flaw` to a flaw by which systemd may overlook this line.
+# After a comment that ends in a backslash, systemd may take the next line for part of the comment.
+function track_line(ch) {
+  if (ch == "\n" && is_comment_escape) line_flaw = "continued-comment " row
+  else if (is_newline(ch)) line_flaw = ""
+  is_comment_escape = state == "comment" && ch == "\\" && !is_comment_escape
+  if (ch == "\n") row++
 }
 
 # Collect the whole file: a value may span lines.
 { text = text $0 "\n" }
 
-# systemd's state machine, a character at a time. `hides` is a flaw by which systemd may overlook the next assignment.
-# The states:
-#   prekey, key          before and in the name
-#   prevalue, value      before and in an unquoted part of the value
-#   single, double       inside quotes (\047 is the single quote)
-#   escape, doublescape  after a backslash, outside and inside double quotes
-#   comment              in a comment line
+# Run systemd's state machine, a character at a time.
 END {
-  if (substr(text, 1, 3) == "\357\273\277") { text = substr(text, 4); hides = "byte-order-mark 1" }
-  row = 1; state = "prekey"; size = length(text)
-  for (p = 1; p <= size; p++) {
-    c = substr(text, p, 1); newline = (c == "\n" || c == "\r"); blank = (newline || c == " " || c == "\t")
-    # After a comment that ends in a backslash, systemd may take the next line for part of the comment.
-    if (newline) hides = escaped && c == "\n" ? "continued-comment " row : ""
-    escaped = state == "comment" && c == "\\" && !escaped
-    if (c == "\n") row++
-    if (state == "prekey") {
-      if (c == "#" || c == ";") { shown = shown c; state = "comment" }
-      else if (newline) shown = shown c
-      else if (!blank) { key = c; began = row; hidden = hides; state = "key" }
-    } else if (state == "key") {
-      if (newline) { shown = shown "(unparsable line)\n"; key = ""; state = "prekey" }
-      else if (c == "=") { raw = value = ""; kept = 0; state = "prevalue" }
-      else key = key c
-    } else if (state == "comment") {
-      if (newline) { shown = shown c; state = "prekey" }
-    } else if (newline && (state == "prevalue" || state == "value")) { end_assignment(); state = "prekey" }
-    else {
-      # Inside a value. To systemd, a `#` here is part of the value, although the author meant a comment.
-      if (c == "#" && !commented && raw ~ /[ \t]$/ && (state == "prevalue" || state == "value")) { commented = 1; meant = value }
-      raw = raw c
-      if (state == "prevalue") {
-        if (c == "\047") state = "single"; else if (c == "\"") state = "double"
-        else if (c == "\\") state = "escape"; else if (!blank) { value = value c; state = "value" }
-      } else if (state == "value") { if (c == "\\") state = "escape"; else value = value c }
-      else if (state == "escape") { if (!newline) value = value c; state = "value"; kept = length(value) }
-      else if (state == "single") { if (c == "\047") state = "prevalue"; else value = value c }
-      else if (state == "double") {
-        if (c == "\"") state = "prevalue"; else if (c == "\\") state = "doublescape"; else value = value c
-      } else if (state == "doublescape") {
-        # The backslash is dropped only before a double quote, backslash, dollar sign, backtick or newline.
-        if (c != "\n") value = value (c ~ /["\\$\140]/ ? "" : "\\") c
-        state = "double"
-      }
-      if (state == "single" || state == "double") kept = length(value)
-    }
+  if (substr(text, 1, 3) == "\357\273\277") {
+    text = substr(text, 4)
+    line_flaw = "byte-order-mark 1"
+  }
+  row = 1
+  state = "prekey"
+  size = length(text)
+  for (at = 1; at <= size; at++) {
+    ch = substr(text, at, 1)
+    track_line(ch)
+    if (state == "prekey") read_before_key(ch)
+    else if (state == "key") read_key(ch)
+    else if (state == "comment") read_comment(ch)
+    else if (is_newline(ch) && is_unquoted()) end_assignment()
+    else read_value(ch)
   }
 
   # The file may end in the middle of an assignment.
@@ -115,10 +199,11 @@ END {
 
   # Print the results.
   for (variable in peers) print "peers " peers[variable]
-  for (variable in lost) if (lost[variable] != "") print "flaw " lost[variable] " " variable
-  for (variable in remarks) if (remarks[variable]) print "flaw trailing-comment " remarks[variable] " " variable
+  for (variable in flaw_of) if (flaw_of[variable] != "") print "flaw " flaw_of[variable] " " variable
+  for (variable in comment_row) if (comment_row[variable]) print "flaw trailing-comment " comment_row[variable] " " variable
   for (i = 1; i <= count; i++) if (secret[names[i]] != "") print "secret " names[i] " " secret[names[i]]
   sub(/\n+$/, "", shown)
   n = split(shown, line, "\n")
+  # An empty file still gets one line.
   for (i = 1; i <= (n ? n : 1); i++) print "= environment " line[i]
 }

@@ -68,6 +68,7 @@ emit_env_file() {
   *"=$1 ("* | *'*'*) env_text=$env_text${content%.}$nl ;;
   *) [ -n "$find_file" ] || env_text=$env_text${content%.}$nl ;;
   esac
+  # $content is empty if reading has failed, and may hold 64 KiB and the dot.
   [ -n "$content" ] && [ ${#content} -le 65537 ] || { emit_unknown environment unreadable; return; }
   content=$(printf %s "${content%.}" |
     awk -v lists="$list_vars" -v values="$value_vars" -v used="$used_vars" -v salt="$salt" "$redact_awk$environment_awk") ||
@@ -112,6 +113,7 @@ emit_env_files() {
   seen=$nl
   for file in $files$more_env_files; do
     unset IFS
+    # A `?` marks a path of `--environment`, which still lacks $root.
     case $file in \?*) file=$root${file#?} ;; esac
     case $seen in *"$nl$file$nl"*) continue ;; esac
     seen=$seen$file$nl

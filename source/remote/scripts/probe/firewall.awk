@@ -20,9 +20,14 @@
 # VERDICT is `accepts`, `depends` (on the port, say), `policy` (no rule accepts, and the policy is DROP),
 # or `rule CHAIN NUMBER TARGET`.
 
-# `judge` describes the packets to follow in globals, where "" means any: link, source, destination, protocol and
-# to_port. `state` is their conntrack state. `walk` then goes through rules[CHAIN, 1..size[CHAIN]].
+# `judge` describes the packets to follow in globals, where "" means any: link (the network interface), source,
+# destination, protocol and to_port. `state` is their conntrack state. `walk` then goes through
+# rules[CHAIN, 1..size[CHAIN]].
 # lib/rules.awk defines is_unfinished and without_texts.
+
+# A share says for how many of these packets a condition or a rule holds. Shares are ordered, and `ALL - share` is the
+# share of the opposite condition.
+BEGIN { NONE = 0; SOME = 1; ALL = 2 }
 
 # Returns the address of a CIDR as a number. As usual in awk, the parameters after two blanks are local variables.
 function range_start(cidr,  part) {
@@ -37,94 +42,126 @@ function range_size(cidr,  part, count) {
   return count
 }
 
-# The next four functions return a share: a condition, and so a rule, holds for all of the packets (2), for some (1),
-# or for none (0). This one returns the share of a network's addresses that are in a CIDR.
-function covers(cidr, network,  from, start) {
-  # A comparison yields 1 (some) or 0 (none). Packets with any address may match every CIDR but loopback.
-  if (network == "") return cidr !~ /^127\./
-  from = range_start(cidr)
-  start = range_start(network)
-  if (from <= start && start + range_size(network) <= from + range_size(cidr)) return 2
-  return from < start + range_size(network) && start < from + range_size(cidr)
+# Returns the share of a network's addresses that are in a CIDR.
+function address_share(cidr, network,  cidr_start, cidr_end, network_start, network_end) {
+  # Packets with any address may match every CIDR but loopback.
+  if (network == "") return cidr ~ /^127\./ ? NONE : SOME
+  cidr_start = range_start(cidr)
+  cidr_end = cidr_start + range_size(cidr)
+  network_start = range_start(network)
+  network_end = network_start + range_size(network)
+  if (cidr_start <= network_start && network_end <= cidr_end) return ALL
+  if (cidr_start < network_end && network_start < cidr_end) return SOME
+  return NONE
 }
 
 # Returns the share of the packets that `-i NAME` or `-o NAME` matches. A `+` at the end is a wildcard.
 # Without a `link`, the packets come from other hosts.
-function names_link(name) {
-  if (link == "") return name != "lo" && name != "weave" && name != docker_bridge
-  return name == link || (sub(/\+$/, "", name) && substr(link, 1, length(name)) == name) ? 2 : 0
+function link_share(name,  is_prefix) {
+  if (link == "") return name == "lo" || name == "weave" || name == docker_bridge ? NONE : SOME
+  if (name == link) return ALL
+  is_prefix = sub(/\+$/, "", name)
+  return is_prefix && substr(link, 1, length(name)) == name ? ALL : NONE
 }
 
 # Returns the share of the packets that a list of ports matches, such as `53,6783:6784`.
-function names_port(list,  item, count, end, last) {
+function port_share(list,  item, count, end, last) {
   for (count = split(list, item, ","); count > 0; count--) {
     last = split(item[count], end, ":")
-    if (to_port >= end[1] + 0 && to_port <= end[last] + 0) return 2
+    if (to_port >= end[1] + 0 && to_port <= end[last] + 0) return ALL
   }
-  return 0
+  return NONE
 }
 
-# Returns the share of the packets that a rule matches. Sets `target`, such as DROP, and `is_goto` for `-g`.
-# For traffic between containers, `-A FORWARD -i weave -j DROP` gives 2, with `-p tcp` 1, and with `-i eth0` 0.
-function matches(rule,  word, count, at, all, one, is_negated) {
-  all = 2
+# Returns the share of the packets that a list of conntrack states matches.
+function state_share(states) {
+  # If the host has a NOTRACK rule, only some of the packets may have their usual state.
+  if (states ~ state) return has_notrack ? SOME : ALL
+  return states ~ /UNTRACKED/ ? SOME : NONE
+}
+
+# Returns the share of the packets that one condition matches, such as `-p tcp`. An unknown one may match some.
+function condition_share(option, value) {
+  if (option ~ /^-[io]$/) return link_share(value)
+  if (option == "-s") return address_share(value, source)
+  if (option == "-d") return address_share(value, destination)
+  if (option == "-p" && protocol != "") return value == protocol ? ALL : NONE
+  if (option ~ /^--dports?$/ && protocol != "") return port_share(value)
+  if (option ~ /^--(ct)?state$/) return state_share(value)
+  if (option == "--physdev-is-bridged") return ALL
+  return SOME
+}
+
+# Returns the share of the packets that a rule matches: the smallest of its conditions.
+# Sets `target`, such as DROP, and `is_goto` for `-g`.
+# For traffic between containers, `-A FORWARD -i weave -j DROP` gives ALL, with `-p tcp` SOME, and with `-i eth0` NONE.
+function rule_share(rule,  word, count, at, smallest, share) {
+  smallest = ALL
   target = is_goto = ""
   count = split(rule, word)
   for (at = 3; at <= count && target == ""; at++) {
-    is_negated = word[at - 1] == "!"
-    if (word[at] == "-j" || word[at] == "-g") { is_goto = word[at] == "-g"; target = word[at + 1]; continue }
-    if (word[at] !~ /^-/ || word[at] == "-m") continue
-    if (word[at] == "--comment") { word[++at] = "text"; continue }
-    # `one` is the share of this condition, "some" if it is unknown. The rule's share is the smallest of them.
-    if (word[at] ~ /^-[io]$/) one = names_link(word[at + 1])
-    else if (word[at] ~ /^-[sd]$/) one = covers(word[at + 1], word[at] == "-s" ? source : destination)
-    else if (word[at] == "-p" && protocol != "") one = word[at + 1] == protocol ? 2 : 0
-    else if (word[at] ~ /^--dports?$/ && protocol != "") one = names_port(word[at + 1])
-    # If the host has a NOTRACK rule, only some of the packets may have their usual state.
-    else if (word[at] ~ /^--(ct)?state$/) one = word[at + 1] ~ state ? 2 - has_notrack : word[at + 1] ~ /UNTRACKED/
-    else if (word[at] == "--physdev-is-bridged") one = 2
-    else one = 1
-    if (is_negated) one = 2 - one
-    if (one < all) all = one
+    if (word[at] == "-j" || word[at] == "-g") {
+      is_goto = word[at] == "-g"
+      target = word[at + 1]
+    } else if (word[at] == "--comment") {
+      # Skip the comment, and overwrite it, so that a comment `!` doesn't negate the next condition.
+      word[++at] = "text"
+    } else if (word[at] ~ /^-/ && word[at] != "-m") {
+      share = condition_share(word[at], word[at + 1])
+      if (word[at - 1] == "!") share = ALL - share
+      if (share < smallest) smallest = share
+    }
   }
-  return all
+  return smallest
 }
 
-# Returns the verdict of a chain, or "" if the packets come back from it. `share` is 1 if only some of them get there.
+# Returns the verdict of a chain, or "" if the packets come back from it. `arriving` is the share that gets there.
 # A rule that matches all packets decides. One that matches only some sets `some_pass` or `some_drop`, which turns a
-# later opposite verdict into `depends`. `one` is the share of the packets that reach and match the current rule.
-function walk(chain, share, depth,  at, one, verdict, jump, leaves) {
+# later opposite verdict into `depends`.
+function walk(chain, arriving, depth,  at, matched, verdict, jump, leaves) {
   for (at = 1; at <= size[chain] && depth < 16; at++) {
-    if (!(one = matches(rules[chain, at]))) continue
-    if (share < one) one = share
+    matched = rule_share(rules[chain, at])
+    if (matched == NONE) continue
+    if (arriving < matched) matched = arriving
+    # Walking another chain overwrites `target` and `is_goto`.
     jump = target
     leaves = jump == "RETURN" || is_goto
     if (jump ~ /^(ACCEPT|NFQUEUE)$/) {
-      if (one == 2 && jump == "ACCEPT") return some_drop ? "depends" : "accepts"
+      # With NFQUEUE a program decides, so any packet may pass.
+      if (matched == ALL && jump == "ACCEPT") return some_drop ? "depends" : "accepts"
       some_pass = 1
     } else if (jump ~ /^(DROP|REJECT)$/) {
-      if (one == 2) return some_pass ? "depends" : "rule " chain " " at " " jump
+      if (matched == ALL) return some_pass ? "depends" : "rule " chain " " at " " jump
       some_drop = 1
-    # A jump to another chain.
-    } else if (jump in size && (verdict = walk(jump, one, depth + 1)) != "") return verdict
+    } else if (jump in size) {
+      verdict = walk(jump, matched, depth + 1)
+      if (verdict != "") return verdict
+    }
     # After RETURN or a goto, only the packets that didn't match go on in this chain.
-    if (leaves && one == 2) break
-    if (leaves) share = 1
+    if (leaves && matched == ALL) break
+    if (leaves) arriving = SOME
   }
   return ""
 }
 
 # Returns the verdict of a built-in chain on the packets on a link from one network to another; with a protocol, on
 # those to a port.
-function judge(chain, on, from, to, by, number,  verdict) {
-  link = on; source = from; destination = to; protocol = by; to_port = number + 0; some_pass = some_drop = 0
-  if ((verdict = walk(chain, 2, 0)) != "") return verdict
+function judge(chain, on_link, from, to, by_protocol, port_number,  verdict) {
+  link = on_link
+  source = from
+  destination = to
+  protocol = by_protocol
+  to_port = port_number + 0
+  some_pass = some_drop = 0
+  verdict = walk(chain, ALL, 0)
+  if (verdict != "") return verdict
   # No rule has decided, so the chain's policy does.
-  return policy[":" chain] == "DROP" ? (some_pass ? "depends" : "policy") : some_drop ? "depends" : "accepts"
+  if (policy[":" chain] == "DROP") return some_pass ? "depends" : "policy"
+  return some_drop ? "depends" : "accepts"
 }
 
-# Prints a verdict if it says that all such packets are dropped.
-function report_drop(what, verdict) { if (verdict ~ /^(rule|policy)/) print "= firewall-drops-" what, verdict }
+function drops_all(verdict) { return verdict ~ /^(rule|policy)/ }
+function report_drop(what, verdict) { if (drops_all(verdict)) print "= firewall-drops-" what, verdict }
 
 # `filter` is the firewall whose rules are being read. Lines that are piped to `digest` go into the checksum.
 BEGIN { state = "NEW"; filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
@@ -134,6 +171,7 @@ unfinished != "" { $0 = unfinished " " $0; unfinished = "" }
 is_unfinished($0) { unfinished = $0; next }
 
 # The `@` lines of rules.sh say whose rules follow, or which program has failed.
+# `other` is the kind of iptables, legacy or nft, that is not the host's default.
 $0 == "@ known" { is_whole = 1; next }
 $1 == "@" && $2 == "failed" { unjudged["unread " $3] = 1; next }
 $1 == "@" && $2 ~ /^iptables-/ { other = $2 }
@@ -141,13 +179,18 @@ $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 # A line such as `*filter` begins a table.
 /^\*/ { table = substr($1, 2) }
 # Skip comments, and the rules that Docker changes with each container that starts, to keep the checksum stable.
-/^#/ || table == "nat" && filter ~ /^ip/ || /^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / || /^-A PREROUTING -d [0-9.]*\/32 ! -i (lo|docker|br-)/ { next }
+/^#/ { next }
+table == "nat" && filter ~ /^ip/ { next }
+/^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / { next }
+/^-A PREROUTING -d [0-9.]*\/32 ! -i (lo|docker|br-)/ { next }
 # Also skip the rules by which an encrypting weave drops its unencrypted packets. They change with each new link.
-/^(:|-A )WEAVE-IPSEC-/ || /^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }
+/^(:|-A )WEAVE-IPSEC-/ { next }
+/^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }
 
 # Add the rules to the checksum, without the packet counters of the chains.
 /^:/ { $3 = "" }
 /^-A|^:.* DROP/ && !/^-A (IN|OUT)PUT -j WEAVE-IPSEC-/ || filter !~ /^ip/ { print | digest }
+# A comment must not pass for a part of its rule. Only that of weave's own rule is needed below.
 /^-A/ && !/Weave Net control port/ { $0 = without_texts($0) }
 
 # Note the signs of weave's rules in the other iptables, of firewalld, and of untracked connections.
@@ -174,15 +217,18 @@ END {
   print "= firewall", verdict
 
   # Lookups of containers, and links from other peers.
-  if (split(dns, server, ":") == 2) report_drop("dns " docker_bridge " " server[2], lookups = judge("INPUT", docker_bridge, "", server[1], "udp", server[2]))
-  if (lookups ~ /^(rule|policy)/) print "= firewall-dns-address", server[1]
+  if (split(dns, server, ":") == 2) {
+    dns_verdict = judge("INPUT", docker_bridge, "", server[1], "udp", server[2])
+    report_drop("dns " docker_bridge " " server[2], dns_verdict)
+    if (drops_all(dns_verdict)) print "= firewall-dns-address", server[1]
+  }
   report_drop("link tcp", judge("INPUT", "", "", "", "tcp", port))
   report_drop("link udp", judge("INPUT", "", "", "", "udp", port))
 
   # The later packets of a connection must pass, too.
   state = "ESTABLISHED"
   if (verdict == "accepts" && is_filtered == 1 && judge("FORWARD", "weave", range, range) != "accepts") verdict = "depends"
-  if (verdict == "depends" || lookups == "depends") unjudged["iptables"] = 1
+  if (verdict == "depends" || dns_verdict == "depends") unjudged["iptables"] = 1
   for (filter in unjudged) print "= firewall-unjudged", filter
   if (size["ufw-before-input"]) print "= firewall-ufw yes"
   if (has_firewalld) print "= firewall-firewalld yes"

@@ -8,7 +8,7 @@
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
 # be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
-# Prints whether a command under lock/fence.sh still runs.
+# Prints whether a command under lock/fence.sh still runs. Such a command holds a flock on `lock.running`.
 emit_fence_state() {
   has flock || return
   path_exists "$state_dir/lock.running"
@@ -22,6 +22,7 @@ emit_fence_state() {
 # `--needs`.
 emit_unit_files() {
   emit unit-reload "$needs_reload"
+  # read_file (environment.sh) prints a file. Of the drop-ins for all services, only the administrator's count.
   for file in $dropins; do case $file in "$root"/etc/* | *"/$unit.d/"*) read_file unit "$file" ;; esac; done
   for file in $more_unit_files; do
     if ! contains " $dropins " " $root$file "; then read_file unit "$root$file"; fi
@@ -54,14 +55,16 @@ emit_unit_files() {
 # and the lines of rc.local, cron and init.d that launch weave.
 emit_launch() {
   file=$(command -v docker) && emit docker-path "$file"
-  [ -z "$state" ] || emit_exact container-launch "${config#"$nl"}."
+  # The dot marks the end of the text.
+  if [ -n "$state" ]; then emit_exact container-launch "${config#"$nl"}."; fi
   [ -z "$launcher" ] || return
   set +f
   set -- "$root"/etc/rc.local "$root"/etc/rc.d/rc.local "$root"/etc/crontab "$root"/etc/cron.d/* "$root"/etc/init.d/*
   set -f
+  # Keep only FILE:LINE, since the text may hold a password.
   found=$($sudo $timeout grep -rnsE '^[^#]*weave[^ ]* +launch' /dev/null "$@" "$root/var/spool/cron" |
     sed 's/^\([^:]*:[0-9]*\):.*/\1/')
-  [ -z "$found" ] || emit other-starter "$found"
+  if [ -n "$found" ]; then emit other-starter "$found"; fi
 }
 
 # Prints SSH_CONNECTION. sudo drops that variable, so it is then taken from the nearest parent process that has it.
@@ -71,7 +74,7 @@ emit_ssh_connection() {
     ends=$(tr '\0' '\n' <"/proc/$parent/environ" | sed -n 's/^SSH_CONNECTION=//p')
     parent=$(sed -n 's/^PPid:[^0-9]*//p' "/proc/$parent/status")
   done
-  [ -z "$ends" ] || emit ssh-connection "$ends"
+  if [ -n "$ends" ]; then emit ssh-connection "$ends"; fi
 }
 
 # inspect [ENTRY HOST PORT]...: prints what $extras asks for, and tests the other hosts, 16 at a time.

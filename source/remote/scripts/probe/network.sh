@@ -58,7 +58,7 @@ resolve_peers() {
     {
       resolve "$name"
       if [ $? = 2 ]; then emit unresolved "$entry"; fi
-      [ -z "$address" ] || emit resolved "$entry $address"
+      if [ -n "$address" ]; then emit resolved "$entry $address"; fi
     } &
     count=$((count + 1))
     if [ $((count % 32)) -eq 0 ]; then
@@ -89,6 +89,7 @@ try_connect() {
 # port_state HOST PORT: prints open, refused, unreachable, timeout or unknown, by the first of curl, bash and nc
 # that can tell.
 port_state() {
+  # An IPv6 address needs brackets.
   case $1 in *:*) url="telnet://[$1]:$2" ;; *) url=telnet://$1:$2 ;; esac
   # curl looks at telnet options only when it is connected.
   # So an unknown one makes it hang up at once, with exit code 48.
@@ -107,6 +108,7 @@ port_state() {
   # shellcheck disable=SC2016 # bash expands these.
   if [ -n "$timeout" ] && try_connect bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then return; fi
   if try_connect nc -vz -w 3 "$1" "$2"; then return; fi
+  # Not every nc has -z, which only connects.
   if try_connect nc -w 3 "$1" "$2"; then return; fi
   echo unknown
 }
@@ -128,6 +130,7 @@ emit_reach() {
 
   # Where weave doesn't run yet, a packet to the UDP port of fast datapath is refused if it gets there.
   # That port is PORT + 1. Hosts rate-limit such refusals, so up to four packets are sent, a second apart.
+  # An exit code above 128 means that `read` has timed out.
   # shellcheck disable=SC2016 # bash expands these.
   case $(exec 2>&1; $long_timeout bash -c 'exec 3<>"/dev/udp/$0/$1"
 for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in

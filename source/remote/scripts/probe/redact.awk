@@ -3,95 +3,168 @@
 #
 # Needs the variable `salt`, and the functions of AWK_PATTERNS, such as `is_peer` and `takes_value`. Each of them tests
 # a text against one pattern of weave/harmless-patterns.ts; read-host.ts has the list.
-# As usual in awk, the parameters after two blanks are local variables.
+# As usual in awk, the parameters after two blanks are local variables. \047 is the single quote.
+#
+# redact_list, at the end, goes through the arguments word by word. It shares these globals with its helpers:
+#   list_option    the previous word, if it is an option whose value may follow; otherwise empty. The made-up option
+#                  "-?" stands for a removed word that may have been an option, so that its value is removed too.
+#   list_password  the value of --password
+#   removed_words  all other words that were removed, each after a blank
 
 # Whether a word is an option that is not known to be harmless.
 function is_unknown_option(word) { return word ~ /^-/ && !is_shown_option(word) }
 
-# Whether a variable holds arguments of `weave launch`. `used`: the unit passes it as such.
-function is_list(name, value, used) {
-  return name == "PEERS" || (used && (!names_secret(tolower(name)) || value ~ /^-/))
+function is_password_option(word) { return word ~ /^--?password$/ }
+
+# Returns the NAME of `NAME=VALUE`, or the whole word if it has no `=`.
+function before_equals(word) {
+  sub(/=.*/, "", word)
+  return word
 }
 
-# Whether the name of a variable or option may be shown. Any other may be a piece of a key.
+# Whether a variable holds arguments of `weave launch`. `is_passed` says that the unit passes it as such.
+# If its name suggests a secret, its value must also begin like an option.
+function is_list(name, value, is_passed) {
+  if (name == "PEERS") return 1
+  return is_passed && (!names_secret(tolower(name)) || value ~ /^-/)
+}
+
+# Whether the name of a variable or option may be shown. Any other may be a piece of a secret, such as a line of
+# base64 that ends in `=`.
 function is_common_name(name) { return has_common_words(tolower(name)) || is_shown_variable(toupper(name)) }
 
 # Returns a stable pseudonym for a name, from a salted checksum.
-function name_alias(name,  at, sum, signs) {
+function name_alias(name,  at, sum, printable, salted, code) {
   # awk has no ord(), so a character's code is its position in this string of all printable ones.
-  for (at = 32; at < 127; at++) signs = signs sprintf("%c", at)
-  name = salt name salt
-  for (at = 1; at <= length(name); at++) sum = (sum * (sum % 251 + 131) + index(signs, substr(name, at, 1))) % 99999989
+  for (at = 32; at < 127; at++) printable = printable sprintf("%c", at)
+  salted = salt name salt
+  for (at = 1; at <= length(salted); at++) {
+    code = index(printable, substr(salted, at, 1))
+    # The numbers only mix the sum, and keep it within eight digits.
+    sum = (sum * (sum % 251 + 131) + code) % 99999989
+  }
   return sprintf("HIDDEN_NAME_%d", sum)
 }
 
 # Returns the name of an option, or a placeholder if it may not be shown.
-function shown_option(name) { return !is_unknown_option(name) || takes_value(name) || is_common_name(name) ? name : "--(removed)" }
+function shown_option(name) {
+  if (!is_unknown_option(name) || takes_value(name) || is_common_name(name)) return name
+  return "--(removed)"
+}
 
-# Whether a value has the form that its harmless setting takes.
+# Whether a value has the form that the harmless option or variable `name` takes: a pattern, a number, or plain text.
 function is_safe_value(name, value) {
   name = tolower(name)
   if (takes_pattern(name)) return value !~ /[@\047\n]/
   return takes_number(name) ? is_numeric(value) : is_plain(value)
 }
 
-# Whether the value of a variable may be shown. `used`: the unit passes it to a harmless option.
-function is_safe_variable(name, value, used) { return is_shown_variable(name) ? is_safe_value(name, value) : used && is_safe_value("", value) }
+# Whether the value of a variable may be shown. `is_passed` says that the unit passes it to a harmless option.
+function is_safe_variable(name, value, is_passed) {
+  if (is_shown_variable(name)) return is_safe_value(name, value)
+  # The option's name is not known here. Without a name, the value must be plain text.
+  return is_passed && is_safe_value("", value)
+}
 
-# Adds a word to `unlisted`, and returns its placeholder.
-function remove(word) { unlisted = unlisted " " word; return "(removed)" }
+# Adds a word to `removed_words`, and returns its placeholder.
+function remove(word) {
+  removed_words = removed_words " " word
+  return "(removed)"
+}
 
-# Returns arguments of `weave launch` with placeholders for all that is not known to be harmless.
-# Prints `secret --password VALUE`, and leaves the other removed words in `unlisted`.
-# Drops all after a `#`, and sets `has_comment`.
-# Example: `--password abc 10.0.0.1 # old` becomes `--password (removed) 10.0.0.1`.
-function redact_list(list,  at, ch, quoted, plain, n, i, word, one, name, option, out, password) {
-  unlisted = has_comment = ""
-  # Drop quotes and backslashes. A quoted blank becomes \001 meanwhile, so that it splits no word.
+# Returns a list without quotes and backslashes. A quoted blank becomes \001, so that it splits no word.
+function unquote_list(list,  at, ch, open_quote, plain) {
   for (at = 1; at <= length(list); at++) {
     ch = substr(list, at, 1)
     if (ch == "\\") continue
-    if (quoted == "" && (ch == "\"" || ch == "\047")) quoted = ch
-    else if (quoted != "" && ch == quoted) quoted = ""
-    else plain = plain (quoted != "" && ch ~ /[ \t\n\r]/ ? "\001" : ch)
+    if (open_quote == "" && (ch == "\"" || ch == "\047")) open_quote = ch
+    else if (open_quote != "" && ch == open_quote) open_quote = ""
+    else if (open_quote != "" && ch ~ /[ \t\n\r]/) plain = plain "\001"
+    else plain = plain ch
   }
-  gsub(/[ \t\n\r]+/, " ", plain); gsub(/["\047]/, "", plain)
-  n = split(plain, word, " ")
-  # `option` is the option before, if this word may be its value. "-?" stands for a removed word that may have been
-  # an option.
-  for (i = 1; i <= n; i++) {
-    # `one` is the current word, which a branch may replace by a placeholder. `name` is its part before any `=`.
-    one = name = word[i]; sub(/=.*/, "", name)
-    # The value of --password.
-    if (option ~ /^--?password$/) { password = one; one = "(removed)"; option = "" }
-    # An address after an unknown option is a peer.
-    else if (option != "" && !takes_value(option) && is_address(one)) option = ""
-    # The value of another option.
-    else if (option != "" && (takes_value(option) && one !~ /^-./ || one !~ /^-/)) {
-      if (is_unknown_option(option) || !is_safe_value(option, one)) one = remove(one)
-      option = ""
-    # An unknown option after another one may really be a secret value, so it is removed.
-    } else if (option != "" && is_unknown_option(option) && is_unknown_option(one)) { option = one ~ /=/ ? "" : "-?"; one = (takes_value(word[i - 1]) ? "" : "--") remove(one) }
-    # A comment, up to the end.
-    else if (one ~ /^#/) { while (i <= n) remove(word[i++]); has_comment = 1; break }
-    # A word that is no option is shown only if it looks like a peer.
-    else if (one !~ /^-/) {
-      if (!is_peer(one)) { option = one ~ /[=@]./ ? "" : "-?"; one = one ~ /[$][(]/ ? "$" remove(one) : remove(one) }
-    } else if (name != one) {
-      # `--option=value`.
-      one = substr(one, length(name) + 2); option = ""
-      if (shown_option(name) != name) remove(name)
-      if (name ~ /^--?password$/) { password = one; if (one != "") one = "(removed)" }
-      else if (one != "" && (is_unknown_option(name) || !is_safe_value(name, one))) one = remove(one)
-      one = shown_option(name) "=" one
-    } else {
-      # An option on its own, whose value may follow.
-      option = takes_value(one) || is_unknown_option(one) ? one : ""
-      if (shown_option(one) != one) one = "--" remove(one)
+  gsub(/[ \t\n\r]+/, " ", plain)
+  gsub(/["\047]/, "", plain)
+  return plain
+}
+
+# Returns the value of an option if both are harmless, otherwise a placeholder.
+function redact_value(option, value) {
+  if (is_unknown_option(option) || !is_safe_value(option, value)) return remove(value)
+  return value
+}
+
+# Returns what may be shown of a word that is neither an option nor its value. Only a peer is shown.
+function redact_positional(word) {
+  if (is_peer(word)) return word
+  # Unless it has a value of its own, as `a=b` and `a@b` do, the next word may be its value.
+  if (word !~ /[=@]./) list_option = "-?"
+  # `$(removed)` still tells that the word is the output of a command.
+  if (word ~ /[$][(]/) return "$" remove(word)
+  return remove(word)
+}
+
+# Returns what may be shown of `--option=value`.
+function redact_joined_option(option, value) {
+  if (shown_option(option) != option) remove(option)
+  if (is_password_option(option)) list_password = value
+  if (value != "") value = is_password_option(option) ? "(removed)" : redact_value(option, value)
+  return shown_option(option) "=" value
+}
+
+# Returns what may be shown of an option without `=`, and notes whether its value may follow.
+function redact_lone_option(option) {
+  if (takes_value(option) || is_unknown_option(option)) list_option = option
+  if (shown_option(option) != option) return "--" remove(option)
+  return option
+}
+
+# Returns what may be shown of one word of the list, and sets `list_option` for the next one.
+function redact_list_word(word, previous,  option, name) {
+  option = list_option
+  list_option = ""
+  if (is_password_option(option)) {
+    list_password = word
+    return "(removed)"
+  }
+  if (option != "") {
+    # An address after an option that is not known to take a value is a peer.
+    if (!takes_value(option) && is_address(word)) return word
+    if (word !~ /^-/ || (takes_value(option) && word !~ /^-./)) return redact_value(option, word)
+    # An unknown option after another one may really be a secret value that begins with a dash.
+    if (is_unknown_option(option) && is_unknown_option(word)) {
+      if (word !~ /=/) list_option = "-?"
+      if (takes_value(previous)) return remove(word)
+      return "--" remove(word)
     }
-    out = out (i > 1 ? " " : "") one
   }
-  gsub("\001", " ", out); gsub("\001", " ", password)
-  if (password != "") print "secret --password " password
+  if (word !~ /^-/) return redact_positional(word)
+  name = before_equals(word)
+  if (name != word) return redact_joined_option(name, substr(word, length(name) + 2))
+  return redact_lone_option(word)
+}
+
+# Returns arguments of `weave launch` with placeholders for all that is not known to be harmless.
+# Prints `secret --password VALUE`, which the shell keeps on the host, and leaves `removed_words` for the caller.
+# Drops a comment at the end, and sets `has_comment`.
+# Example: `--password abc 10.0.0.1 # old` becomes `--password (removed) 10.0.0.1`.
+function redact_list(list,  plain, words, count, at, word, out) {
+  list_option = list_password = removed_words = has_comment = ""
+  plain = unquote_list(list)
+  count = split(plain, words, " ")
+  for (at = 1; at <= count; at++) {
+    # The value of an option may begin with `#`, and is then no comment.
+    if (list_option == "" && words[at] ~ /^#/) has_comment = 1
+    if (has_comment) {
+      remove(words[at])
+      continue
+    }
+    word = redact_list_word(words[at], words[at - 1])
+    if (at > 1) out = out " "
+    out = out word
+  }
+  # Put the quoted blanks back.
+  gsub("\001", " ", out)
+  gsub("\001", " ", list_password)
+  if (list_password != "") print "secret --password " list_password
   return out
 }

@@ -18,6 +18,7 @@ emit_docker_version() {
 }
 
 emit_systemd_version() {
+  # The output begins with `systemd VERSION`.
   set -- $($timeout systemctl --version)
   emit systemd "$2"
 }
@@ -61,9 +62,10 @@ would_pull() (
 # emit_free_space FOLDER: prints the free KiB of its file system.
 emit_free_space() {
   table=$($sudo $timeout df -Pk "$1") || { emit disk "unknown $1"; return; }
-  # Split the last line of df into arguments after the folder. Its fourth column, now $5, is the free space.
-  set -- "$1" ${table##*"$nl"}
-  emit disk "$5 $1"
+  measured_folder=$1
+  # The fourth column of df's last line is the free space.
+  set -- ${table##*"$nl"}
+  emit disk "$4 $measured_folder"
 }
 
 # Prints the free space where Docker keeps its data.
@@ -87,7 +89,7 @@ emit_failure_log() {
   journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat)
   logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
   causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
-  [ -z "$causes" ] || emit last-words "$causes"
+  if [ -n "$causes" ]; then emit last-words "$causes"; fi
   # Skip the lines that follow every failure, and prefer weave's to systemd's.
   # If their wording changes, one of them is shown.
   last=
@@ -124,9 +126,11 @@ emit_ports_in_use() {
   done
 
   # Field 2 is ADDRESS:PORT, and field 4 the state: 0A for a listening TCP socket, 07 for an unconnected UDP socket.
+  # Each socket is printed once, and at most 2000 of a table.
   awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
     print "= port-in-use", protocol, end[2], end[1] }' "$@"
-  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too.
+  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss marks those that don't.
+  # Its field 1 is the protocol, and field 5 `[::]:PORT`.
   [ ! -r "$root/proc/net/tcp6" ] || $timeout ss -6lntue |
     awk '/v6only:1/ && sub(/^.?::.?:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }'
 }

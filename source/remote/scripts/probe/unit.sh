@@ -35,7 +35,7 @@ parse_unit() {
 
 # read_unit NAME: reads a unit with its drop-ins and, if it doesn't launch weave itself, the scripts that it runs.
 # Sets $unit, the variables above, and $rank: 0 if it doesn't launch weave, otherwise 1, plus 2 if enabled, plus 4
-# if active.
+# if active. So among several units an active one wins, and then an enabled one.
 read_unit() {
   unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
   unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
@@ -72,6 +72,7 @@ read_unit() {
     $sudo test -f "$file" || continue
     text=$($sudo head -c 65536 -- "$file" | tr -d '\000')
     case $text in
+    # The weave script has a SCRIPT_VERSION, and a binary begins with the ELF mark.
     *SCRIPT_VERSION=* | ?ELF*) ;;
     *[Ww][Ee][Aa][Vv][Ee]*' launch'*) unit_text="$unit_text=! $file$nl$text$nl"; parse_unit ;;
     esac
@@ -137,8 +138,8 @@ emit_unit() {
   if [ -n "$find_unit" ] && { ! is_unit_in_use || is_for_change; }; then search_units; fi
   emit unit "$unit_state"
   emit unit-name "$unit"
-  [ -z "$root" ] || emit root-folder "$root"
-  [ -z "$unit_text" ] || emit unit-read yes
+  if [ -n "$root" ]; then emit root-folder "$root"; fi
+  if [ -n "$unit_text" ]; then emit unit-read yes; fi
 
   # Go through the output of unit.awk: pass on the facts, and remember the rest for the environment files.
   IFS=$nl

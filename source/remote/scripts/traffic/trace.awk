@@ -10,12 +10,14 @@
 #            `@ report` and `@ end`.
 # Output:    for the start `method METHOD`, and `counts` if it reads counters. For a report, with `-` for none:
 #              drop PACKETS COUNT TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE
-#            PACKETS is ping, tcp, lookup or link, and `?` for a counter. ENTRY is the chain by which the packets have
-#            entered the table, or DOCKER-USER. SIGNS lists the programs whose chains the table has, or the active zones
-#            of firewalld.
-#            FILE defines the table, with `%20` for a blank, and RULE is `policy` or its text. Each answer ends with
-#            `done`.
-#            It has `failed PROGRAM` if counters can't be read.
+#                PACKETS  ping, tcp, lookup or link (between weave's routers); `?` for a counter, which can't tell
+#                ENTRY    the chain by which the packets have entered the table, or DOCKER-USER if they have passed it
+#                SIGNS    the programs whose chains the table has, or the active zones of firewalld
+#                FILE     the file that defines the table, with `%20` for a blank
+#                RULE     `policy`, or the rule's text
+#            Each answer ends with `done`. It has `failed PROGRAM` if counters can't be read.
+#
+# lib/rules.awk defines is_unfinished and without_texts.
 
 # Runs a command on the host, fills the array `list` with its lines, and returns their number.
 # As usual in awk, the parameters after two blanks are local variables.
@@ -31,6 +33,7 @@ function read_lines(command, list,  line, count) {
 
 # Whether the name of a table or chain is safe to use in a command.
 function is_name(text) { return text ~ /^[A-Za-z0-9_][A-Za-z0-9_.\/+-]*$/ }
+function is_listed(items, item) { return index("," items ",", "," item ",") > 0 }
 function or_none(text) { return text == "" ? "-" : text }
 
 # Returns the name of the program that has made a rule of iptables, with a comma, or "". See SIGNS above.
@@ -45,12 +48,21 @@ function sign_of(line) {
 # Returns the list `signs` with the program that has made this rule, unless it is listed already.
 function add_sign(signs, line) { return index(signs, sign_of(line)) ? signs : signs sign_of(line) }
 
+# Prints a drop that a counter shows. It follows the jumps in `parent` back to the built-in chain.
+function print_counted_drop(tool, table, chain, rule, dropped, signs, parent,  top, entry) {
+  for (top = chain; (table, top) in parent && jumps_followed++ < 1000; top = parent[table, top])
+    if (top == "DOCKER-USER") entry = top
+  if (entry == "") entry = top
+  print "drop ?", dropped, tool, "ip", table, chain, entry, tolower(top), or_none(signs), "-", rule
+}
+
 # Prints the rules of a tool that drop packets, and whose counters have risen since the last call.
 # With `is_first` it only records the counters. A rule's key is TABLE, CHAIN, its text, and a number for duplicates.
 #   counter[TOOL, KEY]    the rule's packet count at the last call
-#   moved[KEY]            how many packets the rule has dropped since
+#   drops[KEY]            how many packets the rule has dropped since
 #   parent[TABLE, CHAIN]  the chain from which packets have jumped to this one since
-function report_counters(tool, is_first,  line, count, at, table, word, key, seen, rise, parent, moved, signs, chain, entry, depth) {
+function report_counters(tool, is_first,  line, count, at, table, word, rule, key, seen, total, rise, parent, drops, signs, chain) {
+  split("", parent)
   count = read_lines(tool "-save -c 2>/dev/null; echo $?", line)
   # The last line is the exit code. 127, not installed, is an error only for the host's default iptables.
   if (line[count] != "0" && (line[count] != "127" || tool == "iptables")) print "failed", tool "-save"
@@ -58,40 +70,46 @@ function report_counters(tool, is_first,  line, count, at, table, word, key, see
     if (line[at] ~ /^\*/) table = substr(line[at], 2)
     split(line[at], word)
     # A line is a policy, `:CHAIN DROP [PACKETS:BYTES]`, or a rule, `[PACKETS:BYTES] -A CHAIN ...`.
-    if (line[at] ~ /^:/ && word[2] == "DROP") { chain = substr(word[1], 2); key = "policy"; rise = substr(word[3], 2) + 0 }
-    else if (word[2] == "-A") { chain = word[3]; key = substr(line[at], length(word[1]) + 2); rise = substr(word[1], 2) + 0 }
-    else continue
-    signs[table] = add_sign(signs[table], key)
-    key = table SUBSEP chain SUBSEP key
-    # Before busybox 1.34, a variable before a parenthesis is taken for a function.
+    if (line[at] ~ /^:/ && word[2] == "DROP") {
+      chain = substr(word[1], 2)
+      rule = "policy"
+      total = substr(word[3], 2) + 0
+    } else if (word[2] == "-A") {
+      chain = word[3]
+      rule = substr(line[at], length(word[1]) + 2)
+      total = substr(word[1], 2) + 0
+    } else continue
+    signs[table] = add_sign(signs[table], rule)
+    key = table SUBSEP chain SUBSEP rule
+    # These are two statements, since busybox before 1.34 takes `SUBSEP (...)` for a function call.
     seen[key]++
     key = key SUBSEP seen[key]
-    # Turn the total into the increase, and store the new total.
-    rise -= counter[tool, key]
-    counter[tool, key] += rise
+    rise = total - counter[tool, key]
+    counter[tool, key] = total
     if (rise <= 0 || is_first) continue
     # Note a drop, or a jump by which packets have reached another chain.
-    if (line[at] ~ /^:| -j (DROP|REJECT)( --reject-with [a-z-]*)?$/) moved[key] = rise
+    if (line[at] ~ /^:| -j (DROP|REJECT)( --reject-with [a-z-]*)?$/) drops[key] = rise
     else if (match(line[at], / -[jg] [^ ]*$/)) parent[table, substr(line[at], RSTART + 4)] = chain
   }
 
-  # Print each drop, after following the jumps back to the built-in chain.
-  for (key in moved) {
-    # word[1] is the table, word[2] the chain, and word[3] the rule.
+  jumps_followed = 0
+  for (key in drops) {
     split(key, word, SUBSEP)
-    entry = ""
-    for (chain = word[2]; (word[1], chain) in parent && depth++ < 1000; chain = parent[word[1], chain]) if (chain == "DOCKER-USER") entry = chain
-    print "drop ?", moved[key], tool, "ip", word[1], word[2], entry ? entry : chain, tolower(chain), or_none(signs[word[1]]), "-", word[3]
+    print_counted_drop(tool, word[1], word[2], word[3], drops[key], signs[word[1]], parent)
   }
 }
 
-# Returns the position of a rule in a chain of iptables, or 0. nft can't be asked for every name that iptables allows.
+# Returns the position of a rule in a chain of iptables, or 0. It lists the whole table, since nft's
+# command line doesn't take every chain name that iptables allows.
 function position_of(table, chain, handle,  line, count, at, is_inside, position) {
   count = read_lines("nft -a list table ip " table, line)
   for (at = 1; at <= count; at++) {
     if (line[at] ~ /^\tchain /) is_inside = index(line[at], "\tchain " chain " {") == 1
     # Count the chain's rules up to the one with this handle, which is nft's id of a rule.
-    else if (is_inside && line[at] ~ / # handle [0-9]+$/ && ++position && line[at] ~ " " handle "$") return position
+    else if (is_inside && line[at] ~ / # handle [0-9]+$/) {
+      position++
+      if (line[at] ~ " " handle "$") return position
+    }
   }
   return 0
 }
@@ -113,9 +131,15 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
     count = read_lines(modern " -t " table " -S", line)
     for (at = 1; at <= count; at++) {
       signs = add_sign(signs, line[at])
-      if (index(line[at], "-A " chain " ") == 1 && --position == 0) rule = line[at]
+      if (index(line[at], "-A " chain " ") != 1) continue
+      position--
+      if (position == 0) rule = line[at]
     }
-    if (count) { print "drop", packets, 1, modern, family, table, chain, entry, tolower(base), or_none(signs), "-", rule; return }
+    # If iptables lists nothing, the table is not one of its own after all.
+    if (count) {
+      print "drop", packets, 1, modern, family, table, chain, entry, tolower(base), or_none(signs), "-", rule
+      return
+    }
   }
 
   # A rule of nftables: find the hook of its base chain, and firewalld's active zones.
@@ -130,13 +154,15 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
 function packets_of(  at, of_ends, of_peers) {
   # The trace may omit the addresses of ARP. Its link tells whether it is on weave's bridge or on Docker's.
   if (index($0, " arp operation ")) return asker == "-" || $0 ~ /if "vethw(ctest|e|l)/ ? "ping" : "lookup"
+  # Count the known addresses among the fields after `packet:`.
   for (at = 8; at <= NF; at++) {
     if ($at == asker) return "lookup"
-    of_ends += index("," ends ",", "," $at ",") > 0
-    of_peers += index("," peers ",", "," $at ",") > 0
+    if (is_listed(ends, $at)) of_ends++
+    if (is_listed(peers, $at)) of_peers++
   }
   # A packet between two containers under test is `tcp` or `ping`. One from or to another host is weave's `link`.
-  return of_ends > 1 ? ($0 ~ / tcp sport / ? "tcp" : "ping") : of_peers ? "link" : ""
+  if (of_ends > 1) return $0 ~ / tcp sport / ? "tcp" : "ping"
+  return of_peers ? "link" : ""
 }
 
 # A line break in a comment continues a rule of the trace, up to its verdict.
@@ -146,14 +172,16 @@ $1 == "trace" && $7 == "rule" && !/\(verdict [^ ]+( [^ ]+)?\) *$/ { unfinished =
 
 # `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or
 # `policy VERDICT`.
-# Remember each packet's kind and base chain by its trace id, $3. Collect the rules that drop it in `traced`.
+# Remember each packet's kind and base chain by its trace id, $3. Collect the rules that drop it in `traced`,
+# whose key holds the first seven arguments of report_trace.
 $1 == "trace" && $7 == "packet:" { packets[$3] = packets_of(); base[$3] = entry[$3] = $6; next }
 $1 == "trace" && packets[$3] != "" && is_name($5) && is_name(base[$3]) {
   if ($6 == "DOCKER-USER") entry[$3] = $6
   if ($7 == "policy" && $8 == "drop") { handle = 0; rule = "policy" }
   else if ($7 == "rule" && match($0, / # handle [0-9]+ \(verdict drop\) *$/)) {
-    handle = substr($0, RSTART + 10) + 0
-    rule = substr($0, index($0, " rule ") + 6, RSTART - index($0, " rule ") - 6)
+    handle = substr($0, RSTART + length(" # handle ")) + 0
+    rule_start = index($0, " rule ") + length(" rule ")
+    rule = substr($0, rule_start, RSTART - rule_start)
     sub(/counter packets [0-9]+ bytes [0-9]+/, "counter", rule)
   } else next
   traced[packets[$3], $4, $5, $6, base[$3], entry[$3], handle] = rule

@@ -5,11 +5,12 @@
 #
 # Arguments: the addresses of the containers, their TCP port, the address from which they look names up, the port of
 #            weaveDNS, the addresses of the other peers, and weave's port. Lists have commas, and `-` is none.
-# Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. It ends as
-#            traffic/endpoint.sh does.
-# Output:    that of traffic/trace.awk, or `failed PROGRAM TEXT`.
+# Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. The script ends with
+#            its input, or after 20 s without a line. $slowness multiplies all times.
+# Output:    `resolver LINK NETWORK` and that of traffic/trace.awk, or `failed PROGRAM TEXT`.
 # Exit code: 0, or 1 if a program fails.
 
+# Defines `must NAME COMMAND...`, which ends the script with `failed NAME ...` if the command fails.
 . ./lib/program-failed.sh
 
 rules_awk=$(cat ./lib/rules.awk)
@@ -21,8 +22,8 @@ host='busybox nsenter -t 1 -m -n --'
 table=weave_console_$(tr -d - </proc/sys/kernel/random/uuid | cut -c 1-8)
 exec 2>/dev/null
 
-# mark LIST MATCH: prints a rule that traces the matching packets, unless the list is empty.
-mark() { [ "$1" = - ] || printf '%s meta nftrace set 1; ' "$2"; }
+# mark LIST MATCH: prints a rule that traces the matching packets, unless LIST, the addresses in MATCH, is `-`.
+mark() { if [ "$1" != - ]; then printf '%s meta nftrace set 1; ' "$2"; fi; }
 
 # mark_link saddr|daddr: prints the rules for weave's own packets from or to other peers. These may be many, so only
 # some of them are traced.
@@ -55,13 +56,14 @@ mark_arp() {
 }
 
 # add_table FAMILY ARRIVING LEAVING: prints the nft command that creates a table with these two sets of rules.
+# `flags owner` ties the table to the nft process. The priority -500 puts its chains before the usual filters.
 add_table() {
   echo "add table $1 $table { flags owner; chain arriving { type filter hook prerouting priority -500; $2 }; chain leaving { type filter hook output priority -500; $3 }; }"
 }
 
 # Prints the trace from now on. Fails where nft or the kernel is too old for a table that has an owner.
 start_trace() {
-  # nft writes a line in pieces, and a request must not get between them.
+  # nft writes a line in pieces, and a request must not get between them. So awk passes on whole lines.
   $host nft -a monitor trace | busybox awk '{ print; fflush() }' &
   monitor=$!
   {
@@ -71,7 +73,7 @@ start_trace() {
     exec sleep $((600 * slowness))
   } | $host nft -i >/dev/null &
 
-  # Wait for the table, in steps of 0.2 s times $slowness.
+  # Wait for the table, in steps of 0.2 s times $slowness. The shell has no fractions, so it joins seconds and tenths.
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     sleep "$((slowness / 5)).$((slowness % 5 * 2))"
     # A monitor that has died would show no drop.
@@ -84,19 +86,30 @@ start_trace() {
 must nsenter $host true
 
 # Find the names of the two kinds of iptables. The trace doesn't see legacy tables, so their counters are read.
-case $($host iptables -V) in *nf_tables*) modern=iptables legacy=iptables-legacy ;; *) modern=iptables-nft legacy=iptables ;; esac
+case $($host iptables -V) in
+*nf_tables*) modern=iptables legacy=iptables-legacy ;;
+*) modern=iptables-nft legacy=iptables ;;
+esac
 counted=
 # This file is empty or missing unless legacy tables are loaded.
-! read -r _ </proc/net/ip_tables_names || counted=$legacy
+if read -r _ </proc/net/ip_tables_names; then counted=$legacy; fi
 
 # Print the link and network by which the host reaches the address that looks names up.
-if [ "$asker" != - ]; then $host ip -o route show match "$asker" | awk '$1 != "default" && $2 == "dev" { print "resolver", $3, $1 }'; fi
+if [ "$asker" != - ]; then
+  $host ip -o route show match "$asker" | awk '$1 != "default" && $2 == "dev" { print "resolver", $3, $1 }'
+fi
 
 # Feed the trace and the console's requests to trace.awk.
 {
-  if $host nft -v >/dev/null && start_trace; then echo "@ start trace $counted"; else echo "@ start counters $counted $modern"; fi
+  if $host nft -v >/dev/null && start_trace; then
+    echo "@ start trace $counted"
+  else
+    echo "@ start counters $counted $modern"
+  fi
   # shellcheck disable=SC3045 # The shell of busybox has `read -t`.
-  while read -r -t $((20 * slowness)) request; do [ -z "$request" ] || echo '@ report'; done
+  while read -r -t $((20 * slowness)) request; do
+    if [ -n "$request" ]; then echo '@ report'; fi
+  done
   echo '@ end'
 } | {
   busybox awk -v host="$host " -v modern="$modern" -v ends="$ends" -v asker="$asker" -v peers="$peers" "$rules_awk

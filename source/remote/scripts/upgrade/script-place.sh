@@ -7,6 +7,7 @@
 
 file=$1 sha256=$2 address=$3 kept=$4
 
+# These define `refuse CODE REASON [DATA]`, which exits, `has_sha256`, the command prefix $timeout, and `download URL`.
 . ./lib/upgrade.sh
 . ./lib/time-limit.sh
 . ./lib/download.sh
@@ -18,9 +19,11 @@ why=$(umask 022; mkdir -p -- "$(dirname -- "$file")" 2>&1) || refuse 78 script-u
 draft=$file.draft
 trap 'rm -f -- "$draft"' EXIT
 rm -f -- "$draft"
+# Create the draft anew, and follow no symlink that somebody has put there.
 set -C
 
 if [ -n "$address" ]; then
+  # Report the error up to its first line end or other unprintable character.
   why=$({ download "$address" >"$draft"; } 2>&1) ||
     refuse 78 download-failed "${why%%[![:print:]]*}"
 else
@@ -31,7 +34,7 @@ fi
 has_sha256 "$draft" "$sha256" || refuse 78 script-differs
 sh -n "$draft" 2>/dev/null || refuse 78 script-invalid
 
-# Keep the file that is replaced, and rename the draft into place.
+# Keep the file that is replaced, unless an earlier one is kept already. Then rename the draft into place.
 if [ -n "$kept" ] && [ -e "$file" ] && [ ! -e "$kept" ]; then
   why=$(ln -- "$file" "$kept" 2>&1) || refuse 78 script-unwritten "${why##*: }"
 fi

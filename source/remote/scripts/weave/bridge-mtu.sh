@@ -7,7 +7,9 @@
 # Exit codes: 69  nsenter is missing, or Docker doesn't answer; nothing was changed
 #             1   a link refused the MTU
 
+# Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
+# Defines `refuse CODE REASON [DATA]`, which prints the reason and exits.
 . ./lib/reason.sh
 
 mtu=$1 format=$2
@@ -33,7 +35,8 @@ set_mtu() {
   "$@" ip link set dev "$link" mtu "$mtu" || ! "$@" ip -o link show dev "$link" >/dev/null 2>&1
 }
 
-# Sets the inner end of every link on the bridge. The two ends of a link name each other by their indexes.
+# Sets the inner end of every link on the bridge. The two ends of a link name each other by their indexes:
+# `9: vethwepl4711@if8: ...` on the host (outer) belongs to `8: ethwe@if9: ...` in the container (inner).
 set_containers() {
   # `INNER@OUTER` for each link on the bridge: the indexes of its two ends.
   ends=$(ip -o link show | sed -n 's/^\([0-9]*\): [^ ]*@if\([0-9]*\): .* master weave .*/ \2@\1 /p')
@@ -50,6 +53,7 @@ set_containers() {
 
 # Sets the links on the host. The bridge comes last, because the console takes its MTU for the result.
 set_host() {
+  # sed picks weave's own links (`vethwe-...`, `datapath`), and all ports of the bridge.
   for link in $(ip -o link show | sed -n -E 's/^[0-9]+: (vethwe-[a-z]+|datapath)[@:].*/\1/p;s/^[0-9]+: ([^ @:]+).* master weave .*/\1/p'); do
     set_mtu "$link" || return
   done

@@ -7,7 +7,9 @@
 #             70  there is no temporary folder, and weave wasn't asked
 #             otherwise weave's
 
+# Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
+# Defines `explain REASON`, which prints a reason for the console.
 . ./lib/reason.sh
 
 # The output goes to deleted files, so there is nothing to clean up later.
@@ -16,6 +18,7 @@ folder=$(umask 077; mktemp -d) || exit 70
 exec 3>"$folder/out" 4<"$folder/out" 5>"$folder/err" 6<"$folder/err"
 rm -r "$folder"
 
+# Detach weave from the SSH session, so that it goes on waiting after this script has ended.
 (
   trap '' HUP
   exec "$weave" prime >&3 2>&5 3>&- 5>&-
@@ -24,6 +27,7 @@ client=$!
 
 for _ in 1 2 3 4 5; do
   sleep 1
+  # Signal 0 only tests whether it still runs.
   kill -0 "$client" 2>/dev/null && continue
   # The exit code comes from `wait`, not from a file: on a full disk a missing code would look as if weave still waited.
   wait "$client"

@@ -1,10 +1,11 @@
 # Gives the host its exposed addresses again, and weaveDNS its names. It can be repeated safely.
 #
 # Arguments: those of lib/weave-setup.sh, then the format by which Docker prints the id and the process of a container.
-# Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or such as `weave:extern`.
+# Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or, say, `weave:extern`.
 # Output:    the lines that were carried out.
 # Exit code: 1 if one has failed. The others are still tried.
 
+# Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
 
 process_format=$1
@@ -20,6 +21,7 @@ put() {
 # because only with that does weave remove the name when the container ends.
 add_name() {
   case ${#owner}:$owner in
+  # Twelve characters that are not all hex digits, as in `weave:extern`.
   12:*[!0-9a-f]*) is_container=false id=$owner ;;
   12:*)
     is_container=true
