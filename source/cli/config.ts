@@ -23,7 +23,7 @@ import { entryForDestination } from './cluster/destination.ts';
 import { printAndSucceed, requireTerminal } from './console/terminal.ts';
 import { addSshOptions, type CommandLine, formatCommandLine, parseList } from './options.ts';
 
-const example = `{
+const NEW_CONFIG_TEMPLATE = `{
   "schema": 1,
   "clusters": {
     "prod": {
@@ -53,17 +53,17 @@ const legacyListOption = (flags: string): Option =>
 /** Registers `config` with its subcommands `list`, `path`, `edit`, `add` and `remove`. */
 export const configCommand = ({ program, start }: CommandLine): void => {
   const group = program.command('config').description('manage the clusters in the config file');
-  const add = (name: string): Command =>
+  const subcommand = (name: string): Command =>
     group.command(name).option('--config <FILE>', 'use this config file');
-  add('list')
+  subcommand('list')
     .description('list the clusters and their hosts')
     .action((file: FileOption) => start((input) => printAndSucceed(...listClusters(input)), file));
-  add('path')
+  subcommand('path')
     .description('print the path of the config file')
     .action((file: FileOption) =>
       start(({ config }) => printAndSucceed(loadConfigEntries(config)?.path ?? configPath()), file),
     );
-  add('edit')
+  subcommand('edit')
     .description('open the config file in your editor, and save it only if it is valid')
     .action((file: FileOption) =>
       start(({ config }) => {
@@ -72,7 +72,7 @@ export const configCommand = ({ program, start }: CommandLine): void => {
         return printAndSucceed(editConfig(config, process.env.VISUAL || process.env.EDITOR || 'vi'));
       }, file),
     );
-  addSshOptions(add('add'))
+  addSshOptions(subcommand('add'))
     .description('save a cluster in the config file; connects to no host')
     .argument('<NAME>', 'a name for the cluster')
     .option('--hosts <LIST>', 'its peers and spares, each as [USER@]HOST; comma-separated', parseList)
@@ -81,12 +81,19 @@ export const configCommand = ({ program, start }: CommandLine): void => {
     .addOption(new Option('--color <COLOR>', 'the colour of its name on the screen').choices(colors))
     .option('--read-only', 'refuse all changes to this cluster')
     .action((name: string, options: FileOption & HostListOptions, command: Command) => {
-      const { config, peers, spares = [], hosts = peers, ...settings } = options;
+      const {
+        config,
+        hosts: givenHosts,
+        peers: legacyPeers,
+        spares: legacySpares = [],
+        ...settings
+      } = options;
+      const hosts = givenHosts ?? legacyPeers;
       if (hosts === undefined) command.error("error: required option '--hosts <LIST>' not specified");
-      const added = { name, hosts: [...hosts, ...spares], settings, ...(config && { config }) };
+      const added = { name, hosts: [...hosts, ...legacySpares], settings, ...(config && { config }) };
       start((input) => printAndSucceed(...addToConfig(input)), added);
     });
-  add('remove')
+  subcommand('remove')
     .description('take a cluster out of the config file; connects to no host')
     .argument('<CLUSTER>', 'its name')
     .action((name: string, file: FileOption) =>
@@ -147,25 +154,28 @@ const temporaryCopy = (content: Uint8Array): string => {
 export const editConfig = (file: string | undefined, editor: string): string => {
   const path = file === undefined ? configPath() : resolve(file);
   const before = readConfigFile(path);
-  const shown = before ?? Buffer.from(example);
+  const shown = before ?? Buffer.from(NEW_CONFIG_TEMPLATE);
   const copy = temporaryCopy(shown);
   const { status } = spawnSync('sh', ['-c', `${editor} "$1"`, 'sh', copy], { stdio: 'inherit' });
+  const hasEditorFailed = status !== 0;
   const after = readConfigFile(copy) ?? shown;
   const isChanged = !after.equals(shown);
   if (isChanged) {
     try {
-      if (status !== 0) throw new UsageProblem(`The editor (${clean(editor)}) failed.`);
+      if (hasEditorFailed) throw new UsageProblem(`The editor (${clean(editor)}) failed.`);
       const text = decodeConfig(after, path);
+      // This only validates: it throws if the text is no valid config.
       parseConfig(text, path);
       if (!replaceConfig(path, text, before && decodeFile(before)))
         throw new UsageProblem(`${path} was changed by somebody else.`);
     } catch (problem) {
+      // The copy is kept, so that the edits are not lost. A ConfigUnchanged says by itself that nothing was changed.
       const unchanged = problem instanceof ConfigUnchanged ? '' : 'Nothing was changed. ';
       throw new UsageProblem(`${unchanged}${errorMessage(problem)}\nYour text is in ${copy}.`);
     }
   }
   rmSync(dirname(copy), { recursive: true, force: true });
-  if (status !== 0)
+  if (hasEditorFailed)
     throw new UsageProblem(
       `Nothing was changed: the editor (${clean(editor)}) failed. Set EDITOR to use another one.`,
     );

@@ -107,7 +107,7 @@ const runDemo = async (options: Options): Promise<number> => {
     if (!options.clusters)
       return await openConsole(await load(), terminal, { faults: child.faults, clusterOptions: null });
     const { openOverview } = await import('./console/open-overview.ts');
-    return await openOverview(requireClusters(child), terminal, async ({ name }) => ({
+    return await openOverview(requireClusters({ config: child.config }), terminal, async ({ name }) => ({
       cluster: await load(name),
       faults: faultsOfCluster(child.faults, name),
       clusterOptions: null,
@@ -118,8 +118,8 @@ const runDemo = async (options: Options): Promise<number> => {
 };
 
 /**
- * Lets a simulated host that is off look unreachable. All it can really do is refuse SSH, which would show
- * that it is on.
+ * Makes a refused SSH connection count as an unreachable host. A simulated host that is off can only close its local
+ * port, and the console would take that refusal as proof that the host is on.
  */
 const withRefusalAsUnreachable = (cluster: Cluster): Cluster => {
   const unreachable = { name: 'Error', code: 'EHOSTUNREACH', message: '' };
@@ -148,6 +148,7 @@ const startClusters = async (options: Options) => {
 const runHeadless = async (options: Options): Promise<number> => {
   const stopped = untilStopped();
   const cluster = await startClusters(options);
+  // A console that has started this process asks over IPC for faults, such as turning a host off.
   serveFaults(process, cluster.faults);
   print(JSON.stringify({ config: cluster.configFile, ...cluster.fields, pid: process.pid }));
   await Promise.race([stopped, once(process, 'disconnect')]);
@@ -157,11 +158,13 @@ const runHeadless = async (options: Options): Promise<number> => {
   return exitCode.done;
 };
 
+/** The process that runs the demo: the path of its config file, and the controls that break its hosts. */
 type Child = { readonly config: string; readonly faults: Faults; readonly stop: () => Promise<void> };
 
 /** Starts the demo cluster as a child process with `--headless`, so that it takes no time from the console. */
 const startChild = ({ scenario, containers }: Options): Promise<Child> =>
   new Promise((resolve, reject) => {
+    // The child repeats this command line. A single executable (SEA) takes neither Node's options nor a script path.
     const args = isSea() ? process.argv.slice(2) : [...process.execArgv, ...process.argv.slice(1)];
     // A person who just looks around should find some containers.
     const isDefaultDemo = scenario === undefined && containers === undefined;
@@ -171,13 +174,14 @@ const startChild = ({ scenario, containers }: Options): Promise<Child> =>
       // Ctrl-C reaches only the console, which then ends the demo.
       detached: true,
     });
-    let errors = '';
+    let stderrTail = '';
     child.stderr?.on('data', (data: Buffer) => {
-      errors = `${errors}${data}`.slice(-2000);
+      stderrTail = `${stderrTail}${data}`.slice(-2000);
     });
     const ended = new Promise<void>((done) => child.once('exit', () => done()));
+    // This matters only if the child ends before its first line, which resolves the promise.
     child.once('close', (code) => {
-      const reason = errors.replace('weave-console: ', '').trim();
+      const reason = stderrTail.replace('weave-console: ', '').trim();
       if (code === exitCode.usage) reject(new UsageProblem(reason));
       else reject(new Error(`The demo cluster did not start. ${reason}`));
     });

@@ -29,6 +29,7 @@ type Options = Scope & {
   readonly markdown?: boolean;
   readonly json?: boolean;
   readonly local?: boolean;
+  /** The cluster, if it is named by an argument instead of `--cluster`. */
   readonly target?: string;
 };
 
@@ -78,12 +79,16 @@ export const selectLogs = (headings: readonly JournalHeading[], scope: Scope): r
  * cluster.
  */
 const readScope = (options: Options, headings: readonly JournalHeading[]): Scope => {
-  const typed = typedOptions(options);
+  const withoutEnvironment = typedOptions(options);
   const { target } = options;
-  if (target !== undefined && typed.cluster !== undefined && typed.cluster !== target)
+  if (
+    target !== undefined &&
+    withoutEnvironment.cluster !== undefined &&
+    withoutEnvironment.cluster !== target
+  )
     throw new UsageProblem(`Name either "${clean(target, 100)}" or --cluster, not both.`);
-  let scope = options.demo ? typed : options;
-  if (target !== undefined) scope = { ...typed, cluster: target };
+  let scope = options.demo ? withoutEnvironment : options;
+  if (target !== undefined) scope = { ...withoutEnvironment, cluster: target };
   const { cluster } = scope;
   if (cluster === undefined || headings.some((log) => log.cluster === cluster)) return scope;
   if (configuredEntries(options).some(({ name }) => name === cluster)) return scope;
@@ -100,7 +105,10 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
   return 'No change was made from this machine yet.';
 };
 
-/** Copies the peers' note that another console has ended a change into its log, as peers show only recent notes. */
+/**
+ * Appends to a change's local log that another console has ended it and released the lock. The peers' audit logs have
+ * this `note`, but show only recent ones.
+ */
 const logRelease = (run: string, record: ChangeRecord, note: NonNullable<ChangeRecord['release']>): void => {
   const log = openJournal(journalFolder(), run);
   const at = note.at ?? record.endedAt;
@@ -132,6 +140,7 @@ const createReconciler = ({ local, config }: Options) => {
   };
 };
 
+/** Whether the log stops before the end of its change, and doesn't say that somebody else has ended it. */
 const hasUnknownEnd = (record: ChangeRecord): boolean => endsEarly(record) && record.release === undefined;
 
 const listChanges = async (options: Options): Promise<number> => {
@@ -143,12 +152,13 @@ const listChanges = async (options: Options): Promise<number> => {
   const document: HistoryDocument = { schema: 1, changes: [], unreadable: [] };
   if (logs.length === 0 && !options.json) print(noChangeText(scope, headings));
   for (const { run } of logs) {
-    // The reader has seen enough, as in `history | head`.
+    // The pipe was closed, as in `history | head`.
     if (process.stdout.errored) break;
     const { entries = [], problems = [] } = loadJournal(folder, run) ?? {};
     const [problem] = problems;
-    const logged = buildChangeRecord(entries);
-    const record = logged && (await reconcile(run, logged, { shouldAsk: hasUnknownEnd(logged) }));
+    const localRecord = buildChangeRecord(entries);
+    const record =
+      localRecord && (await reconcile(run, localRecord, { shouldAsk: hasUnknownEnd(localRecord) }));
     if (problem !== undefined) process.stderr.write(`weave-console: ${problem}.\n`);
     if (!options.json) print(changeLine(run, record));
     else if (record === null) document.unreadable.push(run);
@@ -195,10 +205,10 @@ const printChange = async (options: Options & { readonly id: string }): Promise<
   const folder = journalFolder();
   const run = findChange(id, options, readHeadings(folder));
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
-  const logged = buildChangeRecord(entries);
-  const shouldAsk = !json && logged !== null && (endsEarly(logged) || logged.canBeUndone);
+  const localRecord = buildChangeRecord(entries);
+  const shouldAsk = !json && localRecord !== null && (endsEarly(localRecord) || localRecord.canBeUndone);
   const reconcile = createReconciler(options);
-  const record = logged && (await reconcile(run, logged, { shouldAsk }));
+  const record = localRecord && (await reconcile(run, localRecord, { shouldAsk }));
   if (json) print(...entries.map((entry) => JSON.stringify(entry)));
   else if (record !== null) print(...(markdown ? changeMarkdown(record) : changePage(record)));
   if (problems.length > 0)

@@ -28,6 +28,10 @@ import {
   formatCommandLine,
 } from './options.ts';
 
+// The lock lets one change run at a time, and needs a majority of the peers. On each, it has a lock file (`record`),
+// which outlasts the console, and a `lease`, which is busy only while the console's session lives. A file without a
+// session is `left-behind`: its change is unfinished.
+
 type LockOptions = CommonOptions & { readonly target?: string };
 type UnlockOptions = LockOptions & { readonly id: string; readonly reason: string };
 
@@ -49,6 +53,9 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
       .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 
+/** A command that only looks at the lock has no lease, and so no token by which to recognise its own. */
+const NO_LEASE_TOKEN = '';
+
 /**
  * Reads the cluster's lock from its peers without taking it. A host that `view` shows as unreadable isn't
  * asked again.
@@ -67,7 +74,8 @@ export const readLock = async (
     const peer = inventory.hosts.find(({ address }) => address === id);
     const reading = view.peers.find((peer) => peer.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
-    if (reading?.kind !== 'none') return readPeerLock({ read: read(id), folders: peer }, '', noteProblem);
+    const isUnreadable = reading?.kind === 'none';
+    if (!isUnreadable) return readPeerLock({ read: read(id), folders: peer }, NO_LEASE_TOKEN, noteProblem);
     noteProblem(reading.why);
     const mayBeAlive = reasonMayBeAlive(reading.why) !== null;
     return {
@@ -120,37 +128,37 @@ function evidenceLines(
 
 /** Formats the output of `lock`: who has the lock, what each peer shows, and what to do next. */
 export const lockPage = (
-  view: LockView,
+  lock: LockView,
   cluster: Pick<ClusterView, 'peers' | 'outside'>,
   options: CommonOptions,
 ): readonly string[] => {
   const nameOf = (id: HostAddress) => hostDisplayName(cluster, id);
-  if (view.kind === 'free') return [lockLine(view, { host: nameOf })];
-  const isUnfinished = view.kind === 'left-behind';
-  const lacksMajority = view.kind === 'too-few' || view.kind === 'unknown';
-  const record = 'record' in view ? view.record : null;
-  const lines = [lacksMajority ? 'lock not known' : lockLine(view, { host: nameOf })];
+  if (lock.kind === 'free') return [lockLine(lock, { host: nameOf })];
+  const isUnfinished = lock.kind === 'left-behind';
+  const lacksMajority = lock.kind === 'too-few' || lock.kind === 'unknown';
+  const record = 'record' in lock ? lock.record : null;
+  const lines = [lacksMajority ? 'lock not known' : lockLine(lock, { host: nameOf })];
   if (record !== null) {
     const { id, startedAt, version } = record;
     const excluded = excludedPeers(record);
-    const minorityWarning = isUnfinished && minorityRecordWarning(record, view.evidence);
+    const minorityWarning = isUnfinished && minorityRecordWarning(record, lock.evidence);
     lines.push(`  lock ${id}, since ${startedAt || 'just now'}, weave-console ${version}`);
     if (excluded.length > 0)
       lines.push(`  without a majority: ${excluded.map(nameOf).join(', ')} did not answer`);
     if (minorityWarning) lines.push(`  ${minorityWarning}`);
   }
-  lines.push(...evidenceLines(view.evidence, nameOf));
+  lines.push(...evidenceLines(lock.evidence, nameOf));
 
   if (isUnfinished)
     lines.push(
-      ...progressFacts(handoverFromLock(view.record)).map(formatLabeledValue),
+      ...progressFacts(handoverFromLock(lock.record)).map(formatLabeledValue),
       'To resume it:',
       `  ${formatCommandLine(['resume'], options)}`,
       'To give it up, after you repaired the cluster by hand:',
       `  ${formatCommandLine(['unlock', '--id', record?.id.slice(0, 6) ?? 'SIX'], options)} --reason TEXT`,
     );
   if (lacksMajority) lines.push('Too few peers can be locked, so no change can start. Fix that first.');
-  if (view.kind === 'too-few' && view.evidence.some(({ problem }) => problem === null)) {
+  if (lock.kind === 'too-few' && lock.evidence.some(({ problem }) => problem === null)) {
     const removeDead = formatCommandLine(['remove-dead', 'PEER'], options);
     lines.push(`If the missing peers are dead for good: ${removeDead}, then press o on the lock screen.`);
   }
@@ -172,7 +180,7 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
   const cluster = await loadCluster(options);
   refuseReadOnly(cluster, options);
   return withSession(cluster.inventory, async (session, connections) => {
-    // Every host in PEERS has a vote, so all files are read first.
+    // Every host in PEERS has a vote, so the lists of all peers are read first. Null keeps `waitUntil` waiting.
     const areRead = () => (session.snapshot().view.peers.every(wasRead) ? true : null);
     const readOrExitCode = await waitUntil<true | number>(session, areRead, untilStopped());
     if (readOrExitCode !== true) return exitCode.unfinished;

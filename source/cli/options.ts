@@ -17,7 +17,7 @@ export type CommonOptions = Overrides & {
   readonly color: boolean;
   /** Whether the config is that of a demo or a rehearsal, which printed commands don't name. */
   readonly isDemo?: boolean;
-  /** In seconds. */
+  /** How long to wait for weave's answer, in seconds. */
   readonly timeout?: number;
   readonly ascii?: boolean;
   /** False with `--no-bell`. */
@@ -61,6 +61,7 @@ export const parseList = (text: string): string[] => {
   return items;
 };
 
+/** Rejects an empty name, control characters, and a leading hyphen, which ssh would take for an option. */
 const parseUserName = (text: string): string => {
   if (!/^(?!-)\P{C}+$/u.test(text)) throw new InvalidArgumentError('It must be a user name.');
   return text;
@@ -72,15 +73,18 @@ const parseJumpHosts = (text: string): string => {
   return text;
 };
 
+const parseSecondsAsMs = (text: string): number => {
+  const seconds = numberParser('SECONDS', 0.2, 3600)(text);
+  return Math.round(seconds * 1000);
+};
+
 /** Adds the options for colour, ASCII, the bell and the polling interval to a command. */
 export const addDisplayOptions = (command: Command): Command =>
   command
     .option('--no-color', 'no colour (or set NO_COLOR)')
     .option('--ascii', 'use only ASCII characters')
     .option('--no-bell', 'do not ring the bell after a long step')
-    .option('--interval <SECONDS>', 'how often to check each peer (default 2)', (text) =>
-      Math.round(numberParser('SECONDS', 0.2, 3600)(text) * 1000),
-    );
+    .option('--interval <SECONDS>', 'how often to check each peer (default 2)', parseSecondsAsMs);
 
 /** Creates the option for how fast a simulated cluster runs. */
 export const speedOption = (): Option =>

@@ -96,9 +96,12 @@ const parseConsoleOptions = (argv: readonly string[]): CommonOptions | null => {
   }
 };
 
+/** Matches Commander's suggestion for a mistyped word, and captures the suggested names. */
+const SUGGESTION = /Did you mean (?:one of )?(.*)\?/;
+
 /** Replaces former command names in Commander's "Did you mean" with the names that the help lists. */
 const withListedCommands = (text: string, { commands }: Command): string =>
-  text.replace(/Did you mean (?:one of )?(.*)\?/, (_, words: string) => {
+  text.replace(SUGGESTION, (_, words: string) => {
     const names = new Set(
       words
         .split(', ')
@@ -112,6 +115,7 @@ function textCommand(text: string, error: CommanderError, argv: readonly string[
   const isError = error.exitCode !== 0;
   const code = isError ? exitCode.usage : exitCode.done;
   const run = () => {
+    // A monitor such as Nagios would read the usage exit code as CRITICAL. A thrown error gets the monitor's format.
     if (isError && isPluginCall(argv)) throw new UsageProblem(text);
     const stream = isError ? process.stderr : process.stdout;
     stream.write(text);
@@ -132,8 +136,11 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
       input: options,
       run: () => openCluster(withClusterFromEnvironment(options)),
     };
+
+  // `program.parse` fills these three through callbacks: the hook names the chosen command, whose action calls `start`,
+  // and any help or error text goes to `write`.
   let parsed: ParsedCommand | null = null;
-  let path = 'console';
+  let commandName = 'console';
   let output = '';
   const write = (text: string): void => {
     output += text;
@@ -143,10 +150,10 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
     // `--no-color` and `--no-bell` count before the command as well as after it.
     const color = programOptions.color && (input as Partial<CommonOptions>).color !== false;
     const all = { ...programOptions, ...input, color, ...(programOptions.bell === false && { bell: false }) };
-    parsed = { command: path, input: all, run: () => run(withClusterFromEnvironment(all)) };
+    parsed = { command: commandName, input: all, run: () => run(withClusterFromEnvironment(all)) };
   };
   const program: Command = createProgram(version, write, start).hook('preAction', (_, command) => {
-    path = commandPath(command);
+    commandName = commandPath(command);
   });
 
   try {
@@ -159,7 +166,7 @@ export const parseArgv = (argv: readonly string[], version: string): ParsedComma
       word !== undefined && more.length === 0 && program.opts<CommonOptions>().peers === undefined;
     if (error.code !== 'commander.unknownCommand' || !isSingleWord) return textCommand(output, error, argv);
     // A single word that is no command may name a cluster or a host.
-    const [, similar = ''] = /Did you mean (?:one of )?(.*)\?/.exec(output) ?? [];
+    const [, similar = ''] = SUGGESTION.exec(output) ?? [];
     start(openNamed, { word, similar });
   }
   if (parsed === null) throw new Error('no command was started');

@@ -35,12 +35,13 @@ export const holdersOnHost = memoize(
   },
 );
 
+/** The holders of each IP address. */
 type HolderIndex = ReadonlyMap<string, readonly AddressHolder[]>;
 
 /**
  * A cache of each cluster's last index, since views are built far more often than hosts are read.
- * The key is the memoized holder list of the cluster's first host. `byHost` are the lists that the index was built
- * from.
+ * `holdersOnHost` returns the same list while a host's containers are unchanged, so the index is valid while all lists
+ * in `byHost` are identical. The first host's list is the key, which tells clusters apart and lets old entries go.
  */
 const lastIndexes = new WeakMap<
   object,
@@ -90,14 +91,23 @@ const mayBeHandover = (
   ip: string,
   holders: readonly AddressHolder[],
 ): boolean => {
-  if (!holders.some(({ container }) => container?.isNew)) return false;
-  const isAllocated =
+  const hasJustStartedHolder = holders.some(({ container }) => container?.isNew);
+  if (!hasJustStartedHolder) return false;
+  // Weave hands out an address only when it is free, so the earlier holder has probably stopped.
+  const isAllocatedByWeave =
     rangesOverlap(ip, space.range ?? '') &&
     !holders.some(({ container }) => container?.hasUnallocatedAddress);
   const readingTimes = peers
     .filter(({ id }) => holders.some((holder) => holder.host === id))
     .map(({ host }) => host.reading?.at ?? 0);
-  return isAllocated || Math.max(...readingTimes) - Math.min(...readingTimes) > SAME_ROUND;
+  const wereReadApart = Math.max(...readingTimes) - Math.min(...readingTimes) > SAME_ROUND;
+  return isAllocatedByWeave || wereReadApart;
+};
+
+/** Keeps one holder for each container or host. A container in two nested subnets lists its address for each. */
+const withoutRepeats = (holders: readonly AddressHolder[]): readonly AddressHolder[] => {
+  const byOwner = new Map(holders.map((holder) => [holder.container ?? holder.host, holder]));
+  return [...byOwner.values()];
 };
 
 /** Returns the addresses that several containers or hosts have at the same time, each with its holders. */
@@ -106,10 +116,7 @@ export const duplicateAddresses = memoize(
     const duplicates = new Map<string, readonly AddressHolder[]>();
     for (const [ip, all] of withSeveralHolders(addressHolders(view))) {
       const linked = all.filter(({ container }) => !container?.brokenLink);
-      // A container in two nested subnets lists an address for each.
-      const holders = [
-        ...new Map(linked.map((holder) => [holder.container ?? holder.host, holder])).values(),
-      ];
+      const holders = withoutRepeats(linked);
       if (holders.length > 1 && !mayBeHandover(view, ip, holders)) duplicates.set(ip, holders);
     }
     return duplicates;

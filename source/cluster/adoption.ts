@@ -18,7 +18,7 @@ import { pathOnHost } from './host-layout.ts';
 
 // Plans the file edits after which a host launches weave with the complete list of peers from an environment file.
 // For example, `weave launch 10.0.0.1` in a unit becomes `weave launch $PEERS`, and the file gets `PEERS="…"`.
-// All facts here must come from `withSecretsRevealed`.
+// All facts here must come from `withSecretsRevealed`, or redacted passwords would be written into the files.
 
 /** The new contents of the files that `adopt` writes on one host. */
 export type Adoption = {
@@ -57,13 +57,25 @@ const PASSED_VARIABLES = ['WEAVE_PASSWORD', 'CHECKPOINT_DISABLE', 'WEAVE_DEBUG',
 /** The variables that the script or the image sets by itself. */
 const AUTOMATIC_VARIABLES = ['PATH', 'HOME', 'EXEC_IMAGE', 'DOCKER_BRIDGE', 'WEAVE_HTTP_ADDR'];
 
+/** The Docker Hub accounts of the original weave and of its fork. The script of each uses its own by default. */
+const DEFAULT_IMAGE_OWNERS = ['weaveworks', 'rajchaudhuri'];
+
 /** Returns the variables that make the weave script choose this image, where it would not by default. */
 const imageVariables = (image: string, { scriptVersion }: HostFacts): Readonly<Record<string, string>> => {
   const [, owner, tag] = /^(.+)\/weaveexec:(.+)$/.exec(image) ?? [];
   const variables: Record<string, string> = {};
-  if (owner && owner !== 'weaveworks' && owner !== 'rajchaudhuri') variables.DOCKERHUB_USER = owner;
+  if (owner && !DEFAULT_IMAGE_OWNERS.includes(owner)) variables.DOCKERHUB_USER = owner;
   if (tag && scriptVersion.known && tag !== scriptVersion.value) variables.WEAVE_VERSION = tag;
   return variables;
+};
+
+/** Formats an option as one argument of `weave launch`. */
+const formatOption = ({ option, value }: RunningLaunch['options'][number]): string => {
+  // `-H`, the address on which weave's Docker proxy listens, is written with one dash.
+  if (option === 'H') return `-H=${value}`;
+  // `--ipalloc-range` takes a value, even if that is empty.
+  const isSwitch = value === '' && option !== 'ipalloc-range';
+  return isSwitch ? `--${option}` : `--${option}=${value}`;
 };
 
 /** Plans the adoption of a host without a unit: its environment file gets the settings of the running container. */
@@ -78,10 +90,7 @@ const adoptFromContainer = (facts: HostFacts, list: readonly string[]): Adoption
   const dockerArguments = siteVariables.flatMap(([name, value]) =>
     PASSED_VARIABLES.includes(name) ? [] : ['-e', `${name}=${value}`],
   );
-  const words = options.map(({ option, value }) => {
-    if (option === 'H') return `-H=${value}`;
-    return value === '' && option !== 'ipalloc-range' ? `--${option}` : `--${option}=${value}`;
-  });
+  const words = options.map(formatOption);
   const usesTls = options.some(({ option }) => option.startsWith('tls'));
   const hasSpecialCharacters = [...words, ...dockerArguments].some((word) => !PLAIN_WORD.test(word));
   if (usesTls || hasSpecialCharacters)
@@ -104,6 +113,7 @@ const adoptFromContainer = (facts: HostFacts, list: readonly string[]): Adoption
 
 /** Returns the offsets in its file at which a directive starts, its value starts, and it ends. */
 const offsetsOf = ({ at }: Directive) => at ?? { start: 0, value: 0, end: 0 };
+const valueOffset = (directive: Directive): number => offsetsOf(directive).value;
 const insertion = (start: number, text: string): TextEdit => ({ start, end: start, text });
 const removal = (directive: Directive): TextEdit => ({
   start: offsetsOf(directive).start,
@@ -113,29 +123,32 @@ const removal = (directive: Directive): TextEdit => ({
 
 /** Returns the edit that deletes a word, and the blank in front of it. */
 const withoutWord = (directive: Directive, { start, end }: Word): TextEdit => ({
-  start: offsetsOf(directive).value + Math.max(0, start - 1),
-  end: offsetsOf(directive).value + end,
+  start: valueOffset(directive) + Math.max(0, start - 1),
+  end: valueOffset(directive) + end,
   text: '',
 });
 
-/** Returns edits that keep a unit attached after `weave launch`, so that systemd starts weave again with Docker. */
+/**
+ * Returns the edits that keep a unit active ("attached") while weave runs, so that systemd starts weave again with
+ * Docker. Each `ExecStart` becomes an `ExecStartPre`, and `docker attach weave` becomes the main process.
+ */
 const attachEdits = (
-  { directives, stops }: Startup,
+  { directives, stops: stopsWeave }: Startup,
   launch: WeaveCall,
   docker: string,
 ): readonly TextEdit[] => {
   const edits = directives.filter(({ key }) => key === 'Type').map(removal);
   const starts = directives.filter(({ key }) => key === 'ExecStart');
-  for (const { start, value } of starts.map(offsetsOf))
-    edits.push({ start, end: value, text: 'ExecStartPre=' });
+  for (const directive of starts)
+    edits.push({ start: offsetsOf(directive).start, end: valueOffset(directive), text: 'ExecStartPre=' });
 
   const lastStart = starts.at(-1);
   if (lastStart === undefined) return edits;
   // systemd allows prefixes such as `-` before a command.
   const script = launch.script.text.replace(/^[-@:+!]+/, '');
   let added = `\nExecStart=${docker} attach weave`;
-  if (!stops) added += `\nExecStop=${script} stop`;
-  edits.push(insertion(offsetsOf(lastStart).value + lastStart.value.length, added));
+  if (!stopsWeave) added += `\nExecStop=${script} stop`;
+  edits.push(insertion(valueOffset(lastStart) + lastStart.value.length, added));
   return edits;
 };
 
@@ -164,11 +177,13 @@ const launchEdits = (
   const inOneFile = directives.every(
     ({ key, path }) => !/^(?:ExecStart|Type)$/.test(key) || path === directive.path,
   );
-  const becomesAttached = mode === 'ended' && inOneFile;
+  const endsAfterLaunch = mode === 'ended';
+  const becomesAttached = endsAfterLaunch && inOneFile;
   const isRestartedByDocker = options.every(({ option }) => option !== 'no-restart');
-  const insertAfter = (word: Word, text: string) => insertion(offsetsOf(directive).value + word.end, text);
+  const insertAfter = (word: Word, text: string) => insertion(valueOffset(directive) + word.end, text);
 
   const edits = peerWords.map((word) => withoutWord(directive, word));
+  // With an attached unit, restarting weave is left to systemd, so Docker must not do it too.
   if (isRestartedByDocker && (mode === 'attached' || becomesAttached))
     edits.push(insertAfter(verb, ' --no-restart'));
   if (!launchVariables.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
@@ -196,17 +211,17 @@ export const planAdoption = (
   usualVariable: string | null,
 ): Adoption | ByHand => {
   const startup = analyzeStartup(facts);
-  const { list: source, launch, directives, files, variables, holders: launchVariables } = startup;
+  const { list: listSource, launch, directives, files, variables, holders: launchVariables } = startup;
   const { file, setup } = facts;
-  if (source.kind === 'no-unit') return adoptFromContainer(facts, list);
-  if (source.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
+  if (listSource.kind === 'no-unit') return adoptFromContainer(facts, list);
+  if (listSource.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
 
   // First the environment file gets the list. A value from the unit is copied there, so that its options are kept.
   const fallbackVariable =
     usualVariable && launchVariables.includes(usualVariable) ? usualVariable : DEFAULT_VARIABLE;
-  const variable = source.variable ?? fallbackVariable;
+  const variable = listSource.variable ?? fallbackVariable;
   const placeInUnit = variables.get(variable)?.place;
-  const isListSetInUnit = Boolean(placeInUnit && source.variable);
+  const isListSetInUnit = Boolean(placeInUnit && listSource.variable);
   const text = file.content?.reveal() ?? '';
   const textWithVariable = isListSetInUnit
     ? withVariable(text, variable, variables.get(variable)?.value ?? '')
@@ -215,16 +230,16 @@ export const planAdoption = (
   if (environment === null)
     return { byHand: `${variable} has special characters. Write the list into ${file.name} by hand` };
   const isFileLoaded = files.includes(file);
-  if (source.kind === 'file' && isFileLoaded) return { environment, unit: null };
+  if (listSource.kind === 'file' && isFileLoaded) return { environment, unit: null };
 
   // Then the unit is made to load that file, to stop setting the variable itself, and to pass it to weave.
-  const assignment = directives.find(
+  const environmentLine = directives.find(
     ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
   );
   // Only the file that has this directive is edited. A new `EnvironmentFile=` line goes in front of the directive.
-  const anchor = source.variable === null ? launch.directive : (assignment ?? launch.directive);
+  const anchor = listSource.variable === null ? launch.directive : (environmentLine ?? launch.directive);
   const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
-  if (unit === undefined || (isListSetInUnit && !assignment))
+  if (unit === undefined || (isListSetInUnit && !environmentLine))
     return {
       byHand:
         `${formatLocation(launch.directive)} must pass $${variable} from an environment file to weave launch. ` +
@@ -234,7 +249,7 @@ export const planAdoption = (
   const edits: TextEdit[] = [];
   if (!isFileLoaded)
     edits.push(insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`));
-  if (assignment?.path === anchor.path) edits.push(...assignmentEdits(assignment, variable));
+  if (environmentLine?.path === anchor.path) edits.push(...assignmentEdits(environmentLine, variable));
   if (launch.directive.path === anchor.path) edits.push(...launchEdits(facts, startup, launch, variable));
   return { environment, unit: { name: unit.name, text: applyEdits(unit.text, edits) } };
 };

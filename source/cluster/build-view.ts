@@ -46,6 +46,7 @@ import { dropUntrustedAnswers } from './trusted-hosts.ts';
 
 type Options = {
   readonly now: Millis;
+  /** The view of the last refresh. It has what is remembered over time, and results that may be reused. */
   readonly previous?: ClusterView;
   readonly change?: RunningChange | null;
   /** The command-line options that select the cluster, such as `--cluster prod`. */
@@ -98,6 +99,7 @@ function checkRules(
   const changing = changesMembers(change) ? changedHosts(change) : [];
   const stable = members.filter(({ peer }) => !changing.includes(peer.address));
   const context = createRuleContext(stable, hostOf, changing);
+  // Most rules take the majority to be right. Peers that have not joined yet must not outvote those that have.
   const newcomers = findNewcomers(reports);
   const reusableView =
     previous?.change === change && haveSameAnswers(previous, members, outside) ? previous : undefined;
@@ -109,7 +111,7 @@ function checkRules(
     const results = rule.check(context, ids);
     return PER_HOST_RULES.includes(rule) ? results : overruleNewcomers(results, newcomers);
   };
-  // Before there is a cluster, weave should start at boot nowhere.
+  // While the cluster is still to be created (`isFresh`), it is no fault that weave doesn't start at boot.
   const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(ours));
   return {
     results: new Map(rules.map((rule) => [rule.id, resultsOf(rule)])),
@@ -162,23 +164,30 @@ export function buildView(
     .filter((host) => stateWithoutReport(host) === 'stopped')
     .map(({ peer }) => peer.address);
   const groups = findConnectedGroups(directory.ids, reported, new Set(stopped));
+  // A failed link to a host of another cluster is no fault of this one. `to` is null if the other end is no member.
   const isInOtherCluster = (address: string) => elsewhere.has(hostOf(address) ?? '');
   const faults = [...reported.values()]
     .flatMap((links) => links.faults)
     .filter((fault) => fault.to !== null || !isInOtherCluster(fault.address));
 
   // A ring is weave's table of which peer owns which addresses. Each peer reports its own copy.
+  // Peers whose first rings came from different elections are "seeded apart": separate clusters, which never merge.
   const space = readAddressSpace(reports);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = clusters.length > 1 || faults.some(({ fault }) => fault === 'seeded-apart');
-  const rings = findRingConflicts(clusters, { hosts: members, directory, groups, now }, memory?.differences);
+  const { conflicts, differences } = findRingConflicts(
+    clusters,
+    { hosts: members, directory, groups, now },
+    memory?.differences,
+  );
 
   const { results, missingInConfig } = checkRules(classified, directory, reports, previous, change);
 
   const indirect = findIndirectPeers(members, reported, directory);
   const missingLinks = findMissingLinks(reports, reported, target, indirect);
   const peers = buildPeerViews(members, directory, reported, indirect, { results, clusters, missingLinks });
-  // A change may start and stop its target, so only its report as a member tells that it is back.
+  // These hosts are searched for removed peers that have returned. A change may itself start and stop weave on its
+  // target, so that host counts only once it reports as a member.
   const steadyHosts = ours.filter(
     ({ peer }) => peer.address !== target || reports.some(({ id }) => id === target),
   );
@@ -196,7 +205,7 @@ export function buildView(
     },
     space,
     clusters,
-    conflicts: rings.conflicts,
+    conflicts,
     faults,
     missingLinks,
     results,
@@ -215,7 +224,7 @@ export function buildView(
       links: reported,
       pending: trackPendingLinks(members, reported, memory?.pending),
       linkedAt: trackNewLinks(peers, previous, now),
-      differences: rings.differences,
+      differences,
       settled,
       beforeChange: viewBeforeChange(previous, change),
     },
@@ -300,6 +309,7 @@ function buildPeerViews(
   const isUpgrading = upgradeProgress(members.flatMap(({ lastReport }) => lastReport?.report ?? [])) !== null;
 
   const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
+  // Versions are meant to differ during an upgrade.
   const differing = driftRules
     .filter(({ kind }) => kind !== 'version' || !isUpgrading)
     .map(({ rule, kind }) => ({ kind, hosts: hostsInState(results.get(rule.id), 'problem') }));
@@ -311,7 +321,9 @@ function buildPeerViews(
     const linkedPeers =
       links?.established ??
       directory.ids.filter((other) => reported.get(other)?.states.get(id) === 'established');
-    const expected = members.length - 1 - (indirect.get(id)?.size ?? 0);
+    // A link is expected to every other member, except where neither of the two dials the other (`indirect`).
+    const otherMembers = members.length - 1;
+    const expected = otherMembers - (indirect.get(id)?.size ?? 0);
     // A ref is weave's name and nickname for a peer.
     const ref = directory.refs.get(id);
     const refOrGuess = directory.likely?.id === id ? directory.likely.ref : ref;

@@ -61,19 +61,19 @@ export type PeerView = {
   readonly version: string | null;
   /** How many links to other members it has, and should have. */
   readonly links: { readonly established: number; readonly expected: number };
-  /** The peers with which it has no direct link by choice, if there are any. */
+  /** The peers with which it has no direct link because neither dials the other, if there are any. */
   readonly indirect?: ReadonlySet<HostAddress>;
   /** What it says about the other peers; null if it gives no report. */
   readonly reported: ReportedLinks | null;
   readonly ipam: IpamStatus & {
-    /** Addresses that it owns; null if not known. */
+    /** The number of addresses that it owns; null if not known. */
     readonly owned: number | null;
-    /** 0..1 of the range; null if not known, or if no addresses are allocated. */
+    /** Its share of the IP range, from 0 to 1; null if not known, or if no addresses are allocated. */
     readonly share: number | null;
   };
   /** The kinds of settings in which it differs from the other peers. */
   readonly drift: readonly DriftKind[];
-  /** Peers whose report has this one in Router.Peers. */
+  /** The peers whose report lists this one as part of the mesh, linked directly or not. */
   readonly seenBy: readonly HostAddress[];
 };
 
@@ -103,14 +103,17 @@ export type MeshMajority = {
 
 /** What the next view needs from this one, to tell how long something lasts. */
 type Memory = {
-  /** Members by the last readable files; null if there were none. */
+  /** The members according to the last lists of peers that could be read; null if none ever could. */
   readonly members: ReadonlySet<HostAddress> | null;
+  /** Which peer name and endpoint belongs to which host. */
   readonly directory: PeerDirectory;
   /** The links that each peer reports. */
   readonly links: ReadonlyMap<HostAddress, ReportedLinks>;
+  /** The links that weave reports as pending: TCP works, and UDP has not answered yet. */
   readonly pending: PendingLinks;
   /** When each peer got a link, if that was only seconds ago. */
   readonly linkedAt: ReadonlyMap<HostAddress, Millis>;
+  /** When each difference between the peers' versions of the ring was first seen. */
   readonly differences: RingDifferenceTimes;
   /** While only some reports show that a peer came or went: the view before that. Events skip the views in between. */
   readonly settled?: ClusterView;
@@ -142,10 +145,13 @@ export type ClusterView = {
   /** The reports of the members that answer. */
   readonly reports: readonly HostReport[];
   readonly quorum: { readonly ipam: IpamConsensus; readonly mesh: MeshMajority };
+  /** The IP range, and the peers' versions of the ring: weave's table of which peer owns which addresses. */
   readonly space: AddressSpace;
   /** The versions of the ring, grouped so that those that can never merge are apart. Normally there is one group. */
   readonly clusters: readonly (readonly RingVersion[])[];
+  /** The disagreements between rings by which two peers may hand out the same address. */
   readonly conflicts: readonly RingConflict[];
+  /** The errors that the peers report for their connections. */
   readonly faults: readonly LinkFault[];
   readonly missingLinks: readonly MissingLink[];
   /** The results of `consistencyRules` for the members, by the id of the rule. */
@@ -154,6 +160,7 @@ export type ClusterView = {
   readonly isFresh: boolean;
   /** Groups of hosts in the config that lead to the same machine. */
   readonly duplicates: readonly (readonly HostAddress[])[];
+  /** The peers that PEERS (each host's list of peers) names, but the config of this console lacks. */
   readonly missingInConfig: UnconfiguredPeers;
   /** Hosts of the config that are not members. */
   readonly outside: readonly HostState[];

@@ -16,6 +16,9 @@ import type { ClusterView } from './cluster-view.ts';
 import { displayName } from './describe/peer-status.ts';
 import { describeAddressOwner } from './ipam/address-use.ts';
 
+// Lists and searches the containers of a cluster. A host reports three groups: `attached` ones are on the weave
+// network, `detached` ones have lost their link while weave keeps their address, and `unattached` are the others.
+
 /** Returns the containers that a host has now, or why they are not known. */
 export const currentContainers = (host: HostState): Known<HostContainers> => {
   const reading = currentReading(host);
@@ -45,7 +48,7 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
   if (waits.length === 0) return [];
   const listed = currentContainers(host);
   if (!listed.known) return waits.map(({ subnet }) => ({ subnet }));
-  const { attached, otherIds, unattached = [] } = listed.value;
+  const { attached, otherIds: runningOffNetworkIds, unattached = [] } = listed.value;
   // Weave's plugin doesn't say for whom it asks. Docker keeps such a container in the state `created`.
   const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
   const isRequesterCertain = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
@@ -63,8 +66,9 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
       if (!onNetwork.isNew) lasting.push({ container: onNetwork, subnet });
       continue;
     }
+    // The list of unattached containers has a size limit, so a container may be known only by its id.
     const offNetwork = unattached.find((container) => container.id === id);
-    const hasRunForSomeTime = offNetwork ? offNetwork.state === 'running' : otherIds.includes(id);
+    const hasRunForSomeTime = offNetwork ? offNetwork.state === 'running' : runningOffNetworkIds.includes(id);
     if (hasRunForSomeTime) lasting.push({ container: offNetwork, subnet });
   }
   return lasting;
@@ -132,7 +136,10 @@ export const describeContainerRow = (container: ListedContainer) => ({
 /** Normalises a query: Docker prints a name as `/db`, and DNS ends one with a dot. */
 const normalizeQuery = (query: string): string => {
   const word = query.trim().toLowerCase();
-  return isIpv4(withoutPrefix(word)) ? withoutPrefix(word) : word.replace(/^\/(?=.)|(?<=[a-z])\.$/g, '');
+  const address = withoutPrefix(word);
+  if (isIpv4(address)) return address;
+  const leadingSlashOrFinalDot = /^\/(?=.)|(?<=[a-z])\.$/g;
+  return word.replace(leadingSlashOrFinalDot, '');
 };
 
 /** Returns the containers that match a normalised query exactly, and those that match it in part. */
@@ -143,6 +150,7 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
   const isAddress = isIpv4(word);
   const withMask = `${word}/`;
   const withDomain = `${word}.`;
+  // The query may be Docker's full id, of which a container's `id` is only the start.
   const isId = /^[0-9a-f]{12,64}$/.test(word);
   for (const container of containers) {
     const { id, addresses } = container;
@@ -176,6 +184,7 @@ const matchOnHost = memoize((containers: HostContainers, word: string) => {
 export const exposedAddresses = (host: HostState): readonly string[] => {
   const containers = currentContainers(host);
   if (!containers.known) return [];
+  // The bridge shows what the host really has. If that is not known, weave's own record is used.
   return (containers.value.bridgeAddresses ?? containers.value.exposed ?? []).map(withoutPrefix);
 };
 
@@ -210,7 +219,7 @@ export const listExposed = ({ peers }: Pick<ClusterView, 'peers'>): readonly Exp
     }));
   });
 
-/** Finds the addresses of `weave expose` by an address or a DNS name. */
+/** Finds the addresses of `weave expose` by an address, a DNS name or its first labels: `db` for `db.weave.local`. */
 export const findExposed = (view: Pick<ClusterView, 'peers'>, query: string): readonly ExposedAddress[] => {
   const word = normalizeQuery(query);
   return listExposed(view).filter(
@@ -229,7 +238,8 @@ export const withoutWeaveDomain = ({ peers }: Pick<ClusterView, 'peers'>, name: 
   });
   const domain = reportedDomains.find(Boolean) ?? 'weave.local';
   const word = normalizeQuery(name);
-  return word.endsWith(`.${domain}`) ? word.slice(0, -domain.length - 1) : word;
+  const suffix = `.${domain}`;
+  return word.endsWith(suffix) ? word.slice(0, -suffix.length) : word;
 };
 
 /** Finds the containers with this name that are stopped, or run without weave. The running ones come first. */

@@ -21,6 +21,7 @@ const SAFE_NAME = /^[\w/][\w@+,./:-]*$/;
 export const pathOnHost = (path: string, root = ''): string =>
   path.startsWith(`${root}/`) ? path.slice(root.length) : path;
 
+/** Returns the units that the directives with these keys name, without the usual ones. */
 const referencedUnits = (directives: readonly Directive[], keys: RegExp): readonly string[] =>
   directives
     .flatMap(({ key, value }) => (keys.test(key) ? value.split(/\s+/) : []))
@@ -32,22 +33,31 @@ export const bootTargets = (facts: HostFacts): readonly string[] =>
     name.endsWith('.target'),
   );
 
+/** Captures an absolute path in a word, also behind systemd's prefixes (`+/bin/x`) or in a shell's `$(/bin/x)`. */
+const ABSOLUTE_PATH = /^(?:[@:+!]*|\$\()(\/[^)]*)/;
+
+/** Returns the absolute paths in the commands that must succeed. systemd lets one fail that has a `-` in front. */
+const requiredPaths = (directives: readonly Directive[]): readonly string[] =>
+  directives
+    .filter(({ value }) => !value.startsWith('-'))
+    .flatMap(parseCommands)
+    .flat()
+    .flatMap(({ text }) => ABSOLUTE_PATH.exec(text)?.[1] ?? []);
+
+/** Returns the files that a copy of a host's unit must bring along, and the programs and units that it `needs`. */
 const detectLayout = memoize((facts: HostFacts): HostLayout => {
   const { directives, files, list } = analyzeStartup(facts);
   const root = facts.setup?.root ?? '';
   const safePaths = (paths: readonly string[]) =>
     [...new Set(paths.map((path) => pathOnHost(path, root)))].filter((path) => SAFE_NAME.test(path));
-  // The absolute paths in the commands that must succeed. systemd ignores the failure of one with a `-` in front.
-  const programs = directives
-    .filter(({ value }) => !value.startsWith('-'))
-    .flatMap(parseCommands)
-    .flat()
-    .flatMap(({ text }) => /^(?:[@:+!]*|\$\()(\/[^)]*)/.exec(text)?.[1] ?? []);
+  const programs = requiredPaths(directives);
   return {
     hostname: facts.hostname,
     root,
     hasUnit: facts.unit.known && facts.unit.value.load !== 'not-found',
+    // The drop-in (a .conf file) that has the list of peers, if one does.
     listIn: list.kind === 'unit' && list.place.path.endsWith('.conf') ? list.place.path : undefined,
+    // `facts.file` is left out: it is the file for the list of peers, which the host's config names.
     environmentFiles: safePaths(
       files
         .filter(({ name, state }) => name !== facts.file.name && state !== 'missing')
@@ -114,6 +124,7 @@ export const correspondingPath = (path: string, from: HostConfig, to: HostConfig
   const moved = pathOnHost(path, from.layout?.root).replace(`/${from.unit}.d/`, `/${to.unit}.d/`);
   if (newName === '') return moved;
 
+  // On a host that is called `weave`, the word in `weave.env` must not be taken for the host name.
   const isInPath = (name: string) => name !== '' && name !== 'weave' && moved.includes(name);
   if (isInPath(oldName)) return replaceInFileName(moved, oldName, newName);
   if (isInPath(withoutDomain(oldName)))

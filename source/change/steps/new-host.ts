@@ -30,11 +30,25 @@ export type NewHost = {
   readonly isOneOfSeveral: boolean;
 };
 
-/** Returns the id of a new host's step. For a single host it has no address, as earlier releases stored it. */
+/**
+ * Returns the id of a new host's step: `launch:10.0.0.1` if several hosts join, else `launch`. The short form is the
+ * one that earlier releases have stored.
+ */
 const stepId = ({ host, isOneOfSeveral }: NewHost, name: string): string =>
   isOneOfSeveral ? `${name}:${host.address}` : name;
 
-/** Returns the steps that give a new host the environment files and the unit of a peer. `list` returns its PEERS. */
+/** Returns the steps that install the unit from the config (`siteUnit`), or else copy that of the source. */
+function unitSteps(runId: string, newHost: NewHost, group: Step['group']): readonly Step[] {
+  const { host, source } = newHost;
+  const id = stepId(newHost, 'unit');
+  if (host.siteUnit) return [installUnitStep(runId, host, { id, group })];
+  return copyUnitSteps(runId, host, { id, from: source, part: 'launch', group });
+}
+
+/**
+ * Returns the steps that give a new host the environment files and the systemd unit of its source. `list` returns the
+ * entries for its PEERS, the variable with the hosts that weave connects to.
+ */
 export const configureNewHostSteps = (
   runId: string,
   newHost: NewHost,
@@ -51,18 +65,16 @@ export const configureNewHostSteps = (
       group,
     }),
     ...copyExtraEnvironmentFileSteps(runId, host, { from, group }),
-    ...(host.siteUnit
-      ? [installUnitStep(runId, host, { id: stepId(newHost, 'unit'), group })]
-      : copyUnitSteps(runId, host, { id: stepId(newHost, 'unit'), from, part: 'launch', group })),
+    ...unitSteps(runId, newHost, group),
   ];
 };
 
-/** Returns the checks that weave starts with the files of a configured host, and joins the peers `ids`. */
+/** Returns the checks that weave starts with the files of a configured host, and joins the `peers`. */
 export const newHostStarts = (
   { host: { address: id }, source }: NewHost,
-  ids: readonly HostAddress[],
+  peers: readonly HostAddress[],
 ): readonly Check[] => [
-  listsOtherPeers(id, ids),
+  listsOtherPeers(id, peers),
   unitLoaded(id),
   unitCanBeEnabled(id),
   unitReadsPeerList(id),
@@ -82,17 +94,17 @@ function copiedBootTargets(context: CheckContext, { host, source }: NewHost): re
 }
 
 /**
- * Returns the steps that start weave on a new host, and wait until it is linked with the peers `ids` and knows who owns
- * which addresses. `more` adds to the step that starts it.
+ * Returns the steps that start weave on a new host, and wait until it is linked with the `peers` and knows who owns
+ * which addresses. The given `preconditions` are added to those of the start step, and `overrides` replace its fields.
  */
 export const startNewHostSteps = (
   newHost: NewHost,
-  ids: readonly HostAddress[],
-  { preconditions = [], ...more }: Partial<Step>,
+  peers: readonly HostAddress[],
+  { preconditions = [], ...overrides }: Partial<Step>,
 ): readonly Step[] => {
   const { host, isOneOfSeveral } = newHost;
   const id = host.address;
-  const all = [...ids, id];
+  const peersAndHost = [...peers, id];
   const group = {
     id: stepId(newHost, 'start'),
     title: () => msg`Start weave on ${hostRef(id)}`,
@@ -110,31 +122,32 @@ export const startNewHostSteps = (
       group,
       preconditions: [
         hostsReachable([id]),
-        mandatory(sameRing(ids)),
-        noPendingAllocations(ids),
-        noPartition(ids),
-        ...newHostStarts(newHost, ids),
+        mandatory(sameRing(peers)),
+        noPendingAllocations(peers),
+        noPartition(peers),
+        ...newHostStarts(newHost, peers),
         ...preconditions,
       ],
       postconditions: [
         unitRuns(id),
-        linkedWithAllPeers(id, ids),
-        // Another version or a shared host name only warns, and a result with a warning would be waited for in vain.
-        ...sameNetworkSettings(all, { version: false }),
-        sameRing(all),
-        warningsAs('pass', peerNamesUnique(all)),
+        linkedWithAllPeers(id, peers),
+        // The step waits until these pass without a warning. So it ignores another version and a shared host name,
+        // whose warnings would never go away.
+        ...sameNetworkSettings(peersAndHost, { version: false }),
+        sameRing(peersAndHost),
+        warningsAs('pass', peerNamesUnique(peersAndHost)),
       ],
       wait: { ...start.wait, stableFor: 5_000 },
       undo: undoByHand(msg`On ${hostRef(id)}: systemctl disable ${unitName(host.unit)}, then weave reset.`),
-      ...more,
+      ...overrides,
     }),
-    primeStep(host, all, {
+    primeStep(host, peersAndHost, {
       id: stepId(newHost, 'prime'),
       why: 'Not needed where the new peer knows the addresses already.',
       group,
-      preconditions: [unitRuns(id), linkedWithAllPeers(id, ids), mandatory(sameRing(ids))],
-      postconditions: [sameRing(all), linkedWithAllPeers(id, ids), unitRuns(id)],
-      // Addresses are allocated, so it waits for nobody.
+      preconditions: [unitRuns(id), linkedWithAllPeers(id, peers), mandatory(sameRing(peers))],
+      postconditions: [sameRing(peersAndHost), linkedWithAllPeers(id, peers), unitRuns(id)],
+      // The cluster has divided its addresses already, so `weave prime` need not wait for a quorum.
       timeout: 60_000,
     }),
   ];

@@ -28,7 +28,8 @@ import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { hostAddresses, requireHost } from './step.ts';
 
 // PEERS is the list of hosts that weave connects to. A host's "entry" in it may differ from its SSH address. The
-// hosts first try all candidate entries, and one is chosen from the results.
+// choice has two stages. When the hosts are read, they resolve and connect to all `candidates`. From these results,
+// `chosen` picks one entry for each host, and `issue` says what speaks against it.
 
 /** How PEERS will name each host of a change (its "entry"), with the lines that the plan shows about that. */
 type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };
@@ -39,32 +40,41 @@ const describeAddresses = (view: ClusterView, host: HostConfig, entry: string): 
   return [`${hostDisplayName(view, host.address)}: SSH goes to ${host.host}, and PEERS gets ${entry}.`];
 };
 
-/** Returns how PEERS will name the members `ids` and the hosts that join them. */
+/**
+ * Returns how PEERS will name the members and the hosts that join them. The entry of a new host is the one given in
+ * `addresses`, else it is chosen by the host's address in `network`, or in the network that the members use.
+ */
 export const entriesForJoining = (
-  ids: readonly HostAddress[],
-  hosts: readonly HostConfig[],
+  memberIds: readonly HostAddress[],
+  newHosts: readonly HostConfig[],
   { addresses, network }: AddressChoice = {},
 ): DescribedEntries => {
-  const newIds = hostAddresses(hosts);
+  const newIds = hostAddresses(newHosts);
   const givenAddress = (id: HostAddress) => addresses?.[newIds.indexOf(id)];
-  const memberEntry = (view: ClusterView, id: HostAddress) =>
-    listEntryFor(view, id, network ? [network] : (addresses ?? newIds));
-  const addressOf = (view: ClusterView, host: HostConfig, members?: readonly HostFacts[]): ClusterAddress =>
+  // A member that no list names yet may get its address on the network of the new hosts, which these stand for.
+  const newcomers = network ? [network] : (addresses ?? newIds);
+  const memberEntry = (view: ClusterView, id: HostAddress) => listEntryFor(view, id, newcomers);
+  const clusterAddressOf = (
+    view: ClusterView,
+    host: HostConfig,
+    members?: readonly HostFacts[],
+  ): ClusterAddress =>
     network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
   const candidatesFor = (view: ClusterView, host: HostConfig): readonly string[] => {
     const given = givenAddress(host.address);
-    return given ? [withListPort(view, given)] : possibleEntries(view, host, addressOf(view, host));
+    return given ? [withListPort(view, given)] : possibleEntries(view, host, clusterAddressOf(view, host));
   };
-  const choose = (context: CheckContext, host: HostConfig): string => {
+  const chooseForNewHost = (context: CheckContext, host: HostConfig): string => {
     const { view } = context;
     const given = givenAddress(host.address);
     if (given) return withListPort(view, given);
-    const members = factsOfHosts(context, ids);
+    const members = factsOfHosts(context, memberIds);
     const hostFacts = lookUpHost(context, host.address).facts;
-    return chooseNewEntry(view, host, hostFacts, members, addressOf(view, host, members));
+    return chooseNewEntry(view, host, hostFacts, members, clusterAddressOf(view, host, members));
   };
   const newEntries = memoize(
-    (context: CheckContext) => new Map(hosts.map((host) => [host.address, choose(context, host)])),
+    (context: CheckContext) =>
+      new Map(newHosts.map((host) => [host.address, chooseForNewHost(context, host)])),
   );
   const chosen: PeerEntries['chosen'] = (context, id) =>
     newEntries(context).get(id) ?? memberEntry(context.view, id);
@@ -73,7 +83,11 @@ export const entriesForJoining = (
     issue: (context, id) => {
       const given = givenAddress(id);
       if (given) return givenAddressIssue(context, id, given);
-      const address = addressOf(context.view, requireHost(hosts, id), factsOfHosts(context, ids));
+      const address = clusterAddressOf(
+        context.view,
+        requireHost(newHosts, id),
+        factsOfHosts(context, memberIds),
+      );
       return unclearAddressIssue(
         context,
         id,
@@ -82,19 +96,24 @@ export const entriesForJoining = (
       );
     },
     candidates: (on, view) => {
-      const portsOfMembers = new Map(
-        ids.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]),
+      // Without a view of the cluster, the SSH addresses stand in for the entries.
+      const portByMemberEntry = new Map(
+        memberIds.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]),
       );
-      const newHostEntries = view ? hosts.flatMap((host) => candidatesFor(view, host)) : newIds;
-      // A new host tries everybody, and a peer only the new hosts.
-      const toTry = newIds.includes(on) ? [...portsOfMembers.keys(), ...newHostEntries] : newHostEntries;
+      const newHostEntries = view ? newHosts.flatMap((host) => candidatesFor(view, host)) : newIds;
+      // A new host tries everybody, and a member only the new hosts.
+      const toTry = newIds.includes(on) ? [...portByMemberEntry.keys(), ...newHostEntries] : newHostEntries;
       return new Map(
-        toTry.map((entry) => [entry, portsOfMembers.get(entry) ?? portAfterCopy(view, newIds, ids)]),
+        toTry.map((entry) => [entry, portByMemberEntry.get(entry) ?? portAfterCopy(view, newIds, memberIds)]),
       );
     },
     describe: (context) =>
-      hosts.flatMap((host) => {
-        const entry = matchListStyle(context.view, chosen(context, host.address), factsOfHosts(context, ids));
+      newHosts.flatMap((host) => {
+        const entry = matchListStyle(
+          context.view,
+          chosen(context, host.address),
+          factsOfHosts(context, memberIds),
+        );
         return describeAddresses(context.view, host, entry);
       }),
   };
@@ -116,11 +135,11 @@ const describeSharedSubnets = (view: ClusterView, ids: readonly HostAddress[]): 
 /** Returns how PEERS of a new cluster will name its hosts: as they were named, or by their addresses in `network`. */
 export const entriesForCreation = (hosts: readonly HostConfig[], network?: string): DescribedEntries => {
   const ids = hostAddresses(hosts);
-  const addressOf = (view: ClusterView | undefined, id: HostAddress): ClusterAddress =>
+  const clusterAddressOf = (view: ClusterView | undefined, id: HostAddress): ClusterAddress =>
     network && view ? findAddressIn(network, view, id) : { kind: 'as-named' };
   const asNamed = new Map(hosts.map((host) => [host.address, possibleInitialEntries(host, hosts)]));
   const candidatesFor = (view: ClusterView | undefined, id: HostAddress): readonly string[] => {
-    const address = addressOf(view, id);
+    const address = clusterAddressOf(view, id);
     return address.kind === 'found' ? [address.ip] : (asNamed.get(id) ?? []);
   };
   const chosen: PeerEntries['chosen'] = (context, id) => {
@@ -131,7 +150,7 @@ export const entriesForCreation = (hosts: readonly HostConfig[], network?: strin
   return {
     chosen,
     issue: (context, id) =>
-      unclearAddressIssue(context, id, addressOf(context.view, id), 'correct --network'),
+      unclearAddressIssue(context, id, clusterAddressOf(context.view, id), 'correct --network'),
     candidates: (_, view) => {
       const port = portAfterCopy(view, ids, []);
       return new Map(ids.flatMap((id) => candidatesFor(view, id)).map((entry) => [entry, port]));

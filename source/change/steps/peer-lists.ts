@@ -32,7 +32,10 @@ import { undoByCommands } from './undo.ts';
 /** The hosts that a change adds to PEERS, and the one that it removes. */
 type MemberChange = { readonly add?: readonly HostAddress[]; readonly remove?: HostAddress };
 
-/** Returns the entry in PEERS that the pre-check chose for a new host. A sole new host uses the plain key. */
+/**
+ * Returns the entry in PEERS that the pre-check chose for a new host, by default its address. It is saved for each
+ * host if several join, and for the change as a whole if only one does.
+ */
 export const savedEntry = (saved: SavedState, id: HostAddress): string =>
   changeState.read(saved, id).newEntry ?? changeState.read(saved).newEntry ?? id;
 
@@ -55,10 +58,10 @@ const updatePeerListStep = (
 ): Step => {
   const on = peer.address;
   const { remove } = change;
-  // A new peer has had its own entry since it was configured, unless the lists leave it out.
+  // A new peer is not added to its own list: whether that names it was settled when its file was written.
   const add = (change.add ?? []).filter((id) => id !== on);
-  const { peerList, absentPeers: away = [] } = changeState.read(saved);
-  /** Returns the change to this list. The list may have a host under a name, or under several. */
+  const { peerList: plannedList, absentPeers = [] } = changeState.read(saved);
+  /** Translates the change from hosts to entries. A list may have a host by address, by name, or more than once. */
   const listChange = (context: CheckContext, entries: readonly string[]): ListChange => {
     const entriesOf = (id: HostAddress) =>
       entries.filter((entry) => resolvePeerList(context, [entry])[0] === id);
@@ -78,7 +81,7 @@ const updatePeerListStep = (
   });
   const expectedList = (context: CheckContext): readonly string[] => {
     const list = hostPeerList(context, on) ?? [];
-    return peerList ?? applyListChange(list, listChange(context, list));
+    return plannedList ?? applyListChange(list, listChange(context, list));
   };
   const awayReason = msg`${hostRef(on)} is away. When it is back, ${lowerFirst(describeListUpdate({ add, remove }))} there: ${consoleCommand('sync')}`;
   // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.
@@ -100,18 +103,19 @@ const updatePeerListStep = (
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
-    optional: away.includes(on) ? awayReason : skipReason,
+    optional: absentPeers.includes(on) ? awayReason : skipReason,
     saveState: (context): SavedState => {
-      const hasGoneSilent = !away.includes(on) && findSilentPeers(context, [on]).length > 0;
-      return hasGoneSilent ? changeState.write({ absentPeers: [...away, on] }) : {};
+      const hasGoneSilent = !absentPeers.includes(on) && findSilentPeers(context, [on]).length > 0;
+      return hasGoneSilent ? changeState.write({ absentPeers: [...absentPeers, on] }) : {};
     },
     preconditions: [peerListEditable(on)],
     action: {
       ...action,
       command: (context) => {
         const write = action.command(context);
-        const marked = add.flatMap((id) => tombstonedNames(context, on, id));
-        return write === null || marked.length === 0 ? write : thenRemoveTombstones(write, peer, marked);
+        const tombstoned = add.flatMap((id) => tombstonedNames(context, on, id));
+        if (write === null || tombstoned.length === 0) return write;
+        return thenRemoveTombstones(write, peer, tombstoned);
       },
     },
     postconditions: [fileListsPeers(on, expectedList), ...add.map((id) => hasNoTombstone(on, id))],
@@ -161,6 +165,7 @@ export const connectTargetsForPeer = (
   const refersToPeer = (target: string): boolean => {
     const host = toRuleContext(context).hostOf(target);
     if (host !== null) return host === id;
+    // No known host has this address, so compare it with what weave reports of the peer.
     return hostPart(target) === lookUpHost(context, id).nickname || endpoints.includes(weaveEndpoint(target));
   };
   return answeringPeerReports(context, [on]).flatMap(({ report }) => report.targets.filter(refersToPeer));
@@ -223,7 +228,7 @@ const forgetStep = (peer: HostConfig, id: HostAddress, saved: SavedState): Step 
   });
 };
 
-/** Returns the steps that remove the target from PEERS on all other peers. The same write adds the new hosts. */
+/** Returns the steps that remove the leaving host (`target`) from PEERS on all others, and add the new hosts. */
 export const unlistSteps = (
   { id: runId, target, newHosts, others }: TargetedInput,
   saved: SavedState,
@@ -231,7 +236,7 @@ export const unlistSteps = (
   updatePeerLists(runId, others, { add: hostAddresses(newHosts), remove: target.address }, saved);
 
 /**
- * Returns the steps that run `weave forget` for the target on all other peers. They come after `unlistSteps`,
+ * Returns the steps that run `weave forget` for the leaving host on all other peers. They come after `unlistSteps`,
  * because after a restart weave connects again to every host in PEERS.
  */
 export const forgetSteps = ({ target, others }: TargetedInput, saved: SavedState): readonly Step[] =>

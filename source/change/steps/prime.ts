@@ -15,19 +15,21 @@ import { commandAction } from './action.ts';
 import { type Progress, type Step, step, waitUpTo } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-// `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves.
+// `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves. The
+// addresses are then "allocated", and the table of who owns which is the "ring".
 
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const addressesAllocated = (ids: readonly HostAddress[]): Check =>
   check('ring-there', 'Addresses are allocated, and all reachable peers agree', (context) => {
     const unpolled = ids.filter((id) => {
-      const { report, silence } = lookUpHost(context, id);
-      return report === null && silence === null;
+      const { report, silence: whyNoAnswer } = lookUpHost(context, id);
+      return report === null && whyNoAnswer === null;
     });
     if (unpolled.length > 0) return inconclusive(msg`Still checking ${listHosts(unpolled)}.`);
     const reports = answeringPeerReports(context, ids);
-    if (reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0))
-      return 'Addresses are not allocated yet.';
+    const nobodyHasRing =
+      reports.length > 0 && reports.every(({ report }) => ringEntries(report).length === 0);
+    if (nobodyHasRing) return 'Addresses are not allocated yet.';
     return sameRing(ids).run(context);
   });
 
@@ -48,30 +50,39 @@ const primeEndedReason = (context: CheckContext, id: HostAddress, since: number)
   return describePrimeStopped(name);
 };
 
-/**
- * Returns what a prime on `id` needs from the operator: start stopped peers to reach the quorum, or fix the
- * listed problems.
- */
-const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['help'] => {
-  const election = readElection(view, id);
-  if (election === null) return null;
-  const { allocated, missing, quorum, up } = election;
-  const repair = { text: 'Fix what is listed above' };
-  if (election.split || !election.answers || election.phase === 'absent') return repair;
-  const missesAllocatedPeer = Object.values(allocated).some((ids) =>
-    ids.some((host) => missing.includes(host)),
-  );
-  const isAllocatedAlready = allocated.agree.length > 0;
-  if (isAllocatedAlready) return missesAllocatedPeer && !election.done ? repair : null;
+const FIX_LISTED_PROBLEMS = { text: 'Fix what is listed above' };
 
-  const shortfall = (quorum ?? 0) - up;
-  if (shortfall <= 0) return null;
-  const stopped = stoppedPeers(view);
-  if (stopped.length === 0) return repair;
+/** Returns the request to start `shortfall` of the stopped peers. The first of them is the one offered to start. */
+const askToStart = (stopped: readonly HostAddress[], shortfall: number): Progress['help'] => {
   const [start] = stopped;
   if (shortfall === 1) return { text: msg`Start ${allHostRefs(stopped, ' or ')}`, start };
   if (shortfall < stopped.length) return { text: msg`Start ${shortfall} of ${allHostRefs(stopped)}`, start };
   return { text: msg`Start ${allHostRefs(stopped)}`, start };
+};
+
+/**
+ * Returns what a prime on `id` needs from the operator: start stopped peers to reach the quorum, or fix the
+ * problems that its progress lists. Null if there is nothing to do but wait.
+ */
+const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['help'] => {
+  const election = readElection(view, id);
+  if (election === null) return null;
+  const { allocated: peersByRing, missing: unseenPeers, quorum, up: seenCount } = election;
+  const cannotSucceed = election.split || !election.answers || election.phase === 'absent';
+  if (cannotSucceed) return FIX_LISTED_PROBLEMS;
+
+  const ringExists = peersByRing.agree.length > 0;
+  if (ringExists) {
+    // No quorum is needed any more. The ring only has to spread, which a missing link can prevent.
+    const answeringPeers = Object.values(peersByRing).flat();
+    const missesAnsweringPeer = answeringPeers.some((host) => unseenPeers.includes(host));
+    return missesAnsweringPeer && !election.done ? FIX_LISTED_PROBLEMS : null;
+  }
+
+  const shortfall = (quorum ?? 0) - seenCount;
+  if (shortfall <= 0) return null;
+  const stopped = stoppedPeers(view);
+  return stopped.length === 0 ? FIX_LISTED_PROBLEMS : askToStart(stopped, shortfall);
 };
 
 /** Returns the state of a prime on `id`. */
@@ -92,7 +103,7 @@ const primeProgress = (context: CheckContext, id: HostAddress): Progress => {
 export const primeStep = (
   target: HostConfig,
   ids: readonly HostAddress[],
-  { timeout = Number.POSITIVE_INFINITY, ...given }: Partial<Step> & { readonly timeout?: number } = {},
+  { timeout = Number.POSITIVE_INFINITY, ...overrides }: Partial<Step> & { readonly timeout?: number } = {},
 ): Step => {
   const id = target.address;
   return step({
@@ -108,6 +119,6 @@ export const primeStep = (
       progress: (context) => primeProgress(context, id),
     }),
     undo: nothingToUndo('', 'Priming again does no harm.'),
-    ...given,
+    ...overrides,
   });
 };

@@ -26,23 +26,30 @@ import { endState, type SavedState } from '../saved-state.ts';
 import type { CommandAction } from './action.ts';
 import { alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
 
-/** The hosts whose traffic a change tests before and after its work, and whether it deletes weave's data on a host. */
+// Adds traffic tests to the steps of a change, to prove that the network works at least as well afterwards as before.
+// `withTrafficTests`, at the end, puts the parts together.
+
+/** What the traffic tests need to know about a change. */
 export type TrafficScope = {
+  /** The hosts to test before the change. */
   readonly before: readonly HostAddress[];
+  /** The hosts to test during the change and at its end. */
   readonly after: readonly HostAddress[];
   /** The hosts that the change adds to a running cluster. */
   readonly joining: readonly HostAddress[];
+  /** Whether the change deletes weave's data on a host. */
   readonly resets: boolean;
 };
 
+/** Makes a step also read which containers are attached to weave on these hosts. */
 const withContainerReads = (step: Step, hosts: readonly HostAddress[]): Step => ({
   ...step,
   reads: [...(step.reads ?? []), ...readsOn(hosts, 'attached')],
 });
 
 /**
- * Makes a restart save the containers of its hosts. What an earlier attempt has saved stays, since it may have
- * lost some.
+ * Makes a restart first save which containers its hosts have. A retry keeps the list of the first attempt, because
+ * containers that this attempt has lost would be missing from a new list.
  */
 const withContainerCapture = (step: Step, action: CommandAction): Step => {
   const saveBefore = (context: CheckContext): SavedState =>
@@ -55,6 +62,7 @@ const withContainerCapture = (step: Step, action: CommandAction): Step => {
   return { ...withContainerReads(step, stepHosts(step)), action: { ...action, saveBefore } };
 };
 
+/** Returns the step that tests the traffic before the change, and saves the result for later tests to compare. */
 const baselineStep = ({ before }: TrafficScope): Step =>
   checkStep({
     id: 'traffic',
@@ -65,13 +73,13 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
   });
 
-/** Whether a step leaves the path of traffic alone: it only checks, or makes an edit that restarts nothing. */
+/** Whether a step leaves the path of traffic alone: it only checks, or is a batch edit, which restarts nothing. */
 export const leavesTrafficAlone = (step: Step): boolean =>
   step.action.kind === 'check-only' || commandOf(step)?.batch !== undefined;
 
 /**
- * Returns the step that tests a peer after weave has started there. A pause at it frees the lock if one at the
- * next step would.
+ * Returns the step that tests a peer after weave has started there. It changes nothing, so it is a safe place to
+ * give up the change if the next step is one.
  */
 const afterStartStep = (
   id: HostAddress,
@@ -81,7 +89,8 @@ const afterStartStep = (
   { after, joining, resets }: TrafficScope,
 ): Step => {
   const [next] = laterSteps;
-  // A new peer has no containers that must come back first.
+  // A new peer has no containers that must come back first, so a test begun during its start may be reused. If no
+  // later step affects traffic, all other pairs of hosts are tested too, so that the final check can reuse the result.
   const forNewPeer = joining.includes(id)
     ? {
         mayReuse: true,
@@ -189,10 +198,11 @@ export const withTrafficTests = (
       result.push(step);
       if (action?.weave === 'starts') untestedStart = step;
       const next = steps[index + 1];
-      const awaitsRestore = step === untestedStart && next?.isRestore && next.on === on;
+      // If the next step restores the DNS names and exposed addresses of this host, the test comes after it.
+      const isRestoreNext = step === untestedStart && next?.isRestore && next.on === on;
       // One confirmation covers a group, so the test comes after its last step.
       const groupContinues = group !== undefined && next?.group?.id === group.id;
-      if (!untestedStart?.on || awaitsRestore || groupContinues) continue;
+      if (!untestedStart?.on || isRestoreNext || groupContinues) continue;
       result.push(afterStartStep(untestedStart.on, untestedStart, steps.slice(index + 1), saved, scope));
       untestedStart = undefined;
     }

@@ -46,41 +46,49 @@ export const OUTAGE = `All containers lose the weave network at the same time, f
 
 /**
  * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all`
- * are linked again with their names and addresses. It asks nothing of the links before, so that it can also
- * mend them. A retry leaves out the peers that are back, so that one failed start doesn't cost all containers
+ * are linked again with their names and addresses. No precondition demands working links, so the step can also
+ * mend broken ones. A retry leaves out the peers that are back, so that one failed start doesn't cost all containers
  * a second outage.
  */
 export const restartTogetherStep = (
   hosts: readonly HostConfig[],
   all: readonly HostAddress[],
-  { id = 'restart', preconditions = [], postconditions = [], ...given }: Partial<Step>,
+  { id: stepId = 'restart', preconditions = [], postconditions = [], ...overrides }: Partial<Step>,
 ): Step => {
-  const ids = hostAddresses(hosts);
+  const restarting = hostAddresses(hosts);
   const isBack = (host: HostAddress, context: CheckContext): boolean =>
-    wasStartedSince(context, id, host) &&
+    wasStartedSince(context, stepId, host) &&
     allPass(runChecks([unitRuns(host, { atBoot: false }), weaveAnswers(host)], context));
   const action = parallelAction(
     hosts,
     (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
     { retry: { isDone: isBack, title: (rest) => msg`Retry the restart on ${listHosts(rest)}` } },
   );
-  const saveBefore = (context: CheckContext) =>
-    captureStarts(context, id, action.parallel?.commands(context)?.map(({ on }) => on) ?? ids);
-  const who = ids.length === 1 ? hostRef(ids[0]) : `${ids.length} peers together`;
+  // A restart is proved by a new start time, so save the old one of each host that gets the command in this attempt.
+  const saveBefore = (context: CheckContext) => {
+    const receivers = action.parallel?.commands(context)?.map(({ on }) => on) ?? restarting;
+    return captureStarts(context, stepId, receivers);
+  };
+  const who = restarting.length === 1 ? hostRef(restarting[0]) : `${restarting.length} peers together`;
   return step({
-    id,
+    id: stepId,
     title: msg`Restart weave on ${who}`,
     label: 'restart together',
     why: 'Each host finishes its restart by itself, even if this console dies.',
     on: null,
-    preconditions: [...canRunAsRoot(...ids), lockHeldOnAll(ids), sshAvoidsWeave(hosts), ...preconditions],
+    preconditions: [
+      ...canRunAsRoot(...restarting),
+      lockHeldOnAll(restarting),
+      sshAvoidsWeave(hosts),
+      ...preconditions,
+    ],
     action: { ...action, weave: 'restarts', saveBefore },
     postconditions: [
-      allRestarted(id, ids),
+      allRestarted(stepId, restarting),
       combineChecks(
         'back',
         'Every peer runs, with its name and its addresses',
-        ids.flatMap((host) => [
+        restarting.flatMap((host) => [
           unitRuns(host, { atBoot: false }),
           peerNameUnchanged(host),
           addressesRestored(host),
@@ -96,10 +104,10 @@ export const restartTogetherStep = (
       timeout: 60_000,
       stableFor: 5_000,
       failFastReason: (context, since) =>
-        ids.map((host) => startFailureReason(host)(context, since)).find(Boolean) ?? null,
+        restarting.map((host) => startFailureReason(host)(context, since)).find(Boolean) ?? null,
     },
     undo: nothingToUndo(),
-    ...given,
+    ...overrides,
   });
 };
 
@@ -109,18 +117,20 @@ export const restartTogetherStep = (
  */
 export const restartTogether = (members: readonly HostConfig[], ifLeftOut: string) => {
   const all = hostAddresses(members);
-  const turns = members.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
+  const restarts = members.map((peer) => ({ peer, others: all.filter((id) => id !== peer.address) }));
   const nobodyIsAway = noPeerIsAway(all, ifLeftOut);
   const comesBack = combineChecks(
     'come-back',
     'Every peer comes back as it is',
-    turns.flatMap((turn) => comeBackChecks(turn, { password: false })),
+    restarts.flatMap((restart) => comeBackChecks(restart, { password: false })),
   );
   return {
     /** The checks for the procedure's `preCheck`. */
     preconditions: [
+      // If this fails, the plan doesn't check the later steps in advance: they would fail for the same cause.
       { ...nobodyIsAway, precedesLookAhead: true as const },
       sshAvoidsWeave(members),
+      // These are silent while a host can't be reached, so that only `nobodyIsAway` reports it.
       ...[
         ...warnOfAbsentPeers(all, () => 'It is started with the others.'),
         combineChecks('under-unit', 'The unit runs weave on every host', all.map(managedBySystemd)),
@@ -135,9 +145,9 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
       ].map((check) => unlessPeerIsAway(all, check)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
-    saveState: (context: CheckContext) => captureBeforeRestarts(context, turns),
+    saveState: (context: CheckContext) => captureBeforeRestarts(context, restarts),
     /** Returns the step of the restart. It runs only once every check has passed on every host. */
-    step: ({ preconditions = [], ...given }: Partial<Step> = {}): Step =>
+    step: ({ preconditions = [], ...overrides }: Partial<Step> = {}): Step =>
       restartTogetherStep(members, all, {
         preconditions: [
           nobodyIsAway,
@@ -146,7 +156,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
           checkRule(passwordRule, all),
           ...preconditions,
         ],
-        ...given,
+        ...overrides,
       }),
     /** The checks for the procedure's `finalCheck`. */
     finalChecks: [

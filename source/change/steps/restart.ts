@@ -53,11 +53,11 @@ export type Restart = {
   readonly peer: HostConfig;
   /** The other peers that are expected to run. */
   readonly others: readonly HostAddress[];
-  /** Further peers, which are down: PEERS names them, and they can't be asked. */
+  /** Further peers, which are down: PEERS (the hosts that weave connects to) must still name them. */
   readonly absent?: readonly HostAddress[];
   /** Set if this is one of several restarts in a change. Its step ids are then `stop:ADDRESS` instead of `stop`. */
   readonly isTurn?: true;
-  /** Set if the manual work must be a reboot, because a restart of weave would not be enough. */
+  /** Set if the operator must reboot the host while weave is stopped, because restarting weave is not enough. */
   readonly mustReboot?: boolean;
 };
 
@@ -84,14 +84,14 @@ export const strictHealthChecks = (
 
 /**
  * Returns the checks that weave on the peer will find the other peers when it starts, and not form a cluster
- * of its own. The checks of PEERS pass while `needsNoFullList` is true, as it is for a peer in a partial mesh.
+ * of its own. PEERS must list all of them, unless `isInPartialMesh`: there, not every peer links to every other.
  */
 export const joinChecks = (
   { peer: { address: id }, others, absent = [] }: Restart,
-  needsNoFullList = (_: CheckContext) => false,
+  isInPartialMesh = (_: CheckContext) => false,
 ): readonly Check[] => {
   const unlessPartialMesh = (check: Check) =>
-    passesIf(needsNoFullList, check, msg`${hostRef(id)} finds its way back into the partial mesh`);
+    passesIf(isInPartialMesh, check, msg`${hostRef(id)} finds its way back into the partial mesh`);
   return [
     unitLoaded(id),
     unlessPartialMesh(listsOtherPeers(id, [...others, ...absent])),
@@ -130,8 +130,11 @@ export const stopChecks = ({ peer, others }: Restart): readonly Check[] => [
  * Returns, as saved state, the name and the addresses of each of these peers, which it must have again after
  * its restart.
  */
-export const captureBeforeRestarts = (context: CheckContext, turns: readonly Restart[]): SavedState =>
-  Object.assign({}, ...turns.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)));
+export const captureBeforeRestarts = (context: CheckContext, restarts: readonly Restart[]): SavedState =>
+  Object.assign(
+    {},
+    ...restarts.map(({ peer, others }) => captureBeforeRestart(context, peer.address, others)),
+  );
 
 /** Returns the group in which a peer's steps of a restart are confirmed together. */
 export const restartGroup = (
@@ -169,7 +172,7 @@ export const restartSteps = (
   });
   const start = startAsSamePeerStep(restart);
   if (pauseForReboot) return [stop, manualWorkStep(restart, saved), start];
-  // A peer that was stopped before is only started.
+  // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
   if (hostState.read(saved, id).wasStopped) return [stop, start];
   const shared = { group: restartGroup(restart), undo: nothingToUndo('weave is started again at once') };
   return [stop, start].map((part) => ({ ...part, ...shared }));
@@ -184,7 +187,7 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
     postconditions: [
       unitRuns(id, { atBoot: false }),
       peerNameUnchanged(id),
-      // A peer that doesn't recognise its own address would be counted twice by its next prime.
+      // A peer that doesn't recognise its own address in PEERS would count itself twice at its next `weave prime`.
       peersKnowOwnAddress([id]),
       sameRing([...others, id], { orNone: true }),
       addressesRestored(id),
@@ -216,12 +219,12 @@ export const stopStep = (restart: Restart, overrides: StepFields<'preconditions'
 /** Returns the optional manual step in which the operator patches or reboots the host while weave is stopped. */
 const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
   const id = restart.peer.address;
-  const otherwise = restart.mustReboot
+  const alternatives = restart.mustReboot
     ? ''
     : ', or do other work there. To restart only weave, skip this step';
-  const warning =
+  const dockerWarning =
     savedDockerUpdateNotice(saved, id) ?? dockerUpgradeWarning(changeState.read(saved).nextVersions ?? []);
-  const instruction = msg`Reboot ${hostRef(id)} now${otherwise}.`;
+  const instruction = msg`Reboot ${hostRef(id)} now${alternatives}.`;
   return step({
     id: stepId('work', restart),
     title: msg`${restart.mustReboot ? 'Reboot' : 'Patch or reboot'} ${hostRef(id)}`,
@@ -236,7 +239,7 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
     preconditions: [stoppedBeforeReboot(id)],
     action: {
       kind: 'human',
-      instruction: warning === null ? instruction : msg`${instruction} ${warning}`,
+      instruction: dockerWarning === null ? instruction : msg`${instruction} ${dockerWarning}`,
       when: 'the reboot has begun: wait for it',
     },
     postconditions: [hasRebooted(id)],

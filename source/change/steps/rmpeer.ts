@@ -34,34 +34,34 @@ import { cannotUndo, undoByHand } from './undo.ts';
 // Removes a dead peer. The operator confirms its death, each remaining peer gets a "tombstone" (a line in a file
 // that records the removal), and one peer, the "executor", runs `weave rmpeer` to take over its addresses.
 
-/**
- * The removal of a dead peer. `run` is the id of the run, `id` the dead host or an old peer name that no host has, and
- * `others` the remaining peers.
- */
+/** The removal of a dead peer. */
 export type Removal = {
+  /** The id of this run of the change. The tombstones record it. */
   readonly run: string;
+  /** The address of the dead host. If no host has the peer any more, it is weave's peer name (see `isPeerName`). */
   readonly id: HostAddress;
+  /** The remaining peers. */
   readonly others: readonly HostConfig[];
   /** Set if a new installation has the address of the dead peer now. */
   readonly isReinstalled?: boolean;
 };
 
 /**
- * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `ids` that
+ * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `remaining` that
  * runs rmpeer, the absent peers, and the word that confirms the removal.
  */
 export const captureDeadPeer = (
   context: CheckContext,
-  ids: readonly HostAddress[],
+  remaining: readonly HostAddress[],
   id: HostAddress,
 ): SavedState => {
-  const found = findDeadPeerName(context, id, ids);
+  const found = findDeadPeerName(context, id, remaining);
   const { name, nickname } = found.kind === 'known' ? found.ref : { name: null, nickname: '' };
-  const executor = chosenExecutor(context, ids);
+  const executor = chosenExecutor(context, remaining);
   const report = executor === null ? null : lookUpHost(context, executor).report;
   return {
     ...changeState.write({
-      absentPeers: findSilentPeers(context, ids),
+      absentPeers: findSilentPeers(context, remaining),
       confirmWord: isPeerName(id) ? id : confirmationName(context, id, nickname),
     }),
     ...removalState.write({
@@ -113,12 +113,13 @@ export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
 export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: SavedState): Step => {
   const { run, id, isReinstalled } = removal;
   const on = peer.address;
-  const { absentPeers: away = [] } = changeState.read(saved);
-  // The peer that runs rmpeer can't be skipped: no other one does it instead.
+  const { absentPeers = [] } = changeState.read(saved);
+  // A remaining peer that has become unreachable since the pre-check may be skipped, and then counts as absent.
+  // The executor may not, because no other peer runs rmpeer in its place.
   const canSkipAsDead = (context: CheckContext) =>
     lookUpHost(context, on).problem !== null &&
     on !== removalState.read(saved).executor &&
-    !away.includes(on);
+    !absentPeers.includes(on);
   const tombstoneFile = pathRef(on, `${peer.stateDir}/reclaimed`);
   const skipIfDead = (context: CheckContext) =>
     canSkipAsDead(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
@@ -130,16 +131,17 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
       msg`mark ${hostRef(id)}`,
     ),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
-    optional: away.includes(on)
+    optional: absentPeers.includes(on)
       ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
       : skipIfDead,
     saveState: (context): SavedState =>
-      canSkipAsDead(context) ? changeState.write({ absentPeers: [...away, on] }) : {},
+      canSkipAsDead(context) ? changeState.write({ absentPeers: [...absentPeers, on] }) : {},
     preconditions: canRunAsRoot(on),
     action: commandAction(
       (context) => {
         const { peerName: name, executor, nickname } = removalState.read(context.saved);
         if (!name || !isPeerName(name) || !executor || !isWeaveAddress(executor)) return null;
+        // With the real address, a new installation there would be taken for the removed peer.
         const address = isPeerName(id) || isReinstalled ? NO_HOST : id;
         return addTombstone(peer, { name, address, nickname: nickname ?? '', run, executor });
       },
@@ -160,8 +162,9 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
   const { run, id, others, isReinstalled } = removal;
   // An old peer name has no host that could be checked.
   const deadHosts = isPeerName(id) ? [] : [id];
-  const ids = hostAddresses(others);
-  const on = removalState.read(saved).executor ?? ids[0] ?? id;
+  const remaining = hostAddresses(others);
+  // Until the pre-check has saved the executor, the first remaining peer stands in for it.
+  const on = removalState.read(saved).executor ?? remaining[0] ?? id;
   const executor = others.find(({ address }) => address === on);
   return step({
     id: 'rmpeer',
@@ -169,18 +172,18 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
     why: msg`${hostRef(on)} gets them. rmpeer runs once, and on no other host.`,
     on,
     preconditions: [
-      ...safeToRunRmpeer(id, ids, run),
+      ...safeToRunRmpeer(id, remaining, run),
       ...deadHosts.map(warnIfTurnedOn),
       deathRecentlyConfirmed(CONFIRM_DEAD_ID, id, isReinstalled),
-      // Whoever resumed this may know fewer peers, and would not ask the others.
-      peerListsComplete(ids, { leaving: id }),
-      deadPeerOwnsAddresses(id, ids),
+      // A console that resumes the change may know fewer peers than PEERS lists, and would not ask the others.
+      peerListsComplete(remaining, { leaving: id }),
+      deadPeerOwnsAddresses(id, remaining),
       ...deadHosts.map((host) => unitDisabled(host, { orAway: true })),
       ...canRunAsRoot(on),
-      ...ids
+      ...remaining
         .filter((host) => !changeState.read(saved).absentPeers?.includes(host))
         .map((host) => tombstoneWritten(host, run)),
-      noEarlierRmpeerPending(id, ids, run),
+      noEarlierRmpeerPending(id, remaining, run),
       ...laterNeeds,
     ],
     action: {
@@ -191,8 +194,8 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
         return weaveRmpeer(executor, { name, run });
       },
       unchanged: rmpeerNotRunCodes,
-      retryChecks: [earlierRmpeerDidNothing(ids)],
-      // The weave script prints this with exit code 0.
+      retryChecks: [earlierRmpeerDidNothing(remaining)],
+      // The weave script exits with 0 even if it took over nothing, so only its output tells.
       didNothing: (stdout) => {
         const tookNone = /(?<!\d)0+ IPs taken over from /m.test(stdout);
         const owned = savedAddressCount({ saved });
@@ -201,7 +204,7 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
         return null;
       },
     },
-    postconditions: [addressesTakenOver(id, ids)],
+    postconditions: [addressesTakenOver(id, remaining)],
     wait: waitUpTo(60_000, { stableFor: 15_000 }),
     confirmWord: changeState.read(saved).confirmWord ?? id,
     undo: cannotUndo(msg`If ${deadPeerRef(removal)} ever comes back, reset it before weave starts there.`),

@@ -22,6 +22,9 @@ import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
  */
 const rollbackState = defineState({ wouldSplit: flagField('old-files-differ') });
 
+/** The key under which the pre-check saves weave's start times. Another time later means that weave has restarted. */
+const BEFORE_CHANGE = 'change';
+
 const differInPasswordOrPort = (context: CheckContext, ids: readonly HostAddress[]): boolean => {
   const settings = factsOfHosts(context, ids).map((facts) =>
     JSON.stringify([nextPassword(facts), launchVariable(facts, 'WEAVE_PORT')]),
@@ -32,17 +35,16 @@ const differInPasswordOrPort = (context: CheckContext, ids: readonly HostAddress
 /** Whether the files from before the change are a state to go back to. */
 const isRollbackSafe = (saved: SavedState): boolean => !rollbackState.read(saved).wouldSplit;
 
-/**
- * When a change of the settings can be rolled back, and when it should be: weave has not come back on most
- * hosts that got them.
- */
+/** The rules for offering the rollback of a change of the settings. */
 export const whenToRollBack = {
   isPossible: isRollbackSafe,
+  /** Whether weave has not come back on most of the hosts that were `started` with the new settings. */
   isCalledFor: (context: CheckContext, started: readonly HostAddress[]): boolean => {
     const isSeenByNoPeer = (id: HostAddress) =>
       context.view.peers.some((peer) => peer.id === id && peer.seenBy.length === 0);
-    // With 0 as the time of the start, a reading of any age counts.
-    const hasFailedToStart = (id: HostAddress) => startFailureReason(id)(context, 0) !== null;
+    // Only what was read from a host after this time counts as evidence of a failed start.
+    const sinceEver = 0;
+    const hasFailedToStart = (id: HostAddress) => startFailureReason(id)(context, sinceEver) !== null;
     const lost = started.filter((id) => isSeenByNoPeer(id) || hasFailedToStart(id));
     return lost.length * 2 > started.length;
   },
@@ -67,7 +69,7 @@ export const undoByRollback = ({ saved }: CheckContext): Undo =>
  * files agree.
  */
 export const captureForRollback = (context: CheckContext, ids: readonly HostAddress[]): SavedState => ({
-  ...captureStarts(context, 'change', ids),
+  ...captureStarts(context, BEFORE_CHANGE, ids),
   ...rollbackState.write({ wouldSplit: differInPasswordOrPort(context, ids) || undefined }),
 });
 
@@ -80,16 +82,17 @@ const savingRestartedPeer = (restore: Step): Step => ({
   saveState: (context) => {
     const { on } = restore;
     const { restartedPeers = [] } = changeState.read(context.saved);
-    const isNew = on !== null && !restartedPeers.includes(on) && wasStartedSince(context, 'change', on);
+    const isNewlyRestarted =
+      on !== null && !restartedPeers.includes(on) && wasStartedSince(context, BEFORE_CHANGE, on);
     return {
       ...restore.saveState?.(context),
-      ...(isNew && changeState.write({ restartedPeers: [...restartedPeers, on] })),
+      ...(isNewlyRestarted && changeState.write({ restartedPeers: [...restartedPeers, on] })),
     };
   },
 });
 
 /**
- * Returns the steps after the pre-check that roll back a change of the settings, as one question. They
+ * Returns the steps after the pre-check that roll back a change of the settings, with one confirmation. They
  * restore the old files, and the `oldMtu` if that was changed, and restart the peers that were started since
  * the change began.
  */

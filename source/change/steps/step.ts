@@ -22,7 +22,7 @@ type Wait = {
   readonly timeout: Millis;
   /** How long the postconditions must keep passing, in ms. */
   readonly stableFor: Millis;
-  /** A shorter time that is enough while the hosts show that the result `isFinal`. */
+  /** A shorter `stableFor`, which applies while `isFinal` finds that the result will not change any more. */
   readonly whenFinal?: { readonly isFinal: (context: CheckContext) => boolean; readonly stableFor: Millis };
   /**
    * Returns why the result can't come any more, which fails the step at once, or null. `since` is when the wait
@@ -45,7 +45,7 @@ export type Step = {
   readonly id: string;
   /** The heading of the step, such as `Stop weave on 10.0.0.1`. */
   readonly title: Message;
-  /** The answer to its question in the key bar, such as `stop h1`, if the title is too long for that. */
+  /** The text beside the key that confirms the step, such as `stop h1`, if the title is too long for that. */
   readonly label?: Message;
   /** One or two sentences for the operator: what the step does, and why. */
   readonly why: Message;
@@ -60,7 +60,7 @@ export type Step = {
     readonly title: (hosts: number) => Message;
     /** By default the group has the label of its steps. */
     readonly label?: (hosts: number) => Message;
-    /** What its question says in place of the first step's `why`. */
+    /** What the prompt to confirm the group says in place of the first step's `why`. */
     readonly why?: Message;
     /**
      * Set if it is one peer's turn in a rolling change. After the first turn, a person may confirm all others at
@@ -74,7 +74,7 @@ export type Step = {
   readonly preconditions: readonly Check[];
   /**
    * The word that the operator types in place of a key, if the step can't be undone or only a person can check it.
-   * Steps of a group that have the same word are one question.
+   * Steps of a group that have the same word are confirmed together.
    */
   readonly confirmWord?: string;
   readonly action: Action;
@@ -85,11 +85,11 @@ export type Step = {
   readonly undo: Undo | ((context: CheckContext) => Undo);
   /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */
   readonly saveState?: (context: CheckContext) => SavedState;
-  /** Set if the step only changes a running weave, which forgets that at its next start. */
+  /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */
   readonly needsWeave?: true;
   /**
    * The reason or condition under which the operator may skip the step. If null or missing, the step is required.
-   * For a host that is away, it says what that host still needs, and the record keeps it.
+   * For a host that is away, it says what that host still needs, and the record of the change keeps that.
    */
   readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
@@ -101,7 +101,10 @@ export type Step = {
   readonly isRestore?: true;
   /** What it means to give up the change at this step. */
   readonly abandon?: {
-    /** When nothing is half done: `always`, or only `before` the command is sent. A pause then frees the lock. */
+    /**
+     * When giving up leaves nothing half done: `always`, or only `before` the command is sent. A change that pauses
+     * at such a point frees the cluster's lock.
+     */
     readonly safe?: 'always' | 'before';
     /** Whether the operator may give up in order to roll the step's host back. */
     readonly rollsBack?: boolean;
@@ -199,7 +202,7 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
 
-/** Returns the steps, marked as the edit `batch`, which goes to one peer first and then to the others at once. */
+/** Returns the steps, marked as one batch of this name. A batch runs on one peer first, then on all others at once. */
 export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>
   steps.map((edit) =>
     edit.action.kind === 'command' ? { ...edit, action: { ...edit.action, batch } } : edit,

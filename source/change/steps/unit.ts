@@ -10,11 +10,7 @@ import type { Command } from '../../remote/command.ts';
 import { type FileMode, fileUnchangedCodes, writeSystemdFile, writeUnit } from '../../remote/edit-file.ts';
 import { guideUnit, hasPlainUnitPaths, unitDisable, unitName, unitText } from '../../remote/unit.ts';
 import type { CheckContext } from '../checks/check.ts';
-import {
-  copiedUnitFileText as copiedText,
-  prepareConfigCopy,
-  sourceFile,
-} from '../checks/config/config-copy.ts';
+import { copiedUnitFileText, prepareConfigCopy, sourceFile } from '../checks/config/config-copy.ts';
 import { warnOfHiddenContent } from '../checks/config/copied-files.ts';
 import {
   copiedUnitIsPortable,
@@ -51,7 +47,8 @@ const unitFileMode = (mode: string | null | undefined): FileMode =>
 /**
  * Returns the `action`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`. A
  * package's unit is never replaced: the new one goes into the administrator's folder, which takes precedence.
- * `file` says how it is shown; its default path is that of the new unit.
+ * `file` says how the plan shows the file; its default path is that of the new unit. `unitChange` returns null if
+ * there is no text to write, and the step then has no command.
  */
 export const unitFileEdit = (
   runId: string,
@@ -60,41 +57,41 @@ export const unitFileEdit = (
   unitChange: (context: CheckContext) => UnitChange | null,
 ) => {
   const id = host.address;
-  const adminUnit = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
+  const adminUnitPath = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
   /**
-   * Plans the write. `extraFile` is the drop-in or target, or undefined for the unit itself. `oldDigest` is the
-   * digest that the file must still have, or `missing` for a new file.
+   * Plans the write. `dropInOrTarget` is undefined for the unit itself. `oldDigest` is the
+   * digest that the file must still have, or `missing` for a new file. Without a digest, nothing is written.
    */
   const planWrite = memoize((context: CheckContext) => {
     const change = unitChange(context);
     const { facts, unit } = lookUpHost(context, id);
     if (change === null || facts === null) return null;
-    const extraFile = change.path === null ? undefined : findFile(facts, change.path);
-    if (change.path !== null && (!extraFile || extraFile.state === 'unreadable')) return null;
-    const old = extraFile ?? facts.unitFile;
-    const hasAdminUnit = () => unit?.load !== 'not-found' && facts.unitFile.path.endsWith(adminUnit);
-    const isNew = extraFile ? extraFile.state === 'missing' : !hasAdminUnit();
+    const dropInOrTarget = change.path === null ? undefined : findFile(facts, change.path);
+    if (change.path !== null && (!dropInOrTarget || dropInOrTarget.state === 'unreadable')) return null;
+    const old = dropInOrTarget ?? facts.unitFile;
+    const hasAdminUnit = () => unit?.load !== 'not-found' && facts.unitFile.path.endsWith(adminUnitPath);
+    const isNew = dropInOrTarget ? dropInOrTarget.state === 'missing' : !hasAdminUnit();
     const diff = fileDiff(redactUnit(old.content?.reveal() ?? ''), redactUnit(change.text));
-    return { ...change, extraFile, diff, oldDigest: isNew ? 'missing' : old.digest };
+    return { ...change, dropInOrTarget, diff, oldDigest: isNew ? 'missing' : old.digest };
   });
   const command = (context: CheckContext): Command<'changes'> | null => {
     const planned = planWrite(context);
     if (!planned?.oldDigest) return null;
     const text = new Secret(planned.text);
     const mode = unitFileMode(planned.mode);
-    if (planned.extraFile)
-      return writeSystemdFile(planned.extraFile.name, planned.oldDigest, runId, text, mode);
+    if (planned.dropInOrTarget)
+      return writeSystemdFile(planned.dropInOrTarget.name, planned.oldDigest, runId, text, mode);
     return writeUnit(host, planned.oldDigest, runId, text, mode);
   };
   const predict: CommandAction['predict'] = (facts, context) => {
     const planned = planWrite(context);
     if (!planned?.oldDigest) return null;
-    if (planned.extraFile) return withSystemdFile(facts, planned.extraFile.name, planned.text);
-    return withUnitFile(facts, adminUnit, planned.text);
+    if (planned.dropInOrTarget) return withSystemdFile(facts, planned.dropInOrTarget.name, planned.text);
+    return withUnitFile(facts, adminUnitPath, planned.text);
   };
   const undo = (context: CheckContext): Undo => {
     const planned = planWrite(context);
-    const path = planned?.extraFile?.name ?? adminUnit;
+    const path = planned?.dropInOrTarget?.name ?? adminUnitPath;
     const fileCommands =
       planned?.oldDigest === 'missing'
         ? [deleteFileCommand(host, path)]
@@ -102,7 +99,7 @@ export const unitFileEdit = (
     return undoByCommands(id, ...fileCommands, 'systemctl daemon-reload');
   };
   const diff = (context: CheckContext) => planWrite(context)?.diff ?? null;
-  const shown = { ...file, path: file.path ?? adminUnit, diff };
+  const shown = { ...file, path: file.path ?? adminUnitPath, diff };
   return {
     diff,
     undo,
@@ -159,9 +156,10 @@ const copyUnitFileStep = (
     const copy = currentCopy(context);
     if (copy === null) return null;
     const source = path === null ? copy.sourceFacts.unitFile : sourceFile(copy, path);
-    const text = copiedText(copy, path, part);
+    const text = copiedUnitFileText(copy, path, part);
     if (text !== null) return { path, text, mode: source?.mode };
-    // A .target file that the source has from a package is not copied: the host keeps its own text.
+    // A .target file that is missing in the source's administrator folder comes from a package, and is not copied.
+    // The host's own text is returned, so that the step finds nothing to change.
     const isFromPackage = source && 'state' in source && source.state === 'missing';
     if (!path || !isFromPackage) return null;
     return { path, text: findFile(copy.targetFacts, path)?.content?.reveal() ?? '', mode: source.mode };
@@ -197,27 +195,28 @@ export const copyUnitSteps = (
   { title, ...overrides }: UnitCopyOptions,
 ): readonly Step[] => [
   copyUnitFileStep(runId, host, null, { ...overrides, ...(title && { title }) }),
+  // The unit itself is file 1, so the ids of the other files start at `unit-2`.
   ...(host.layout?.unitFiles ?? []).map((path, index) =>
     copyUnitFileStep(runId, host, path, { ...overrides, id: `unit-${index + 2}:${host.address}` }),
   ),
 ];
 
 /**
- * Returns the step that disables weave at boot on `target`. With `orAway` it counts as done if SSH can't
+ * Returns the step that disables weave at boot on `host`. With `orAway` it counts as done if SSH can't
  * reach the host, because the operator has confirmed that the host is dead.
  */
 export const disableUnitStep = (
-  target: HostConfig,
+  host: HostConfig,
   { preconditions = [], orAway, ...overrides }: StepFields<'why'> & { readonly orAway?: boolean },
 ): Step => {
-  const id = target.address;
+  const id = host.address;
   return step({
     id: 'disable',
     title: msg`Disable weave at boot on ${hostRef(id)}`,
     label: 'disable weave',
     on: id,
     preconditions: [...canRunAsRoot(id), ...preconditions],
-    action: commandAction(() => unitDisable(target), {
+    action: commandAction(() => unitDisable(host), {
       // `systemctl disable` leaves what was enabled with --runtime.
       predict: (facts, context) => {
         if (lookUpHost(context, id).unit?.enabled !== 'enabled') return facts;
@@ -225,7 +224,7 @@ export const disableUnitStep = (
       },
     }),
     postconditions: [unitDisabled(id, { orAway })],
-    undo: undoByCommands(id, `systemctl enable ${unitName(target.unit)}`),
+    undo: undoByCommands(id, `systemctl enable ${unitName(host.unit)}`),
     ...overrides,
   });
 };

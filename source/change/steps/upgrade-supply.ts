@@ -36,12 +36,14 @@ import { commandAction } from './action.ts';
 import { hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-/**
- * What an upgrade must bring to the peers, and from where. `donors` are the hosts that may have the script or
- * the images.
- */
+// A release of weave is the `weave` script and its Docker images. These steps bring both to every peer before any is
+// stopped. What a peer can't fetch by itself is piped to it through this console, from a host that has it (a "donor").
+
+/** What an upgrade must bring to the peers, and from where. */
 type Supply = {
+  /** What the operator has asked for, including where the script comes from. */
   readonly upgrade: UpgradeTarget;
+  /** The release to install. Its `place` is `old` in a rollback, where each peer has the script as `weave.old`. */
   readonly target: TargetRelease;
   readonly donors: readonly HostConfig[];
 };
@@ -49,6 +51,7 @@ type Supply = {
 /** The images that a host needs, and the hosts that may have them. */
 type ImageSupply = { readonly images: ImageSet; readonly donors: readonly HostConfig[] };
 
+/** Whether the last reading of a donor is good enough (`mayBeOld`), or it must be read again. */
 type ReadingAge = Pick<HostRead, 'mayBeOld'>;
 
 /** Names the host or the local file that the script of an upgrade comes from. */
@@ -58,9 +61,9 @@ export const describeSource = ({ source, from }: UpgradeTarget) => (source === '
 const reachableFirst = (context: CheckContext, hosts: readonly HostConfig[]): readonly HostConfig[] => {
   const isAway = ({ address }: HostConfig) => {
     const poll = lookUpHost(context, address).state?.poll;
-    return Number(poll?.kind === 'silent' && poll.why.layer === 'ssh');
+    return poll?.kind === 'silent' && poll.why.layer === 'ssh';
   };
-  return hosts.toSorted((a, b) => isAway(a) - isAway(b));
+  return hosts.toSorted((a, b) => Number(isAway(a)) - Number(isAway(b)));
 };
 
 /** Returns the fields that all supply steps share. Nothing stops during them, so they are safe to abandon. */
@@ -183,11 +186,11 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
  */
 export const distributeReleaseSteps = (peers: readonly HostConfig[], supply: Supply): readonly Step[] => {
   const { target, donors } = supply;
-  const images = { images: imagesOfTarget(target), donors };
+  const imageSupply = { images: imagesOfTarget(target), donors };
   return [
     ...(target.place === 'new' ? peers.map((peer) => placeScriptStep(peer, supply)) : []),
-    ...peers.map((peer) => pullImagesStep(peer, images, [targetScriptPresent([peer.address], target)])),
-    // Reading every donor for every peer would take time by the square of the cluster's size.
-    ...peers.map((peer, index) => copyImagesStep(peer, images, index === 0 ? {} : { mayBeOld: true })),
+    ...peers.map((peer) => pullImagesStep(peer, imageSupply, [targetScriptPresent([peer.address], target)])),
+    // The donors are read again only for the first peer. Doing so for each would take quadratic time.
+    ...peers.map((peer, index) => copyImagesStep(peer, imageSupply, index === 0 ? {} : { mayBeOld: true })),
   ];
 };

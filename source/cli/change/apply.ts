@@ -56,8 +56,8 @@ const localFileOptions = [
 ] as const;
 
 /**
- * Parses the request of a plan like a command line that may have only the arguments of its change. Throws
- * UsageProblem.
+ * Parses the command line that a plan has saved, such as `restart 10.0.0.1`. Only the options of that change are
+ * allowed in it. `files` replace the local paths in it. Throws UsageProblem.
  */
 const parseRequest = ({ request }: PlanDocument, files: LocalFiles): TypedChange => {
   const [word = '', ...words] = request;
@@ -91,6 +91,7 @@ const parseRequest = ({ request }: PlanDocument, files: LocalFiles): TypedChange
  * select another one.
  */
 const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
+  // If the config has several clusters and the command line names none, the plan's cluster is taken.
   const explicit = typedOptions(given);
   const isClusterAmbiguous =
     explicit.cluster === undefined && explicit.peers === undefined && configuredEntries(explicit).length > 1;
@@ -103,7 +104,7 @@ const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   const hasCommonHost = plan.hosts.some((host) => hosts.some(({ address }) => address === host.address));
   if (!hasCommonHost)
     throw refuse(`another cluster with the name ${name}: the config here has none of its hosts`);
-  // The order of hosts decides which peer primes or reclaims, and each config may have its own.
+  // The order of hosts decides where `weave prime` or `weave rmpeer` runs, and each config may have its own.
   const order = plan.hosts.map(({ address }) => address);
   const positionInPlan = (address: string) =>
     order.includes(address) ? order.indexOf(address) : order.length;
@@ -111,8 +112,14 @@ const loadPlannedCluster = async (plan: PlanDocument, given: Options) => {
   return { cluster: { ...cluster, inventory: { ...cluster.inventory, hosts: ordered } }, options };
 };
 
-/** The result of a comparison: the exit code of `apply --check`, and what to say. Only a plan that `holds` may run. */
-type Verdict = { readonly code: number; readonly holds?: true; readonly lines: readonly string[] };
+/** The result of comparing a saved plan with the cluster. */
+type Verdict = {
+  /** The exit code of `apply --check`. */
+  readonly code: number;
+  /** Set if planning again gives the same plan, even a blocked one. Only then may the console open with it. */
+  readonly holds?: true;
+  readonly lines: readonly string[];
+};
 
 /** Plans the change again, without the lock, and compares. */
 const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, options: Options) => {
@@ -172,19 +179,19 @@ const runApply = async (given: Options & { readonly words: readonly string[] }):
   if (file === undefined || more.length > 0)
     throw new UsageProblem('apply takes one plan file: weave-console apply [CLUSTER] FILE');
   const plan = loadPlan(file);
-  const { cluster: configured, options } = await loadPlannedCluster(plan, named);
+  const { cluster: configuredCluster, options } = await loadPlannedCluster(plan, named);
   const typed = parseRequest(plan, options);
   const { kind, args } = typed;
-  const [target = null, ...newHosts] = hostWords(typed, configured.inventory);
+  const [target = null, ...newHosts] = hostWords(typed, configuredCluster.inventory);
 
-  const instead = `To compare the plan: ${formatCommandLine(['apply', file, '--check'], options)}`;
-  const terminal = options.check ? null : requireTerminal(options, 'apply', instead);
-  if (terminal) refuseReadOnly(configured, options);
-  const cluster = await clusterForChange(kind, typed.hosts, configured);
+  const adviceWithoutTerminal = `To compare the plan: ${formatCommandLine(['apply', file, '--check'], options)}`;
+  const terminal = options.check ? null : requireTerminal(options, 'apply', adviceWithoutTerminal);
+  if (terminal) refuseReadOnly(configuredCluster, options);
+  const clusterWithNewHosts = await clusterForChange(kind, typed.hosts, configuredCluster);
 
   const isCheckOnly = terminal === null;
-  if (isCheckOnly || (await canReadWithoutQuestions(cluster))) {
-    const { code, holds, lines } = await comparePlan(plan, typed, configured, options);
+  if (isCheckOnly || (await canReadWithoutQuestions(clusterWithNewHosts))) {
+    const { code, holds, lines } = await comparePlan(plan, typed, configuredCluster, options);
     if (isCheckOnly || !holds) {
       const made = `planned ${plan.at.slice(0, 16).replace('T', ' ')} UTC`;
       print(clean(`${plan.title} in ${plan.cluster}, ${made}`), `Checksum: ${plan.checksum}`, '', ...lines);
@@ -194,7 +201,7 @@ const runApply = async (given: Options & { readonly words: readonly string[] }):
 
   const { openConsole } = await import('../console/open-console.tsx');
   const request = { kind, target, newHosts, args, reason: options.reason, reviewed: plan };
-  return openConsole(cluster, terminal, {
+  return openConsole(clusterWithNewHosts, terminal, {
     opening: { screen: 'change', request },
     clusterOptions: resumeOptions(options),
   });

@@ -31,8 +31,8 @@ export type TypedChange = {
 };
 
 /**
- * The procedures that have a command of their own. The others are selected by a flag of one of these, or by
- * its hosts.
+ * The procedures that have a command of their own. The others are selected by a flag of such a command
+ * (`variant`), or by the hosts that it names (`isChosen`).
  */
 export const commandKinds = changeKinds.filter(
   (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
@@ -86,7 +86,8 @@ export const splitClusterFromChange = <Options extends CommonOptions>(
   options: Options,
 ) => {
   const kind = selectedKind(verb, options);
-  // An optional peer counts as needed: `upgrade --back PEER` must never become a rollback of all peers.
+  // The first word is not taken for the config's only cluster if the command needs it. Optional arguments count as
+  // needed: in `upgrade --back PEER`, a peer with the cluster's name must not turn this into a rollback of all peers.
   const singleWordArguments = positionalSpecs(procedures[kind].params?.args).filter(
     ([, { syntax }]) => !syntax.includes('...'),
   );
@@ -123,7 +124,7 @@ export const parseChange = (verb: ChangeKind, words: readonly string[], options:
   const { args: positional, rest } = assignWords(params.args, words.slice(hosts.length));
   if (rest.length > 0) {
     const usage = params.usage ?? `${command} takes no further argument.`;
-    // With `hidesWords`, a surplus word may be a secret.
+    // A procedure sets `hidesWords` if a surplus word may be a secret, which the error must not repeat.
     throw new UsageProblem(params.hidesWords ? usage : `${usage} Leave out ${rest.join(' ')}.`);
   }
   refuseMissingArgument(kind, words, given);
@@ -164,16 +165,18 @@ export const hostWords = (
 ): readonly string[] => {
   const spec = procedures[kind];
   const { command } = spec;
-  const [host = null, ...more] = createsCluster(kind) ? [] : hosts.map((word) => parseDestination(word).host);
-  if (spec.scope !== 'cluster' && host === null)
+  // The hosts of a new cluster are neither a target nor hosts that join one.
+  const names = createsCluster(kind) ? [] : hosts.map((word) => parseDestination(word).host);
+  const [target = null, ...newHosts] = names;
+  if (spec.scope !== 'cluster' && target === null)
     throw new UsageProblem(missingHostText(kind, configuredHosts, spec.targetQuestion));
-  if (spec.scope === 'cluster' && host !== null)
-    throw new UsageProblem(`${command} is for all peers. Leave out ${host}.`);
-  if (commandTakesNewHosts(kind, more.length)) return host === null ? [] : [host, ...more];
+  if (spec.scope === 'cluster' && target !== null)
+    throw new UsageProblem(`${command} is for all peers. Leave out ${target}.`);
+  if (commandTakesNewHosts(kind, newHosts.length)) return target === null ? [] : [target, ...newHosts];
   throw new UsageProblem(
     takesNewHosts(spec, 1)
       ? `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`
-      : `${command}: one host at a time. Leave out ${more.join(' ')}.`,
+      : `${command}: one host at a time. Leave out ${newHosts.join(' ')}.`,
   );
 };
 

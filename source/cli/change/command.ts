@@ -39,12 +39,17 @@ import {
 import { primeWithoutTerminal } from './prime.ts';
 import { scriptReader } from './resolve-params.ts';
 
+// Several kinds of change may share a command, as `restart h2` and `restart --all` do. `verb` is the kind that the
+// command's name stands for, and `kind` the one that its flags select.
+
 /** Declares the positional arguments of a change's command: its hosts, then those of the procedure. */
 function addPositionalArguments(command: Command, verb: ChangeKind): void {
   const spec = procedures[verb];
-  if (spec.members === 'new') {
+  const createsCluster = spec.members === 'new';
+  const addsHosts = spec.scope === 'spare';
+  if (createsCluster) {
     command.argument('[HOSTS...]', 'each as [USER@]HOST; by default all hosts of the config');
-  } else if (spec.scope === 'spare') {
+  } else if (addsHosts) {
     command.argument('[ADDRESS...]', 'each as you log in to it: [USER@]HOST');
   } else if (takesNewHosts(spec, 1)) {
     command.argument('[OLD]', 'the peer: address or name').argument('[NEW]', 'the host that takes its place');
@@ -52,8 +57,8 @@ function addPositionalArguments(command: Command, verb: ChangeKind): void {
     command.argument('[PEER]', 'address or name');
   }
 
-  // Commander must take them as optional, because a variant or `plan` may need others. `parseChange` reports
-  // a missing one.
+  // `<NAME>` is declared as the optional `[NAME]`, because the kinds that share this command need different
+  // arguments. `parseChange` reports a missing one.
   const procedureArguments = kindsOfCommand(verb).flatMap((kind) =>
     positionalSpecs(procedures[kind].params?.args),
   );
@@ -92,6 +97,7 @@ export const changeCommands = ({ program, start }: CommandLine): void => {
 
 type ChangeOptions = CommonOptions & {
   readonly verb: ChangeKind;
+  /** All positional words: perhaps a cluster, then hosts and the arguments of the change. */
   readonly hosts: readonly string[];
   readonly reason: string;
 };
@@ -102,6 +108,7 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   const { options, words: changeWords } = splitClusterFromChange(verb, given.hosts, given);
   const { command, yieldsToCluster } = procedures[verb];
   // A cluster that has the name of this command still opens by that name, as in earlier releases.
+  // A `--reason` shows that the change is meant.
   const meansCluster = yieldsToCluster && reason === '' && isClusterName(command, options);
   if (meansCluster) return openCluster({ ...options, cluster: command });
 
@@ -112,8 +119,8 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
     return primeWithoutTerminal(options, hosts[0] ?? null);
 
-  const plan = formatCommandLine(['plan', ...typedWords(typed)], options);
-  const terminal = requireTerminal(options, command, `To print the plan: ${plan}`);
+  const planCommand = formatCommandLine(['plan', ...typedWords(typed)], options);
+  const terminal = requireTerminal(options, command, `To print the plan: ${planCommand}`);
   const selection = optionsForChange(kind, hosts, options);
   const cluster = await clusterForChange(kind, hosts, await loadCluster(selection));
   const { inventory } = cluster;

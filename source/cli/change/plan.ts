@@ -67,7 +67,7 @@ type Options = CommonOptions & {
 /** Adds the `plan` command, which prints what a change would do and changes nothing. */
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
-  // Only for completion: former names are accepted, too.
+  // Unlike `choices()`, this doesn't validate. Completion offers the current names, and former ones still work.
   change.argChoices = changeCommandNames;
   addDeclaredOptions(addCommonOptions(program.command('plan')), changeKinds)
     .description('print what a change would do; changes nothing')
@@ -86,10 +86,11 @@ export const planCommand = ({ program, start }: CommandLine): void => {
     );
 };
 
-/** Throws UsageProblem for an option of another change. Earlier releases ignored `--all` there, so that still works. */
+/** Throws UsageProblem for an option that belongs to another change than `verb`. */
 const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
   const allowed = declaredOptions(kindsOfCommand(verb));
   for (const kind of changeKinds) {
+    // Earlier releases ignored `--all` in the plan of any other change, so it is still accepted.
     if (kind === restartAllPeers.kind) continue;
     for (const [key, { syntax }] of declaredOptions([kind])) {
       const [flag] = syntax.split(' ');
@@ -149,7 +150,7 @@ function planLines({ procedure, context }: PlanWithLock) {
 }
 
 /** Returns the advice that ends a plan, and the line below it: the command to run next, or who has the lock. */
-function nextStep(
+function closingAdvice(
   { procedure, context, lock }: PlanWithLock,
   typed: TypedChange,
   { naming: clusterOptions }: Inventory,
@@ -185,7 +186,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   const { commands, json, out } = options;
   refuseForeignOptions(verb, options);
   const parsed = parseChange(verb, changeWords, options);
-  const since = options.since === undefined ? null : loadSnapshot(options.since);
+  const snapshot = options.since === undefined ? null : loadSnapshot(options.since);
   const cluster = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
   // `align`, the former name of `sync`, needs no host to copy from.
   const needsDefaultSource = word === syncConfig.alias && changeWords.length === 0;
@@ -207,12 +208,12 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
       }
     }
 
-    if (since) print(...(await differencesSince(since, plan.context.view)), '');
+    if (snapshot) print(...(await differencesSince(snapshot, plan.context.view)), '');
     if (commands) {
       print(...planScripts(plan.procedure, plan.context));
       return code;
     }
-    const { advice, line } = nextStep(plan, typed, cluster.inventory, options);
+    const { advice, line } = closingAdvice(plan, typed, cluster.inventory, options);
     print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
     return code;
   });
@@ -268,8 +269,8 @@ export const withPlan = async <T>(
 };
 
 /**
- * For a move, returns its parameters and the inventory with the host at its new address, where the plan must
- * read it.
+ * Returns the inventory with which to plan. If the change gives a host a new address, the plan must read it there.
+ * Finding that address resolves the parameters of the change, so they are returned too.
  */
 const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, movedHost }: Cluster) => {
   if (!procedures[kind].params?.addressChange) return { inventory };
@@ -282,6 +283,7 @@ const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, m
 
 /** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
 const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
+  // `drift` lists the kinds of settings in which a peer differs. A peer that could not be read comes last.
   const distance = ({ host, drift }: PeerView) =>
     host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
   return peers
@@ -290,6 +292,7 @@ const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => 
     .map(({ id }) => id);
 };
 
+/** The change that `preparePlan` plans, and its means to read the hosts. */
 type PlanParts = {
   readonly kind: ChangeKind;
   /** The target and the new hosts as they were typed. */
@@ -309,10 +312,10 @@ type PlanParts = {
 export const preparePlan = async (
   inventory: Inventory,
   view: ClusterView,
-  { kind, words, args, params: given, read, reachHost, clock }: PlanParts,
+  { kind, words, args, params: resolvedParams, read, reachHost, clock }: PlanParts,
 ): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
   const hosts = resolveHosts(kind, words, inventory, view);
-  const params = given ?? (await resolveParams(kind, args, { inventory, view, read, reachHost }));
+  const params = resolvedParams ?? (await resolveParams(kind, args, { inventory, view, read, reachHost }));
   const chosen = chooseKind(kind, { ...hosts, args }, view);
   const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
   if (typeof procedure === 'string') throw new UsageProblem(procedure);

@@ -25,11 +25,15 @@ import { lockPage, refuseNewerLock } from '../lock.ts';
 import { type CommonOptions, formatCommandLine } from '../options.ts';
 import { runUnattended } from './unattended.ts';
 
+// `weave prime` holds the election in which a quorum of peers first divides (allocates) the addresses. This file runs
+// or watches it for scripts, which have no terminal.
+
 /** Returns the exit code for the state of a prime, or null while it is still waiting or its state is unknown. */
 const primeExitCode = (election: Election | null): number | null => {
   if (election === null || election.split) return exitCode.failed;
   if (election.done) return exitCode.done;
-  if (election.allocated.agree.length > 0) return null;
+  const isAllocationSpreading = election.allocated.agree.length > 0;
+  if (isAllocationSpreading) return null;
   const isPeerStateKnown = election.answers || election.stopped;
   return isPeerStateKnown && !isPrimeWaiting(election) ? exitCode.noQuorum : null;
 };
@@ -38,10 +42,10 @@ type Options = CommonOptions & { readonly reason: string; readonly absent?: read
 
 /**
  * Creates a function that prints what prime waits for, with the time (UTC), and returns the election. It leaves out the
- * lines that were there at the previous call.
+ * lines whose short form is the same as at the previous call.
  */
 const createElectionPrinter = (session: Session, peer: HostAddress): (() => Election | null) => {
-  let previousLines = new Set<string>();
+  let previousKeys = new Set<string>();
   return () => {
     const { view } = session.snapshot();
     const election = readElection(view, peer);
@@ -49,8 +53,9 @@ const createElectionPrinter = (session: Session, peer: HostAddress): (() => Elec
       ? describeElection(view, election)
       : [{ text: `${peer} is not a peer of this cluster` }];
     const time = new Date(systemClock.wall()).toISOString();
-    for (const { text, short = text } of lines) if (!previousLines.has(short)) print(`${time} ${text}`);
-    previousLines = new Set(lines.map(({ text, short = text }) => short));
+    const keyOf = ({ text, short }: Omit<StatusText, 'tone'>) => short ?? text;
+    for (const line of lines) if (!previousKeys.has(keyOf(line))) print(`${time} ${line.text}`);
+    previousKeys = new Set(lines.map(keyOf));
     return election;
   };
 };
@@ -78,15 +83,16 @@ const runPrime = async (
   const absent = (options.absent ?? []).map((word) => resolveHost(word, inventory, view).address);
   const begun = await service.begin({ kind: primePeer.kind, target, reason });
   if (!begun.ok) {
-    const page = begun.lock && lockPage(refuseNewerLock(begun.lock), view, options);
-    print(`${begun.why} Nothing was changed.`, ...(page ?? []));
-    return page === null ? exitCode.failed : exitCode.locked;
+    const lockLines = begun.lock && lockPage(refuseNewerLock(begun.lock), view, options);
+    print(`${begun.why} Nothing was changed.`, ...(lockLines ?? []));
+    return lockLines === null ? exitCode.failed : exitCode.locked;
   }
   const change = begun.maintenance;
   const printProgress = createElectionPrinter(session, target);
   change.subscribe(() => {
     const { sent, ended } = change.snapshot().run;
-    if (sent.size > 0 || ended?.how === 'finished') printProgress();
+    const wasCommandSent = sent.size > 0;
+    if (wasCommandSent || ended?.how === 'finished') printProgress();
   });
   const reasonWords = reason ? ['--reason', reason] : [];
   const formatCommand = (ids: readonly HostAddress[]) =>
@@ -105,14 +111,15 @@ export const primeWithoutTerminal = async (options: Options, host: string | null
     session.pollFast();
     const isRead = createFirstReadCheck();
     const stop = untilStopped();
+    // Wait until the hosts were read once. Null keeps `waitUntil` waiting, and `stop` ends it with an exit code.
     const isReady = () => (isRead(session.snapshot().view, session.snapshot().now) ? true : null);
     const readyOrExitCode = await waitUntil<true | number>(session, isReady, stop);
     if (readyOrExitCode !== true) return exitCode.unfinished;
     const { inventory, view } = session.snapshot();
     const { peers, space } = view;
     const target = host === null ? null : resolveHost(host, inventory, view).address;
-    const peerWithRing = space.rings[0]?.observers[0];
-    const peer = target ?? findPrimingPeer({ peers }) ?? peerWithRing ?? peers[0]?.id;
+    const peerWithAllocation = space.rings[0]?.observers[0];
+    const peer = target ?? findPrimingPeer({ peers }) ?? peerWithAllocation ?? peers[0]?.id;
     if (peer === undefined || !peers.some((peer) => peer.host.poll?.kind === 'report')) {
       print('No peer answers.');
       return exitCode.noAnswer;

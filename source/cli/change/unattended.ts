@@ -16,10 +16,18 @@ type UnattendedOptions = {
   readonly formatCommand: (absent: readonly HostAddress[]) => string;
 };
 
+/** The decision to end the run, with the exit code and the lines to print below the summary. */
 type Exit = { readonly code: number; readonly lines?: readonly string[] };
 
-/** How long a state that needs a person may take to pass by itself, in ms. */
-const graceTimes = { absent: 2_000, blocked: 10_000, uncertain: 30_000 };
+/** How long the run waits for an obstacle to go away by itself before it exits, in ms. */
+const graceTimes = {
+  /** The only obstacles are peers that don't answer, and were not named as absent. */
+  absent: 2_000,
+  /** Any other check doesn't pass. */
+  blocked: 10_000,
+  /** The result of a command is not known. */
+  uncertain: 30_000,
+};
 
 /** Returns the peer that this check warns of as not answering, if it is such a warning: its id is `seen:PEER`. */
 const absentPeer = ({ check, level }: CheckRecord): HostAddress | undefined =>
@@ -51,7 +59,7 @@ const moveWhenBlocked = (
   return { code: exitCode.failed, lines: [...reasonLines, ...advice] };
 };
 
-/** Decides what to do next: send an event, exit, or wait (null). Nothing is overridden, skipped, typed or repeated. */
+/** Decides what to do next: send an event, exit, or wait (null). It never overrides, skips or retries a step. */
 const nextMove = ({ run, now }: ChangeState, options: UnattendedOptions): HumanEvent | Exit | null => {
   const phase = run.phases[run.at];
   if (run.ended !== null)
@@ -77,21 +85,26 @@ const nextMove = ({ run, now }: ChangeState, options: UnattendedOptions): HumanE
  */
 export const runUnattended = async (
   change: ActiveChange,
-  given: UnattendedOptions,
+  options: UnattendedOptions,
   stop: Promise<number>,
 ): Promise<number> => {
   let lastAnsweredRun: ChangeState['run'] | null = null;
-  const act = (): Exit | null => {
+  /** Runs at each update of the change, and answers in place of a person. Returns null until it is time to exit. */
+  const answerOrExit = (): Exit | null => {
     const model = change.snapshot();
-    const move = nextMove(model, given);
-    if (move === null || 'code' in move) return move;
+    const move = nextMove(model, options);
+    if (move === null) return null;
+    const isExit = 'code' in move;
+    if (isExit) return move;
     // A refused event leaves the run unchanged. It is sent again only after the run has changed.
     if (lastAnsweredRun !== model.run) queueMicrotask(() => change.send(move));
     lastAnsweredRun = model.run;
     return null;
   };
   const stopped = stop.then((code): Exit => ({ code }));
-  const { code, lines = [] } = await waitUntil(change, act, stopped);
+  const { code, lines = [] } = await waitUntil(change, answerOrExit, stopped);
+
+  // Let a running command finish before the change is paused.
   const isSettled = () => {
     const { run } = change.snapshot();
     const isCommandRunning = run.ended === null && run.phases[run.at]?.phase === 'running';

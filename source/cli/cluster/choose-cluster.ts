@@ -59,11 +59,12 @@ export const clusterFromEntry = async (
 ): Promise<Cluster> => {
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
-  // `weave-console NAME` opens a cluster that is named like a command, so printed commands need `--cluster`.
-  const isShadowedByCommand =
+  // If a cluster has the name of one of these commands, `weave-console NAME` opens the cluster instead. Printed
+  // commands then get `--cluster`, with which the word means the command again.
+  const hasNameOfCommand =
     ['traffic', 'find'].includes(name) ||
     Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
-  const overrides = configOverrides(isShadowedByCommand ? { ...options, cluster: name } : options);
+  const overrides = configOverrides(hasNameOfCommand ? { ...options, cluster: name } : options);
   return { ...(await configuredCluster(path, name, config, overrides)), spares };
 };
 
@@ -88,7 +89,7 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
 
 /**
  * Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that
- * one can tell.
+ * one can tell. The same goes for a host whose ssh_config is not read yet (`unresolved`).
  */
 export const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
@@ -113,6 +114,7 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
   const word = JSON.stringify(clean(target, 100));
   if (cluster !== undefined) throw new UsageProblem(`Name either ${word} or --cluster, not both.`);
   const named = withNamedTarget(target, options);
+  // The word has become either `cluster`, or else `peers`.
   if (named.peers === undefined) return named;
   const isResolvableHost = named.peers.every(isAddress) && (await canResolveHost(named));
   if (isResolvableHost) return named;
@@ -142,7 +144,7 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   const { parts } = await connect(cluster.inventory);
   const state = await pollHostOnce(host, parts.pollerOf(host)).finally(parts.close);
   const found = await cluster.discover(state);
-  // Discovering the peers once more would drop the host that a change adds to the inventory.
+  // `discover` is removed, because a second discovery would drop any host that a change has added to the inventory.
   return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
 };
 
@@ -189,6 +191,15 @@ const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: strin
   inventory: { ...inventory, hosts: inventory.hosts.filter(({ address }) => isKept(address)) },
 });
 
+/** Returns the cluster with only the named hosts. If none is named, it has all that the config doesn't mark spare. */
+const clusterToCreate = async (cluster: Cluster, addresses: readonly string[]): Promise<Cluster> => {
+  if (addresses.length === 0) return filterHosts(cluster, (address) => !cluster.spares?.includes(address));
+  let extended = cluster;
+  for (const address of addresses) extended = await withHost(extended, address);
+  const named = addresses.map((word) => parseDestination(word).host);
+  return filterHosts(extended, (address) => named.includes(address));
+};
+
 /**
  * Returns the cluster with the hosts that a change needs: also the hosts to add; for a new cluster, only the
  * named hosts.
@@ -199,22 +210,16 @@ export const clusterForChange = async (
   cluster: Cluster,
 ): Promise<Cluster> => {
   const { scope, members } = procedures[kind];
-  let extended = cluster;
   const createsCluster = members === 'new';
-  if (!createsCluster) {
-    // The first word names a peer, unless the change only adds hosts.
-    const onlyAddsHosts = scope === 'spare';
-    const added = onlyAddsHosts ? addresses : addresses.slice(1);
-    // IP addresses come first, so that a name can be found among them.
-    for (const word of added.toSorted((a, b) => isIP(b) - isIP(a)))
-      extended = await withNewHost(extended, word);
-    return extended;
-  }
-
-  if (addresses.length === 0) return filterHosts(cluster, (address) => !cluster.spares?.includes(address));
-  for (const address of addresses) extended = await withHost(extended, address);
-  const named = addresses.map((word) => parseDestination(word).host);
-  return filterHosts(extended, (address) => named.includes(address));
+  if (createsCluster) return clusterToCreate(cluster, addresses);
+  // The first word names a peer, unless the change only adds hosts.
+  const onlyAddsHosts = scope === 'spare';
+  const added = onlyAddsHosts ? addresses : addresses.slice(1);
+  // IP addresses are added first, so that a name for one of these hosts is recognised and not added again.
+  const ipsFirst = added.toSorted((a, b) => isIP(b) - isIP(a));
+  let extended = cluster;
+  for (const word of ipsFirst) extended = await withNewHost(extended, word);
+  return extended;
 };
 
 /** Throws UsageProblem if the config or `--read-only` forbids changes. */

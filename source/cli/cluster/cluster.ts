@@ -20,28 +20,33 @@ import { requireDestination } from './destination.ts';
 import { type Discovery, planLogins } from './discovery.ts';
 import { entryToSave, hostFinders, resolvePlanned, sshConfig } from './host-logins.ts';
 
-/** The address of a new peer in PEERS, if people log in at another one, and the route that has led to it. */
-type NewPeer = { readonly clusterAddress?: string; readonly route?: Route['kind'] };
+/** What a change has learned about a new peer, for its entry in the config. */
+type NewPeer = {
+  /** The address by which the other peers know it, if SSH goes to another one. */
+  readonly clusterAddress?: string;
+  /** The way by which SSH has reached it: directly, by a name in ssh_config, or through a jump host. */
+  readonly route?: Route['kind'];
+};
 
 /** The cluster that a command works on: its inventory of hosts, and functions to discover, add and save hosts. */
 export type Cluster = InventoryReading & {
   /** Hosts that a config of format 1 keeps out of a new cluster. */
   readonly spares?: readonly string[];
   /**
-   * Returns the config for `[USER@]HOST`. A host that the config lacks is reached like the others. Throws
+   * Returns how to log in to `[USER@]HOST`. A host that the config lacks is reached like the others. Throws
    * UsageProblem.
    */
   readonly hostAt: (destination: string) => Promise<HostConfig>;
   /** Adds a new peer to the config. */
   readonly addHost: (address: string, how?: NewPeer) => void;
-  /** Returns the config of a host at its new address. Its own settings stay, and ssh_config is asked anew. */
+  /** Returns how to log in to a host at its new address, by its own settings and ssh_config. It saves nothing. */
   readonly movedHost: (change: AddressChange) => Promise<HostConfig>;
-  /** Gives a host its new address in the config. */
+  /** Saves the new address of a host in the config. */
   readonly moveHost: (change: AddressChange) => void;
   /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
   /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
-  readonly save?: (routeTo?: (id: HostAddress) => Route['kind'] | undefined) => string;
+  readonly save?: (workingRouteTo?: (id: HostAddress) => Route['kind'] | undefined) => string;
 };
 
 /** Builds the `Cluster` for an entry of the config file at `path`. */
@@ -92,16 +97,17 @@ function configToSave(
   config: ClusterConfig,
   overrides: Overrides,
   discovery: Discovery | null,
-  routeTo?: (id: HostAddress) => Route['kind'] | undefined,
+  workingRouteTo?: (id: HostAddress) => Route['kind'] | undefined,
 ) {
+  // `naming` only says how this command line has selected the cluster, so it is not saved.
   const { interval: intervalMs, identity, naming: _, ...settings } = overrides;
   const keyFiles = identity?.map((path) => (path.startsWith('~') ? path : resolve(path)));
   const hosts = config.hosts.map((entry) => {
     const planned = discovery?.hosts.find((host) => host.entry === entry);
-    return planned ? entryToSave(planned, routeTo?.(entry.address)) : entry;
+    return planned ? entryToSave(planned, workingRouteTo?.(entry.address)) : entry;
   });
-  const reached = withSharedSettings({ ...config, hosts }, discovery?.inherited ?? {});
-  return { ...reached, ...settings, ...(keyFiles && { identity: keyFiles }), intervalMs };
+  const withLogins = withSharedSettings({ ...config, hosts }, discovery?.inherited ?? {});
+  return { ...withLogins, ...settings, ...(keyFiles && { identity: keyFiles }), intervalMs };
 }
 
 /** Builds the `Cluster` for the hosts of `--peers`, which need no config. Throws UsageProblem. */
@@ -139,9 +145,14 @@ export const clusterFromPeers = async (
         config = { ...config, hosts };
       }
     },
-    save: (routeTo) => {
+    save: (workingRouteTo) => {
       const numberIfTaken = true;
-      saved = addCluster(name, configToSave(config, overrides, discovery, routeTo), file, numberIfTaken);
+      saved = addCluster(
+        name,
+        configToSave(config, overrides, discovery, workingRouteTo),
+        file,
+        numberIfTaken,
+      );
       const mode = overrides.readOnly ? ', read-only' : '';
       const command = formatCommandLine([], { cluster: saved.name, config: file });
       return `Saved as ${saved.name}${mode}: ${command} opens it.`;
@@ -149,6 +160,7 @@ export const clusterFromPeers = async (
   };
   if (peers.length !== 1) return cluster;
 
+  // A single named host stands for its whole cluster, so the peers that it lists replace it in `config`.
   const discover = async (host: HostState) => {
     const listed = listedMembers(host);
     if (listed === null) return null;

@@ -60,6 +60,7 @@ const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) 
     (resolvedLogin(host)?.host ?? host).toLowerCase() !== host.toLowerCase();
   const hasProxyCommand = (host: string) => resolvedLogin(host)?.ssh.hasProxyCommand === true;
   return {
+    /** Reads ssh_config for these hosts. It must have finished before any question about them is asked. */
     learn: (hosts: readonly string[]) =>
       sshConfig.learn([...hosts, ANY_HOST].map((host) => ({ ...given, host }))),
     specificSettings,
@@ -70,7 +71,7 @@ const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) 
       return hasProxyCommand(host) && !hasProxyCommand(ANY_HOST);
     },
     /** Whether this machine itself looks the name up. */
-    isDirect: (host: string) =>
+    isResolvedHere: (host: string) =>
       !hasHostName(host) && resolvedLogin(host)?.proxyJump === undefined && !hasProxyCommand(host),
   };
 };
@@ -107,6 +108,7 @@ export const planLogins = async (
   const ssh = sshConfigQueries(sshConfig, given);
   const peers = describeListedPeers(named, listed).filter(({ entry }) => isAddress(entry));
   await ssh.learn([typedHost, ...peers.flatMap((peer) => [peer.entry, ...possibleAliases(peer)])]);
+  // If ssh_config has settings for the other peers too, those of the named host are taken to be for it alone.
   const arePeersInSshConfig = peers.some(({ entry }) => ssh.hasSpecificSettings(entry));
   const inherited = arePeersInSshConfig ? {} : ssh.specificSettings(typedHost);
   const hasSeparateLoginAddress = await hasSeparateLogin(named, listed);
@@ -121,12 +123,15 @@ export const planLogins = async (
   };
 
   /**
-   * Returns the entry for the address in PEERS. A name that only the peers can resolve is reached by the
-   * address that they find.
+   * Returns the config entry for the address in PEERS. A name that only the peers can resolve is reached by
+   * the address that they find.
    */
   const directEntry = async ({ entry: address, ip }: ListedPeer): Promise<HostEntry> => {
     const resolvesOnlyOnPeers =
-      ip !== null && isAddress(ip) && ssh.isDirect(address) && (await resolveHere(address)).length === 0;
+      ip !== null &&
+      isAddress(ip) &&
+      ssh.isResolvedHere(address) &&
+      (await resolveHere(address)).length === 0;
     return { address, ...(resolvesOnlyOnPeers && { host: ip }), ...inherited };
   };
 
@@ -135,8 +140,10 @@ export const planLogins = async (
     const { entry: address, name, ip } = peer;
     const entry = await directEntry(peer);
     if (ssh.hasEntry(address)) return { entry };
+    // Weave's name for a peer is known only if the named host's report shows a link to it.
     const isLinked = name !== null;
-    // On one network, a peer that has no link and doesn't answer is down. Further routes would only cost time.
+    // This machine reaches the named host at its address in PEERS, so it should reach the others at theirs. One that
+    // doesn't answer there and has no link is down, and further routes would only cost time.
     if (!hasSeparateLoginAddress && !isLinked) return { entry };
 
     // A route with `expected` may lead to another machine, which must then prove to be this peer.
@@ -147,7 +154,7 @@ export const planLogins = async (
       : [];
     if (!hasSeparateLoginAddress)
       return { entry, routes: [{ kind: 'direct', entry }, ...byAlias, ...jumpRoutes(address)] };
-    // From here, a private address may lead nowhere, or to a machine on another network.
+    // This machine seems to be outside the peers' network, so their address may lead nowhere, or to another machine.
     const direct: PlannedRoute = { kind: 'direct', entry, expected, isUnlikely: true };
     return { entry, routes: [...byAlias, direct, ...jumpRoutes(address)] };
   };

@@ -1,13 +1,7 @@
 import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
 import { type Overrides, readInventory } from '../../disk/inventory.ts';
 import { parseDestination, parseHostPort } from '../../host/address.ts';
-import {
-  type AddressChange,
-  type HostConfig,
-  type Inventory,
-  type Route,
-  withNewAddress,
-} from '../../host/inventory.ts';
+import { type AddressChange, type HostConfig, type Route, withNewAddress } from '../../host/inventory.ts';
 import { createSshConfig } from '../../ssh/ssh-config.ts';
 import { requireDestination } from './destination.ts';
 import type { Discovery, PlannedHost } from './discovery.ts';
@@ -18,12 +12,6 @@ import type { Discovery, PlannedHost } from './discovery.ts';
 /** The reader of ssh_config. It is shared, so that each host is looked up only once. */
 export const sshConfig = createSshConfig();
 
-const wholeInventory = async (
-  name: string,
-  config: ClusterConfig,
-  overrides: Overrides,
-): Promise<Inventory> => (await readInventory(name, config, overrides, sshConfig)).whole();
-
 /** Returns the settings of planned hosts and of their routes. `cluster` has the settings that they share. */
 export const resolvePlanned = (
   cluster: ClusterConfig,
@@ -31,8 +19,11 @@ export const resolvePlanned = (
   overrides: Overrides,
 ): Promise<readonly HostConfig[]> => {
   // An entry is resolved as a nameless cluster of that one host.
-  const resolveEntry = async (entry: HostEntry) =>
-    (await wholeInventory('', { ...cluster, hosts: [entry] }, overrides)).hosts[0] as HostConfig;
+  const resolveEntry = async (entry: HostEntry) => {
+    const reading = await readInventory('', { ...cluster, hosts: [entry] }, overrides, sshConfig);
+    const { hosts } = await reading.whole();
+    return hosts[0] as HostConfig;
+  };
   const resolveHost = async ({ entry, routes }: PlannedHost): Promise<HostConfig> => {
     const host = await resolveEntry(entry);
     if (routes === undefined) return host;
@@ -47,7 +38,7 @@ export const resolvePlanned = (
 
 /**
  * Returns the entry to save for a host: that of the route that has worked, or else of the first one that
- * needs no check of the host's identity (`expected`).
+ * surely leads to this host. A route with `expected` may lead to another machine, so it is not saved untried.
  */
 export const entryToSave = (
   { entry, routes = [] }: PlannedHost,
@@ -65,11 +56,13 @@ export const entryToSave = (
  */
 const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry => {
   const isBehindPeer = ({ jump = '' }: HostEntry) => {
+    // `jump` is a chain of `[USER@]HOST[:PORT]`, separated by commas.
     const lastDestination = parseDestination(jump.split(',').at(-1) ?? '');
     const lastHop = parseHostPort(lastDestination.host).host;
     return hosts.some((host) => (host.host ?? host.address) === lastHop);
   };
   const example = hosts.find((host) => !isBehindPeer(host)) ?? hosts[0];
+  // `host` is where SSH goes for the example itself, so it is not inherited.
   return { ...example, host: undefined, address };
 };
 
@@ -80,7 +73,7 @@ const withUser = ({ entry, routes }: PlannedHost, user: string): PlannedHost => 
 
 /**
  * Returns the functions that find out how to reach a host that the config lacks. `currentConfig` returns the config
- * as it is now.
+ * as it is now. `discovery` returns the logins that were planned from one named host, if the cluster was opened so.
  */
 export const hostFinders = (
   currentConfig: () => ClusterConfig,

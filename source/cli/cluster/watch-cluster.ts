@@ -28,12 +28,13 @@ import { createChangeService, createTrafficKeeper, routeInUse } from './session.
 
 /** How a cluster is reached, and what a console offers for it. */
 export type WatchOptions = {
+  /** The controls that break simulated hosts. Only a demo or a rehearsal has them. */
   readonly faults?: Faults;
   /** The access to the hosts. The default is SSH. */
   readonly connections?: Connections;
   /**
-   * The options of the commands that are printed for an unfinished change; null if the cluster ends with the
-   * console.
+   * The options that select this cluster in printed commands, such as `--cluster prod`. Null if the cluster is not
+   * real: a demo, a rehearsal or a snapshot.
    */
   readonly clusterOptions: string | null;
 };
@@ -50,14 +51,14 @@ export type WatchedCluster = OverviewSource & {
 };
 
 /**
- * Wraps the pollers of a cluster of which one host was named. As soon as that host answers, `adopt` gets its whole
- * cluster.
+ * Wraps the pollers of a cluster of which one host was named. As soon as that host answers, `onDiscovered` gets its
+ * whole cluster.
  */
 const withDiscovery = (
   named: HostConfig | undefined,
   pollerOf: (peer: HostConfig) => HostPoller,
   discover: NonNullable<Cluster['discover']>,
-  adopt: (inventory: Inventory) => void,
+  onDiscovered: (inventory: Inventory) => void,
 ) => {
   let hasStartedDiscovery = false;
   return (peer: HostConfig): HostPoller => {
@@ -70,12 +71,14 @@ const withDiscovery = (
         const hasSshFailed = result.kind === 'silent' && result.why.layer === 'ssh';
         if (hasStartedDiscovery || hasSshFailed) return result;
         hasStartedDiscovery = true;
+        // Discovery needs the host's files too. They are read now, and the poll that has just come is reused.
         const host = await pollHostOnce(peer, { ...poller, poll: async () => result });
         try {
           const inventory = await discover(host);
-          if (inventory !== null) adopt(inventory);
+          if (inventory !== null) onDiscovered(inventory);
           return result;
         } catch (error) {
+          // A failed discovery is shown as the reason why the host gives no answer.
           const why = { kind: 'protocol', layer: 'ssh', text: (error as Error).message } as const;
           return { kind: 'silent', at: result.at, why };
         }
@@ -95,10 +98,11 @@ const copyToClipboard = (text: string): string => {
 
 /** Opens a session whose inventory is completed later: by discovered peers, and by hosts whose ssh_config is slow. */
 function openGrowingSession({ inventory, discover, late }: Cluster, parts: Connections['parts']): Session {
+  // Before discovery, the inventory has only the named host, followed by any hosts that a change is to add.
   const [named, ...hostsToAdd] = inventory.hosts;
-  const adopt = (found: Inventory) =>
+  const onDiscovered = (found: Inventory) =>
     session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
-  const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, adopt) : parts.pollerOf;
+  const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, onDiscovered) : parts.pollerOf;
   const session: Session = openSession({ ...parts, pollerOf, hasLabels: true });
 
   const replaceHost = (resolved: HostConfig): void => {
@@ -118,7 +122,7 @@ export const watchCluster = async (
   const { inventory, save } = cluster;
   const questions = createQuestions();
   const connections = given ?? (await connect(inventory, questions));
-  // The traffic of a demo or a rehearsal says nothing about a real cluster, and a snapshot has its own test.
+  // Traffic tests are loaded from disk and saved there only for a real cluster. A snapshot brings its own.
   const isReal = clusterOptions !== null;
   // The hosts' history is read only once a console opens: the overview shows no timeline, and a snapshot stores it.
   let needsHistory = false;
@@ -143,16 +147,16 @@ export const watchCluster = async (
       return tester(request);
     });
 
-  const resume = isReal ? render(consoleCommand('resume'), { clusterOptions }) : 'u on the dashboard';
+  const howToResume = isReal ? render(consoleCommand('resume'), { clusterOptions }) : 'u on the dashboard';
   const changes = inventory.readOnly
     ? null
-    : trackLastChange(createChangeService(connections, session, cluster, resume, keepTraffic));
-  const watchLock = async () => {
+    : trackLastChange(createChangeService(connections, session, cluster, howToResume, keepTraffic));
+  const readLockWithoutService = async () => {
     const now = session.snapshot();
     return followLock(session, await readLock(now.inventory, now.view, connections.read));
   };
   const readLastRecord = () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
-  const readCurrentLock = changes?.service.lock ?? watchLock;
+  const readCurrentLock = changes?.service.lock ?? readLockWithoutService;
 
   return {
     session,

@@ -23,7 +23,7 @@ type Typed = {
   readonly pendingOption: Option | undefined;
 };
 
-/** How many words are offered for a change: `last`, and the ids of the newest changes. */
+/** How many words are offered after `history show`: `last`, and the ids of the 20 newest changes. */
 const MAX_IDS = 21;
 
 /** Splits `--cluster=prod` into the flag and its value. bash passes it as three words, and the other shells as one. */
@@ -33,6 +33,7 @@ function splitAssignment(word: string): readonly string[] {
   return match === null ? [word] : match.slice(1);
 }
 
+/** Sorts the finished words into subcommand, options and arguments. Unlike Commander, it accepts an incomplete line. */
 const readWords = (program: Command, words: readonly string[]): Typed => {
   let command = program;
   let pendingOption: Option | undefined;
@@ -61,9 +62,12 @@ const countHostWords = (word: string, { options }: Typed): number => {
   const kind = changeKindsByCommand.get(word);
   if (kind === undefined || options.has('--all') || options.has('--together')) return 0;
   const { scope, members } = procedures[kind];
-  if (members === 'new' || scope === 'spare') return Number.POSITIVE_INFINITY;
+  const createsCluster = members === 'new';
+  const addsHosts = scope === 'spare';
+  if (createsCluster || addsHosts) return Number.POSITIVE_INFINITY;
   if (scope === 'cluster') return 0;
-  return takesNewHosts(procedures[kind], 1) ? 2 : 1;
+  const takesOldAndNewHost = takesNewHosts(procedures[kind], 1);
+  return takesOldAndNewHost ? 2 : 1;
 };
 
 /** Returns the hosts of a cluster, by default of the only one; null if the config has no such valid cluster. */
@@ -98,6 +102,7 @@ const offerNames = (
   const clusterNames = entries.map(({ name }) => name);
   if (pendingOption !== undefined) return pendingOption.long === '--cluster' ? clusterNames : [];
   const isPlan = command.name() === 'plan';
+  // The word after `plan` names a change, which `offerKeywords` offers.
   if (isPlan && typed.args.length === 0) return [];
   const parent = command.parent?.name();
   if (parent === 'config') return command.name() === 'remove' && typed.args.length === 0 ? clusterNames : [];
@@ -145,10 +150,10 @@ export const complete = (
 ): readonly string[] => {
   const typed = readWords(program, words.slice(0, -1));
   const { command, pendingOption } = typed;
-  const start = words.at(-1) ?? '';
-  const matching = (all: readonly string[]) => all.filter((word) => word.startsWith(start));
+  const prefix = words.at(-1) ?? '';
+  const matching = (all: readonly string[]) => all.filter((word) => word.startsWith(prefix));
   const help = command.createHelp();
-  if (pendingOption === undefined && start.startsWith('-'))
+  if (pendingOption === undefined && prefix.startsWith('-'))
     return matching(help.visibleOptions(command).map(({ long }) => long ?? ''));
   const keywords = matching(offerKeywords(typed));
   const names = matching(offerNames(typed, local, defaultCluster).filter(isPlainWord));

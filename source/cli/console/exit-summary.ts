@@ -51,6 +51,7 @@ export const trackLastChange = (service: ChangeService) => {
     if (started.ok) {
       lastChange = started.maintenance;
       lock = undefined;
+      // The change stays pending until it has ended, and its lock is released or kept for a resume.
       void countAsPending(lastChange.ended);
     }
     return started;
@@ -61,6 +62,7 @@ export const trackLastChange = (service: ChangeService) => {
       lock: async () => {
         const changeAtStart = lastChange;
         const view = await service.lock();
+        // If another change has begun during the read, this answer is out of date.
         if (lastChange === changeAtStart) lock = view;
         return view;
       },
@@ -101,6 +103,7 @@ const describeInterruptedStep = (
     return {
       text: run.sent.has(step.id) ? 'It ran before, and was not started again.' : 'It was not started.',
     };
+  // A step with `progress` only begins work that goes on by itself, so it is normal to leave it unverified.
   if (step.action.kind === 'command' && step.wait.progress === undefined)
     return unknown('its command ended, and its result was not fully checked. Resuming checks it.');
   return { text: 'It was started, and is not done yet.' };
@@ -145,7 +148,10 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   return { lines, code: isDegraded ? exitCode.degraded : exitCode.done };
 }
 
-/** Names the current step, as `step 3 of 5, TITLE`. In a stage on several hosts, the step's own title is used. */
+/**
+ * Names the current step, as `step 3 of 5, TITLE`. The numbers count stages, the groups of steps that people see.
+ * The title is that of the stage if it is on one host, and else the step's own.
+ */
 function stepHeading(run: Run, step: Step): Message {
   const position = formatStepPosition(stagePosition(buildStages(run), run.at));
   const stage = currentStage(run);

@@ -31,6 +31,7 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
   if (match) return match;
 
   // No host matches, so the rest only picks the most helpful error.
+  // Weave still knows a dead peer by name as an owner of addresses, but not which host that is.
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
   const namesOwnerOfAddresses = ownersNamed(word, view).length > 0;
   if (namesOwnerOfAddresses && nameless.length > 0)
@@ -58,7 +59,8 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
  * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
  */
 export const resolveTarget = (kind: ChangeKind, word: string, inventory: Inventory, view: ClusterView) => {
-  // An old name is a weave peer name that no member has any more. Without `isSure`, an unidentified member may have it.
+  // An old name is a weave peer name (it looks like a MAC address) that no member has any more, as after a
+  // reinstallation. `isSure` is false while a member whose peer name is unknown might still have it.
   const oldNames = findOldNames(view).filter(({ name, nickname, isSure }) => {
     if (!targetsOldName(kind, name)) return false;
     return name === word.toLowerCase() || (isSure && nickname === word);
@@ -126,7 +128,7 @@ export const findHostsForConsole = async (
     const hosts = resolveHosts(kind, words, inventory, view);
     const chosen = chooseKind(kind, hosts, view);
     const why = impossibleReason(chosen, hosts.target, { inventory, view }, hosts.newHosts);
-    // A half-done change may make it look impossible. The console then shows the lock.
+    // Another, half-done change may make this one look impossible. So a locked cluster opens, and shows its lock.
     if (why !== null && !(await isLocked(view, read))) throw new UsageProblem(why);
     return hosts;
   };
@@ -142,7 +144,9 @@ export const resolveTargetInConsole = (kind: ChangeKind, word: string, { invento
  * the cluster.
  */
 export const findHostsNamed = async (word: string, inventory: Inventory): Promise<readonly HostConfig[]> => {
-  const hasAliases = inventory.hosts.some(({ routes }) => routes?.some(({ login }) => login.host === word));
-  if (isIp(word) && !hasAliases) return inventory.hosts.filter(({ host }) => host === word);
+  const isLoginOfSomeRoute = inventory.hosts.some(({ routes }) =>
+    routes?.some(({ login }) => login.host === word),
+  );
+  if (isIp(word) && !isLoginOfSomeRoute) return inventory.hosts.filter(({ host }) => host === word);
   return withPoll(inventory, (view) => hostsNamed(word, inventory.hosts, view), word);
 };

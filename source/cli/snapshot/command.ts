@@ -69,7 +69,7 @@ export const snapshotCommands = ({ program, start }: CommandLine): void => {
     .action((file: string, options: CommonOptions) => start(runOpen, { ...options, file }));
 };
 
-/** Asks a host what `status` asks, and for its history. `stored` has its answers as they came. */
+/** Asks a host what `status` asks, and for its history. `stored` has its raw answers, `state` the parsed ones. */
 const recordHost = async (peer: HostConfig, { parts, read }: Connections) => {
   const { address, user, unit, weave, environmentFile } = peer;
   // The poller writes the unparsed answers into this object.
@@ -131,8 +131,9 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   });
 };
 
-/** Counts the peers and the spares that answered, each apart: `4 of 5 peers and 2 of 2 spares`. */
+/** Counts the peers and the other hosts (spares) that answered: `4 of 5 peers and 2 of 2 spares`. */
 const countAnswers = ({ hosts }: Snapshot, { peers, outside }: ClusterView): string => {
+  // A stored answer has `lines` (the host's facts) or `json` (weave's report) only if the request succeeded.
   const answered = hosts.filter(({ facts, report }) => 'lines' in facts || 'json' in report);
   const count = (ids: readonly string[], noun: string) =>
     `${answered.filter(({ address }) => ids.includes(address)).length} of ${plural(ids.length, noun)}`;
@@ -162,6 +163,7 @@ const runSnapshot = async (options: Options & { readonly host: string | undefine
   const { output, host, anonymous: isAnonymous = false } = options;
   if (existsSync(output)) throw new UsageProblem(`${output} exists already. Name a new file.`);
   const taken = await takeSnapshot(withNamedTarget(host, options), options.watch);
+  // Only a view tells peers from spares, so one is built by replaying the snapshot. No host is asked.
   const answers = await withPoll(replaySnapshot(taken), (view) => countAnswers(taken, view));
   print(...describeContents(taken, answers, { isAnonymous }));
   if (detectTerminal(process, options).interactive && !(await askYesNo(`Write ${output}?`))) {
@@ -175,10 +177,11 @@ const runSnapshot = async (options: Options & { readonly host: string | undefine
 
 const runOpen = async ({ file, ...options }: CommonOptions & { readonly file: string }): Promise<number> => {
   const connections = replaySnapshot(loadSnapshot(file));
-  const instead = `To print the state: weave-console status --snapshot ${quote(file)}`;
-  const terminal = requireTerminal(options, 'open', instead);
+  const adviceWithoutTerminal = `To print the state: weave-console status --snapshot ${quote(file)}`;
+  const terminal = requireTerminal(options, 'open', adviceWithoutTerminal);
   const { inventory } = connections.parts;
   const { openConsole } = await import('../console/open-console.tsx');
+  // The inventory of a snapshot is complete, so no host comes `late`, and none can be added or moved.
   const cluster = {
     inventory,
     late: [],

@@ -60,7 +60,9 @@ const refuseUnusableSnapshot = ({ hosts }: Snapshot, spares: readonly string[], 
   if (wrong !== undefined)
     throw new UsageProblem(`${JSON.stringify(wrong)} is not a host name or an IP address.`);
   const problems = hosts.flatMap(({ facts }) => ('problem' in facts ? facts.problem.text : []));
-  if (problems.length < hosts.length) return;
+  const wasAnyHostRead = problems.length < hosts.length;
+  if (wasAnyHostRead) return;
+  // In `rehearse restart`, the name of the change has been taken for a host.
   throw new UsageProblem(
     changeKindsByCommand.has(from)
       ? `rehearse takes a cluster, a peer or a snapshot. Leave out ${from}, and start that change in the console that opens.`
@@ -80,6 +82,7 @@ const loggedCommandWords = (log: readonly JournalEntry[]): readonly string[] => 
   const { procedure: kind = '', target, newHosts = [] } = log.find((entry) => entry.kind === 'opened') ?? {};
   if (!isChangeKind(kind)) return [];
   const { scope, params } = procedures[kind];
+  // The `notes` of an `arrived` entry are the saved state at that step, which has the change's parameters.
   const saved = log.findLast((entry) => entry.kind === 'arrived')?.notes ?? {};
   return typedWords({
     kind,
@@ -118,8 +121,8 @@ export const rehearsalSummary = (
 const runRehearseCommand = async ({ from, ...options }: Options): Promise<number> => {
   const fromFile =
     from !== undefined && isFileName(from) ? { file: from, snapshot: loadSnapshot(from) } : null;
-  const instead = `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`;
-  const terminal = requireTerminal(options, 'rehearse', instead);
+  const adviceWithoutTerminal = `To print what a change would do: ${formatCommandLine(['plan', 'CHANGE'], options)}`;
+  const terminal = requireTerminal(options, 'rehearse', adviceWithoutTerminal);
   const clusterOptions = fromFile ? typedOptions(options) : withNamedTarget(from, options);
   const snapshot = fromFile?.snapshot ?? (await takeSnapshot(clusterOptions));
   refuseUnusableSnapshot(snapshot, options.spare ?? [], from);
@@ -133,19 +136,20 @@ const runRehearseCommand = async ({ from, ...options }: Options): Promise<number
     import('./rehearsal-cluster.ts'),
     import('../console/open-console.tsx'),
   ]);
-  // An exit removes the copy; a signal that nobody handles would leave it.
+  // The copy's files are removed at exit, which an unhandled signal would skip. Once open, the console handles signals.
   const giveUp = () => process.exit(exitCode.unfinished);
   for (const signal of stopSignals) process.on(signal, giveUp);
   const { demo, cluster } = await startRehearsal(real, options);
   try {
     const compare = () => withPoll(cluster.inventory, (copy) => describeDifferences(real, copy));
-    const settled = await compareUntilSettled(compare, setTimeout);
-    const differences = isLocked(lock) ? [...settled, '  its lock is free'] : settled;
+    const lastingDifferences = await compareUntilSettled(compare, setTimeout);
+    // The lock is not copied, so a locked original is one more difference.
+    const differences = isLocked(lock) ? [...lastingDifferences, '  its lock is free'] : lastingDifferences;
     if (differences.length > 0) {
       print('The copy differs from the real cluster:', ...wrapForTerminal(differences));
       if (!(await askYesNo('Rehearse anyway?'))) return exitCode.unfinished;
     }
-    // These logs name real hosts, so `history` must never find them.
+    // The rehearsal's logs name real hosts, so they go to its own folder, where `history` never finds them.
     process.env.XDG_STATE_HOME = dirname(demo.configFile);
     for (const signal of stopSignals) process.off(signal, giveUp);
     return await openConsole(cluster, terminal, {

@@ -21,7 +21,7 @@ import { formatTable } from '../text-table.ts';
 import { checkResult, printPluginResult, withinTimeLimit } from './nagios.ts';
 import { readStatus, type Status, toDocument, toMeasured } from './read-status.ts';
 
-/** One cluster after its check. `status` is null if its entry or its ssh_config is wrong. */
+/** One cluster after its check. `status` is null if its config entry or ssh_config is wrong, or time ran out. */
 type Checked = { readonly summary: ClusterSummary; readonly status: Status | null };
 
 /** After this time a person in a terminal is told which clusters are still being checked, in ms. */
@@ -57,13 +57,15 @@ const checkAllClusters = async (options: CommonOptions, timeLimit?: number): Pro
     });
   });
   const printResult = ({ summary: { name, headline } }: Checked) => {
+    // The last result needs no notice, because the whole output follows at once.
     if (pendingNames.size > 0) printWaitNotice(`  ${clean(name, 100)}: ${headline.text}`);
   };
-  const cancel = systemClock.after(noticeTime, () => {
+  const cancelNotice = systemClock.after(noticeTime, () => {
     printWaitNotice(`Still checking ${clean([...pendingNames].join(', '))}.`);
+    // A rejection is ignored here, since `Promise.all` below reports it.
     for (const check of checks) check.then(printResult, () => {});
   });
-  return (await Promise.all(checks).finally(cancel)).sort((a, b) => worstFirst(a.summary, b.summary));
+  return (await Promise.all(checks).finally(cancelNotice)).sort((a, b) => worstFirst(a.summary, b.summary));
 };
 
 /** Returns the lines that say why nothing is known of a cluster; none if its peers answered. */
@@ -78,7 +80,7 @@ const problemReport = (all: readonly Checked[]): readonly string[] =>
 
 const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly string[] => {
   const problems = problemReport(all);
-  const worst = all.find(
+  const worstAnswering = all.find(
     (checked) => isKnownVerdict(verdictOf(checked)) && checked.summary.headline.tone !== 'good',
   );
   const rows = all.map(({ summary: { name, ready, lock, headline } }) => [
@@ -88,7 +90,8 @@ const overviewPage = (all: readonly Checked[], options: CommonOptions): readonly
     headline.text,
   ]);
   const details =
-    worst && formatCommandLine(['status', '--once'], { ...options, cluster: worst.summary.name });
+    worstAnswering &&
+    formatCommandLine(['status', '--once'], { ...options, cluster: worstAnswering.summary.name });
   const lines = [...formatTable([['CLUSTER', 'READY', 'LOCK', 'STATE'], ...rows])];
   if (problems.length > 0) lines.push('', ...problems);
   if (details) lines.push('', `For the details: ${details}`);

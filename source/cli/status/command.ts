@@ -31,6 +31,7 @@ import { watchStatus } from './watch.ts';
 const formats = ['text', 'json', 'prometheus', 'nagios'] as const;
 
 type Options = CommonOptions & {
+  /** The argument: a cluster of the config, or any peer. */
   readonly target?: string;
   readonly all?: boolean;
   readonly once?: boolean;
@@ -96,15 +97,15 @@ const refuseContradictions = (options: Options): void => {
     throw new UsageProblem('Name either a cluster or --snapshot, not both.');
 };
 
-/** What `status` says first if it keeps running only because it has a terminal. Without it, it seems to hang. */
+/** The notice for a `status` that watches by default, without `--watch`. It would otherwise seem to hang. */
 const WATCHING = 'Watching for changes until you press Ctrl-C. To check only once, add --once.\n';
 
 /** The request for a traffic test without restrictions: it covers all peers. */
 const DEFAULT_TRAFFIC_TEST = {};
 
 /** Whether a traffic test was asked for, and could not test all hosts. */
-const isTestIncomplete = ({ view }: Status, withTest = false): boolean =>
-  withTest && view.traffic !== undefined && trafficVerdict(view.traffic) === 'unknown';
+const isTestIncomplete = ({ view }: Status, testsTraffic = false): boolean =>
+  testsTraffic && view.traffic !== undefined && trafficVerdict(view.traffic) === 'unknown';
 
 const loadInventory = async (given: Options) => {
   const { inventory } = await loadCluster(await withClusterArgument(given));
@@ -135,6 +136,7 @@ const runNagiosPlugin = async (given: Options): Promise<number> => {
   return printPluginResult(checkResult([checked ?? { summary: summarizeTimeout(name, timeLimit) }]));
 };
 
+/** Runs `status`. It checks once, except with `--watch`, or by default for text in a terminal. */
 const runStatus = async (given: Options): Promise<number> => {
   refuseContradictions(given);
   const { once = false, format = given.json ? 'json' : 'text', snapshot } = given;
@@ -168,14 +170,18 @@ const createEarlyPrinter = () => {
   };
 };
 
+/** Reads the state of one cluster once, prints it, and returns the exit code. */
 const printStatus = async (
   connections: Connections,
   format: Options['format'],
-  withTest = false,
+  testsTraffic = false,
 ): Promise<number> => {
   const { copy } = connections.parts.inventory;
   const onReports = format === 'text' ? createEarlyPrinter() : undefined;
-  const status = await readStatus({ ...connections, onReports }, withTest ? DEFAULT_TRAFFIC_TEST : undefined);
+  const status = await readStatus(
+    { ...connections, onReports },
+    testsTraffic ? DEFAULT_TRAFFIC_TEST : undefined,
+  );
   const { view, lock } = status;
   if (format === 'json') print(JSON.stringify(toDocument(status), null, 2));
   else if (format === 'prometheus') print(formatMetrics([toMeasured(status)]).join('\n'));
@@ -184,6 +190,6 @@ const printStatus = async (
     print(...statusPage(status, process.stdout.columns));
   }
   const code = statusExitCode(view, lockDocument(lock).state);
-  if (code === exitCode.done && isTestIncomplete(status, withTest)) return exitCode.resultUnknown;
+  if (code === exitCode.done && isTestIncomplete(status, testsTraffic)) return exitCode.resultUnknown;
   return code;
 };

@@ -15,10 +15,10 @@ type PluginState = keyof typeof pluginExitCodes;
 
 /**
  * Returns the performance data of a cluster whose peers have answered. What is not known is left out.
- * `prefix` begins each label.
+ * These are the figures after the `|` in a plugin's line, which a monitor graphs. `prefix` begins each label.
  */
 const performanceData = (view: ClusterView, prefix: string): readonly string[] => {
-  const count = (severity: string) =>
+  const countFindings = (severity: string) =>
     collectFindings(view).filter(
       (finding) => shownSeverity(view, finding.severity, finding.peers) === severity,
     ).length;
@@ -31,8 +31,8 @@ const performanceData = (view: ClusterView, prefix: string): readonly string[] =
   const ready = view.peers.filter(({ state }) => state === 'ready');
   const metrics = [
     metric('peers_ready', ready.length, view.peers.length),
-    metric('critical', count('critical')),
-    metric('warnings', count('warning')),
+    metric('critical', countFindings('critical')),
+    metric('warnings', countFindings('warning')),
   ];
   const use = addressUse(view);
   if (use?.isComplete) metrics.push(metric('addresses_used', use.used, use.used + use.free));
@@ -105,7 +105,7 @@ export const printPluginResult = ({ line, code }: PluginResult): number => {
 
 /**
  * Whether a command line asks for the format of monitoring plugins. Its errors must have that format, too:
- * exit code 2 means CRITICAL there.
+ * a monitor would read the usual exit code of a usage error, 2, as CRITICAL.
  */
 export const isPluginCall = (argv: readonly string[]): boolean =>
   argv.some(
@@ -115,7 +115,10 @@ export const isPluginCall = (argv: readonly string[]): boolean =>
 /** How long a check may take by default, in seconds. Nagios and Icinga end a plugin after 60. */
 export const DEFAULT_TIME_LIMIT = 50;
 
-/** Resolves like `work`, or with `instead` once this process is `seconds` old. A monitor counts from its start, too. */
+/**
+ * Resolves like `work`, or with `instead` once this process is `seconds` old. The time counts from the start of the
+ * process, because the monitor's own time limit does.
+ */
 export const withinTimeLimit = <T>(seconds: number, work: Promise<T>, instead: T): Promise<T> => {
   const late = Promise.withResolvers<T>();
   const cancel = systemClock.after(Math.max(0, seconds - process.uptime()) * 1000, () =>

@@ -35,8 +35,8 @@ const fixLabels: Partial<Record<Fix['kind'], string>> = {
 };
 
 /**
- * Returns the lines of a finding as `status` prints it, after an empty one. `columns` is the width of the
- * terminal, if there is one.
+ * Returns the lines of a finding (a problem with its cause and advice), after an empty one. `columns` is the width
+ * of the terminal, if there is one.
  */
 export const findingLines = (
   finding: Finding,
@@ -52,6 +52,7 @@ export const findingLines = (
     ...detail(because),
     ...detail(adviceGivenLock(lock, finding, lockCommands)),
   ];
+  // No change can start while the cluster is locked, so no command is offered.
   if (isLocked(lock)) return lines;
   if (fix) {
     const label = fixLabels[fix.kind] ?? 'fix';
@@ -61,7 +62,7 @@ export const findingLines = (
   return lines;
 };
 
-/** Returns what `status` can say from weave's reports alone. Why a peer gave none takes a reading of its host. */
+/** Returns what `status` can say from weave's reports alone, before the slower reading of the hosts is done. */
 export const earlyStatusLines = (view: ClusterView): readonly string[] => {
   const labelled = withLabels(view);
   const states = view.peers.map((peer) => {
@@ -97,29 +98,30 @@ const peerRows = (view: ClusterView): readonly (readonly string[])[] => [
  * wrapped, and the table has full names.
  */
 export const statusPage = (
-  { view: unlabelled, lock, clock }: Status,
+  { view: withFullNames, lock, clock }: Status,
   columns?: number,
 ): readonly string[] => {
-  const view = withLabels(unlabelled);
-  const say = (...texts: readonly Message[]) =>
+  // Labels are the shortened names of the hosts.
+  const view = withLabels(withFullNames);
+  const wrapped = (...texts: readonly Message[]) =>
     texts.flatMap((text) => wrapMessage(text, viewNames(view), columns));
   const timeoutNote = 'timedOut' in lock ? '; reading the lock ran out of time' : '';
   return [
-    ...say(
+    ...wrapped(
       `${view.cluster}: ${headline(view, lock)}${timeoutNote}`,
       describeQuorum(view).text,
       lockLine(lock, viewNames(view)),
     ),
-    ...(lock.kind === 'left-behind' ? say(msg`Resume it first: ${lockCommands.resume}`) : []),
+    ...(lock.kind === 'left-behind' ? wrapped(msg`Resume it first: ${lockCommands.resume}`) : []),
     '',
-    ...formatWideTable(peerRows(columns ? view : unlabelled), columns),
+    ...formatWideTable(peerRows(columns ? view : withFullNames), columns),
     '',
-    ...say(
+    ...wrapped(
       ...describeAddressUse(view),
       `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
       ...describeStaleness(view),
     ),
-    ...describeUnchecked(view).flatMap((text) => say('', text)),
+    ...describeUnchecked(view).flatMap((text) => wrapped('', text)),
     ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock, columns)),
   ];
 };

@@ -20,6 +20,7 @@ export type Target = { readonly name: string; readonly port: number | null };
 
 /** A connection test that is ready to run. */
 export type ConnectionRequest = Target & {
+  /** The client: the container from which the test connects. */
   readonly from: ContainerMatch;
   /** The containers that the target means, as far as the hosts tell. */
   readonly named: readonly ContainerMatch[];
@@ -89,8 +90,11 @@ export const findSource = (view: ClusterView, word: string, preferredHost?: Host
 };
 
 /** Returns the one of `dnsNames` that a lookup of `name` means, with or without its domain. */
-export const findDnsName = (dnsNames: readonly string[] | null, name: string): string | undefined =>
-  dnsNames?.find((dns) => `${dns.toLowerCase()}.`.startsWith(name.replace(/\.?$/, '.')));
+export const findDnsName = (dnsNames: readonly string[] | null, name: string): string | undefined => {
+  // With final dots only whole labels match: `db.` begins `db.weave.local.`, but not `db2.weave.local.`.
+  const withFinalDot = name.replace(/\.?$/, '.');
+  return dnsNames?.find((dns) => `${dns.toLowerCase()}.`.startsWith(withFinalDot));
+};
 
 /** Returns the running containers from which this DNS name was removed. */
 export const findRemovedNames = ({ peers }: ClusterView, name: string) =>
@@ -117,12 +121,15 @@ export const planConnection = (
   { name, port }: Target,
 ): ConnectionRequest => {
   const search = findContainers(view, name);
+  // If nothing is called `db.weave.local`, the container that Docker calls `db` is probably meant.
   const named = exactMatches(search.isExact ? search : findContainers(view, withoutWeaveDomain(view, name)));
   const request = { name, port, from, named, address: search.address };
   const isDnsName =
     named.some(({ container }) => findDnsName(container.dnsNames, name)) ||
     findRemovedNames(view, name).length > 0;
   if (search.address !== null || isDnsName) return request;
+
+  // WeaveDNS doesn't know the name. Take the address of its container, if possible one in a subnet of the client.
   if (named.length > 1 && search.isExact) throw ambiguousNameProblem(view, name, named);
   const container = named[0]?.container;
   const cidr =

@@ -27,11 +27,12 @@ import { hostDisplayName } from './peer-status.ts';
 /** One setting on the config screen: the value that most peers have, and the peers that have another. */
 export type ConfigRow = {
   readonly label: string;
-  /** Null if no peer tells it, or if none has it right. */
+  /** The most common value among the peers that pass the comparison; null if there is none. */
   readonly value: string | null;
   /** Whether a difference does no harm, as with the version of Docker. */
   readonly mayDiffer: boolean;
   readonly differences: readonly { readonly peers: readonly HostAddress[]; readonly text: string }[];
+  /** The peers whose value is not known. */
   readonly unknown: readonly HostAddress[];
 };
 
@@ -55,8 +56,8 @@ type Setting = {
 /** The most entries of PEERS that are listed. */
 const MAX_ENTRIES = 12;
 
-/** Describes a host's list of peers. A long list is counted, and folded into a range if its names allow that. */
-const peerList: ValueOf = ({ facts }, view) => {
+/** Describes a host's list of peers. A long list is counted, and its names are shown only if they form a range. */
+const peerListOf: ValueOf = ({ facts }, view) => {
   const entries = facts && analyzeStartup(facts).peers;
   if (!entries) return null;
   if (entries.length === 0) return 'not set';
@@ -136,7 +137,7 @@ const settings: readonly Setting[] = [
   },
   { label: 'Password', rule: passwordRule, value: passwordOf },
   { label: 'Password in use', rule: passwordInUseRule, value: 'as in the file' },
-  { label: 'PEERS', rule: peerListRule, value: peerList },
+  { label: 'PEERS', rule: peerListRule, value: peerListOf },
   { label: 'PEERS in use', rule: activePeerListRule, value: 'as in the file' },
   { label: 'Settings', rule: rules.settingsRule, value: ({ facts }) => facts && settingsOf(facts) },
   { label: 'Settings file', value: filesOf, mayDiffer: true },
@@ -146,6 +147,7 @@ const settings: readonly Setting[] = [
   { label: 'Clock', rule: rules.clockRule, value: 'within 1 min of the others' },
 ];
 
+/** Judges a setting that has no rule: a host passes if it has the most common value. */
 function compareValues(hosts: readonly Host[], values: readonly (string | null)[]): readonly RuleResult[] {
   const usual = mostCommon(values);
   return hosts.map(({ id }, index) => {

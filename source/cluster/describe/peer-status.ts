@@ -29,6 +29,7 @@ export type StatusText = StyledText & { readonly short?: string; readonly namele
 const nicknameOrHostname = ({ nickname, host }: PeerView): string | null =>
   nickname || host.lastReading?.facts.hostname || null;
 
+/** Maps the address of each peer to its nickname, or to `nickname (address)` if several peers have that nickname. */
 const displayNames = memoize((peers: readonly PeerView[]) => {
   const peersByName = Map.groupBy(peers, nicknameOrHostname);
   return new Map(
@@ -41,8 +42,8 @@ const displayNames = memoize((peers: readonly PeerView[]) => {
 });
 
 /**
- * Returns the label of a peer. In a view without labels that is its nickname.
- * Its address is added if the nickname isn't unique, and stands alone if there is none.
+ * Returns the name to show for a peer: its label, which is its name shortened for screens. A view for JSON has no
+ * labels, and gives the nickname, or else the address. For a host that may be no peer, use `hostDisplayName`.
  */
 export const displayName = (
   { peers, labels }: Pick<ClusterView, 'peers' | 'labels'>,
@@ -131,6 +132,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
   for (const { host } of groupStaleLinks(view)) troubles.set(host, 'traffic fails');
 
   if (view.traffic) {
+    // The last test says nothing about a host that has changed since.
     const changed = new Set(changedSinceTest(view).map(({ id }) => id));
     const setFromTest = (id: HostAddress, text: string) => {
       if (!changed.has(id)) troubles.set(id, text);
@@ -138,9 +140,10 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
     for (const { id, dns, faults } of view.traffic.hosts)
       if (isDnsFailure(dns) && faults.length === 0) setFromTest(id, 'no DNS');
     for (const { hosts, partners, failure } of groupFailures(view.traffic)) {
-      // Only a host that fails with all others gets a status.
-      if (partners) continue;
-      for (const id of hosts) setFromTest(id, failure === 'none' ? 'cut off' : 'traffic fails');
+      const failsOnlyWithSome = Boolean(partners);
+      if (failsOnlyWithSome) continue;
+      const passesNothing = failure === 'none';
+      for (const id of hosts) setFromTest(id, passesNothing ? 'cut off' : 'traffic fails');
     }
   }
 
@@ -178,7 +181,7 @@ const stoppedByChange = ({ change, peers, labels, quorum }: ClusterView): string
 /** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. */
 type QuorumText = StatusText & { readonly shortest?: string };
 
-/** Returns the line that says whether the cluster has a quorum, or how far prime has come. */
+/** Returns the line that says whether the cluster has a quorum, or how far `weave prime` is in gathering one. */
 export const describeQuorum = (view: ClusterView): QuorumText => {
   const { ipam } = view.quorum;
   const mesh = shownMajority(view);

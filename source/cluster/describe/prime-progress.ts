@@ -10,11 +10,14 @@ import { findWeavePort, udpPorts } from '../weave-port.ts';
 import { formatHosts, renderForView } from './names.ts';
 import { displayName, type StatusText, type StyledText } from './peer-status.ts';
 
+// `weave prime` holds the election in which a quorum of peers first divides (allocates) the addresses. An `Election`
+// is its state as one peer, the elector, reports it.
+
 const styled = (tone: StyledText['tone'], text: string): StyledText => ({ tone, text });
 
 /**
  * Returns the lines that say what `weave prime` waits for: a summary, then a line for each missing peer or other
- * problem. A `short` form has no time in it.
+ * problem. The `short` form of a line leaves out the time of the next try, so it stays the same between tries.
  */
 export const describeElection = (view: ClusterView, election: Election): readonly StatusText[] => {
   const { peer, allocated, missing, pending: withoutUdp, stopped, split: hasSeveralClusters } = election;
@@ -29,7 +32,8 @@ export const describeElection = (view: ClusterView, election: Election): readonl
         `prime works, container traffic doesn't. Open ${udpPorts(findWeavePort(view, id))}.`,
     ),
   );
-  if (allocated.agree.length > 0) return [describeAllocation(view, election), ...udpWarnings];
+  const isAllocated = allocated.agree.length > 0;
+  if (isAllocated) return [describeAllocation(view, election), ...udpWarnings];
   if (stopped) return [summary(view, election)];
   return [
     summary(view, election),
@@ -145,13 +149,15 @@ const whyMissing = (
     case 'garbled':
       return `${name} gives a bad reply`;
   }
+
+  // Weave runs there and answers, so the cause lies between the two peers.
   const fault = faults.find(({ to }) => to === id);
-  const twin = view.peers.find(
+  const namesake = view.peers.find(
     (candidate) => candidate.id !== id && candidate.name !== null && candidate.name === peer?.name,
   );
-  if (twin !== undefined || fault?.fault === 'name-collision')
+  if (namesake !== undefined || fault?.fault === 'name-collision')
     return (
-      `${name} has the same peer name as ${twin ? displayName(view, twin.id) : 'another peer'}: ` +
+      `${name} has the same peer name as ${namesake ? displayName(view, namesake.id) : 'another peer'}: ` +
       'one is a clone, and only one can join'
     );
   if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${formatFault(fault)}`;
@@ -165,6 +171,7 @@ const whyMissing = (
     : `${name} runs, but is not in PEERS of ${from}`;
 };
 
+/** Returns the error of a link without Go's prefix, as in `dial tcp 10.0.0.2:6783: connect: `. */
 const errorText = ({ info }: LinkFault): string => info.replace(/^dial tcp.*?: (?:connect: )?/, '');
 
 /**

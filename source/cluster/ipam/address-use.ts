@@ -7,10 +7,10 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { nameWithAddress } from '../describe/peer-status.ts';
 import type { AddressSpace } from './ring.ts';
 
-/**
- * Returns the entry whose range has this address, in the version of the ring that most peers hold.
- * The last range may wrap around.
- */
+// Weave's ring divides the cluster's IP range among the peers. Each entry gives its owner `size` addresses, starting at
+// the address `token`. Peers may hold different versions of the ring, and `rings[0]` is the one that most hold.
+
+/** Returns the ring entry that has this address. The last entry may wrap around to the start of the IP range. */
 const entryAt = ({ rings, rangeSize }: AddressSpace, address: number): RingEntry | undefined =>
   rings[0]?.entries.find(({ token, size }) => {
     const [first] = ipv4Range(token) ?? [];
@@ -23,9 +23,10 @@ const entryAt = ({ rings, rangeSize }: AddressSpace, address: number): RingEntry
 const RESERVED = 2;
 
 /** Returns the owners of the reserved addresses. */
-const reservedOwners = memoize((space: AddressSpace) =>
-  (ipv4Range(space.range ?? '') ?? []).map((address) => entryAt(space, address)?.owner),
-);
+const reservedOwners = memoize((space: AddressSpace) => {
+  const firstAndLast = ipv4Range(space.range ?? '') ?? [];
+  return firstAndLast.map((address) => entryAt(space, address)?.owner);
+});
 
 /** How many addresses are in use on a peer, and how many of its own it can still hand out. Null means not known. */
 export type PeerAddressUse = { readonly used: number | null; readonly free: number | null };
@@ -58,14 +59,15 @@ export const addressUse = ({ peers, space, clusters }: ClusterView): AddressUse 
   if (range === null || rangeSize === null || reporting.length === 0 || clusters.length > 1) return null;
   const used = reporting.reduce((sum, peer) => sum + peer.used, 0);
   const names = new Set(reporting.map(({ name }) => name));
+  // An owner that is no member, such as a dead peer, may have addresses in use too.
+  const doAllOwnersReport = () => (rings[0]?.shares ?? []).every(({ name }) => names.has(name));
   const usable = rangeSize - RESERVED;
   return {
     range,
     usable,
     used,
     free: Math.max(0, usable - used),
-    isComplete:
-      reporting.length === peers.length && (rings[0]?.shares ?? []).every(({ name }) => names.has(name)),
+    isComplete: reporting.length === peers.length && doAllOwnersReport(),
   };
 };
 

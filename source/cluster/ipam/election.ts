@@ -14,7 +14,7 @@ import { groupByOwnership, type HostReport } from './owners.ts';
 
 /**
  * The state of `weave prime` on one peer, by its last report.
- * Prime holds the election that first divides the addresses.
+ * Prime holds the election that first divides the addresses. Its result, who owns which, is the "address data".
  */
 export type Election = IpamStatus & {
   readonly peer: HostAddress;
@@ -23,7 +23,7 @@ export type Election = IpamStatus & {
   readonly answers: boolean;
   /** Whether weave is stopped there, which has ended its prime. */
   readonly stopped: boolean;
-  /** The number of peers that it sees, itself included. Unlike `known`, it counts a restarted peer once. */
+  /** The number of peers that it sees, itself included. Unlike weave's `known`, it counts a restarted peer once. */
   readonly up: number;
   /** The members that it doesn't see. */
   readonly missing: readonly HostAddress[];
@@ -97,8 +97,10 @@ export const mayStillBePriming = (view: ClusterView, peer: HostAddress): boolean
 };
 
 const groupByAllocation = memoize((view: ClusterView): Allocated => {
-  const { sides, without } = groupByOwnership(view.reports.filter(({ report }) => report.ipam));
-  const [agree = [], ...differ] = sides;
+  const { sides: groupsLargestFirst, without } = groupByOwnership(
+    view.reports.filter(({ report }) => report.ipam),
+  );
+  const [agree = [], ...differ] = groupsLargestFirst;
   const ids = (peers: readonly HostReport[]) => peers.map(({ id }) => id);
   return { agree: ids(agree), differ: ids(differ.flat()), without: ids(without) };
 });
@@ -111,7 +113,7 @@ export type PrimeWaits = ReadonlyMap<HostAddress, Millis | null>;
 
 /** Updates the times at which prime began to wait, by comparing a new view with the previous one. */
 export const trackPrimeWaits = (
-  before: PrimeWaits,
+  previousWaits: PrimeWaits,
   previous: ClusterView,
   view: ClusterView,
   now: Millis,
@@ -122,12 +124,12 @@ export const trackPrimeWaits = (
   for (const peer of view.peers) {
     const { id } = peer;
     if (!isWaiting(peer)) {
-      if (before.has(id)) waits.set(id, null);
+      if (previousWaits.has(id)) waits.set(id, null);
       continue;
     }
     const earlier = previous.peers.find((candidate) => candidate.id === id);
     const hasJustBegun = earlier?.host.lastReport && !isWaiting(earlier);
-    waits.set(id, hasJustBegun ? now : (before.get(id) ?? null));
+    waits.set(id, hasJustBegun ? now : (previousWaits.get(id) ?? null));
   }
   return waits;
 };
@@ -149,8 +151,9 @@ export const configuredConsensus = (facts: HostFacts | null | undefined): number
   return Number(count) || null;
 };
 
-/** A quorum that doesn't fit the cluster. `isSmall`: a minority of the peers could make a cluster of their own. */
+/** A quorum that doesn't fit the size of the cluster. */
 export type WrongQuorum = {
+  /** Whether it is too small, so that a minority of the peers could make a cluster of their own. */
   readonly isSmall: boolean;
   readonly quorum: number;
   /** The whole explanation: how many peers prime needs, why, and what to do. */
@@ -162,6 +165,7 @@ export type WrongQuorum = {
 /**
  * Returns why prime on a peer needs the wrong number of peers; null if the number is right for `count` peers.
  * When prime begins, weave takes it from the list that it was started with: (entries without itself + 1) / 2 + 1.
+ * `consensus`, from `configuredConsensus`, replaces the size of that list.
  */
 export const findWrongQuorum = (
   { ipam, targets, connections }: PeerReport,
@@ -172,27 +176,27 @@ export const findWrongQuorum = (
   const listsItself =
     targets.map(weaveEndpoint).includes(weaveEndpoint(address)) ||
     connections.some(({ fault }) => fault === 'ourself');
-  const listed = targets.length + (listsItself ? 0 : 1);
-  const right = majorityOf(count);
+  const listedWithItself = targets.length + (listsItself ? 0 : 1);
+  const rightQuorum = majorityOf(count);
   // A peer on which prime runs (an elector) reports its quorum. For any other, the quorum is predicted.
-  const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listed);
+  const quorum = ipam?.paxos?.elector ? ipam.paxos.quorum : majorityOf(consensus ?? listedWithItself);
   const isConfigured = consensus !== null && quorum === majorityOf(consensus);
   const isDeliberateAndAttainable = isConfigured && quorum <= count;
   const isAlreadyPrimed = (ipam?.entries.length ?? 0) > 0;
-  if (quorum === right || isDeliberateAndAttainable || isAlreadyPrimed) return null;
-  const isSmall = quorum < right;
+  if (quorum === rightQuorum || isDeliberateAndAttainable || isAlreadyPrimed) return null;
+  const isSmall = quorum < rightQuorum;
   const entries = `${isSmall ? 'only ' : ''}${targets.length} ${targets.length === 1 ? 'entry' : 'entries'}`;
   const findCause = (): string => {
     if (isConfigured) return `it has --ipalloc-init consensus=${consensus}`;
-    if (listed !== count) return `its PEERS has ${entries}`;
+    if (listedWithItself !== count) return `its PEERS has ${entries}`;
     if (!isSmall && quorum === majorityOf(count + 1)) return 'it counted its own address as another peer';
     return 'its list of peers was another one when prime began';
   };
   const because = findCause();
   const remedy =
-    listed === count && !isConfigured
+    listedWithItself === count && !isConfigured
       ? 'Restart weave there, prime again.'
       : 'Fix PEERS there, restart weave, prime again.';
-  const needs = msg`${hostRef(address)} needs ${plural(quorum, 'peer')}, ${right} would be right for ${count}`;
+  const needs = msg`${hostRef(address)} needs ${plural(quorum, 'peer')}, ${rightQuorum} would be right for ${count}`;
   return { isSmall, quorum, because, remedy, text: msg`${needs}: ${because}. ${remedy}` };
 };

@@ -55,20 +55,24 @@ export const findUnreachableOwners = (reports: readonly HostReport[]): readonly 
   const unreachable = new Map<PeerName, UnreachableOwner>();
   for (const { id, report } of reports) {
     for (const [name, entries] of unreachableEntriesByOwner(report)) {
-      const { size = 0, by = [], nickname = '' } = unreachable.get(name) ?? {};
+      // Reports may disagree about an owner. It keeps the largest size and the last nickname.
+      const earlier = unreachable.get(name) ?? { size: 0, by: [], nickname: '' };
       const owned = entries.reduce((sum, entry) => sum + entry.size, 0);
       unreachable.set(name, {
         name,
-        nickname: entries[0]?.nickname || nickname,
-        size: Math.max(size, owned),
-        by: [...by, id],
+        nickname: entries[0]?.nickname || earlier.nickname,
+        size: Math.max(earlier.size, owned),
+        by: [...earlier.by, id],
       });
     }
   }
   return [...unreachable.values()];
 };
 
-/** Returns the owner of each range as a text for comparison. Versions are left out: they change with each container. */
+/**
+ * Returns the owner of each range as a text for comparison. The version counters of the entries are left out, because
+ * they change whenever a container comes or goes.
+ */
 const ownersText = memoize((report: PeerReport): string =>
   ringEntries(report)
     .map(({ token, owner }) => `${token} ${owner}`)
@@ -107,6 +111,7 @@ export function findUnknownPeers(
   reports: readonly PeerReport[],
   knownNames: ReadonlySet<PeerName | null>,
 ): readonly UnknownPeer[] {
+  // This is only a shortcut for the usual case.
   const hasOnlyKnownNames = (report: PeerReport): boolean =>
     connectedNames(report.connections).every((name) => knownNames.has(name)) &&
     ringEntries(report).every(({ owner }) => knownNames.has(owner));

@@ -24,8 +24,8 @@ export function ipamConsensus(
     return withoutCounts('unknown');
   if (isSplit) return withoutCounts('split');
   if (space.rings.length > 0) return withoutCounts('ready');
-  const elected = findPrimingPeer({ peers });
-  const { phase, quorum = null, known = null } = peers.find(({ id }) => id === elected)?.ipam ?? {};
+  const primingPeer = findPrimingPeer({ peers });
+  const { phase, quorum = null, known = null } = peers.find(({ id }) => id === primingPeer)?.ipam ?? {};
   return phase === 'awaiting-consensus' || phase === 'priming'
     ? { phase, quorum, known }
     : withoutCounts('idle');
@@ -47,23 +47,24 @@ export const describeAddressConflict = (view: ClusterView): string | null => {
 };
 
 /**
- * Returns the count of linked peers for people.
+ * Returns the majority as screens show it, which differs from `quorum.mesh` only during a replacement.
  * While a peer is replaced, the new host counts as soon as it is linked, and from then on the old one counts only
  * while it is linked, too. For checks the members stay the same until the change is over.
  */
 export function shownMajority({ quorum: { mesh }, change, outside, peers }: ClusterView): MeshMajority {
+  // A replacement is a change that removes its target and has a new host.
   const newHost = outside.find(
     ({ peer }) => change?.effect === 'removes' && change.newHosts?.includes(peer.address),
   );
   const report = newHost && currentReport(newHost);
   if (!report) return mesh;
-  const [group = []] = mesh.cliques;
-  const staying = peers.filter(({ id }) => id !== change?.target && group.includes(id));
+  const [largestGroup = []] = mesh.cliques;
+  const staying = peers.filter(({ id }) => id !== change?.target && largestGroup.includes(id));
   const links = linkedPeerNames(report);
   if (!staying.every(({ name }) => name !== null && links.has(name))) return mesh;
   const replaced = peers.find(({ id }) => id === change?.target);
   const connected = mesh.connected + 1;
-  const hasOldPeerLeft = replaced !== undefined && !group.includes(replaced.id);
+  const hasOldPeerLeft = replaced !== undefined && !largestGroup.includes(replaced.id);
   const configured = hasOldPeerLeft ? mesh.configured : mesh.configured + 1;
   const majority = majorityOf(configured);
   const majorityState = connected >= majority ? 'held' : mesh.majorityState;
@@ -84,8 +85,9 @@ const countLinkedNonMembers = (group: readonly string[], peers: readonly PeerVie
 };
 
 /**
- * Works out whether a majority of the peers see each other. `notInConfig` is the number of peers that only PEERS
- * names. A peer without a report may see others that don't report either, unless weave is stopped there.
+ * Works out whether a majority of the peers see each other. `cliques` are the groups of members that are known to.
+ * `notInConfig` counts the non-members: peers that the hosts' PEERS lists name, but this console's config lacks. They
+ * are never polled, so they count for a group only if one of its members reports a link to them.
  */
 export function meshMajority(
   peers: readonly PeerView[],
@@ -101,13 +103,14 @@ export function meshMajority(
   const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
   const grouped = new Set(cliques.flat());
-  const ungrouped = peers.filter(
+  const silentPeers = peers.filter(
     ({ id, reported, state }) => reported === null && state !== 'stopped' && !grouped.has(id),
   );
-  // The ungrouped peers may belong to the largest group, or form a group of their own.
-  const sizeIfJoined = connected + ungrouped.filter(({ seenBy }) => seenBy.length > 0).length;
+  // The majority is lost only if the best case misses it too. In that case, either the silent peers that somebody sees
+  // belong to the largest group, or all silent peers form a group of their own with the remaining non-members.
+  const sizeIfJoined = connected + silentPeers.filter(({ seenBy }) => seenBy.length > 0).length;
   const otherNonMembers = notInConfig - Math.max(0, ...groups.map(({ nonMembers }) => nonMembers));
-  const sizeIfSeparate = ungrouped.length + otherNonMembers;
+  const sizeIfSeparate = silentPeers.length + otherNonMembers;
   const largestPossibleGroup = Math.max(sizeIfJoined, sizeIfSeparate);
   let majorityState: MeshMajority['majorityState'] = 'unknown';
   if (connected >= majority) majorityState = 'held';
