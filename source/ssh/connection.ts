@@ -107,7 +107,8 @@ const createWatchdog = (
 
   return (client, timeout, onLate, limits) => {
     let cancel = () => {};
-    // A slow host gets several rounds. It is pinged in the middle of each, and must answer by the end.
+    // The wait is split into rounds. The server is pinged in the middle of each, and must send something by its end. On
+    // a slow host, `factor` stretches the whole wait, and the smaller `silenceFactor` stretches one round.
     const startRound = (waited: Millis): void => {
       const roundTime = timeout * (limits?.silenceFactor() ?? 1);
       cancel = clock.after(roundTime / 2, () => {
@@ -142,6 +143,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
   const where = formatDestination(peer);
   const disconnectReasons = new WeakMap<SshClient, ConnectionProblem>();
   let state: State = { kind: 'idle' };
+  /** Failed logins of any kind since the last good one. */
   let failures = 0;
   /** Refused logins since the last good one. Other failures in between don't count. */
   let refusals = 0;
@@ -167,6 +169,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     client.hangUp();
   };
 
+  /** Makes one login attempt. With a `fallbackReason`, the system's `ssh` logs in instead of the ssh2 library. */
   const tryToLogIn = (given: Pick<LoginParts, 'ask' | 'fallbackReason'> = {}): Promise<LoginResult> => {
     const controller = new AbortController();
     cancelLogin = () => controller.abort();
@@ -198,7 +201,8 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       refusals += 1;
       return backoff(refusals, 'auth', clock.random());
     }
-    return backoff(failures, why.unasked ? 'unreachable' : why.kind, clock.random());
+    const kindForBackoff = why.unasked ? 'unreachable' : why.kind;
+    return backoff(failures, kindForBackoff, clock.random());
   };
 
   /** Moves to the state that follows a login. */
@@ -213,8 +217,8 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     const { why } = login;
     const wait = countFailure(why);
     // The user gets the same question again only after asking for a retry.
-    const isFinal = wasInteractive && (why.kind === 'auth' || why.kind === 'host-key');
-    state = { kind: 'waiting', until: isFinal ? Infinity : clock.now() + wait, why };
+    const needsManualRetry = wasInteractive && (why.kind === 'auth' || why.kind === 'host-key');
+    state = { kind: 'waiting', until: needsManualRetry ? Infinity : clock.now() + wait, why };
   };
 
   /** Logs in and asks the user what the host wants to know. Starts over if the host hangs up during a question. */
@@ -268,7 +272,8 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
     new Promise<LoginResult>((resolve) => {
       const cancelTimer = clock.after(slowLoginTime, () => {
         parts.onSlow?.(slowLoginProblem(where));
-        if (questions !== undefined && !hasLastLoginTimedOut) resolve(problem(slowLoginProblem(where)));
+        const isInteractive = questions !== undefined;
+        if (isInteractive && !hasLastLoginTimedOut) resolve(problem(slowLoginProblem(where)));
       });
       void startLogin().then(resolve).finally(cancelTimer);
     });

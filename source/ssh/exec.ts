@@ -53,6 +53,7 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
   ): Promise<Outcome> => {
     let line: string;
     try {
+      // `slowness` multiplies the time limits within the command's script. A read gets at least its host's factor.
       const slowness = Math.max(command.slowness ?? 1, command.effect === 'reads' ? limits.factor() : 1);
       line = commandLine({ ...command, slowness }, mode);
     } catch (error) {
@@ -62,8 +63,9 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
     if (isCsh) return runner.run(command, escapeForCsh(line), options);
 
     const outcome = await runner.run(command, line, options);
-    // csh runs nothing of a line that it can't read. Only a read (`onTimeout: 'kill'`) is sent again.
-    const mayBeCsh = options.onTimeout === 'kill' && outcome.kind === 'exited' && outcome.code === 1;
+    // csh exits with 1 on a line that it can't parse, and runs none of it. Even so, only a read is sent again.
+    const isRead = options.onTimeout === 'kill';
+    const mayBeCsh = isRead && outcome.kind === 'exited' && outcome.code === 1;
     if (mayBeCsh && (await detectCsh())) return send(command, options, mode);
     return outcome;
   };
@@ -77,8 +79,9 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
  */
 const createSudoDialogue = (password: Secret, writeInput: ExecOptions['onStart']) => {
   let stderr = '';
+  // sudo runs with `sudoMarks.asks` as its prompt, and starts a wrapper that prints `sudoMarks.started`.
   const hasStarted = () => stderr.includes(sudoMarks.started);
-  const hasAskedTwice = () => stderr.split(sudoMarks.asks).length > 2;
+  const promptCount = () => stderr.split(sudoMarks.asks).length - 1;
 
   const onStart = (channel: ClientChannel) => {
     channel.write(`${password.reveal()}\n`);
@@ -86,9 +89,13 @@ const createSudoDialogue = (password: Secret, writeInput: ExecOptions['onStart']
       if (hasStarted()) return;
       stderr = `${stderr.slice(-4000)}${piece}`;
       if (hasStarted()) {
+        // The wrapper drops all input up to this line, in case sudo has left the password unread.
         channel.write(`${endOfPassword}\n`);
         writeInput(channel);
-      } else if (hasAskedTwice()) channel.end();
+      } else if (promptCount() > 1) {
+        // The password was wrong. The end of its input makes sudo give up.
+        channel.end();
+      }
     });
   };
   return { onStart, hasStarted };
@@ -131,6 +138,7 @@ export const createExec = (
     options: ExecOptions,
     password: Secret,
   ): Promise<Outcome> => {
+    // `send` then knows how to quote the line, and needn't repeat it with the password.
     await detectCsh();
     const { onStart, hasStarted } = createSudoDialogue(password, options.onStart);
     const outcome = await send(command, { ...options, onStart }, { sudo: 'password' });

@@ -16,9 +16,9 @@ import { createTunnel } from './tunnel.ts';
 /** The most concurrent logins to one sshd. It drops logins from the 10th on (MaxStartups), and others log in, too. */
 const loginsAtOnce = 8;
 
-/** So many reading commands start at once, on all hosts together, and the next ones after this time (ms). */
+/** Reading commands start in groups of this size, counted over all hosts. */
 const readsAtOnce = 4;
-const readsGap = 8;
+const msBetweenReadGroups = 8;
 
 /**
  * The dependencies of `createFleet`: the clock, the queue of login questions, a callback for slow logins, the SSH
@@ -27,7 +27,7 @@ const readsGap = 8;
 export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
   /** The socket of an SSH agent. */
   readonly agent?: string;
-  /** Without it, a host is reached only by its own settings, and not by its `routes`. */
+  /** Checks that one of a host's `routes` (other ways to log in) leads to it. Without this, routes are ignored. */
   readonly verify?: PeerVerifier;
 };
 
@@ -35,7 +35,10 @@ export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'>
 export interface Fleet {
   /** Returns read-only access to a host. Throws if the host is not known. */
   peer(id: HostAddress): PeerLink;
-  /** Returns read-only access to a host, and first adds the host if it is not known or was unresolved. */
+  /**
+   * Returns read-only access to a host. It first takes over these settings if the host is new, has another user now, or
+   * was unresolved, which means that ssh_config had not yet said how to reach it.
+   */
   reach(peer: HostConfig): PeerLink;
   /** Returns the shell for commands that change a host. A read-only session must not get it. */
   changing(id: HostAddress): ChangingShell;
@@ -57,7 +60,7 @@ export const createFleet = (
     keyring: createKeyring(agent),
     logins: createQueues(loginsAtOnce),
   };
-  const readQueue = createQueue(readsAtOnce, { clock, gap: readsGap });
+  const readQueue = createQueue(readsAtOnce, { clock, gap: msBetweenReadGroups });
   const jumps = new Map<string, Connection>();
 
   /** Returns the connection to the last jump host before a host. All hosts behind that jump host share it. */
@@ -66,13 +69,14 @@ export const createFleet = (
     if (last === undefined) return undefined;
     const key = JSON.stringify([peer.jump, peer.identity, peer.knownHosts]);
     // Unless it has its own, a jump host uses the keys and known_hosts files of the host behind it.
-    const host = { ...peer, ssh: undefined, ...last, jump: peer.jump.slice(0, -1) };
-    const connection = jumps.get(key) ?? createConnection(host, { ...parts, questions, jump: jumpTo(host) });
+    const jumpHost = { ...peer, ssh: undefined, ...last, jump: peer.jump.slice(0, -1) };
+    const connection =
+      jumps.get(key) ?? createConnection(jumpHost, { ...parts, questions, jump: jumpTo(jumpHost) });
     jumps.set(key, connection);
     return connection;
   };
 
-  const connectDirectly = (peer: HostConfig): HostAccess => {
+  const connectBySettings = (peer: HostConfig): HostAccess => {
     const jump = jumpTo(peer);
     const connection = createConnection(peer, { ...parts, questions, jump });
     // A second connection, for a host that limits its sessions (MaxSessions). It never prompts the user.
@@ -91,6 +95,7 @@ export const createFleet = (
       changing: createChangingShell(exec),
       logIn: () => connection.open().then((login) => (login.kind === 'open' ? null : login.why)),
       retryNow: () => {
+        // Every jump host on the way has a wait of its own.
         for (let hops = peer.jump.length; hops > 0; hops--)
           jumpTo({ ...peer, jump: peer.jump.slice(0, hops) })?.retryNow();
         connection.retryNow();
@@ -101,11 +106,11 @@ export const createFleet = (
   };
   const connectTo = (peer: HostConfig): HostAccess =>
     peer.routes && verify
-      ? connectByRoutes(peer, peer.routes, { connectTo: connectDirectly, verify, clock })
-      : connectDirectly(peer);
+      ? connectByRoutes(peer, peer.routes, { connectTo: connectBySettings, verify, clock })
+      : connectBySettings(peer);
   const initialHosts = inventory.hosts.map((peer) => ({ address: peer.address, access: connectTo(peer) }));
   const hosts = new Map(initialHosts.map(({ address, access }) => [address, access]));
-  const users = new Map(inventory.hosts.map(({ address, user }) => [address, user]));
+  const userByAddress = new Map(inventory.hosts.map(({ address, user }) => [address, user]));
 
   const requireHost = (id: HostAddress) => {
     const host = hosts.get(id);
@@ -118,12 +123,12 @@ export const createFleet = (
       const isUnresolved = hosts.get(peer.address)?.where === null;
       if (isUnresolved) hosts.set(peer.address, connectTo(peer));
       // A person may name a new host again, with another user.
-      const previousUser = users.get(peer.address);
+      const previousUser = userByAddress.get(peer.address);
       if (previousUser !== undefined && previousUser !== peer.user) {
         void hosts.get(peer.address)?.close();
         hosts.set(peer.address, connectTo(peer));
       }
-      users.set(peer.address, peer.user);
+      userByAddress.set(peer.address, peer.user);
       let host = hosts.get(peer.address);
       if (host === undefined) {
         // A host that is found under another address keeps its connection.

@@ -24,7 +24,7 @@ export type LineRunnerParts = {
   readonly limits: TimeLimits;
 };
 
-/** How often to ask for a session again, and how long, in ms. */
+/** The pause between requests for a session that sshd has refused, and the time after which they stop, in ms. */
 const sessionRetryEvery = 200;
 const sessionRetryFor = 3_000;
 
@@ -43,6 +43,7 @@ type OpenConnection = { readonly connection: Connection; readonly client: SshCli
 /** One attempt to run a request in an SSH session. Until `isSent`, the command has certainly not run. */
 type Attempt = OpenConnection & { readonly session: ExecSession; readonly isSent: () => boolean };
 
+/** How an attempt ended: the session was `closed`, or sshd refused it (`no-session`) or the command (`forbidden`). */
 type AttemptEnd = Awaited<ExecSession['ended']> | 'timeout';
 
 /**
@@ -55,9 +56,9 @@ export class LineRunner {
   readonly #parts: LineRunnerParts;
   #openSessions = 0;
   /** Whether the host has opened a session before. If it then refuses one, too many are open. */
-  #hasShell = false;
+  #hasOpenedSession = false;
   /** The connection on which sshd has reported an expired password. */
-  #expired: OpenConnection | null = null;
+  #expiredPasswordOn: OpenConnection | null = null;
 
   constructor(connection: Connection, peer: HostConfig, parts: LineRunnerParts) {
     this.#connection = connection;
@@ -77,7 +78,7 @@ export class LineRunner {
     while (true) {
       const attempt = this.#startAttempt(request, via);
       const end = await Promise.race([attempt.session.ended, timer.expired]);
-      const isAtSessionLimit = end === 'no-session' && this.#hasShell;
+      const isAtSessionLimit = end === 'no-session' && this.#hasOpenedSession;
       if (!isAtSessionLimit) {
         timer.cancel();
         return this.#finish(request, attempt, end);
@@ -100,8 +101,8 @@ export class LineRunner {
 
   /** Drops a connection that began with an expired password, since sshd goes on to refuse commands on it. */
   dropExpiredConnection(): void {
-    if (this.#expired === null) return;
-    const { connection, client } = this.#expired;
+    if (this.#expiredPasswordOn === null) return;
+    const { connection, client } = this.#expiredPasswordOn;
     connection.drop(client, passwordExpiredProblem(this.#peer));
   }
 
@@ -116,10 +117,11 @@ export class LineRunner {
     let isSent = false;
     const onSend = () => {
       isSent = true;
-      this.#hasShell = true;
+      this.#hasOpenedSession = true;
     };
     const onStart = (channel: ClientChannel) => {
       options.onStart(channel);
+      // The first line of such a command, and its delay, tell how slow the host is. The time limits adapt to that.
       const measureHost = () => {
         const isMeasured = limits.noteProbe(session.stdout(), clock.now() - began);
         if (isMeasured) channel.off('data', measureHost);
@@ -145,7 +147,7 @@ export class LineRunner {
     const stdout = session.stdout();
     const stderr = session.stderr();
     if (exit.kind === 'exited' && exit.code === 1 && stdout === '' && isPasswordExpired(stderr)) {
-      this.#expired = { connection, client };
+      this.#expiredPasswordOn = { connection, client };
       return { kind: 'unsent', why: passwordExpiredProblem(this.#peer) };
     }
     return { ...exit, stdout, stderr, took: this.#parts.clock.now() - request.began };
@@ -192,8 +194,12 @@ export class LineRunner {
     return { kind: 'unsent', why: this.#markIfBehindJump(createProblem(kind, text)) };
   }
 
-  /** Marks a broken connection through a jump host as `unasked`: only the next login tells which host is down. */
+  /**
+   * Marks a broken connection through a jump host as `unasked`, so that it is no evidence against the host behind it.
+   * Only the next login tells which of the two is down.
+   */
   #markIfBehindJump(why: ConnectionProblem): ConnectionProblem {
+    // `answered` (see `markAnswered`) says that the host itself has responded, so it is up.
     const isBroken = !why.answered && (why.kind === 'closed' || why.kind === 'timeout');
     return isBroken && this.#peer.jump.length > 0 ? { ...why, unasked: true } : why;
   }

@@ -47,15 +47,16 @@ export const connectByRoutes = (
 ): HostAccess => {
   const candidates = routes.map((route) => ({ route, access: connectTo(route.login) }));
   const rejections = new Map<Route, { readonly why: ConnectionProblem; readonly until: Millis }>();
-  /** Returns an access that never connects, and fails every request with this problem. */
+  /** Returns an access that fails every request with this problem: a host with `unresolved` set never connects. */
   const failingWith = (why: ConnectionProblem) => connectTo({ ...peer, jump: [], unresolved: why });
-  const untried: ConnectionProblem = {
+  const noRouteYet: ConnectionProblem = {
     kind: 'unreachable',
     layer: 'ssh',
     unasked: true,
     text: `No way to ${peer.address} is known yet.`,
   };
-  let current = failingWith(untried);
+  /** The result of the last search: the access by the chosen route, or one that fails with the reason. */
+  let current = failingWith(noRouteYet);
   let chosen: Route | undefined;
   let searching: Promise<HostAccess> | null = null;
 
@@ -69,9 +70,10 @@ export const connectByRoutes = (
     return why;
   };
 
+  /** Returns the access by the first route that logs in to the expected peer, or else a failing one. */
   const search = async (): Promise<HostAccess> => {
-    const rejected: ConnectionProblem[] = [];
-    let failure: ConnectionProblem | undefined;
+    const wrongHostProblems: ConnectionProblem[] = [];
+    let loginFailure: ConnectionProblem | undefined;
     for (const { route, access } of candidates) {
       const why = await access.logIn();
       if (why === null) {
@@ -80,23 +82,23 @@ export const connectByRoutes = (
           chosen = route;
           return access;
         }
-        rejected.push(rejection);
+        wrongHostProblems.push(rejection);
         continue;
       }
       if (!isOutOfReach(why)) {
-        failure = why;
+        loginFailure = why;
         break;
       }
       // Report the first unreachable route that was expected to work.
-      if (failure === undefined && !route.isUnlikely) failure = why;
+      if (loginFailure === undefined && !route.isUnlikely) loginFailure = why;
     }
-    const problems = failure ? [...rejected, failure] : rejected;
+    const problems = loginFailure ? [...wrongHostProblems, loginFailure] : wrongHostProblems;
     const text = problems.map((problem) => problem.text).join(' ');
-    return failingWith({ ...(failure ?? untried), text });
+    return failingWith({ ...(loginFailure ?? noRouteYet), text });
   };
 
   /** Returns the access by the chosen route, and searches for one if necessary. Concurrent callers share a search. */
-  const find = async (): Promise<HostAccess> => {
+  const findAccess = async (): Promise<HostAccess> => {
     if (searching === null && chosen !== undefined) return current;
     searching ??= search().then((access) => {
       current = access;
@@ -108,16 +110,17 @@ export const connectByRoutes = (
 
   return {
     where: peer.address,
-    logIn: async () => (await find()).logIn(),
+    logIn: async () => (await findAccess()).logIn(),
     link: {
-      shell: { read: async (...args) => (await find()).link.shell.read(...args) },
-      tunnel: { get: async (...args) => (await find()).link.tunnel.get(...args) },
+      shell: { read: async (...args) => (await findAccess()).link.shell.read(...args) },
+      tunnel: { get: async (...args) => (await findAccess()).link.tunnel.get(...args) },
       slowness: () => current.link.slowness?.(),
       bySystemSsh: () => current.link.bySystemSsh?.(),
       route: () => chosen,
     },
     changing: {
-      change: async (...args) => (await find()).changing.change(...args),
+      change: async (...args) => (await findAccess()).changing.change(...args),
+      // `open` returns its channel at once, so it can't wait for a search.
       open: (...args) => current.changing.open(...args),
     },
     retryNow: () => {

@@ -17,18 +17,18 @@ const streamOutputTo = (channel: ClientChannel, into: Sink): void => {
   });
 };
 
-/** Returns a sink that writes to a command's standard input. */
+/** Returns a function that writes to a command's standard input, and resolves with whether the command takes more. */
 const inputSink = (channel: ClientChannel): Sink => {
-  let isOpen = true;
-  let answer = (_: boolean) => {};
+  let acceptsInput = true;
+  let settlePendingWrite = (_: boolean) => {};
   channel.once('close', () => {
-    isOpen = false;
-    answer(false);
+    acceptsInput = false;
+    settlePendingWrite(false);
   });
   return (bytes) =>
     new Promise((resolve) => {
-      answer = resolve;
-      if (isOpen) channel.write(bytes, (error) => resolve(!error));
+      settlePendingWrite = resolve;
+      if (acceptsInput) channel.write(bytes, (error) => resolve(!error));
       else resolve(false);
     });
 };
@@ -65,7 +65,7 @@ export const createChangingShell = (exec: Exec): ChangingShell => ({
 });
 
 /** The most characters of an output line that are kept. */
-const maxLine = 64 * 1024;
+const maxLineLength = 64 * 1024;
 
 /** Starts a command without a time limit, and passes each line of its output to `onLine`. */
 const openLiveChannel = (
@@ -74,14 +74,15 @@ const openLiveChannel = (
   onLine: (line: string) => void,
 ): LiveChannel => {
   const decoder = new StringDecoder('utf8');
+  /** The output since the last newline. */
   let line = '';
   let channel: ClientChannel | null = null;
   /** What was written before the command started. */
   let bufferedInput = revealInput(command);
-  let isOpen = true;
+  let acceptsInput = true;
 
   const appendToLine = (text: string): void => {
-    line = `${line}${text}`.slice(0, maxLine);
+    line = `${line}${text}`.slice(0, maxLineLength);
   };
   const ended = exec(command, {
     maxBytes: MAX_COMMAND_BYTES,
@@ -89,33 +90,33 @@ const openLiveChannel = (
     onStart: (started) => {
       channel = started;
       if (bufferedInput !== '') started.write(bufferedInput);
-      if (!isOpen) started.end();
+      if (!acceptsInput) started.end();
     },
     takeOutput: (started) =>
       started.on('data', (bytes: Buffer) => {
-        const [first = '', ...next] = decoder.write(bytes).split('\n');
-        appendToLine(first);
-        for (const text of next) {
+        const [restOfLine = '', ...laterLines] = decoder.write(bytes).split('\n');
+        appendToLine(restOfLine);
+        for (const text of laterLines) {
           onLine(line);
           line = '';
           appendToLine(text);
         }
       }),
   }).then((outcome) => {
-    isOpen = false;
+    acceptsInput = false;
     if (line !== '') onLine(line);
     return outcome;
   });
 
   return {
     write: (text) => {
-      if (!isOpen) return;
+      if (!acceptsInput) return;
       if (channel === null) bufferedInput += text;
       else channel.write(text);
     },
     end: () => {
-      if (isOpen) channel?.end();
-      isOpen = false;
+      if (acceptsInput) channel?.end();
+      acceptsInput = false;
     },
     ended,
   };

@@ -11,6 +11,7 @@ export type SshTarget = {
   readonly host: string;
   readonly user?: string;
   readonly port?: number;
+  /** The jump hosts from the console's own config, in the format of ProxyJump. */
   readonly jump?: string;
 };
 
@@ -46,7 +47,7 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
 
   const settingsOf = (target: SshTarget): SshHostSettings | null =>
     settingsByTarget.get(targetKey(target)) ?? null;
-  const jumpsOf = (target: SshTarget): readonly SshTarget[] =>
+  const listedJumps = (target: SshTarget): readonly SshTarget[] =>
     parseJumps(target.jump ?? settingsOf(target)?.proxyJump ?? 'none');
 
   /** Asks `ssh` for a host's settings, and once for its built-in defaults, to tell which ones the user has set. */
@@ -55,6 +56,7 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
     const options: string[] = [];
     if (user) options.push('-l', user);
     if (port) options.push('-p', String(port));
+    // Without a config file the host's name doesn't matter.
     defaults ??= ask(['-F', '/dev/null', 'any']);
     const [output, defaultOutput] = await Promise.all([ask([...options, '--', host]), defaults]);
     settingsByTarget.set(
@@ -75,13 +77,13 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
         return Promise.race([queries.get(key), pause(busyTime, undefined, { ref: false })]);
       });
       await queries.get(key);
-      await learn(jumpsOf(target), [...visited, key]);
+      await learn(listedJumps(target), [...visited, key]);
     };
     await Promise.all(targets.map(learnOne));
   };
 
-  const jumps = (target: SshTarget, visited: readonly string[] = []): readonly Jump[] => {
-    const hosts = jumpsOf(target);
+  const resolveJumps = (target: SshTarget, visited: readonly string[] = []): readonly Jump[] => {
+    const hosts = listedJumps(target);
     const [first] = hosts;
     if (first === undefined) return [];
     const seen = [...visited, targetKey(target)];
@@ -90,18 +92,19 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
         `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );
     const localUser = localUserName();
-    // For a jump host from our own config, our `user` is the default; ssh_config wins.
+    // A jump host from the console's own config gets the target's user, unless it or ssh_config names one.
     const defaultUser = target.jump && target.user ? target.user : localUser;
     const withSettings = (jump: SshTarget): Jump => {
       const { host, port = 22, user = defaultUser } = jump;
       const found = settingsOf(jump);
       if (found === null) return { host, port, user };
       const { proxyJump: _, ...settings } = found;
+      // `ssh -G` prints the local user if ssh_config names none.
       const namesNoUser = jump.user === undefined && found.user === localUser;
       return { ...settings, user: namesNoUser ? defaultUser : found.user };
     };
     // Only the nearest can have jump hosts of its own: ssh reaches the others through it.
-    return [...jumps(first, seen), ...hosts.map(withSettings)];
+    return [...resolveJumps(first, seen), ...hosts.map(withSettings)];
   };
-  return { learn, settingsOf, jumps: (target) => jumps(target) };
+  return { learn, settingsOf, jumps: (target) => resolveJumps(target) };
 };

@@ -107,6 +107,7 @@ const classifyError = ({ code, level }: SshError, phase: Phase): ErrorKind => {
 
 /** Turns an error of Node or ssh2 into a problem with advice for the user. */
 export const problemFromError = (error: SshError, where: string, phase: Phase): ConnectionProblem => {
+  // For a host with several addresses, Node collects one error for each.
   const cause = error.errors?.at(-1) ?? error;
   const { code, message } = cause;
   const kind = classifyError(cause, phase);
@@ -122,7 +123,7 @@ export const problemFromError = (error: SshError, where: string, phase: Phase): 
 export const cancelledProblem = (where: string): ConnectionProblem =>
   createProblem('closed', `The login to ${where} was cancelled.`);
 
-/** Returns the problem of a login whose question the user cancelled. */
+/** Returns the problem of a login whose question the user cancelled. `r` is the console's key for a retry. */
 export const questionCancelledProblem = (where: string): ConnectionProblem => ({
   ...createProblem('auth', `Not logged in to ${where}: the question was cancelled. r asks again.`),
   help: 'Press r, and answer the question.',
@@ -206,19 +207,19 @@ export const bannerTimeoutPattern = /timed out during banner exchange|^Connectio
  * The kind of problem for each message of `ssh`, and whether the host answered.
  * `ssh` has one exit code for all problems, and never translates its messages. `$(?!\n)` requires the last line.
  */
-const sshMessages: readonly { pattern: RegExp; kind: ConnectionProblemKind; isAnswer: boolean }[] = [
-  { pattern: /host key verification failed|revoked (?:by|keys) file/i, kind: 'host-key', isAnswer: true },
-  { pattern: loginRefusal, kind: 'auth', isAnswer: true },
-  { pattern: /unable to negotiate/i, kind: 'protocol', isAnswer: true },
-  { pattern: bannerTimeoutPattern, kind: 'timeout', isAnswer: true },
-  { pattern: /^ssh: connect to .*refused$(?!\n)/m, kind: 'refused', isAnswer: false },
-  { pattern: /^ssh: connect to .*timed out$(?!\n)/m, kind: 'timeout', isAnswer: false },
+const sshMessages: readonly { pattern: RegExp; kind: ConnectionProblemKind; hostAnswered: boolean }[] = [
+  { pattern: /host key verification failed|revoked (?:by|keys) file/i, kind: 'host-key', hostAnswered: true },
+  { pattern: loginRefusal, kind: 'auth', hostAnswered: true },
+  { pattern: /unable to negotiate/i, kind: 'protocol', hostAnswered: true },
+  { pattern: bannerTimeoutPattern, kind: 'timeout', hostAnswered: true },
+  { pattern: /^ssh: connect to .*refused$(?!\n)/m, kind: 'refused', hostAnswered: false },
+  { pattern: /^ssh: connect to .*timed out$(?!\n)/m, kind: 'timeout', hostAnswered: false },
   {
     pattern: /^ssh: connect to .*(?:No route to host|unreachable|is down)$(?!\n)/m,
     kind: 'unreachable',
-    isAnswer: false,
+    hostAnswered: false,
   },
-  { pattern: /^ssh: Could not resolve/m, kind: 'dns', isAnswer: false },
+  { pattern: /^ssh: Could not resolve/m, kind: 'dns', hostAnswered: false },
 ];
 
 /** Matches the warning of `ssh` about a changed host key. It captures the fingerprint, the file and the host. */
@@ -251,8 +252,9 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   const lastLines = lines.slice(-2).join('\n');
   const message = sshMessages.find(({ pattern }) => pattern.test(lastLines));
 
-  // What a ProxyCommand says may be about another host.
-  const isFromHost = message?.isAnswer && !/closed by UNKNOWN|banner exchange/.test(lastLines);
+  // What a ProxyCommand says may be about another host. `ssh` prints `closed by UNKNOWN` when that command ends, and
+  // `banner exchange` when it stays silent, so neither proves that this host answered.
+  const isFromHost = message?.hostAnswered && !/closed by UNKNOWN|banner exchange/.test(lastLines);
   if (peer.ssh?.hasProxyCommand && !isFromHost) {
     const verb = bannerTimeoutPattern.test(stderr) ? 'hangs' : 'failed';
     const why = problem('unreachable', `${where} was not asked: its ProxyCommand ${verb}: ${detail}`);
@@ -266,5 +268,5 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
     `The system's ssh did not log in to ${where}${cause}: ${detail}`,
   );
   if (message === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
-  return message.isAnswer ? markAnswered(why) : why;
+  return message.hostAnswered ? markAnswered(why) : why;
 };

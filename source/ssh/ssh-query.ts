@@ -11,7 +11,7 @@ export type SshQuery = (args: readonly string[]) => Promise<string | null>;
 /** The error for an `ssh -G` that did not end in time. */
 export class SlowSshConfig extends UsageProblem {}
 
-/** How long one `ssh -G` holds up others, in ms. One that takes longer waits for something, such as `Match exec`. */
+/** The longest time that other lookups wait for one `ssh -G`, in ms. A slower one is stuck on, say, `Match exec`. */
 export const busyTime = 250;
 
 /**
@@ -59,33 +59,41 @@ const HOSTNAME_LINE = /^hostname (.+)$/m;
  * from HostName.
  */
 type Batch = {
-  readonly profileOf: Promise<(name: string) => HostProfile | null>;
+  /** Resolves once the config files are read. A host without a profile needs an `ssh -G` of its own. */
+  readonly profileFinder: Promise<(name: string) => HostProfile | null>;
   /** The output of `ssh -G` for the first host with each profile; null if other hosts can't reuse it. */
-  readonly answers: Map<string, Promise<string | null>>;
+  readonly outputByProfile: Map<string, Promise<string | null>>;
+  /** The query that started the batch, kept so that it doesn't run twice. */
   readonly first: { readonly args: readonly string[]; readonly answer: ReturnType<RunSsh> };
 };
 
 /** Starts a batch with the query of its first host, which also tells which files make up ssh_config. */
 const startBatch = (run: RunSsh, args: readonly string[], patience: number): Batch => {
   const answer = run(['-v', ...args]);
-  const profileOf = Promise.race([answer, pause(patience, null, { ref: false })])
+  const profileFinder = Promise.race([answer, pause(patience, null, { ref: false })])
     .then((found) => createProfileFinder((found?.files ?? []).map((file) => readFileSync(file, 'utf8'))))
     // After a failure no host has a profile, so each gets its own `ssh -G`.
     .catch(() => () => null);
-  return { profileOf, answers: new Map(), first: { args, answer } };
+  return { profileFinder, outputByProfile: new Map(), first: { args, answer } };
 };
 
 /** Answers a query from that of an earlier host with the same profile, or else by running ssh. */
-const askInBatch = async (run: RunSsh, { profileOf, answers, first }: Batch, args: readonly string[]) => {
+const askInBatch = async (
+  run: RunSsh,
+  { profileFinder, outputByProfile, first }: Batch,
+  args: readonly string[],
+) => {
   const askSsh = async () => {
     const answer = await (args === first.args ? first.answer : run(args));
     return answer?.output ?? null;
   };
-  const findProfile = await profileOf;
-  const profile = findProfile(args.at(-1) ?? '');
+  const findProfile = await profileFinder;
+  const host = args.at(-1) ?? '';
+  const options = args.slice(0, -1);
+  const profile = findProfile(host);
   if (profile === null) return askSsh();
-  const key = JSON.stringify([args.slice(0, -1), profile.key]);
-  const shared = answers.get(key);
+  const key = JSON.stringify([options, profile.key]);
+  const shared = outputByProfile.get(key);
   if (shared !== undefined) {
     const sharedOutput = await shared;
     if (sharedOutput === null) return askSsh();
@@ -93,12 +101,12 @@ const askInBatch = async (run: RunSsh, { profileOf, answers, first }: Batch, arg
   }
   const freshOutput = askSsh();
   // An answer stands for other hosts only if ssh agrees on the address of its own host.
-  const confirmed = freshOutput.then((output) =>
+  const reusableOutput = freshOutput.then((output) =>
     HOSTNAME_LINE.exec(output ?? '')?.[1] === profile.hostName ? output : null,
   );
-  answers.set(
+  outputByProfile.set(
     key,
-    confirmed.catch(() => null),
+    reusableOutput.catch(() => null),
   );
   return freshOutput;
 };
@@ -123,7 +131,7 @@ export const createSshQuery = (run: RunSsh = createSshRunner(), patience = busyT
       return await askInBatch(run, batch, args);
     } finally {
       pending -= 1;
-      // Queued hosts and jump hosts are asked for in this turn of the event loop.
+      // The batch stays open until the next turn of the event loop, so that queued hosts and jump hosts can join it.
       setImmediate(endIfIdle);
     }
   };

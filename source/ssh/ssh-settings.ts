@@ -34,7 +34,7 @@ const harmless = `addkeystoagent clearallforwardings compression controlmaster c
   permitlocalcommand remotecommand remoteforward requesttty sendenv serveralivecountmax serveraliveinterval setenv
   streamlocalbindunlink tcpkeepalive updatehostkeys visualhostkey xauthlocation`.split(/\s+/);
 
-/** Options that the built-in SSH follows, or for which it hands over to `ssh` when a host needs them. */
+/** Options that the ssh2 client follows, or for which it hands over to `ssh` when a host needs them. */
 const supported =
   `host hostname port user proxyjump identitiesonly connecttimeout hashknownhosts requiredrsasize controlpath
   casignaturealgorithms hostbasedacceptedalgorithms gssapiauthentication gssapidelegatecredentials
@@ -45,12 +45,13 @@ const splitFileList = (list: string): readonly string[] =>
   list === 'none' ? ['/dev/null'] : list.split(/ (?=[/~])/);
 const arePlainPaths = (list: string): boolean =>
   !splitFileList(list).some((file) => file.includes(' ') || hasTokens(file));
+/** Returns a test of whether a comma-separated list has all of these algorithms. */
 const allows =
   (...needed: readonly string[]) =>
   (list: string): boolean =>
     needed.every((name) => list.split(',').includes(name));
 
-/** Options that the built-in SSH follows only with some values. */
+/** Options that the ssh2 client follows only with some values. */
 const supportedIf: Readonly<Record<string, (value: string) => boolean>> = {
   identityfile: (files) => !files.split('\n').some(hasTokens),
   userknownhostsfile: arePlainPaths,
@@ -64,7 +65,7 @@ const supportedIf: Readonly<Record<string, (value: string) => boolean>> = {
   pubkeyacceptedkeytypes: allows(...keyAlgorithms),
 };
 
-/** Whether the built-in SSH can log in although ssh_config sets this option to this value. */
+/** Whether the ssh2 client can log in although ssh_config sets this option to this value. */
 const canFollow = (option: string, value = ''): boolean => {
   if (harmless.includes(option) || supported.includes(option)) return true;
   return Boolean(supportedIf[option]?.(value));
@@ -81,10 +82,11 @@ const parseSettings = (output: string): Readonly<Record<string, string>> => {
 /** Returns the options by which the console overrides ssh_config when it starts the system's `ssh`. */
 const overridesFor = (settings: Readonly<Record<string, string>>): readonly string[] => {
   const { userknownhostsfile = 'none', stricthostkeychecking: checking } = settings;
+  // `ssh -G` prints the values `yes` and `no` of StrictHostKeyChecking as `true` and `false`.
   const overrides: string[] = [];
   // A host whose key has changed must not get commands for root.
   if (checking === 'false') overrides.push('StrictHostKeyChecking=accept-new');
-  // Without any file `ssh` wouldn't ask.
+  // Without any known_hosts file, `ssh` wouldn't ask whether to accept a new key.
   if (checking === 'ask' && userknownhostsfile === 'none') overrides.push('UserKnownHostsFile=/dev/null');
   if (settings.forkafterauthentication === 'yes') overrides.push('ForkAfterAuthentication=no');
   return overrides;
@@ -92,7 +94,7 @@ const overridesFor = (settings: Readonly<Record<string, string>>): readonly stri
 
 /**
  * Parses the output of `ssh -G NAME` into the settings of that host. `defaults` is the same output without
- * any ssh_config. If an option that the built-in SSH can't follow differs from its default, `fallbackReason`
+ * any ssh_config. If an option that the ssh2 client can't follow differs from its default, `fallbackReason`
  * is set, so that `ssh` logs in instead.
  */
 export const readSshSettings = (name: string, output: string, defaults: string): SshHostSettings => {
@@ -133,7 +135,8 @@ export const readSshSettings = (name: string, output: string, defaults: string):
       kerberos: settings.gssapiauthentication === 'yes',
       hashKnownHosts: settings.hashknownhosts === 'yes',
       refusesNewHostKeys: checking === 'true' || undefined,
-      // Since 8.5, OpenSSH puts `(user@host)` before a host's prompts. The option SessionType proves 8.7 or later.
+      // Since 8.5, OpenSSH puts `(user@host)` before a host's prompts, so a host can't fake a local prompt. `ssh -G`
+      // prints no version, but the option SessionType exists only since 8.7.
       marksQuestions: 'sessiontype' in settings,
       replaced: overridesFor(settings),
     },

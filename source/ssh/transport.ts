@@ -62,6 +62,7 @@ export const connectThroughJump = async (
   if (login.kind === 'problem') return jumpProblem(login.why, where);
   const { client } = login;
   const channel = openChannel(client, peer);
+  // An error with a reason code is a refusal by the jump host. Any other means that the connection to it broke.
   const opened = channel.catch(({ reason, message }: ChannelError) =>
     typeof reason === 'number'
       ? refusedProblem(jump.where, peer, reason, message)
@@ -69,19 +70,19 @@ export const connectThroughJump = async (
   );
   const timeout = loginTimeouts(peer).connect;
   const seconds = timeout / 1000;
-  let cancel = () => {};
-  const late = new Promise<ConnectionProblem>((resolve) => {
-    cancel = jump.expectAnswer(client, timeout, (isAlive) =>
+  let cancelTimer = () => {};
+  const timedOutOrCancelled = new Promise<ConnectionProblem>((resolve) => {
+    cancelTimer = jump.expectAnswer(client, timeout, (isJumpAlive) =>
       resolve(
-        isAlive
+        isJumpAlive
           ? timeoutProblem(where, 'connect', seconds)
           : jumpProblem(timeoutProblem(jump.where, 'open', seconds), where),
       ),
     );
     signal.addEventListener('abort', () => resolve(cancelledProblem(where)));
   });
-  const streamOrProblem = await Promise.race([opened, late]);
-  cancel();
+  const streamOrProblem = await Promise.race([opened, timedOutOrCancelled]);
+  cancelTimer();
   if ('kind' in streamOrProblem) {
     // The channel may still open, when nobody needs it any more.
     channel.then(
@@ -93,13 +94,16 @@ export const connectThroughJump = async (
 };
 
 /**
- * How sshd says that it tried to connect (strerror of glibc, musl and the BSDs).
- * It gives the same reason code for a name that it can't look up, and then nobody asked the host.
+ * Matches the errors by which a jump host shows that it tried to connect (strerror of glibc, musl and the BSDs). The
+ * reason code alone doesn't tell: sshd gives the same one for a name that it can't look up.
  */
 const triedToConnect =
   /: (?:connection refused|(?:connection|operation) timed out|no route to host|host is (?:unreachable|down))$/i;
 
-/** Returns the problem of a jump host that opens no channel to the host. */
+/**
+ * Returns the problem of a jump host that opens no channel to the host. It is marked `unasked` if the jump host never
+ * tried to connect, because it then says nothing about whether the host is up.
+ */
 const refusedProblem = (jump: string, peer: HostPort, reason: number, message: string): ConnectionProblem => {
   const to = formatHostPort(peer);
   if (reason === administrativelyProhibited) {

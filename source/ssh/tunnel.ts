@@ -60,12 +60,12 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
         settle({ kind: 'failed', why: problem(kind, text) });
         request.destroy();
       };
-      const notWeave = (why: string) => fail('protocol', `did not answer as weave does: ${why}.`);
+      const failAsNotWeave = (why: string) => fail('protocol', `did not answer as weave does: ${why}.`);
 
       const onTimeout = (isServerAlive: boolean, waited: number) => {
         const seconds = Math.round(waited / 100) / 10;
         if (!isServerAlive) settle({ kind: 'failed', why: timeoutProblem(where, 'open', seconds) });
-        // If the SSH server lives, weave is to blame. Otherwise this only destroys the request.
+        // If the SSH server lives, weave is to blame. If not, the result above stands, and `fail` only cleans up.
         fail(
           'timeout',
           `takes connections but gave no answer within ${seconds} s: it hangs or is overloaded.`,
@@ -79,13 +79,14 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
         response.on('data', (piece: Buffer) => {
           bytesLeft -= piece.length;
           if (bytesLeft >= 0) pieces.push(piece);
-          else notWeave(`its answer is longer than ${maxBytes} bytes`);
+          else failAsNotWeave(`its answer is longer than ${maxBytes} bytes`);
         });
+        // The `close` handler reports a broken response. Without this listener the error could be thrown.
         response.on('error', () => {});
         response.once('close', () => {
-          const lost = connection.lostBecause(client);
-          if (lost) settle({ kind: 'failed', why: lost });
-          else if (!response.complete) notWeave('it hung up in the middle of the answer');
+          const sshProblem = connection.lostBecause(client);
+          if (sshProblem) settle({ kind: 'failed', why: sshProblem });
+          else if (!response.complete) failAsNotWeave('it hung up in the middle of the answer');
           else {
             const body = Buffer.concat(pieces).toString('utf8');
             settle({ kind: 'answered', status: response.statusCode ?? 0, body });
@@ -102,10 +103,11 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
       };
 
       const onError = (error: SshError & ChannelError) => {
-        const lost = connection.lostBecause(client);
+        const sshProblem = connection.lostBecause(client);
+        // Only an SSH server's refusal to open the channel has a reason code.
         if (typeof error.reason === 'number') onChannelRefused(error.reason);
-        else if (lost) settle({ kind: 'failed', why: lost });
-        else if (error.code !== 'ECONNRESET') notWeave('what answers there is not an HTTP server');
+        else if (sshProblem) settle({ kind: 'failed', why: sshProblem });
+        else if (error.code !== 'ECONNRESET') failAsNotWeave('what answers there is not an HTTP server');
         else if (request.reusedSocket) settle('stale');
         else fail('closed', 'hung up without an answer.');
       };
@@ -121,6 +123,7 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
         const began = clock.now();
         const login = await connection.open();
         if (login.kind === 'problem') return { kind: 'failed', why: login.why };
+        // A slow login is the first sign of a slow host, and raises its time limits.
         limits.noteLogin(clock.now() - began);
         const answer = await sendRequest(login.client, to, request);
         if (answer !== 'stale') return answer;

@@ -143,10 +143,13 @@ function useSaveCluster(props: AppProps) {
 export function App(props: AppProps) {
   const { session, options, faults, shownFrame, questions, testTraffic } = props;
   const { state, current: currentState, set: setState } = useLatest(initialStateAt(props.opening));
+  // `at` is the screen that the user is on, and `state.back` is the stack of screens that led there.
   const { at } = state;
   // A dialog lies on top of the screen that opened it.
   const baseScreen = at.screen === 'dialog' ? state.back.at(-1)?.screen : at.screen;
-  const maintenance = useChange(props, baseScreen === 'lock');
+  const isLockScreenOpen = baseScreen === 'lock';
+  // `maintenance` controls the planned or running change to the cluster, and the cluster's lock.
+  const maintenance = useChange(props, isLockScreenOpen);
   const suspend = useSuspend();
   const { canSave, save } = useSaveCluster(props);
   const buildContext = useContextBuilder(props, canSave);
@@ -160,6 +163,7 @@ export function App(props: AppProps) {
       currentState(),
     );
   const drawing = () => memoizedDraw(currentContext());
+  /** Applies an update to the UI state. It first clears the notice, the message that `say` shows. */
   const update = (next: Update) => setState(next({ ...currentState(), notice: null }, drawing()));
   /** The handle through which key bindings and hooks read and control the console. */
   const ui: Ui = {
@@ -207,6 +211,7 @@ export function App(props: AppProps) {
       const context = buildContext(model, maintenance.state, changeSnapshot(maintenance.state), state);
       const { change } = context;
       const drawn = memoizedDraw(context);
+      // A key may confirm a question only if none of it is cut off.
       const isWholeQuestionShown = baseScreen === 'change' && change !== null && !drawn.cut;
       return {
         content: screenContent(context, drawn),

@@ -38,37 +38,38 @@ export type ScreenContent = Pick<Drawing, 'body' | 'keys'> & {
 /** Returns what the current screen says. It is a pure function of the context. */
 export function draw(context: ScreenContext): Drawing {
   const { at } = context.state;
-  const page = insidePage(context);
+  // A page is a screen with one framed pane. It gets a context whose width is that inside the frame.
+  const pageContext = insidePage(context);
   switch (at.screen) {
     case 'dashboard':
     case 'filter':
       return dashboardScreen(context);
     case 'peer':
-      return peerScreen(page, at);
+      return peerScreen(pageContext, at);
     case 'links':
-      return linksScreen(page, at);
+      return linksScreen(pageContext, at);
     case 'addresses':
-      return addressesScreen(page);
+      return addressesScreen(pageContext);
     case 'findings':
-      return findingsScreen(page);
+      return findingsScreen(pageContext);
     case 'traffic':
-      return trafficScreen(page);
+      return trafficScreen(pageContext);
     case 'connection':
-      return connectionScreen(page, at);
+      return connectionScreen(pageContext, at);
     case 'prime':
       return primeScreen(context, at);
     case 'config':
-      return configScreen(page);
+      return configScreen(pageContext);
     case 'events':
-      return eventsScreen(page);
+      return eventsScreen(pageContext);
     case 'help':
-      return helpScreen(page);
+      return helpScreen(pageContext);
     case 'change':
       return changeScreen(context, at);
     case 'command':
-      return commandScreen(page, at);
+      return commandScreen(pageContext, at);
     case 'record':
-      return recordScreen(page);
+      return recordScreen(pageContext);
     case 'lock':
       return lockScreen(context);
     case 'dialog':
@@ -84,12 +85,12 @@ const roomForPeers = 5;
 /** Draws a dialog inside the screen that it is about, or in a pane of its own. */
 function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   const { state, columns } = context;
-  const below = state.back.at(-1);
+  const opener = state.back.at(-1);
   const question = questionLines(at.dialog, at, mainTextWidth(columns));
-  if (below?.screen === 'change' && context.panel !== null) return changeScreen(context, below, question);
-  if (below?.screen === 'lock') return lockScreen(context, question);
-  if (below?.screen === 'command' && at.dialog.purpose === 'search')
-    return commandScreen(insidePage(context), below, question);
+  if (opener?.screen === 'change' && context.panel !== null) return changeScreen(context, opener, question);
+  if (opener?.screen === 'lock') return lockScreen(context, question);
+  if (opener?.screen === 'command' && at.dialog.purpose === 'search')
+    return commandScreen(insidePage(context), opener, question);
   const isLogin = at.dialog.login !== undefined;
   const pane = mainPane(columns, isLogin ? 'log in' : 'your decision', 'plain', question);
   const room = bodyHeight(context);
@@ -97,6 +98,7 @@ function dialogScreen(context: ScreenContext, at: ScreenOf<'dialog'>): Drawing {
   // A login question interrupts the person, so the peers stay visible below it.
   if (isLogin && question.length + frameHeight + roomForPeers < room)
     return createDrawing(dashboardScreen(context, pane).body, keys);
+  // `cut` says that a part of the question is off the screen, so that it can't be confirmed.
   const { body, cut } = showQuestion(pane, question.length, room);
   return createDrawing(body, keys, { cut });
 }
@@ -108,7 +110,9 @@ const minKeysWidth = 12;
 export function screenContent(context: ScreenContext, { body, keys }: Drawing): ScreenContent {
   const { columns, height, state } = context;
   const filter = state.at.screen === 'filter' ? state.filter : null;
-  const room = columns - 1 - (filter === null ? 0 : width(`Filter: ${filter}_  `));
+  // The filter field, with `_` as its cursor, shares the last line with the key hints.
+  const filterWidth = filter === null ? 0 : width(`Filter: ${filter}_  `);
+  const room = columns - 1 - filterWidth;
   return {
     columns,
     height,

@@ -25,6 +25,7 @@ function lockPart(context: ScreenContext): Part {
   const { lock, can, change, model } = context;
   const run = change?.run;
   if (run?.ended === null) {
+    // An open change without a lock is still a plan, which only runs checks.
     if (run.lock.kind === 'none') return { tone: 'strong', texts: ['PLAN'] };
     if (run.lock.kind !== 'held') return { tone: 'critical', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
@@ -49,7 +50,8 @@ function otherLockPart(view: LockView | null): Part {
   const by = who === '' ? '' : ` by ${truncateName(who)}`;
   switch (view?.kind) {
     case 'held':
-      // A lock without a record is being taken or released. Ours is being released, since our change has ended.
+      // A lock without an owner's record is being taken or released. One that this console holds is being released,
+      // since no change is open here.
       if (view.record === null || view.whose === 'this-console')
         return { tone: 'plain', texts: ['lock busy', 'lock busy', ''] };
       return { tone: 'badge-yellow', texts: [`LOCKED${by}`, 'LOCKED'] };
@@ -80,13 +82,14 @@ const liveAge = 3000;
 /** Returns the age of the oldest poll. It turns red when one interval was missed and the next answer is late, too. */
 function dataAge({ model: { view, now, inventory } }: ScreenContext) {
   if (inventory.copy?.kind === 'snapshot') return span(inventory.copy.takenAt, 'strong');
-  const polls = view.peers.flatMap(({ host }) => (host.poll === null ? [] : [host.poll.at]));
-  if (polls.length < view.peers.length)
-    return span(`checked ${polls.length} of ${view.peers.length}`, 'info');
-  const oldest = now - Math.min(now, ...polls);
-  const isLate = oldest > inventory.interval * 2 + 1000;
-  if (oldest < liveAge && !isLate) return span('live', 'dim');
-  return span(`updated ${formatTimeAgo(oldest)}`, isLate ? 'critical' : 'dim');
+  const pollTimes = view.peers.flatMap(({ host }) => (host.poll === null ? [] : [host.poll.at]));
+  if (pollTimes.length < view.peers.length)
+    return span(`checked ${pollTimes.length} of ${view.peers.length}`, 'info');
+  const oldestAge = now - Math.min(now, ...pollTimes);
+  const graceMs = 1000;
+  const isLate = oldestAge > inventory.interval * 2 + graceMs;
+  if (oldestAge < liveAge && !isLate) return span('live', 'dim');
+  return span(`updated ${formatTimeAgo(oldestAge)}`, isLate ? 'critical' : 'dim');
 }
 
 /**
@@ -105,6 +108,7 @@ function healthPart({ model: { view } }: ScreenContext, health: StatusText): Par
   const sign = severityGlyph[tone];
   const long = `${sign} ${health.text}`;
   const short = `${sign} ${health.short ?? health.text}`;
+  // `nameless` is a wording of middle length, without the names of hosts.
   if (!health.nameless) return { tone, texts: [long, short] };
   return { tone, texts: [long, `${sign} ${health.nameless}`, short] };
 }
@@ -183,6 +187,7 @@ export function header(context: ScreenContext): Line {
   if (copy?.kind === 'snapshot' && !partsFit(status, room)) age = span(copy.takenOn, 'strong');
   const parts = isChangeOpen(context.change) ? status : withTraffic(context, status, room);
 
-  const hidesAge = context.columns < minColumnsForAge && age.tone === 'dim';
+  const isDataFresh = age.tone === 'dim';
+  const hidesAge = context.columns < minColumnsForAge && isDataFresh;
   return withRight([name, ...drawParts(parts)], hidesAge ? '' : age.text, age.tone);
 }

@@ -59,7 +59,7 @@ function createRepainter({
   readonly clearFrame: () => void;
 }) {
   let isSuspended = false;
-  let pending: NodeJS.Immediate | undefined;
+  let pendingPaint: NodeJS.Immediate | undefined;
 
   /**
    * Draws the whole screen. Ink writes only lines that differ from its last frame. But a terminal that shrinks moves
@@ -70,12 +70,13 @@ function createRepainter({
     terminal.write(beginFrame);
     clearFrame();
     terminal.write(emptyScreen);
+    // This makes Ink render again.
     terminal.emit('resize');
   };
   /** Schedules `paintAll`: after React has taken the new size, and once for all signals that came together. */
   const redraw = (): void => {
-    clearImmediate(pending);
-    pending = setImmediate(paintAll);
+    clearImmediate(pendingPaint);
+    pendingPaint = setImmediate(paintAll);
   };
   /** Sets the terminal's modes again, and redraws. */
   const repair = (): void => {
@@ -92,7 +93,7 @@ function createRepainter({
       redraw();
     });
   };
-  return { redraw, repair, whileSuspended, cancelRedraw: () => clearImmediate(pending) };
+  return { redraw, repair, whileSuspended, cancelRedraw: () => clearImmediate(pendingPaint) };
 }
 
 /**
@@ -107,7 +108,7 @@ export async function runInTerminal(
   const terminal = stdout ?? process.stdout;
   /** These belong to the console that was opened last. A new console gets its own, so no confirmation carries over. */
   let shownFrame: ShownFrame | undefined;
-  let onNeed: AppProps['onNeed'] | undefined;
+  let signalAttention: AppProps['onNeed'] | undefined;
   const keyboard = stdin ?? process.stdin;
   const { redraw, repair, whileSuspended, cancelRedraw } = createRepainter({
     terminal,
@@ -130,17 +131,18 @@ export async function runInTerminal(
     repair,
     onQuit: () => ink.unmount(),
     show: (screen) => {
-      onNeed?.(null);
+      signalAttention?.(null);
       ink.rerender(inTerminal(screen));
     },
     consoleFor: ({ bell, ...props }, onClusters) => {
+      // `quiet` is how long a question must have been on the terminal before a key may answer it.
       shownFrame = new ShownFrame(now, props.session.snapshot().inventory.quiet);
-      onNeed = createAttentionSignal((text) => terminal.write(text), now, bell);
+      signalAttention = createAttentionSignal((text) => terminal.write(text), now, bell);
       return (
         <App
           {...props}
           onClusters={onClusters}
-          onNeed={onNeed}
+          onNeed={signalAttention}
           shownFrame={shownFrame}
           suspend={display.suspend}
           shell={(peer) => whileSuspended(() => props.shell(peer))}
@@ -178,7 +180,7 @@ export async function runInTerminal(
     stopGuardingPastes();
     leave?.removeEventListener('abort', unmount);
     cancelRedraw();
-    onNeed?.(null);
+    signalAttention?.(null);
     ink.cleanup();
   }
 }
@@ -202,7 +204,7 @@ function EmptyScreen(): null {
 async function stopThisJob(): Promise<void> {
   process.kill(0, 'SIGTSTP');
   for (let turn = 0; turn < 3; turn++) await new Promise<void>((resolve) => setImmediate(resolve));
-  const sized = once(process, 'SIGWINCH');
+  const sizeWasRead = once(process, 'SIGWINCH');
   process.kill(process.pid, 'SIGWINCH');
-  await sized;
+  await sizeWasRead;
 }

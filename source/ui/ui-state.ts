@@ -23,9 +23,9 @@ export type Screen = { readonly scroll?: number } & (
   | { readonly screen: 'links'; readonly left?: number }
   /** What `weave prime` waits for on this peer; without `id`, on the peer that waits. */
   | { readonly screen: 'prime'; readonly id?: HostAddress | null }
-  /** `open`: what is shown below the box. */
+  /** A planned or running change to the cluster. `open` is set while the list of all checks is shown. */
   | { readonly screen: 'change'; readonly open?: 'checks' | undefined }
-  /** `match`: which of the lines with `search` is the current one. */
+  /** The exact commands of a change. `match` says which of the lines that contain `search` is the current one. */
   | { readonly screen: 'command'; readonly search?: string; readonly match?: number }
   /** A question on top of the screen before it; `wrong` says why the last answer was not taken. */
   | { readonly screen: 'dialog'; readonly dialog: Dialog; readonly text: string; readonly wrong?: string }
@@ -101,9 +101,9 @@ export const cursorIndex = (cursor: HostAddress | null, ids: readonly HostAddres
   Math.max(0, cursor === null ? 0 : ids.indexOf(cursor));
 
 /** Returns the first row to draw, so that the cursor is on the screen and no room is wasted. */
-export function windowTop(top: number, cursor: number, page: number, total: number): number {
-  const visible = clamp(top, cursor - page + 1, cursor);
-  return clamp(visible, 0, Math.max(0, total - page));
+export function windowTop(top: number, cursorRow: number, pageSize: number, rowCount: number): number {
+  const topWithCursorShown = clamp(top, cursorRow - pageSize + 1, cursorRow);
+  return clamp(topWithCursorShown, 0, Math.max(0, rowCount - pageSize));
 }
 
 /** Moves the cursor of the dashboard, or scrolls. */
@@ -125,7 +125,7 @@ const move =
 
 /** Moves the cursor of the dashboard, or scrolls, by this many lines. */
 export const moveBy = (by: number): Update => move((position) => position + by);
-/** Moves the cursor of the dashboard, or scrolls, by this many pages. */
+/** Moves the cursor of the dashboard, or scrolls, by this many pages. Pages overlap by one line. */
 export const pageBy = (by: number): Update =>
   move((position, { page }) => position + by * Math.max(1, page - 1));
 /** Moves to the first peer or line. */

@@ -163,22 +163,19 @@ export type PeerReport = {
   readonly flows?: readonly Flow[];
 };
 
-/** Whether a peer with fast datapath has a link that uses sleeve. */
+/** Whether a peer that could send through the kernel (fastdp) has a link that goes through user space (sleeve). */
 export const usesSleeveAnyway = (report: PeerReport | null): boolean =>
   report?.hasFastdp === true && report.connections.some(({ transport }) => transport?.name === 'sleeve');
 
-/**
- * The phases of address allocation on a peer. `absent`: it has no IPAM. `idle`: nobody ran prime.
- * `awaiting-consensus`: it leads the election and waits for a quorum. `priming`: another peer leads the election.
- */
+/** The phases of address allocation on a peer. */
 export const ipamPhases = [
-  'absent',
-  'idle',
-  'priming',
-  'awaiting-consensus',
-  'ready',
-  'waiting-for-space',
-  'owners-unreachable',
+  'absent', // Weave runs without IPAM.
+  'idle', // Nobody has run `weave prime`, which starts the election.
+  'priming', // Another peer leads the election.
+  'awaiting-consensus', // This peer leads the election, and waits for a quorum.
+  'ready', // It has a ring.
+  'waiting-for-space', // It has a ring, but requests wait for a free address.
+  'owners-unreachable', // It has a ring, but reaches no peer that owns addresses.
 ] as const;
 type IpamPhase = (typeof ipamPhases)[number];
 

@@ -34,10 +34,10 @@ const MAX_ERROR = 200;
  * Matches a UID, to quote it: JSON.parse would round a uint64.
  * It can't match inside a string, where quotes are escaped.
  */
-const UID = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
-const quoteUids = (json: string): string => json.replace(UID, '"UID":"$1"');
+const UID_FIELD = /"UID"\s*:\s*(\d+)(?=\s*[,}])/g;
+const quoteUids = (json: string): string => json.replace(UID_FIELD, '"UID":"$1"');
 
-let compiled: z.ZodType<WeaveReport> | undefined;
+let compiledSchema: z.ZodType<WeaveReport> | undefined;
 
 /** Compiles a schema into a fast parser. `z.compile` would also generate a second function, which only validates. */
 const compile = (schema: z.ZodType<WeaveReport>) => {
@@ -49,19 +49,19 @@ const compile = (schema: z.ZodType<WeaveReport>) => {
   }
 };
 
-const reportSchema = () => (compiled ??= compile(createReportSchema()));
+const reportSchema = () => (compiledSchema ??= compile(createReportSchema()));
 
 /** Parses and validates the answer to GET /report. Never throws. */
-export function readReport(bytes: string): ReadReport {
-  const json = tryParseJson(quoteUids(bytes));
+export function readReport(text: string): ReadReport {
+  const json = tryParseJson(quoteUids(text));
   if (json === undefined)
-    return garbled(bytes.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
+    return garbled(text.trim() === '' ? 'the answer is empty' : 'the answer is not JSON, or was cut short');
   const { success, data, error } = reportSchema().safeParse(json);
-  if (!success) return garbled(error.issues.slice(0, 1).map(wrongType).join());
+  if (!success) return garbled(error.issues.slice(0, 1).map(describeIssue).join());
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
-  const plain = peerReport(data);
-  const report = usesSleeveAnyway(plain) ? { ...plain, flows: readFlows(data) } : plain;
+  const withoutFlows = toPeerReport(data);
+  const report = usesSleeveAnyway(withoutFlows) ? { ...withoutFlows, flows: readFlows(data) } : withoutFlows;
   return { kind: 'report', report, summary: summarizeReport(data, report) };
 }
 
@@ -76,28 +76,28 @@ const UNORDERED_LISTS = [
  * Sorts the rows in the JSON text of a short report, so that equal reports have equal text.
  * Weave's own order is random. A short report has only the fields that the console reads, in a fixed layout.
  */
-export const sortReportRows = (bytes: string): string => {
+export const sortReportRows = (text: string): string => {
   const parts: string[] = [];
   let copiedUpTo = 0;
   for (const { begin, between, end } of UNORDERED_LISTS) {
-    const listStart = bytes.indexOf(begin, copiedUpTo);
+    const listStart = text.indexOf(begin, copiedUpTo);
     const rowsStart = listStart + begin.length;
-    const rowsEnd = bytes.indexOf(end, rowsStart);
+    const rowsEnd = text.indexOf(end, rowsStart);
     if (listStart < 0 || rowsEnd < 0) continue;
-    const rows = bytes.slice(rowsStart, rowsEnd).split(between, MAX_PEER_ROWS + 1);
-    if (rows.length > MAX_PEER_ROWS) return bytes;
-    parts.push(bytes.slice(copiedUpTo, rowsStart), rows.sort().join(between));
+    const rows = text.slice(rowsStart, rowsEnd).split(between, MAX_PEER_ROWS + 1);
+    if (rows.length > MAX_PEER_ROWS) return text;
+    parts.push(text.slice(copiedUpTo, rowsStart), rows.sort().join(between));
     copiedUpTo = rowsEnd;
   }
-  return [...parts, bytes.slice(copiedUpTo)].join('');
+  return [...parts, text.slice(copiedUpTo)].join('');
 };
 
 /**
  * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers.
  * Throws if the text is not a valid report.
  */
-export const stripUnusedFields = (bytes: string): string => {
-  const usedFields = reportSchema().parse(JSON.parse(quoteUids(bytes)));
+export const stripUnusedFields = (text: string): string => {
+  const usedFields = reportSchema().parse(JSON.parse(quoteUids(text)));
   // PendingClaims and PendingAllocates name containers, so they keep only their lengths.
   return JSON.stringify(usedFields, (key, value) =>
     key.startsWith('Pending') ? value?.map(() => ({})) : value,
@@ -106,7 +106,7 @@ export const stripUnusedFields = (bytes: string): string => {
 
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
-const wrongType = ({ path, message }: z.core.$ZodIssue): string =>
+const describeIssue = ({ path, message }: z.core.$ZodIssue): string =>
   clean(`${formatFieldPath(path) || 'the answer'}: ${message}`, MAX_ERROR);
 
 const cleanName = (raw: string | null | undefined): string => (raw ? clean(raw, MAX_NAME) : '');
@@ -163,8 +163,8 @@ const readTransport = (info: string, mtu: number | null | undefined): Pick<Conne
 };
 
 /**
- * Returns the flows that carry IPv4 or ARP to other peers.
- * Every link sends some multicast of IPv6, even that of an idle container.
+ * Returns the kernel's forwarding rules (flows) that carry IPv4 or ARP to other peers. Multicast is left out: even an
+ * idle container sends some, so it is no sign of real traffic.
  */
 const readFlows = ({ Router }: WeaveReport): readonly Flow[] => {
   const flows: Flow[] = [];
@@ -179,7 +179,7 @@ const readFlows = ({ Router }: WeaveReport): readonly Flow[] => {
 };
 
 /** Converts weave's JSON into our own type, with cleaned texts and defaults for missing fields. */
-const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
+const toPeerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport => ({
   ready: Ready ?? false,
   version: cleanName(Version),
   name: cleanName(Router?.Name),
@@ -193,12 +193,13 @@ const peerReport = ({ Ready, Version, Router, IPAM }: WeaveReport): PeerReport =
     ...readConnection(State ?? '', clean(Info ?? '', MAX_INFO)),
     ...(State === 'established' && readTransport(Info ?? '', Attrs?.mtu)),
   })),
-  peers: (Router?.Peers ?? []).map(knownPeer),
-  ipam: IPAM ? ipamReport(IPAM) : null,
+  peers: (Router?.Peers ?? []).map(toKnownPeer),
+  ipam: IPAM ? toIpamReport(IPAM) : null,
+  // ODP is the kernel's Open vSwitch datapath, on which fast datapath is built.
   ...(Router?.Interface && { hasFastdp: Router.Interface.endsWith('(via ODP)') }),
 });
 
-const knownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer => ({
+const toKnownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer => ({
   name: cleanName(Name),
   nickname: cleanName(NickName),
   uid: UID == null ? null : cleanName(String(UID)),
@@ -215,7 +216,7 @@ const knownPeer = ({ Name, NickName, UID, Connections }: WeavePeer): KnownPeer =
         })),
 });
 
-const ipamReport = (raw: WeaveIpam): IpamReport => ({
+const toIpamReport = (raw: WeaveIpam): IpamReport => ({
   paxos: raw.Paxos
     ? {
         elector: raw.Paxos.Elector ?? false,

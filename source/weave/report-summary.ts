@@ -2,7 +2,7 @@ import { haveSameFields } from '../base/same-fields.ts';
 import { differOnlyInVersions, linkedPeerNames, type PeerReport, usesSleeveAnyway } from './peer-report.ts';
 import type { WeaveIpam, WeaveReport } from './report-schema.ts';
 
-/** The condition of a Go template that a connection uses sleeve. */
+/** The condition, in a Go template, that a connection uses sleeve, weave's slower transport through user space. */
 export const IS_SLEEVE = 'eq (printf "%v" .Attrs.name) "sleeve"';
 
 /**
@@ -16,8 +16,8 @@ export const IS_SLEEVE = 'eq (printf "%v" .Attrs.name) "sleeve"';
  *     RANGE SUBNET CLAIMS ALLOCATES [ELECTION] TOKEN=OWNER...              who owns which addresses
  *     ACTIVE-IPS VERSION...                                                the usage, with a version for each token
  *
- * Counts are enough for established links, because weave also counts each link that ends. When containers stop and
- * start, only the usage changes.
+ * Established links need only be counted: if one replaces another, ENDED-LINKS rises. A token is the first address of
+ * a range, and its version a counter of changes. When containers stop and start, only the last line changes.
  */
 export const SUMMARY_TEMPLATE: string = [
   '{{.Ready}} {{.Version}}',
@@ -75,8 +75,9 @@ export type ReportSummary = {
 const withUsage = (report: PeerReport, usage: string): PeerReport | null => {
   const { ipam } = report;
   // The count of active addresses, then a version for each entry. One word more is enough to notice a longer line.
-  const words = usage.split(' ', count(ipam?.entries) + 2);
-  if (ipam === null || words.length !== ipam.entries.length + 1) return null;
+  const expectedWords = 1 + count(ipam?.entries);
+  const words = usage.split(' ', expectedWords + 1);
+  if (ipam === null || words.length !== expectedWords) return null;
   if (!words.every((word) => /^\d{1,10}$/.test(word))) return null;
   const [activeIps, ...versions] = words.map(Number);
   const entries = ipam.entries.map((entry, at) =>
@@ -93,6 +94,7 @@ export const differsOnlyInUsage = (
   b: PeerReport | null | undefined,
 ): boolean => {
   if (a === b) return true;
+  // `haveSameFields` compares all fields but the named ones.
   if (!a?.ipam || !b?.ipam || !haveSameFields(a, b, 'ipam')) return false;
   return (
     haveSameFields(a.ipam, b.ipam, 'activeIps', 'entries') &&
@@ -101,15 +103,16 @@ export const differsOnlyInUsage = (
 };
 
 /**
- * Returns the summary of a report.
- * Returns null unless the peer is linked to all peers that it knows: those known only by gossip can come and go
- * without a change in the summary, and so can flows. A weave without `ActiveIPs` can't print a summary.
+ * Returns the summary of a report, or null if a summary can't stand in for it. There are three such cases. Peers that
+ * are known only by gossip can come and go without a change in the summary. So can the kernel's flows, which a report
+ * has while it `usesSleeveAnyway`. And a weave without `ActiveIPs` can't print a summary.
  */
 export const summarizeReport = (raw: WeaveReport, report: PeerReport): ReportSummary | null => {
   const { name, peers, ipam } = report;
   const linked = linkedPeerNames(report);
+  const otherPeerCount = peers.length - 1;
   const isLinkedToAll =
-    linked.size === peers.length - 1 && peers.every((peer) => peer.name === name || linked.has(peer.name));
+    linked.size === otherPeerCount && peers.every((peer) => peer.name === name || linked.has(peer.name));
   const lacksActiveIps = ipam !== null && ipam.activeIps === undefined;
   if (!isLinkedToAll || usesSleeveAnyway(report) || lacksActiveIps) return null;
   /** Splits off the last line, which has the usage. A weave without IPAM prints no such line. */

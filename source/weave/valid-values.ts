@@ -17,8 +17,8 @@ const PORT = String.raw`(?:[1-9]\d{0,3}|[1-5]\d{4}|6[0-4]\d{3}|65[0-4]\d\d|655[0
 const BYTE = String.raw`(?:25[0-5]|2[0-4]\d|[01]?\d?\d)`;
 const IPV4 = String.raw`(?:${BYTE}\.){3}${BYTE}`;
 const HOST = String.raw`(?:${IPV4}|[A-Za-z][\w.-]*|\[[\da-fA-F:.]+\])`;
-const RANGE = String.raw`${IPV4}/(?:[12]?\d|3[0-2])`;
-const ANY_RANGE = String.raw`(?:${RANGE}|[\da-fA-F]*:[\da-fA-F:.]*/\d+)`;
+const IPV4_RANGE = String.raw`${IPV4}/(?:[12]?\d|3[0-2])`;
+const IPV4_OR_IPV6_RANGE = String.raw`(?:${IPV4_RANGE}|[\da-fA-F]*:[\da-fA-F:.]*/\d+)`;
 const PEER_NAME = String.raw`[\da-fA-F]{0,2}(?::[\da-fA-F]{0,2}){2,5}`;
 
 const NUMBER = form(String.raw`\d+`, 'a whole number');
@@ -37,7 +37,7 @@ const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
     H: form(`(?:unix://)?/.+|(?:tcp://)?${HOST}?:${PORT}`, 'unix:///PATH or tcp://ADDRESS:PORT'),
     // The script waits for ever if its curl can't use the address.
     'http-addr': form(`${HOST}:${PORT}`, 'an address and a port, as in 127.0.0.1:6784'),
-    'ipalloc-default-subnet': form(`${RANGE}|`, 'an IP range, as in 10.32.0.0/24'),
+    'ipalloc-default-subnet': form(`${IPV4_RANGE}|`, 'an IP range, as in 10.32.0.0/24'),
     'ipalloc-init': form(
       String.raw`consensus(?:=\d+)?|observer|seed=(?:${listOf(PEER_NAME)})?|`,
       'consensus, consensus=COUNT, observer or seed=NAME,NAME',
@@ -53,7 +53,7 @@ const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
     port: form(PORT, 'a port'),
     'status-addr': LISTENER,
     'trusted-subnets': form(
-      `${listOf(ANY_RANGE)}|`,
+      `${listOf(IPV4_OR_IPV6_RANGE)}|`,
       'IP ranges with commas between them, as in 10.0.0.0/24,10.0.1.0/24',
     ),
   }),
@@ -63,7 +63,10 @@ const OPTION_FORMS: ReadonlyMap<string, Form> = new Map(
 const nameOption = (word: string): string =>
   /^--?[a-z][a-z-]{0,30}(?==|$)/.exec(word)?.[0] ?? 'one of its words';
 
-/** Returns why the router exits at this launch option; undefined if it doesn't. A `value` of null is not known. */
+/**
+ * Returns why the router exits at this launch option, named without dashes; undefined if it doesn't. If `value` is null
+ * because it isn't known, only the name is checked.
+ */
 export const whyOptionInvalid = (option: string, value: string | null): string | undefined => {
   const takesValue = OPTIONS_WITH_VALUE.has(option);
   const flag = option === 'H' ? '-H' : `--${option}`;
@@ -75,14 +78,15 @@ export const whyOptionInvalid = (option: string, value: string | null): string |
 };
 
 /**
- * Matches the launch options that the script takes out itself. The router reads no other option that follows a peer.
+ * Matches the launch options that the `weave` script handles itself, wherever they stand. All others go to the router,
+ * which stops reading options at the first peer address.
  */
 export const SCRIPT_OPTION = /^(?:password|port|ipalloc-range|no-restart|no-detect-tls|H|tls.*)$/;
 
 /** The options that a program takes, each with the form of its value, or null for a switch. */
 type Options = Readonly<Record<string, Form | null>>;
 
-const ANY = form('.+', 'followed by a value');
+const ANY_VALUE = form('.+', 'followed by a value');
 /** The value of `--env`. Weave's own variables are refused here, because they would bypass their validation. */
 const VARIABLE = form(
   String.raw`(?!(?:WEAVE_\w+|DOCKER_(?:BRIDGE|HOST)|EXEC_IMAGE|HOST_ROOT|COVERAGE|PATH)=)[^=]+(?:=.*)?`,
@@ -95,11 +99,11 @@ const HOST_ONLY = form('host', 'host');
 const CONTAINER_OPTIONS: Options = {
   '-e': VARIABLE,
   '--env': VARIABLE,
-  '-l': ANY,
-  '--label': ANY,
+  '-l': ANY_VALUE,
+  '--label': ANY_VALUE,
   '-v': VOLUME,
   '--volume': VOLUME,
-  '--volumes-from': ANY,
+  '--volumes-from': ANY_VALUE,
   '--restart': form('no|always|unless-stopped|on-failure', 'no, always, unless-stopped or on-failure'),
   '--net': HOST_ONLY,
   '--pid': HOST_ONLY,
@@ -112,7 +116,7 @@ const DOCKER_LOG_LEVEL = form('debug|info|warn|error|fatal', 'debug, info, warn,
 
 /** The options of DOCKER_CLIENT_ARGS, which stand between `docker` and `run`. */
 const CLIENT_OPTIONS: Options = {
-  '--config': ANY,
+  '--config': ANY_VALUE,
   '-D': null,
   '--debug': null,
   '-l': DOCKER_LOG_LEVEL,
@@ -143,7 +147,7 @@ const whyWordsInvalid = (
     }
     const valueForm = options[word];
     if (!valueForm) continue;
-    const { pattern, description } = checksValues ? valueForm : ANY;
+    const { pattern, description } = checksValues ? valueForm : ANY_VALUE;
     const value = words.next().value ?? '';
     if (!pattern.test(value)) return `has ${word}, which must be ${description}`;
   }
@@ -151,8 +155,8 @@ const whyWordsInvalid = (
 };
 
 /**
- * Returns why weave would take a word of WEAVE_DOCKER_ARGS for the name of its image, as a clause to follow the
- * variable's name.
+ * Returns why weave can't start with these WEAVE_DOCKER_ARGS, as a clause to follow the variable's name. It looks only
+ * for unknown options and missing values, which make weave take a wrong word for the name of its image.
  */
 export const whyContainerArgsFail = (value: string): string | undefined =>
   whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS, { checksValues: false });
@@ -197,7 +201,7 @@ export const whyValueInvalid = (name: string, value: string): string | undefined
   if (name === 'WEAVEEXEC_DOCKER_ARGS') return whyRunArgsInvalid(value);
   if (name === 'DOCKER_CLIENT_ARGS') return whyWordsInvalid(dockerWords(value), CLIENT_OPTIONS);
   if (name === 'DOCKER_API_VERSION') return whyMismatch(value, API_VERSION);
-  if (name === 'WEAVE_HTTP_ADDR') return whyMismatch(value, OPTION_FORMS.get('http-addr') ?? ANY);
+  if (name === 'WEAVE_HTTP_ADDR') return whyMismatch(value, OPTION_FORMS.get('http-addr') ?? ANY_VALUE);
   if (name === 'WEAVE_STATUS_ADDR') return whyMismatch(value, LISTENER);
   if (/^(?:COVERAGE|IS_LOCAL|HOST_ROOT)$/.test(name))
     return "is for the script's own use, and weave doesn't start with it";

@@ -10,15 +10,16 @@ import { maxPasswordPrompts, notAccepted, type Passwords } from './passwords.ts'
 import type { Ask } from './questions.ts';
 
 /** The methods that the server accepts next; null if ssh2 didn't pass them on. */
-type Allowed = readonly string[] | null;
+type AllowedMethods = readonly string[] | null;
 
 type Parts = {
   /** `user@host:port` */
   readonly where: string;
   readonly keys: LoginKeys;
   readonly passwords: Passwords;
+  /** Asks the user. It is missing in an unattended login, which can only use remembered passwords. */
   readonly ask?: Ask;
-  /** Ends the login with this problem. */
+  /** Ends the login with this problem. `needsPerson` says that a new login that asks the user could succeed. */
   readonly end: (why: ConnectionProblem, needsPerson: boolean) => void;
   /** Takes a remark that the user sees if the login fails. */
   readonly note: (text: string) => void;
@@ -30,7 +31,7 @@ type Auth = {
    * Returns the next method; false if none is left.
    * `partial`: the last one succeeded, and the server wants another, too.
    */
-  next(allowed: Allowed, partial: boolean): Promise<AnyAuthMethod | false>;
+  next(allowed: AllowedMethods, partial: boolean): Promise<AnyAuthMethod | false>;
   /** Whether an answer from the user could help. */
   needsPerson(): boolean;
   /** Returns why the system's `ssh` may get in where ssh2 did not. */
@@ -74,9 +75,10 @@ export const wantsKerberos = 'it wants a Kerberos ticket';
  */
 export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end, note }: Parts): Auth => {
   const username = peer.user;
-  const cancel = () => end(questionCancelledProblem(where), ask === undefined);
+  const isUnattended = ask === undefined;
+  const cancel = () => end(questionCancelledProblem(where), isUnattended);
   let needsPerson = keys.needsPassphrase;
-  let takesKerberos = false;
+  let serverOffersKerberos = false;
   let lastMethodSucceeded = false;
   /** The password that the server checks now. */
   let pendingPassword: Secret | null = null;
@@ -110,7 +112,8 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     username,
     prompt: (_name, instructions, _language, prompts, finish) => {
       if (prompts.some(({ prompt }) => wantsNewPassword(prompt))) {
-        end(passwordExpiredProblem(peer), false);
+        const couldAnswerHelp = false;
+        end(passwordExpiredProblem(peer), couldAnswerHelp);
         return;
       }
       void answer(prompts, retryNote || instructions).then((answers) => {
@@ -121,11 +124,12 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
   });
 
   /** Yields the methods to try. Each `yield` returns the methods that the server accepts after that try. */
-  async function* methods(): AsyncGenerator<AnyAuthMethod, false, Allowed> {
-    let allowed: Allowed = null;
+  async function* methods(): AsyncGenerator<AnyAuthMethod, false, AllowedMethods> {
+    let allowed: AllowedMethods = null;
     for await (const { name, key, sign } of keys.offers) {
       if (allowed !== null && !allowed.includes('publickey')) break;
       note(`${name} was offered`);
+      // A key without `sign` is a private key, with which ssh2 signs by itself.
       if (sign === undefined) allowed = yield { type: 'publickey', username, key };
       else {
         yield { type: 'agent', username, agent: new SingleKeyAgent(key, sign) };
@@ -144,7 +148,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         return false;
       }
       needsPerson = true;
-      if (ask === undefined && passwords.of(where) === null) {
+      if (isUnattended && passwords.of(where) === null) {
         note(`it accepts ${type}, which only the console asks for`);
         return false;
       }
@@ -158,6 +162,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         }
         allowed = yield { type, username, password };
       }
+      // The server still wants a method. So the password was wrong, unless it was one of several required factors.
       if (pendingPassword !== null && !lastMethodSucceeded) {
         passwords.refused(where, pendingPassword);
         note('the password was refused');
@@ -170,13 +175,13 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
 
   return {
     next: async (allowed, partial) => {
-      takesKerberos ||= allowed?.includes('gssapi-with-mic') ?? false;
+      serverOffersKerberos ||= allowed?.includes('gssapi-with-mic') ?? false;
       lastMethodSucceeded = partial;
       return (await remainingMethods.next(allowed)).value;
     },
     needsPerson: () => needsPerson,
     fallbackReason: () => {
-      const kerberosReason = peer.ssh?.kerberos && takesKerberos ? wantsKerberos : undefined;
+      const kerberosReason = peer.ssh?.kerberos && serverOffersKerberos ? wantsKerberos : undefined;
       return keys.fallbackReason() ?? kerberosReason;
     },
   };

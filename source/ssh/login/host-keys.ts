@@ -81,7 +81,7 @@ export const unknownKeyProblem = (
   print: string,
   notes: readonly string[] = [],
 ): ConnectionProblem => {
-  // Where `ssh` would add it, and where it could be already.
+  // `ssh` would add the key to the first file, so that one is named even if it doesn't exist yet.
   const [first = '/dev/null', ...others] = host.knownHosts;
   const files = [first, ...others.filter(existsSync)];
   const sentences = [
@@ -96,7 +96,7 @@ export const unknownKeyProblem = (
 };
 
 /** Creates a reader of known_hosts files that parses a file again only when it has changed. */
-const createReader = (): ((file: string) => KnownHosts & { readonly problem?: string }) => {
+const createReader = (): ((file: string) => KnownHosts & { readonly errorCode?: string }) => {
   const cache = new Map<string, { readonly stamp: string; readonly read: KnownHosts }>();
   return (file) => {
     try {
@@ -108,7 +108,7 @@ const createReader = (): ((file: string) => KnownHosts & { readonly problem?: st
       cache.set(file, { stamp, read });
       return read;
     } catch (error) {
-      return { ...parseKnownHosts('', file), problem: (error as NodeJS.ErrnoException).code };
+      return { ...parseKnownHosts('', file), errorCode: (error as NodeJS.ErrnoException).code };
     }
   };
 };
@@ -144,6 +144,13 @@ const describeChangedKey = (name: string, shownKey: string, lines: readonly Know
   return `The host key of ${name} has changed: it showed ${shownKey}, but ${listedKeys.join('; ')}. ${advice}`;
 };
 
+/** Returns why only the system's `ssh` can check a host with one of these lines; undefined if it has neither. */
+const findFallbackReason = (authorityLine?: KnownHost, unsupportedLine?: KnownHost): string | undefined => {
+  if (authorityLine) return 'its host key is a certificate';
+  if (unsupportedLine) return `its host key has the type ${unsupportedLine.type}`;
+  return undefined;
+};
+
 /** Creates the host key verifier that all connections share. */
 export const createHostKeys = (): HostKeys => {
   const read = createReader();
@@ -154,7 +161,7 @@ export const createHostKeys = (): HostKeys => {
 
   /** Says which parts of a known_hosts file could not be read. A missing key may be there. */
   const describeUnreadable = (file: string): readonly string[] => {
-    const { problem: code, malformed } = read(file);
+    const { errorCode: code, malformed } = read(file);
     if (code && code !== 'ENOENT') return [`${file} could not be read (${code})`];
     return malformed()
       .slice(0, 3)
@@ -166,6 +173,7 @@ export const createHostKeys = (): HostKeys => {
       const types = linesFor(knownHostsName(host), host)
         .filter(({ marker }) => marker === undefined)
         .map(({ type }) => type);
+      // known_hosts lists an RSA key as `ssh-rsa`, whichever `rsa-sha2-*` algorithm signs with it.
       const isKnown = (algorithm: string) =>
         types.includes(algorithm) || (algorithm.startsWith('rsa-') && types.includes('ssh-rsa'));
       return [...keyAlgorithms.filter(isKnown), ...keyAlgorithms.filter((algorithm) => !isKnown(algorithm))];
@@ -181,14 +189,12 @@ export const createHostKeys = (): HostKeys => {
       const describeKey = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
       const lines = linesFor(name, host);
       // As for ssh: a key that is known for port 22 is good on any port.
-      const forPort22 = host.port === 22 ? [] : linesFor(knownHostsEntryName(host.host, 22), host);
+      const linesForPort22 = host.port === 22 ? [] : linesFor(knownHostsEntryName(host.host, 22), host);
       const authority = lines.find(({ marker }) => marker === 'cert-authority');
       // The lines without a marker such as @revoked list the host's trusted keys.
-      const plainLines = lines.filter(({ marker }) => marker === undefined);
-      const unsupported = plainLines.filter(({ type }) => !isBuiltInType(type));
-      let fallbackReason: string | undefined;
-      if (authority) fallbackReason = 'its host key is a certificate';
-      else if (unsupported[0]) fallbackReason = `its host key has the type ${unsupported[0].type}`;
+      const trustedLines = lines.filter(({ marker }) => marker === undefined);
+      const unsupportedLines = trustedLines.filter(({ type }) => !isBuiltInType(type));
+      const fallbackReason = findFallbackReason(authority, unsupportedLines[0]);
       const problem = (text: string): HostKeyProblem => ({
         why: createProblem('host-key', text),
         question: null,
@@ -197,7 +203,7 @@ export const createHostKeys = (): HostKeys => {
 
       if (isRsaKeyTooShort(key, host))
         return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
-      const linesWithKey = [...lines, ...forPort22].filter((line) => line.key.equals(key));
+      const linesWithKey = [...lines, ...linesForPort22].filter((line) => line.key.equals(key));
       const revoked = linesWithKey.find(({ marker }) => marker === 'revoked');
       if (revoked)
         return problem(
@@ -205,14 +211,14 @@ export const createHostKeys = (): HostKeys => {
             'Do not connect before its owner has explained this.',
         );
       if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
-      if (plainLines.some((line) => linesWithKey.includes(line))) return null;
-      if (unsupported[0] && unsupported.length === plainLines.length)
+      if (trustedLines.some((line) => linesWithKey.includes(line))) return null;
+      if (unsupportedLines[0] && unsupportedLines.length === trustedLines.length)
         return problem(
           `The host key of ${name} could not be verified: ` +
-            `${unsupported[0].at} has a key of the type ${unsupported[0].type}, which only ssh can check. ` +
+            `${unsupportedLines[0].at} has a key of the type ${unsupportedLines[0].type}, which only ssh can check. ` +
             `Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
         );
-      if (plainLines.length > 0) return problem(describeChangedKey(name, describeKey(), plainLines));
+      if (trustedLines.length > 0) return problem(describeChangedKey(name, describeKey(), trustedLines));
       // No key is listed for this port, but this one may be for port 22.
       if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
 

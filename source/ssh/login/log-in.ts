@@ -44,7 +44,8 @@ export const logIn: LogIn = async (peer, parts, signal) => {
   const login = await logInAnew(peer, parts, signal);
   const path = peer.ssh?.controlPath;
   if (login.kind === 'open' || path === undefined || login.why.kind === 'timeout') return login;
-  return joinConnection(path, 'it shares your open connection').catch(() => login);
+  const fallbackReason = 'it shares your open connection';
+  return joinConnection(path, fallbackReason).catch(() => login);
 };
 
 /** Logs in on a new connection: by ssh2, and by the system's `ssh` if there is a reason to fall back to it. */
@@ -52,6 +53,7 @@ const logInAnew: LogIn = async (peer, parts, signal) => {
   const knownReason = parts.fallbackReason ?? peer.ssh?.fallbackReason;
   if (knownReason !== undefined) return logInBySystemSsh(peer, knownReason, parts, signal);
   const first = await logInBySsh2(peer, parts, signal);
+  // An interactive login follows an unattended one, which has already chosen between ssh2 and `ssh`.
   const isInteractive = parts.ask !== undefined;
   if (first.kind === 'open' || first.fallbackReason === undefined || isInteractive) return first;
   const { fallbackReason, ...bySsh2 } = first;
@@ -69,16 +71,17 @@ const chooseFailure = (
   fallbackReason: string,
 ): FailedLogin => {
   const { kind, text } = bySystemSsh.why;
-  // `closed` names no cause, so its text is only appended.
+  // `closed` names no cause, so its text is only appended. `sharedText`, the wording for a list of hosts, would lack
+  // it.
   if (kind === 'closed')
     return { ...bySsh2, why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined } };
   // `ssh` may prompt for a key that ssh2 can't use, or for a one-time code after such a key.
   const sshHasPrompt = kind === 'auth' && bySystemSsh.needsPerson;
   // Distributions turn Kerberos on by default. A password login then stays with ssh2, which needs no process per host.
   const ssh2CanPrompt = fallbackReason === wantsKerberos && bySsh2.needsPerson;
-  const onlySshCanAsk = sshHasPrompt && !ssh2CanPrompt;
+  if (sshHasPrompt && !ssh2CanPrompt) return bySystemSsh;
   // If both fail in the same way, ssh2's problem has the better text.
-  return kind !== bySsh2.why.kind || onlySshCanAsk ? bySystemSsh : bySsh2;
+  return kind === bySsh2.why.kind ? bySsh2 : bySystemSsh;
 };
 
 const logInBySsh2: LogIn = async (peer, parts, signal) => {
@@ -110,7 +113,7 @@ const joinWrites = (stream: Duplex): Duplex => {
 const offeredAlgorithms = (peer: HostConfig, hostKeys: LoginParts['hostKeys']): ssh2.Algorithms => {
   const allowedNames = peer.ssh?.algorithms?.join('|') ?? '.*';
   const forbidden = new RegExp(`^(?!(?:${allowedNames})$)`);
-  // The types of ssh2 lack its patterns.
+  // ssh2 removes the algorithms that match a RegExp from its defaults, but its type declarations don't allow that.
   const withoutForbidden = { remove: [forbidden] } as never;
   return {
     kex: withoutForbidden,
@@ -234,6 +237,7 @@ const logInOver = (
     client.connect({
       sock: joinWrites(stream),
       username: peer.user,
+      // This turns off ssh2's own time limit, which can't pause for a question.
       readyTimeout: 0,
       keepaliveInterval: 15_000,
       keepaliveCountMax: 3,
@@ -246,7 +250,7 @@ const logInOver = (
       },
       authHandler,
     });
-    // Not before `connect`, which pauses the stream.
+    // This listener must be added after `connect`, which pauses the stream.
     stream.prependOnceListener('data', (piece: Buffer) => {
       greeting = piece.toString('latin1', 0, 100);
     });

@@ -66,15 +66,17 @@ export const createKeyring = (agent?: string) => {
   const unlocked = new Map<string, ParsedKey>();
 
   /** Asks for the passphrase of a key file until it is right. Throws if the user cancels. */
-  const unlock = async (path: string, locked: string, where: string, ask: Ask): Promise<ParsedKey> => {
-    for (let about = ''; ; about = 'That was not the right passphrase.') {
+  const unlock = async (path: string, encryptedKey: string, where: string, ask: Ask): Promise<ParsedKey> => {
+    let about = '';
+    while (true) {
       const cachedKey = unlocked.get(path);
       if (cachedKey !== undefined) return cachedKey;
       const text = `Passphrase for ${path}`;
       const reply = await ask({ kind: 'text', where, text, about, hidden: true, sharable: false });
       if (reply === null) throw new Error(`${path} was not opened`);
-      const key = parsePrivateKey(locked, reply.secret.reveal());
+      const key = parsePrivateKey(encryptedKey, reply.secret.reveal());
       if (key !== null) unlocked.set(path, key);
+      about = 'That was not the right passphrase.';
     }
   };
 
@@ -86,22 +88,23 @@ export const createKeyring = (agent?: string) => {
       const key = unlocked.get(path);
       return { path, file: key === undefined ? readKeyFile(path) : { key } };
     });
-    const unusable = files.flatMap(({ path, file }) => (file.key === null ? [{ path, ...file }] : []));
+    // These files yield no private key. Their public key may still be known, and the agent may hold the private one.
+    const unusableFiles = files.flatMap(({ path, file }) => (file.key === null ? [{ path, ...file }] : []));
     // `locked` is the text of a file that needs a passphrase. Such a file is still tried if the user can be asked.
-    const skipped = unusable.filter(({ locked }) => ask === undefined || locked === undefined);
+    const skipped = unusableFiles.filter(({ locked }) => ask === undefined || locked === undefined);
     for (const text of describeSkipped(skipped)) note(text);
 
     const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
-    let fallbackReason = [...unusable.map(({ publicKey }) => publicKey), ...certificates]
+    let fallbackReason = [...unusableFiles.map(({ publicKey }) => publicKey), ...certificates]
       .map((publicKey) => publicKey && fallbackReasonOfKey(publicKey))
       .find(Boolean);
     const onAgentRefusal = (error: Error): never => {
-      // As for a key of `ssh-add -h`. Only `ssh` tells the agent which host it is for.
+      // The key may be restricted to some hosts (`ssh-add -h`), and only `ssh` tells the agent which host it is for.
       fallbackReason = 'the agent signs only for ssh';
       throw error;
     };
     if (!agent) note('there is no agent (SSH_AUTH_SOCK is not set)');
-    const keysOfAgent = async (): Promise<LoginKey[]> => {
+    const fetchAgentKeys = async (): Promise<LoginKey[]> => {
       if (!agent) return [];
       try {
         const keys: LoginKey[] = [];
@@ -122,19 +125,20 @@ export const createKeyring = (agent?: string) => {
     };
     /** Whether a key of the agent is that of an identity file which can't be used itself. */
     const standsInForFile = ({ key }: LoginKey) =>
-      unusable.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
+      unusableFiles.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
 
     // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first:
     // the agent's copies of identity files, the usable files, the agent's other keys, and last the locked files.
     async function* offers(): AsyncGenerator<LoginKey> {
-      // The agent is asked as late as possible. Null: it was not asked yet.
-      const agentKeys = unusable.some(({ publicKey }) => publicKey) ? await keysOfAgent() : null;
+      // The agent is asked as late as possible. `agentKeys` is null if that can wait.
+      const mayHaveStandIns = unusableFiles.some(({ publicKey }) => publicKey);
+      const agentKeys = mayHaveStandIns ? await fetchAgentKeys() : null;
       if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
       for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };
       if (!ssh.identitiesOnly)
-        yield* (agentKeys ?? (await keysOfAgent())).filter((key) => !standsInForFile(key));
+        yield* (agentKeys ?? (await fetchAgentKeys())).filter((key) => !standsInForFile(key));
       if (ask === undefined) return;
-      for (const { path, locked, publicKey } of unusable) {
+      for (const { path, locked, publicKey } of unusableFiles) {
         const key = publicKey && parsePublicKey(publicKey);
         if (!key || locked === undefined) continue;
         yield { name: path, key, sign: signAfterUnlocking(() => unlock(path, locked, where, ask)) };
@@ -142,7 +146,7 @@ export const createKeyring = (agent?: string) => {
     }
     return {
       offers: offers(),
-      needsPassphrase: unusable.some(({ locked, publicKey }) => locked && publicKey),
+      needsPassphrase: unusableFiles.some(({ locked, publicKey }) => locked && publicKey),
       fallbackReason: () => fallbackReason,
     };
   };

@@ -22,8 +22,8 @@ import { joinConnection } from './control-socket.ts';
 import { listenForQuestions, makeLoginFolder, proxyThrough, removeLoginFolder } from './ssh-pipes.ts';
 
 /**
- * A shell line that runs a command, and ends all of it when standard input closes. So `ssh` doesn't outlive a killed
- * console.
+ * A shell line that runs its arguments as a command. A background job waits on a copy of standard input (fd 3), and
+ * kills the process group (`kill 0`) when that closes. So `ssh` doesn't outlive a killed console.
  */
 const whileInputIsOpen = 'exec 3<&0; (read -r _ <&3; kill 0) 2>/dev/null & exec "$@" </dev/null';
 
@@ -47,8 +47,9 @@ const unansweredProblem = (peer: HostConfig, question: string): ConnectionProble
 };
 
 /**
- * Logs in by the `ssh` of this machine. `fallbackReason` says why ssh2 can't. `isUp`: the host has just accepted a
- * connection. Never rejects.
+ * Logs in by starting this machine's `ssh` as a ControlMaster, and returns a client on its control socket.
+ * `fallbackReason` says why the ssh2 library can't log in. `isUp` is set on the second try for a host that accepted the
+ * connection but greeted too slowly, and gives it more time. Never rejects.
  */
 export const logInBySystemSsh = async (
   peer: HostConfig,
@@ -59,8 +60,8 @@ export const logInBySystemSsh = async (
 ): Promise<LoginResult> => {
   const { clock, passwords, ask, jump } = parts;
   const where = formatDestination(peer);
-  const channel = jump && (await connectThroughJump(jump, peer, signal));
-  if (channel && 'kind' in channel) return { kind: 'problem', why: channel };
+  const jumpChannel = jump && (await connectThroughJump(jump, peer, signal));
+  if (jumpChannel && 'kind' in jumpChannel) return { kind: 'problem', why: jumpChannel };
   const timeouts = loginTimeouts(peer);
   // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
   let connectTimeout = timeouts.connect;
@@ -68,12 +69,14 @@ export const logInBySystemSsh = async (
   else if (isUp || jump || peer.ssh?.hasProxyCommand) connectTimeout = timeouts.handshake;
 
   const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
-  const fail = (why: ConnectionProblem, more = {}) => end({ kind: 'problem', why, fallbackReason, ...more });
+  const fail = (why: ConnectionProblem, flags: { needsPerson?: boolean } = {}) =>
+    end({ kind: 'problem', why, fallbackReason, ...flags });
   const failWithError = ({ message }: Error) => fail(problemFromSshStderr(peer, message));
   const startTimeout = () =>
     clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
+  // The folder holds the control socket and the pipes to `ssh`.
   const folder = await makeLoginFolder().catch(failWithError);
-  if (!folder) return ended.finally(() => channel?.destroy());
+  if (!folder) return ended.finally(() => jumpChannel?.destroy());
 
   // Answer the prompts of `ssh`. The time limit pauses while a question is open.
   let cancelTimeout = startTimeout();
@@ -83,7 +86,9 @@ export const logInBySystemSsh = async (
     const isExpired = wantsNewPassword(question);
     const text = isExpired ? null : await answer(question);
     cancelTimeout = startTimeout();
+    // The login may have ended during the question. The new timer must not outlive it.
     void ended.then(cancelTimeout);
+    // Null sends no reply to `ssh`. A request to touch a hardware key takes none.
     if (text !== null) return isTouchPrompt(question) ? null : text;
     if (isExpired) fail(passwordExpiredProblem(peer));
     else if (ask) fail(questionCancelledProblem(where));
@@ -96,7 +101,7 @@ export const logInBySystemSsh = async (
   const command = masterCommand(peer, {
     socket,
     seconds: connectTimeout / 1000,
-    proxy: channel && proxyThrough(folder, channel),
+    proxy: jumpChannel && proxyThrough(folder, jumpChannel),
   });
   const child = spawnSsh(command, env);
   let stderr = '';
@@ -105,12 +110,12 @@ export const logInBySystemSsh = async (
   });
   child.once('error', failWithError).once('close', () => fail(problemFromSshStderr(peer, stderr)));
   // Close the prompt pipes only after `ssh` has exited. Otherwise it would send an empty password.
-  child.once('exit', stopListening).once('exit', () => channel?.destroy());
+  child.once('exit', stopListening).once('exit', () => jumpChannel?.destroy());
 
   // `ssh` makes the socket when it has logged in.
-  const watching = setInterval(() => {
+  const socketPoll = setInterval(() => {
     if (!existsSync(socket)) return;
-    clearInterval(watching);
+    clearInterval(socketPoll);
     joinConnection(socket, fallbackReason).then(end, failWithError);
   }, 20);
   const cancel = () => {
@@ -122,7 +127,7 @@ export const logInBySystemSsh = async (
 
   // Wait for the login, a failure or the time limit, and clean up.
   const result = await ended;
-  clearInterval(watching);
+  clearInterval(socketPoll);
   cancelTimeout();
   removeLoginFolder(folder);
   if (result.kind === 'open') {

@@ -12,6 +12,7 @@ type MenuProps = {
   /** How many items fit. */
   readonly room: number;
   readonly width: number;
+  /** Tells a lone key from a burst: `whenAlone` calls its first callback for the former, and its second otherwise. */
   readonly singleKey: SingleKey;
   /** Called with the index of the item on which Enter was pressed. */
   readonly onSelect: (index: number) => void;
@@ -36,13 +37,13 @@ const NoIndicator = () => null;
 const arrowMoves: Readonly<Record<KeyName, number>> = { down: 1, j: 1, up: -1, k: -1 };
 
 /**
- * Makes the `useInput` hooks that mount with this `key` listen before another key is read. They subscribe in
- * an effect, which React may run only after the frame is on the terminal, so that a key pressed on sight of
- * it would be lost. React runs all waiting effects before it renders the state that a layout effect has set.
+ * Makes newly mounted `useInput` hooks listen before the next key is read. They subscribe in an effect, which React may
+ * delay until the frame is on the terminal, so a quick key would be lost. Setting state in a layout effect forces React
+ * to run the waiting effects at once. `mountKey` is the React key of the hooks' component.
  */
-function useListenFromFirstFrame(key: string): void {
+function useListenFromFirstFrame(mountKey: string): void {
   const [, setMounted] = useState<string | null>(null);
-  useLayoutEffect(() => setMounted(key), [key]);
+  useLayoutEffect(() => setMounted(mountKey), [mountKey]);
 }
 
 /**
@@ -69,17 +70,17 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
       'page-up': -room,
       'page-down': room,
     };
-    const names = parseKeys(input, key);
-    if (names.length === 0 || names.some((name) => moves[name] === undefined)) return;
+    const keyNames = parseKeys(input, key);
+    if (keyNames.length === 0 || keyNames.some((name) => moves[name] === undefined)) return;
     const jump = () => {
-      const distance = names.reduce((sum, name) => sum + (moves[name] ?? 0), 0);
+      const distance = keyNames.reduce((sum, name) => sum + (moves[name] ?? 0), 0);
       cursor.current = clamp(cursor.current + distance, 0, count - 1);
       setJumpCount((before) => before + 1);
     };
     const adoptHighlighted = () => {
       cursor.current = highlighted.current;
     };
-    const isSingleArrow = names.join() in arrowMoves;
+    const isSingleArrow = keyNames.join() in arrowMoves;
     if (isSingleArrow) singleKey.whenAlone(adoptHighlighted, jump);
     else jump();
   });

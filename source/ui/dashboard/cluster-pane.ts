@@ -32,7 +32,8 @@ function describeEncryption(reports: ClusterView['reports']): string {
 
 /** Returns the versions, datapaths and encryption of the peers that answer: `2.8.1, sleeve, encrypted`. */
 function describeWeave({ reports, peers }: ClusterView): string {
-  if (reports.length === 0 && peers.some(({ host }) => host.poll === null)) return 'not known yet';
+  const awaitsFirstAnswer = reports.length === 0 && peers.some(({ host }) => host.poll === null);
+  if (awaitsFirstAnswer) return 'not known yet';
   const all = reports.map(({ report }) => report);
   const versions = listNames(distinctValues(all.map(({ version }) => version)));
   const datapaths = distinctValues(all.map(describeDatapath)).join(' and ');
@@ -78,7 +79,7 @@ function lastChangeField(context: ScreenContext): readonly Field[] {
   return [['last change', `${last.title}: ${last.result}, ${when}, ${last.people.at(-1)}`]];
 }
 
-/** Draws one sign for each peer, in the order of the config, so that a cluster of hundreds is seen at once. */
+/** Draws one health sign for each peer, in the order of the config, so that hundreds are seen at once. */
 const heatMap = memoize((view: ClusterView, columns: number): readonly Line[] => {
   // A sign takes two columns, and a line holds a multiple of ten signs.
   const perLine = Math.max(10, Math.floor(columns / 20) * 10);
@@ -96,6 +97,7 @@ export function clusterPane(context: ScreenContext, width: number): PaneContent 
   const { view } = context.model;
   const room = textWidth(width);
   const { result, tone } = describeLastTest(view, context.wall);
+  // The texts name two keys: `t` starts a traffic test, and `f` opens the findings.
   const hint = !view.traffic && whyNoTrafficTest(context) === null ? '; t tests it' : '';
   const notes = collectFindings(view).filter(({ severity }) => severity === 'info');
   const fields: readonly Field[] = [

@@ -22,7 +22,7 @@ import { findProblem } from './problem-pane.ts';
 //     peers:   the table                                                        in a very wide terminal
 //     bottom:  search results, or the selected peer | the timeline
 
-/** The terminal width from which a row has three panes, and a large cluster a column of panes beside its peers. */
+/** From this terminal width on, a row has three panes, and a large cluster gets panes beside its table. */
 const veryWideColumns = 170;
 /** The width of the panes of links and traffic, which is that of their legend. */
 const networkWidth = 45;
@@ -34,10 +34,10 @@ const minPaneHeight = frameHeight + 1;
 /** The lines that a finding leaves to the table, unless the table needs fewer. */
 const minTableHeight = 9;
 /** The lines that the dashboard needs to show both a finding and the result of a search. */
-const roomForProblemAndSearch = 30;
+const roomForFindingAndSearch = 30;
 /** The lines that the result of a search leaves to the table. */
 const minTableHeightInSearch = 4;
-/** The free lines from which a long table gives up a quarter of them to the bottom row. */
+/** With at least this many free lines, even a long table leaves a quarter of them to the bottom row. */
 const roomForTableAndDetails = 22;
 
 /** The input of the dashboard's layout. `width` and `height` are those of the column with the peers. */
@@ -47,7 +47,7 @@ type Layout = {
   readonly width: number;
   readonly height: number;
   /** Whether a column of panes stands to the right of the peers. */
-  readonly hasSide: boolean;
+  readonly hasSidePanes: boolean;
 };
 
 const rowHeight = (panes: readonly PaneContent[]): number => Math.max(0, ...panes.map(paneHeight));
@@ -59,8 +59,12 @@ function lockBanner(context: ScreenContext): Line | null {
   const { view: lockView } = lock;
   const key = lockView.kind === 'left-behind' && context.can.change ? 'u resume' : '';
   const names = viewNames(model.view);
-  const banner = (host: typeof names.host) =>
-    withRight([span('▲ ', 'warning'), span(lockLine(lockView, { ...names, host }), 'strong')], key, 'key');
+  const banner = (nameHost: typeof names.host) =>
+    withRight(
+      [span('▲ ', 'warning'), span(lockLine(lockView, { ...names, host: nameHost }), 'strong')],
+      key,
+      'key',
+    );
   const named = banner(names.host);
   if (lineWidth(named) < usableWidth(context.columns)) return named;
   // A long host name is dropped, so that the step stays visible.
@@ -69,9 +73,8 @@ function lockBanner(context: ScreenContext): Line | null {
 }
 
 /** Returns how many panes of links and traffic stand beside the first pane. */
-const networkPaneCount = ({ context: { columns, model }, width }: Layout): number => {
-  const hasSideColumn = width < usableWidth(columns);
-  if (columns < wideColumns || hasSideColumn || model.view.peers.length < 2) return 0;
+const networkPaneCount = ({ context: { columns, model }, hasSidePanes }: Layout): number => {
+  if (columns < wideColumns || hasSidePanes || model.view.peers.length < 2) return 0;
   return columns < veryWideColumns ? 1 : 2;
 };
 
@@ -90,12 +93,12 @@ function topRow(layout: Layout, first: PaneContent, room: number): readonly Pane
 }
 
 /** Returns the row below the peers in `height` lines: what a search found, or the selected peer and the timeline. */
-function bottomRow({ context, list, width, hasSide }: Layout, height: number): readonly PaneContent[] {
+function bottomRow({ context, list, width, hasSidePanes }: Layout, height: number): readonly PaneContent[] {
   const room = height - frameHeight;
   const peer = list.peers[list.cursor];
   if (room < 1) return [];
   if (list.search !== null) return [searchPane(context.model.view, list.search, width, room)];
-  if (hasSide || peer === undefined || context.columns < wideColumns)
+  if (hasSidePanes || peer === undefined || context.columns < wideColumns)
     return [timelinePane(context, width, room)];
   if (context.columns < veryWideColumns) {
     const leftWidth = Math.floor(width * 0.42);
@@ -142,36 +145,36 @@ function chooseTopRow(
 ): { readonly panes: readonly PaneContent[]; readonly offeredKey?: string | null } {
   if (question !== null) return { panes: topRow(layout, question, question.lines.length) };
 
-  const { context, list, width, height, hasSide } = layout;
+  const { context, list, width, height, hasSidePanes } = layout;
   const room = height - Math.min(neededByTable, minTableHeight) - frameHeight;
   const firstWidth = width - networkPaneCount(layout) * networkWidth;
   // Search results take priority over the finding, which the header still names.
-  const hasRoom = room >= 2 && (list.search === null || height >= roomForProblemAndSearch);
-  const target = list.peers[list.cursor]?.id ?? null;
-  const problem = hasRoom ? findProblem(context, firstWidth, room, target) : null;
-  if (problem !== null) return { panes: topRow(layout, problem.pane, room), offeredKey: problem.key };
+  const hasRoom = room >= 2 && (list.search === null || height >= roomForFindingAndSearch);
+  const selectedId = list.peers[list.cursor]?.id ?? null;
+  const finding = hasRoom ? findProblem(context, firstWidth, room, selectedId) : null;
+  if (finding !== null) return { panes: topRow(layout, finding.pane, room), offeredKey: finding.key };
 
-  if (hasSide || list.search !== null) return { panes: [] };
+  if (hasSidePanes || list.search !== null) return { panes: [] };
   const summary = topRow(layout, clusterPane(context, firstWidth), room);
   const fits = rowHeight(summary) + neededByTable + minPaneHeight <= height;
   return { panes: fits ? summary : [] };
 }
 
 /**
- * Draws the home screen. The problem and the peers get their room first, and the other panes what is left. `question`
- * takes the place of the problem.
+ * Draws the home screen. The finding and the peers get their room first, and the other panes what is left. `question`
+ * takes the place of the finding.
  */
 export function dashboardScreen(context: ScreenContext, question: PaneContent | null = null): Drawing {
   const { model, columns } = context;
   const list = listPeers(context);
   const selected = list.peers[list.cursor];
-  const target = selected?.id ?? null;
+  const selectedId = selected?.id ?? null;
   const banner = bodyHeight(context) > minTableHeight && question === null ? lockBanner(context) : null;
   const height = bodyHeight(context) - (banner === null ? 0 : 1);
-  const hasSide =
+  const hasSidePanes =
     columns >= veryWideColumns && model.view.peers.length > smallClusterSize && height > minTableHeight;
-  const width = usableWidth(columns) - (hasSide ? sideWidth : 0);
-  const layout: Layout = { context, list, height, width, hasSide };
+  const width = usableWidth(columns) - (hasSidePanes ? sideWidth : 0);
+  const layout: Layout = { context, list, height, width, hasSidePanes };
 
   const neededByTable = fullTableHeight(context, list, width);
   const { panes: top, offeredKey } = chooseTopRow(layout, question, neededByTable);
@@ -184,17 +187,17 @@ export function dashboardScreen(context: ScreenContext, question: PaneContent | 
     top,
     peers,
     bottom: bottomRow(layout, freeLines - tableHeight),
-    side: hasSide ? sideColumn(layout) : [],
+    side: hasSidePanes ? sideColumn(layout) : [],
   };
 
-  const keys = keyHints(context, target).filter(({ key }) => key !== offeredKey);
+  const keys = keyHints(context, selectedId).filter(({ key }) => key !== offeredKey);
   // The copy key takes the selected row, without its cursor.
-  const selectedRow = peers.rows.find(({ id }) => id === target)?.line ?? [];
+  const selectedRow = peers.rows.find(({ id }) => id === selectedId)?.line ?? [];
   const text = () => clipboardText([selectedRow]).slice('▸ '.length);
   return createDrawing(body, keys, {
     page: Math.max(1, peers.rows.length),
     ids: list.peers.map(({ id }) => id),
-    cursor: target,
-    subject: target === null ? null : { name: displayName(model.view, target), text },
+    cursor: selectedId,
+    subject: selectedId === null ? null : { name: displayName(model.view, selectedId), text },
   });
 }

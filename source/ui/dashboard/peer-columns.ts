@@ -11,11 +11,11 @@ import type { Tone } from '../text/palette.ts';
 import { fitText, type Line, lineWidth, type Span, span } from '../text/spans.ts';
 import { type Column, columnWidth, layOutTable } from '../text/table.ts';
 
-/** The texts of a peer's row. `bar` is its share of the addresses, relative to the largest share. */
+/** The values in a peer's row. `relativeShare` is its share of the addresses divided by the largest share. */
 type Row = PeerRow & {
-  readonly bar: number;
+  readonly relativeShare: number;
   readonly isFullyLinked: boolean;
-  readonly path: string;
+  readonly datapath: string;
   readonly version: string;
   readonly uptime: string;
   readonly containers: string;
@@ -33,9 +33,9 @@ const allRows = (view: ClusterView, wall: number): ReadonlyMap<PeerView, Row> =>
       const report = currentReport(peer.host);
       const row: Row = {
         ...describeRow(view, peer),
-        bar: largestShare === 0 ? 0 : (peer.ipam.share ?? 0) / largestShare,
+        relativeShare: largestShare === 0 ? 0 : (peer.ipam.share ?? 0) / largestShare,
         isFullyLinked: peer.links.established >= peer.links.expected,
-        path: report ? describeDatapath(report) : '-',
+        datapath: report ? describeDatapath(report) : '-',
         version: peer.version ?? '?',
         uptime: formatUptime(weaveUptime(peer, wall)),
         containers: formatKnownCount(currentContainerCount(peer.host)),
@@ -45,7 +45,7 @@ const allRows = (view: ClusterView, wall: number): ReadonlyMap<PeerView, Row> =>
   );
 };
 
-const dimIfEmpty = (text: string): Span => span(text, text === '?' || text === '-' ? 'dim' : 'plain');
+const dimIfPlaceholder = (text: string): Span => span(text, text === '?' || text === '-' ? 'dim' : 'plain');
 
 /** The width of the bar of a peer's share. */
 const barWidth = 10;
@@ -67,14 +67,14 @@ const peerColumns: readonly (Column<Row> & { readonly rank: number })[] = [
     title: 'LINKS',
     cell: ({ links, isFullyLinked }) => span(links, isFullyLinked ? 'plain' : 'strong'),
   },
-  { rank: 8, title: 'PATH', cell: ({ path }) => dimIfEmpty(path) },
-  { rank: 4, title: 'WEAVE', cell: ({ version }) => dimIfEmpty(version), maxWidth: 12 },
-  { rank: 6, title: 'UP', cell: ({ uptime }) => dimIfEmpty(uptime), align: 'right' },
-  { rank: 3, title: 'CONTAINERS', cell: ({ containers }) => dimIfEmpty(containers), align: 'right' },
-  { rank: 5, title: 'IP SHARE', cell: ({ share }) => dimIfEmpty(share), align: 'right' },
+  { rank: 8, title: 'PATH', cell: ({ datapath }) => dimIfPlaceholder(datapath) },
+  { rank: 4, title: 'WEAVE', cell: ({ version }) => dimIfPlaceholder(version), maxWidth: 12 },
+  { rank: 6, title: 'UP', cell: ({ uptime }) => dimIfPlaceholder(uptime), align: 'right' },
+  { rank: 3, title: 'CONTAINERS', cell: ({ containers }) => dimIfPlaceholder(containers), align: 'right' },
+  { rank: 5, title: 'IP SHARE', cell: ({ share }) => dimIfPlaceholder(share), align: 'right' },
   {
     rank: 9,
-    cell: ({ bar }) => ({ text: shareBar(bar, barWidth), tone: 'info', isBar: true }),
+    cell: ({ relativeShare }) => ({ text: shareBar(relativeShare, barWidth), tone: 'info', isBar: true }),
     width: barWidth,
   },
   {
@@ -131,7 +131,7 @@ const selectedTones: Partial<Readonly<Record<Tone, Tone>>> = {
   warning: 'badge-yellow',
 };
 
-/** Draws a row as one bar across the table. */
+/** Highlights a row across the whole table. A fault's colour covers only its words, not the cell's padding. */
 const highlightRow = (row: Line, room: number): Line => [
   ...row.flatMap(({ text, tone, isBar }) => {
     const [, leadingSpaces = '', words = '', trailingSpaces = ''] = /^( *)(.*?)( *)$/.exec(text) ?? [];
@@ -155,7 +155,7 @@ export const layOutPeers = memoize((view: ClusterView, wall: number, room: numbe
     drawRow: (peer: PeerView, isSelected: boolean): Line => {
       const row = rows.get(peer);
       if (row === undefined) return [];
-      return isSelected ? highlightRow(drawRow(row, true), room) : plainRow(row);
+      return isSelected ? highlightRow(drawRow(row, isSelected), room) : plainRow(row);
     },
   };
 });

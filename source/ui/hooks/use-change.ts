@@ -26,8 +26,8 @@ import { useLatest } from './use-latest.ts';
 // and `planned` tells them apart. The event `pause` ends both.
 
 /**
- * An operation that takes the lock: to start or resume a change, or to force unlock. `consent`: to do so without a
- * majority.
+ * An operation that takes the lock: to start or resume a change, or to force unlock. `consent` is the user's typed
+ * agreement to do so without a majority of the peers. The result's `maintenance` is the change that has started.
  */
 export type LockOperation = (
   service: ChangeService,
@@ -71,6 +71,7 @@ export type ChangeControls = {
   readonly plan: (request: ChangeRequest) => Promise<string | null>;
   /** Runs `read` once the login questions of the hosts are answered. */
   readonly afterLogins: <T>(read: () => Promise<T>) => Promise<T>;
+  /** Sets the plan's `reason`: a ticket or free text for the log. */
   readonly setTicket: (text: string) => void;
   readonly cancelPlan: () => void;
   /** Starts or resumes a change, or removes its lock. `busy`: what to show meanwhile. */
@@ -150,6 +151,7 @@ function planControls(
       questions?.allowSudo();
 
       const { change } = current();
+      // A change that only waits for a result, such as that of `weave prime`, gives way to the new plan.
       if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
       // The change before may still be releasing its lock, which would keep the new one from starting.
       if (change !== null && change.snapshot().run.ended !== null) await change.ended;
@@ -160,6 +162,7 @@ function planControls(
       };
       let request: ChangeRequest;
       try {
+        // `prepare` starts to watch a host that the config lacks, and `forget` ends that.
         const typedHosts = [typedRequest.target, ...(typedRequest.newHosts ?? [])];
         for (const host of typedHosts) await service.prepare(host);
         // The state of the hosts may select another procedure of the same command.
@@ -173,10 +176,10 @@ function planControls(
         return abandonPlan(errorMessage(error));
       }
 
-      const planned = service.plan(request);
-      if (!planned.ok) return abandonPlan(planned.why);
+      const result = service.plan(request);
+      if (!result.ok) return abandonPlan(result.why);
       cancelPlan(changedHosts(request));
-      update({ change: planned.maintenance, planned: request });
+      update({ change: result.maintenance, planned: request });
       return null;
     },
     setTicket: (reason: string) => {
@@ -257,6 +260,7 @@ export function useChange(sources: ChangeSources, onLockScreen: boolean): Change
 
 /** Returns how old the shown lock may get before it is read again, which costs a sudo on every peer. */
 function maxLockAge(view: LockView | null, cluster: { peerCount: number; hasNewEvents: boolean }): Millis {
+  // A lock has no owner's record for a moment while it is taken or released.
   const isBeingTakenOrReleased =
     view?.kind === 'held' && (view.record === null || view.whose === 'this-console');
   if (isBeingTakenOrReleased) return 1_000;
@@ -278,7 +282,7 @@ function mayPollInBackground(
   const isLockUnread = lock.view === null || lock.view.kind === 'unknown';
   if (wouldAskPassword && isLockUnread) return false;
   if (planned !== null) return true;
-  // The hosts are read first. While a change runs here, it watches the lock itself.
+  // The lock isn't read before every host that answers has been read once. A running change watches the lock itself.
   const isReadingHosts = peers.some(({ host }) => host.reading === null && host.poll?.kind !== 'silent');
   const isChangeRunning = change?.snapshot().run.ended === null;
   return !isReadingHosts && !isChangeRunning;

@@ -60,6 +60,7 @@ function enterText(ui: Ui, text: string, source: 'typed' | 'pasted') {
   if (isYesNoDialog(at)) return ui.say(yesOrEscNotice);
 
   const isPaste = source === 'pasted' || [...text].length > maxTypedAtOnce;
+  // A dialog with a `word` confirms a dangerous step by having that word typed.
   if (at.screen === 'dialog' && at.dialog.word !== undefined && isPaste)
     return ui.update(updateDialog(() => ({ text: '', wrong: 'Pasted text is not taken here: type it.' })));
   const hasField = inputScreens.includes(at.screen) || filteredMenus.includes(at.screen);
@@ -80,7 +81,8 @@ function isMeantAsText(state: UiState, input: string, names: readonly KeyName[])
   if (inputScreens.includes(at.screen) && !isYesNoDialog(at)) return true;
 
   const hasOnlyJOrK = !/[^jk]/.test(input);
-  // Not every terminal marks a paste, and an address may be typed straight into the list of hosts.
+  // Many characters at once are text, since not every terminal marks a paste. In the list of hosts to add, even one
+  // character begins an address. A run of j and k is the exception: it moves the cursor.
   const maxCommandKeys = at.screen === 'add' ? 0 : maxTypedAtOnce;
   if (printable(input).length > maxCommandKeys && !hasOnlyJOrK) return true;
 
@@ -101,6 +103,7 @@ export function useKeys(ui: Ui) {
   const runKeys = (names: readonly KeyName[]): void => {
     const bindings = findBindings(names, keyContext(ui));
     for (const binding of bindings) {
+      // A key that decides something counts only if it comes alone, and not in a burst.
       if (binding.decides) singleKey.whenAlone(() => runBinding(ui, binding), refuseSeveral);
       else runBinding(ui, binding);
     }
@@ -109,11 +112,16 @@ export function useKeys(ui: Ui) {
     if (notice !== null) ui.say(notice);
   };
 
-  useInput((input, key) => {
+  /** Records a key press for the two guards: against bursts of keys, and against answers that come too soon. */
+  const noteKeyPress = (): void => {
     singleKey.count();
     ui.shownFrame.keyed();
+  };
+
+  useInput((input, key) => {
+    noteKeyPress();
     const { at, cursor } = ui.state();
-    // From the first key on, only keys move the cursor.
+    // Until the first key the dashboard chooses the selected peer. This pins it, so that only keys move it from now on.
     if (at.screen === 'dashboard' && cursor === null)
       ui.update(() => ({ ...ui.state(), cursor: ui.drawing().cursor }));
 
@@ -125,8 +133,7 @@ export function useKeys(ui: Ui) {
     void waitUntilRenderFlush();
   });
   usePaste((text) => {
-    singleKey.count();
-    ui.shownFrame.keyed();
+    noteKeyPress();
     enterText(ui, text, 'pasted');
   });
 

@@ -28,20 +28,21 @@ const isLoggingIn = ({ poll }: HostState): boolean => {
 /** Resolves the host names of a request and opens its plan. Resolves with why that failed, or with null. */
 const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, request: ChangeRequest) => {
   const { kind, target, newHosts = [] } = request;
-  let why: string | null = null;
+  let refusal: string | null = null;
   try {
-    const [host = null, ...more] = await ui.maintenance.afterLogins(async () => {
+    const [host = null, ...otherHosts] = await ui.maintenance.afterLogins(async () => {
+      // Without a target, `prepare` only waits until it is known which hosts are peers.
       await service?.prepare(null);
       const words = target === null ? newHosts : [target, ...newHosts];
       return words.map((word) => findTarget?.(kind, word) ?? word);
     });
-    await openChangePlan(ui, { ...request, target: host, newHosts: more }, (text) => {
-      why = text;
+    await openChangePlan(ui, { ...request, target: host, newHosts: otherHosts }, (text) => {
+      refusal = text;
     });
   } catch (error) {
-    why = errorMessage(error);
+    refusal = errorMessage(error);
   }
-  return why;
+  return refusal;
 };
 
 const hostsWhere = ({ session }: Ui, matches: (host: HostState) => boolean) =>
@@ -96,11 +97,11 @@ const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeReque
   while (maintenance.current().change === null) {
     const unread = unreadHosts(ui);
     const loggingIn = hostsWhere(ui, isLoggingIn);
-    const why = await tryToOpen(ui, sources, request);
-    if (why === null) {
-      // A question about the arguments is open, and there is no plan to go back to.
-      if (maintenance.current().change === null)
-        ui.update((state) => ({ ...state, back: [initialUiState.at] }));
+    const refusal = await tryToOpen(ui, sources, request);
+    if (refusal === null) {
+      // Without a refusal or a plan, a dialog asks for arguments. Esc must lead from it to the dashboard.
+      const isAskingForArguments = maintenance.current().change === null;
+      if (isAskingForArguments) ui.update((state) => ({ ...state, back: [initialUiState.at] }));
       return;
     }
     // Another, half-done change may make this one look impossible.
@@ -109,7 +110,7 @@ const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeReque
 
     if (ui.state().at.screen === 'change') ui.update(goHome);
     const retry = unread.length === 0 ? '' : ` It is tried again if ${listNames(unread)} can be read.`;
-    const notice = loggingIn.length > 0 ? loggingInNotice(loggingIn) : `Not started: ${why}${retry}`;
+    const notice = loggingIn.length > 0 ? loggingInNotice(loggingIn) : `Not started: ${refusal}${retry}`;
     ui.say(notice, { stays: true });
     const shouldRetry = await waitForRetry(ui, sources, { unread, loggingIn });
     if (!shouldRetry) return;
@@ -128,13 +129,14 @@ export function useOpening(ui: Ui, sources: OpeningSources): void {
   // Only the first definite lock state is resumed. A change that a colleague pauses later must not be taken over
   // without a key press.
   const shouldResume = useRef(resumes);
-  const { kind = 'unknown' } = ui.maintenance.state.lock.view ?? {};
+  const { kind: lockKind = 'unknown' } = ui.maintenance.state.lock.view ?? {};
   const { screen } = ui.state().at;
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new lock state or screen counts.
   useEffect(() => {
     if (!shouldResume.current || screen === 'dialog') return;
-    const isLockUndetermined = ['unknown', 'too-few'].includes(kind);
+    const isLockUndetermined = ['unknown', 'too-few'].includes(lockKind);
     shouldResume.current = screen === 'lock' && isLockUndetermined;
+    // This does nothing unless the lock shows an unfinished change.
     if (screen === 'lock') resumeChange(ui);
-  }, [kind, screen]);
+  }, [lockKind, screen]);
 }

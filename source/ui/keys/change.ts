@@ -42,11 +42,11 @@ export const pendingConfirmationId = ({ run }: ChangeState): number | null => {
  * Returns a string that identifies what a key would confirm or accept now, or null if nothing is asked. It includes the
  * run's id, because a plan and the change that starts from it use the same confirmation ids.
  */
-export const pendingQuestionKey = (model: ChangeState, panel: Panel | null): string | null => {
-  const { run } = model;
+export const pendingQuestionKey = (snapshot: ChangeState, panel: Panel | null): string | null => {
+  const { run } = snapshot;
   const warningsToAccept = panel?.accepts;
   if (warningsToAccept) return `${run.id} ${warningsToAccept.length} ${openWarningsKey(run)}`;
-  const confirmationId = pendingConfirmationId(model);
+  const confirmationId = pendingConfirmationId(snapshot);
   return confirmationId === null ? null : `${run.id} ${confirmationId}`;
 };
 
@@ -54,18 +54,18 @@ export const pendingQuestionKey = (model: ChangeState, panel: Panel | null): str
 type StepKeyContext = {
   readonly ui: Ui;
   readonly change: ActiveChange;
-  readonly model: ChangeState;
+  readonly snapshot: ChangeState;
   readonly step: Step;
 };
 
 /** Wraps a handler so that it runs only if the current question was on the screen, in full and for long enough. */
 const onlyIfQuestionWasRead = (decide: (current: StepKeyContext) => void) => (current: StepKeyContext) => {
-  const { ui, model } = current;
-  const questionKey = pendingQuestionKey(model, ui.context().panel);
+  const { ui, snapshot } = current;
+  const questionKey = pendingQuestionKey(snapshot, ui.context().panel);
+  const shownQuestionKey = ui.shownFrame.shown.confirmationId;
   if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
   else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
-  else if (questionKey === null || questionKey !== ui.shownFrame.shown.confirmationId)
-    ui.say(screenChangedNotice);
+  else if (questionKey === null || questionKey !== shownQuestionKey) ui.say(screenChangedNotice);
   else decide(current);
 };
 
@@ -75,9 +75,9 @@ const sendIfStillCurrent = (
   event: HumanEvent,
   isStillValid = (_: ChangeState) => true,
 ) => {
-  const model = change.snapshot();
-  const isStepOver = model.run.ended !== null || model.steps[model.run.at]?.id !== step.id;
-  if (isStepOver || !isStillValid(model)) return ui.say(screenChangedNotice);
+  const snapshot = change.snapshot();
+  const isStepOver = snapshot.run.ended !== null || snapshot.steps[snapshot.run.at]?.id !== step.id;
+  if (isStepOver || !isStillValid(snapshot)) return ui.say(screenChangedNotice);
   change.send(event);
   // A confirmation that is still pending was not accepted: the readings were too old, and are being renewed.
   if (event.kind === 'confirmed' && pendingConfirmationId(change.snapshot()) === event.confirmationId)
@@ -89,8 +89,8 @@ const scopeFields = { step: {}, group: { group: true }, rest: { rest: true } } a
 
 /** Confirms the current question. If its step demands a typed word, asks for that first. */
 const confirm = (current: StepKeyContext, scope: keyof typeof scopeFields) => {
-  const { ui, model, step } = current;
-  const confirmationId = pendingConfirmationId(model);
+  const { ui, snapshot, step } = current;
+  const confirmationId = pendingConfirmationId(snapshot);
   if (confirmationId === null) return;
   const event = { kind: 'confirmed', confirmationId, ...scopeFields[scope] } as const;
   if (step.confirmWord === undefined) return sendIfStillCurrent(current, event);
@@ -101,14 +101,14 @@ const confirm = (current: StepKeyContext, scope: keyof typeof scopeFields) => {
 
 /** Asks for a reason and the cluster's name, then overrides the first blocking check that may be overridden. */
 const override = (current: StepKeyContext) => {
-  const { ui, model } = current;
-  const overridable = currentUnresolvedChecks(model.run).find(
+  const { ui, snapshot } = current;
+  const overridable = currentUnresolvedChecks(snapshot.run).find(
     ({ level, mandatory }) => level !== 'warn' && !mandatory,
   );
   if (overridable === undefined) return;
   const { check, because } = overridable;
-  const cluster = model.run.context?.view.cluster ?? '';
-  const checkText = renderForRun(model.run, because);
+  const cluster = snapshot.run.context?.view.cluster ?? '';
+  const checkText = renderForRun(snapshot.run, because);
   const question = `Override this check? ${checkText}`;
   const isStillOpen = (newest: ChangeState) =>
     currentUnresolvedChecks(newest.run).some(
@@ -132,7 +132,7 @@ const override = (current: StepKeyContext) => {
 
 /** Asks whether to skip the current step, and the steps that are skipped together with it. */
 const skip = (current: StepKeyContext) => {
-  const { run } = current.model;
+  const { run } = current.snapshot;
   const skipped = stepsSkippedTogether(run, current.step);
   const reason = skipReason(run, current.step) ?? '';
   const loggedReason = renderForRun(withFullNames(run), reason);
@@ -161,7 +161,7 @@ const cancelPlan = ({ state, maintenance, update }: Ui) => {
   update(goHome);
 };
 
-/** Returns the label that the change's panel gives to an action; null if it doesn't offer that action. */
+/** Returns the panel's label for an action, without a host's name if `isNameless`; null if it isn't offered. */
 const panelLabel = (action: ChangeAction, { context, isNameless }: KeyContext): Label => {
   const offered = context.panel?.actions.find((offer) => offer.action === action);
   return (isNameless ? offered?.nameless : offered?.label) ?? null;
@@ -187,9 +187,9 @@ const panelActionKey = (
 const stepKey = (action: ChangeAction, key: KeyName, help: string, run: (current: StepKeyContext) => void) =>
   panelActionKey(action, key, help, (ui) => {
     const { change } = ui.maintenance.current();
-    const model = change?.snapshot();
-    const step = model?.steps[model.run.at];
-    if (change !== null && model !== undefined && step !== undefined) run({ ui, change, model, step });
+    const snapshot = change?.snapshot();
+    const step = snapshot?.steps[snapshot.run.at];
+    if (change !== null && snapshot !== undefined && step !== undefined) run({ ui, change, snapshot, step });
   });
 
 /** Whether the change screen shows a change that has ended: then nothing more is checked or run. */
@@ -221,7 +221,7 @@ const showLog = ({ ui, step: { on: host } }: StepKeyContext) => {
 };
 
 /** Opens the plan to start the stopped peer that the current step waits for. */
-const startStoppedPeer = ({ ui, step, model: { run, reason } }: StepKeyContext) => {
+const startStoppedPeer = ({ ui, step, snapshot: { run, reason } }: StepKeyContext) => {
   if (!run.context) return;
   const progress = step.wait.progress?.(run.context);
   const stoppedPeer = progress?.help?.start;
@@ -229,7 +229,7 @@ const startStoppedPeer = ({ ui, step, model: { run, reason } }: StepKeyContext) 
 };
 
 /** Opens the plan again, with the alternative arguments that its procedure offers as `choice`. */
-const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
+const modifyPlan = ({ ui, snapshot: { run } }: StepKeyContext) => {
   const { planned } = ui.maintenance.current();
   const { choice } = run.procedure;
   if (!planned || !choice) return;
@@ -246,7 +246,7 @@ const modifyPlan = ({ ui, model: { run } }: StepKeyContext) => {
  * Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer
  * opens.
  */
-const rollBack = ({ ui, change, step: { on: host }, model: { reason, run } }: StepKeyContext) => {
+const rollBack = ({ ui, change, step: { on: host }, snapshot: { reason, run } }: StepKeyContext) => {
   if (run.procedure.rollback) return change.send({ kind: 'roll-back' });
   change.send({ kind: 'give-up' });
   if (host === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
@@ -256,8 +256,8 @@ const rollBack = ({ ui, change, step: { on: host }, model: { reason, run } }: St
 };
 
 /**
- * The key that rolls a change back. The first question already mentions it, so before any change it says why
- * it does nothing.
+ * The key that rolls a change back. The first question already mentions it, so until a host has been changed, it is
+ * refused with a message (`no`).
  */
 const rollBackKey: KeyBinding = {
   ...stepKey('back', 'b', 'roll back a setting, a password, or the upgrade of a peer', rollBack),

@@ -16,7 +16,7 @@ import type { ScreenContext } from '../screen-context.ts';
 import { type Screen, showScreen } from '../ui-state.ts';
 import { type KeyBinding, NOT_ON_BAR, type Ui } from './key-binding.ts';
 
-/** Asks until `parse` accepts the answer, and passes on its result. */
+/** Opens a dialog with the paragraphs `about`, asks until `parse` doesn't throw, and passes its result to `next`. */
 const askFor = <T>(
   ui: Ui,
   about: readonly string[],
@@ -43,6 +43,7 @@ const runTest = async (ui: Ui, given: ConnectionRequest) => {
   // The copy identifies this test, so that a late answer can't land on the screen of a repeated one.
   const request = { ...given };
   const running: Screen = { screen: 'connection', request };
+  // `showScreen` does nothing if a connection screen is open already, so the current screen, `at`, is set as well.
   ui.update((state, viewport) => ({ ...showScreen(running)(state, viewport), at: running }));
   const report = await ui.testConnection?.(request);
   const withReport = (at: Screen): Screen =>
@@ -92,6 +93,7 @@ export const connectionKey: KeyBinding = {
   keys: ['p'],
   on: ['dashboard', 'peer', 'connection'],
   help: 'test whether one container can reach another, or a port',
+  // A text is shown on the key bar. `{ no }` refuses the key with that message.
   label: ({ context }) => {
     const { can, state } = context;
     if (!can.testTraffic) return { no: "This console can't test: it is read-only, or shows a snapshot." };

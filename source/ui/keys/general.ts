@@ -32,15 +32,17 @@ import {
   watchScreens,
 } from './key-binding.ts';
 
+/** Leaves the filter screen. `goBack` from there would restore the former filter, so the screen is replaced first. */
+const keepFilter: Update = (state, viewport) => goBack({ ...state, at: initialUiState.at }, viewport);
+
 /** Keeps the typed filter, or answers the open dialog if it is the one that was on the terminal when the key came. */
 const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   const { at } = state();
-  // Going back from the filter screen would restore the former filter, so that screen is replaced first.
-  if (at.screen === 'filter')
-    return update((before, viewport) => goBack({ ...before, at: initialUiState.at }, viewport));
+  if (at.screen === 'filter') return update(keepFilter);
   if (at.screen !== 'dialog') return;
   const { dialog } = at;
   if (shownFrame.shown.ask !== dialog) return;
+  // With nothing typed, the key may have been held down or pressed before the question was read.
   if (at.text === '' && shownFrame.tooSoon) return say(tooSoonNotice);
   if (dialog.decides && drawing().cut)
     return say('Make the terminal larger: not all of the question is shown. Nothing was done.');
@@ -61,11 +63,13 @@ const quitRequested = new WeakSet<object>();
 /** Quits without a question, once this console has released the cluster's lock. An unfinished change keeps its lock. */
 const quitNow = ({ maintenance, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
+  // While `planned` is set, `change` is only a plan, which holds no lock.
   const hasStartedChange = change !== null && planned === null;
   if (!hasStartedChange || quitRequested.has(change)) return quit();
   const { run } = change.snapshot();
   const isHalfDone = run.ended === null && !needsNoResume(run);
   if (isHalfDone) return quit();
+  // With nothing half done, `pause` ends the change and releases its lock.
   if (run.ended === null) change.send({ kind: 'pause' });
   quitRequested.add(change);
   // The shown lock can't tell whether the release is over, because it isn't read during the console's own change.
@@ -103,9 +107,9 @@ const askToQuit = (ui: Ui) => {
   const { at } = ui.state();
   const { change, planned } = ui.maintenance.current();
   const model = change?.snapshot();
-  const isOpen = model?.run.ended === null && planned === null;
+  const isChangeRunning = model?.run.ended === null && planned === null;
   const isAlreadyAsking = at.screen === 'dialog' && at.dialog.leaves;
-  if (!isOpen || isAlreadyAsking) return quitNow(ui);
+  if (!isChangeRunning || isAlreadyAsking) return quitNow(ui);
   ui.ask({
     about: quitQuestion(model, ui.session.snapshot().view),
     prompt: 'leave',
@@ -166,8 +170,8 @@ const moveKey = (keys: KeyBinding['keys'], on: KeyBinding['on'], help: string, u
 const allScreens = [...browseScreens, ...inputScreens, ...menuScreens];
 
 /**
- * The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. An empty label keeps a
- * working key off the key bar, null disables it, and `{ no }` refuses it with that message.
+ * The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. `NOT_ON_BAR` keeps a
+ * working key off the key bar, `DISABLED` disables it, and `{ no }` refuses it with that message.
  */
 export const generalKeys: readonly KeyBinding[] = [
   {

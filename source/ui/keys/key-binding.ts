@@ -14,7 +14,9 @@ import type { KeyName } from './key-names.ts';
 /** The handle through which key bindings read and control the console. */
 export type Ui = {
   readonly session: Session;
+  /** The controls of the planned or running change to the cluster, and of the cluster's lock. */
   readonly maintenance: ChangeControls;
+  /** Tracks which question is really on the terminal, and whether there was time to read it. */
   readonly shownFrame: ShownFrame;
   /** Returns the newest UI state, also before React has rendered it. */
   readonly state: () => UiState;

@@ -8,15 +8,15 @@ import { DISABLED, goTo, type KeyBinding, NOT_ON_BAR, type Ui, watchScreens } fr
 import { whyReadOnly } from './refusals.ts';
 
 /**
- * Starts an operation that takes the lock, with `doing` as its progress text. Then shows the change that it started,
+ * Starts an operation that takes the lock, with `progressText` on the screen. Then shows the change that it started,
  * the lock screen if it was refused, or the dashboard after an unlock. While another lock operation runs, only shows a
  * notice.
  */
-export const runLockOperation = (ui: Ui, doing: string, work: LockOperation) => {
+export const runLockOperation = (ui: Ui, progressText: string, work: LockOperation) => {
   const { busy } = ui.maintenance.current().lock;
   if (busy !== null) return ui.say(`${busy}: wait for it to end.`);
   ui.update((state) => ({ ...state, notice: null }));
-  void ui.maintenance.withLock(doing, work).then((outcome) => {
+  void ui.maintenance.withLock(progressText, work).then((outcome) => {
     if (outcome === 'started') ui.update(showChange);
     else if (outcome === 'refused') ui.update(showScreen({ screen: 'lock' }));
     else {
@@ -36,7 +36,8 @@ export const isLockedOut = (view: LockView | null): boolean =>
  */
 export const closePlanForLock = ({ maintenance, update, say }: Ui) => {
   maintenance.cancelPlan();
-  update((state, viewport) => showScreen({ screen: 'lock' })(goHome(state, viewport), viewport));
+  const showLock = showScreen({ screen: 'lock' });
+  update((state, viewport) => showLock(goHome(state, viewport), viewport));
   say('The cluster is locked, so your plan was closed. Nothing was changed.');
 };
 
@@ -60,16 +61,17 @@ const askToUnlock = (ui: Ui) => {
   ];
   const prompt =
     view.kind === 'broken' ? `Type ${word} to unlock` : `Type ${word}, the start of the lock's id, to unlock`;
-  const onAnswer = () =>
+  const askForReason = () =>
     ui.ask({ about: ['Force unlock: the log keeps your reason.'], ...reasonField, onAnswer: remove });
-  ui.ask({ about, prompt, word, decides: true, onAnswer });
+  ui.ask({ about, prompt, word, decides: true, onAnswer: askForReason });
 };
 
 /** Asks for consent to ignore the missing peers, then retries what was refused because too few peers answered. */
 const askToGoOnWithoutMajority = (ui: Ui) => {
   const { refused } = ui.maintenance.current().lock;
   if (refused === null || refused.shortage === null) return;
-  const { busy, retry, shortage } = refused;
+  const { busy: progressText, retry, shortage } = refused;
+  // `seen` lists the peers that were missing at the refusal. The consent carries it, with the typed cluster name.
   const { seen } = shortage;
   const { cluster } = ui.session.snapshot().view;
   ui.ask({
@@ -78,8 +80,9 @@ const askToGoOnWithoutMajority = (ui: Ui) => {
       'Only if they are dead. If one lives and is only cut off, a console there can change the cluster at the same time.',
     ],
     ...confirmWordField(cluster, 'go on'),
+    // If this try is refused too, it is retried with a newer consent, which then replaces this one.
     onAnswer: (typed) =>
-      runLockOperation(ui, busy, (service, consent = { seen, typed }) => retry(service, consent)),
+      runLockOperation(ui, progressText, (service, consent = { seen, typed }) => retry(service, consent)),
   });
 };
 

@@ -19,9 +19,9 @@ import { askArguments } from './ask-arguments.ts';
 import type { Ui } from './key-binding.ts';
 
 /**
- * Opens the plan of a change once the hosts were read, or shows a notice that says why the change isn't
- * possible. Nothing is locked or changed yet. `target` is ignored for a change of the whole cluster.
- * `onRefused` replaces that notice.
+ * Opens the plan of a change, after asking for any argument that it still needs. Nothing is locked or changed yet.
+ * `target` is ignored for a change of the whole cluster. If the change isn't possible, `onRefused` gets the reason,
+ * which by default is shown as a notice.
  */
 export const openChangePlan = async (
   ui: Ui,
@@ -62,8 +62,8 @@ const whyHostsAreInvalid = (hosts: readonly string[]): string | null => {
 };
 
 /**
- * Returns why a change can't apply to these hosts, so that the prompt stays open with the reason. Null leaves
- * it to the plan, which first reads the hosts and takes in those that the config lacks.
+ * Returns why a change can't apply to these hosts, so that the prompt stays open with the reason. Returns null if it
+ * can, and also while a peer is unread or a host is not in the config: the plan reads them and decides then.
  */
 const whyChangeIsImpossible = (
   { session }: Ui,
@@ -77,7 +77,7 @@ const whyChangeIsImpossible = (
   return impossibleReason(chooseKind(kind, { target, newHosts }, model.view), target, model, newHosts);
 };
 
-/** Shows the plan to add these hosts. */
+/** Shows the plan to add these hosts. A request names its first host as `target`, and the others as `newHosts`. */
 export const openPlanToAdd = (ui: Ui, hosts: readonly HostAddress[]): void =>
   void openChangePlan(ui, { kind: addPeer.kind, target: hosts[0], newHosts: hosts.slice(1) });
 

@@ -30,6 +30,7 @@ const withPeer = (run: (ui: Ui, id: HostAddress) => void) => (ui: Ui) => {
 export const copyShown = ({ drawing, copy, say, state, maintenance, context }: Ui) => {
   const { change } = maintenance.current();
   const record = state().at.screen === 'change' && buildChangeRecord(change?.snapshot().log ?? []);
+  // The record from this console's log is first checked against the lock and the audit logs on the peers.
   const subject = record
     ? recordSubject(reconcileRecord(record, watchedEvidence(context())))
     : drawing().subject;
@@ -43,6 +44,7 @@ const isOtherConsolesChange = (change: ChangeState | null, lock: LockView | null
 const showLastChange = ({ maintenance, update }: Ui) => {
   const { change, lock } = maintenance.current();
   if (isOtherConsolesChange(change?.snapshot() ?? null, lock.view)) update(showScreen({ screen: 'lock' }));
+  // This console has run no change, so the record of an earlier one is shown.
   else if (change === null) update(showScreen({ screen: 'record' }));
   else update((state, viewport) => showChange(goHome(state, viewport), viewport));
 };
@@ -59,6 +61,7 @@ export const pageKeys: readonly KeyBinding[] = [
     help: 'what weave prime waits for',
     label: ({ context }) => {
       const { space, quorum } = context.model.view;
+      // `weave prime` waits for the peers to agree on a ring, which divides the addresses among them.
       if (space.rings.length > 0) return { no: 'The cluster is primed. To see its addresses: i.' };
       if (quorum.ipam.phase === 'unknown') return DISABLED;
       return quorum.ipam.phase === 'awaiting-consensus' ? 'why prime waits' : 'prime';

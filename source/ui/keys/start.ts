@@ -90,7 +90,8 @@ const removableOldName = (view: ClusterView): string | null => {
 /**
  * The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before
  * removing it.
- * A label `{ no }` refuses its key with that message.
+ * A label `{ no }` refuses its key with that message. `clusterChangeLabel` and `peerChangeLabel` refuse it
+ * while no change can start. The latter also takes the refusals for the selected peer, and appends its name.
  */
 const stateDependentKeys: readonly KeyBinding[] = [
   {
@@ -134,10 +135,10 @@ const stateDependentKeys: readonly KeyBinding[] = [
         return clusterChangeLabel('remove old name')(where);
       const label = peerChangeLabel('remove dead', aliveRefusal)(where);
       // The bar doesn't offer this key for a peer that is only stopped, or has probably moved. It still works.
-      const isAlive =
+      const isStoppedOrMoved =
         selectedPeer(where)?.state === 'stopped' ||
         findMoves(where.context.model.view).some(({ host }) => host === where.target);
-      return isAlive ? hideFromBar(label) : label;
+      return isStoppedOrMoved ? hideFromBar(label) : label;
     },
     ...planKeyFields(removeDeadPeer.kind, (view, cursor) => removableOldName(view) ?? cursor),
   },
@@ -171,7 +172,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : DISABLED),
     ...planKeyFields(createCluster.kind),
-    run: (ui) => bindingFromSpec(createCluster.kind).run?.(ui),
+    run: (ui) => defaultBinding(createCluster.kind).run?.(ui),
   },
   {
     on: ['config'],
@@ -205,22 +206,22 @@ const stateDependentKeys: readonly KeyBinding[] = [
 
 /** Opens the plan of a change that takes arguments. It asks for them, unless a finding suggests them. */
 function openPlanWithArguments(ui: Ui, kind: ChangeKind, prompt: Prompt) {
-  const spec = procedures[kind];
+  const procedure = procedures[kind];
   const { cursor } = ui.drawing();
   const { view } = ui.session.snapshot();
   const open = (args?: Arguments): void => void openChangePlan(ui, { kind, target: cursor, args });
 
   const suggested = suggestions(view, kind)[0]?.args;
-  if (suggested) return open(assignWords(spec.params?.args, suggested).args);
+  if (suggested) return open(assignWords(procedure.params?.args, suggested).args);
   if (prompt.isNeeded?.(view) === false) return open();
-  askArguments(ui, spec, prompt, open, spec.scope === 'cluster' ? null : cursor);
+  askArguments(ui, procedure, prompt, open, procedure.scope === 'cluster' ? null : cursor);
 }
 
-/** Builds the key binding of a procedure from its spec alone. */
-const bindingFromSpec = (kind: ChangeKind): KeyBinding => {
-  const spec = procedures[kind];
-  const { key, scope, description, variant } = spec;
-  const command = variant?.flag ? `${spec.command} ${variant.flag}` : spec.command;
+/** Builds the key binding of a procedure from its definition in `procedures` alone. */
+const defaultBinding = (kind: ChangeKind): KeyBinding => {
+  const procedure = procedures[kind];
+  const { key, scope, description, variant } = procedure;
+  const command = variant?.flag ? `${procedure.command} ${variant.flag}` : procedure.command;
   const binding: KeyBinding = {
     ...planKeyFields(kind),
     on: key ? ['dashboard', 'findings', 'traffic'] : ['dashboard'],
@@ -231,8 +232,9 @@ const bindingFromSpec = (kind: ChangeKind): KeyBinding => {
       return clusterChangeLabel(isOffered ? command : NOT_ON_BAR)(where);
     },
   };
-  const prompt = argumentsPrompt(spec);
+  const prompt = argumentsPrompt(procedure);
   if (!prompt) return binding;
+  // `decides` would ignore this key in a burst of keys. A key with a prompt goes without that guard.
   return { ...binding, decides: undefined, run: (ui) => openPlanWithArguments(ui, kind, prompt) };
 };
 
@@ -242,5 +244,5 @@ export const startKeys: readonly KeyBinding[] = [
   ...changeKinds
     // A procedure with `isChosen` needs no key: it is picked automatically in place of another one.
     .filter((kind) => !procedures[kind].isChosen && !stateDependentKeys.some((key) => key.starts === kind))
-    .map(bindingFromSpec),
+    .map(defaultBinding),
 ];

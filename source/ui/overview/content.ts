@@ -56,12 +56,12 @@ const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
     .map(({ clusters, tone, words }) => ({ tone, text: `${clusters} ${words}` }));
 };
 
-const lockText = ({ lock, isReadOnly }: OverviewRow, unknown = '?'): string =>
-  `${lock?.text ?? unknown}${isReadOnly ? ', read-only' : ''}`;
+const lockText = ({ lock, isReadOnly }: OverviewRow, textIfUnknown = '?'): string =>
+  `${lock?.text ?? textIfUnknown}${isReadOnly ? ', read-only' : ''}`;
 
 const padding = [0, 2] as const;
 
-/** Returns the columns of the table for a text of this width. The state gets what the others leave. */
+/** Returns the columns of a table of this width. STATE gets what the others leave. A `padding` is `[left, right]`. */
 const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly Column<OverviewRow>[] => {
   const maxWidth = Math.max(7, Math.floor(width / 4));
   const leadingColumns: readonly Column<OverviewRow>[] = [
@@ -93,16 +93,16 @@ const tablePane = (
   rows: readonly OverviewRow[],
   selected: number,
   width: number,
-  page: number,
+  rowsPerPage: number,
   filter: string,
 ): PaneContent => {
   const { header, drawRow } = layOutTable(clusterColumns(rows, textWidth(width)), rows);
   // The selected row stays in the middle, except at both ends of the list.
-  const top = Math.max(0, Math.min(selected - Math.floor(page / 2), rows.length - page));
-  const shown = rows.slice(top, top + page);
+  const top = Math.max(0, Math.min(selected - Math.floor(rowsPerPage / 2), rows.length - rowsPerPage));
+  const shown = rows.slice(top, top + rowsPerPage);
   const lines = shown.map((row, index) => {
-    if (top + index === selected)
-      return line(fitText(plainText(drawRow(row, true)), textWidth(width)), 'selected');
+    const isSelected = top + index === selected;
+    if (isSelected) return line(fitText(plainText(drawRow(row, isSelected)), textWidth(width)), 'selected');
     return drawRow(row);
   });
   const position = line(` ${top + 1} to ${top + shown.length} of ${rows.length} `, 'dim');
@@ -166,16 +166,20 @@ const helpPanes = (columns: number, room: number): readonly PaneContent[] => {
   return room > frameHeight ? [thinPane('HELP', width, lines.slice(0, room - frameHeight))] : [];
 };
 
+/**
+ * Returns the key hints for the selected cluster. Its name is cut so that the essential hints fit into `columns`. The
+ * default width is for a screen reader, which gets the whole name.
+ */
 const keysFor = (row: OverviewRow | undefined, filter = noFilter, columns = 200): readonly KeyHint[] => {
   const hint = (key: string, label: string): KeyHint => ({ key, label, isEssential: false });
   const essential = (key: string, label: string): KeyHint => ({ key, label, isEssential: true });
   const isTypingFilter = filter.former !== null;
   if (isTypingFilter) return [essential('Enter', 'keep'), essential('Esc', 'cancel')];
   const filtering = filter.text === '' ? hint('/', 'filter') : hint('Esc', 'clear filter');
-  const always = [hint('Up Down', 'select'), filtering, hint('?', 'help'), essential('q', 'quit')];
-  if (!row?.canOpen) return always;
+  const generalHints = [hint('Up Down', 'select'), filtering, hint('?', 'help'), essential('q', 'quit')];
+  if (!row?.canOpen) return generalHints;
   const name = truncate(printableName(row), Math.max(4, columns - 21));
-  return [essential('Enter', `open ${name}`), hint('r', 'check again'), ...always];
+  return [essential('Enter', `open ${name}`), hint('r', 'check again'), ...generalHints];
 };
 
 /** The clusters of the overview, those of them that pass its filter, and the index of the selected one among these. */
@@ -197,8 +201,8 @@ export const overviewContent = (
   height: number,
 ) => {
   const isTypingFilter = filter.former !== null;
-  const field = isTypingFilter ? [span(`Filter: ${filter.text}`), span('_', 'strong')] : [];
-  const fieldWidth = field.length === 0 ? 0 : widthOf(plainText(field)) + 2;
+  const filterField = isTypingFilter ? [span(`Filter: ${filter.text}`), span('_', 'strong')] : [];
+  const fieldWidth = filterField.length === 0 ? 0 : widthOf(plainText(filterField)) + 2;
   const row = rows[selected];
   const table = tablePane(rows, selected, usableWidth(columns), pageSize(height), filter.text);
   const headerAndKeyBarHeight = 2;
@@ -210,7 +214,7 @@ export const overviewContent = (
     ],
     table,
     panes: showsHelp ? helpPanes(columns, room) : detailPanes(row, columns, room),
-    field,
+    field: filterField,
     keys: fittingHints(keysFor(row, filter, columns), columns - 2 - fieldWidth),
   };
 };

@@ -54,6 +54,7 @@ const withTypedText = ({ text, former }: OverviewFilter, added: string): Overvie
 
 /** Returns the filter after a key was pressed; null if the key is not meant for the filter. */
 function filterAfterKey(filter: OverviewFilter, name: KeyName): OverviewFilter | null {
+  // `former` is the text that Esc brings back. It is set only while the filter is typed.
   const { text, former } = filter;
   const isTyping = former !== null;
   if (!isTyping) {
@@ -70,9 +71,9 @@ function filterAfterKey(filter: OverviewFilter, name: KeyName): OverviewFilter |
 }
 
 /**
- * Returns the rows of the overview and the index of the selected one, and handles the keys. The cursor
- * belongs to a cluster, not to a line. Only at the start it stays on top, until all clusters were checked or
- * a key is pressed.
+ * Returns the rows of the overview and the index of the selected one, and handles the keys. The rows are sorted worst
+ * first and may move, so the cursor holds a cluster's name. A null cursor selects the first row, and is pinned to a
+ * cluster once all were checked or a key is pressed. `page` is the number of rows on the screen.
  */
 export function useOverview(controls: OverviewControls, page: number) {
   const { overview, onOpen, onQuit } = controls;
@@ -89,7 +90,8 @@ export function useOverview(controls: OverviewControls, page: number) {
   }, [worstCluster, cursor.current, cursor.set]);
 
   const typeIntoFilter = (added: string): void => {
-    if (filter.current().former !== null) filter.set(withTypedText(filter.current(), added));
+    const isTyping = filter.current().former !== null;
+    if (isTyping) filter.set(withTypedText(filter.current(), added));
   };
   const onKey = (name: KeyName): void => {
     const edited = filterAfterKey(filter.current(), name);
@@ -101,6 +103,7 @@ export function useOverview(controls: OverviewControls, page: number) {
 
     const rows = matching(all, filter.current());
     const at = indexOrFirst(rows, cursor.current());
+    // Any other key moves by 0, which pins the cursor to the selected cluster.
     const step = moves(page)[name] ?? 0;
     const row = rowAfterMove(rows, at, step);
     if (row) cursor.set(row.name);

@@ -23,6 +23,8 @@ import { progressBelow, progressBeside, stageLine, titleBeside } from './checkli
 import { placeholderBody, scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
 
+// A `Panel` says in words what the change asks or reports now. The pane is the framed box in which it is drawn.
+
 const checkSigns = {
   pass: span(' ✔ ', 'good'),
   warn: span(' ▲ ', 'warning'),
@@ -31,14 +33,14 @@ const checkSigns = {
 };
 
 /** Draws all checks of the current step. Those that don't pass come first. */
-function checkLines(model: ChangeState, columns: number): readonly Line[] {
-  const phase = model.run.phases[model.run.at];
+function checkLines(change: ChangeState, columns: number): readonly Line[] {
+  const phase = change.run.phases[change.run.at];
   const checks = phase !== undefined && 'checks' in phase ? phase.checks : [];
   const unresolved = checks.filter(({ level }) => level !== 'pass');
   const passed = checks.filter(({ level }) => level === 'pass');
   const lines = [line(' CHECKS', 'strong')];
   for (const { level, title, because } of [...unresolved, ...passed]) {
-    const text = renderForRun(model.run, level === 'pass' ? title : because);
+    const text = renderForRun(change.run, level === 'pass' ? title : because);
     lines.push(...wrapWithLabel(checkSigns[level], text, columns));
   }
   if (checks.length === 0) lines.push(line('   none now'));
@@ -49,6 +51,7 @@ function checkLines(model: ChangeState, columns: number): readonly Line[] {
 function describeDanger({ model: { view } }: ScreenContext, run: Run): string | null {
   const danger = dangerDuringChange(view);
   if (!danger) return null;
+  // The usual remedy for a removed host that came back is a reset, which can't start before this change is finished.
   const isResetLockedOut =
     danger.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
   const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger.remedy;
@@ -99,13 +102,13 @@ const repeatedActions = ['yes', 'accept', 'close'];
 function changeKeyHints(
   context: ScreenContext,
   panel: Panel,
-  { cut, isScrolled }: { readonly cut: boolean; readonly isScrolled: boolean },
+  { cut, isPaneEndHidden }: { readonly cut: boolean; readonly isPaneEndHidden: boolean },
 ): readonly KeyHint[] {
   const actions = cut
     ? panel.actions.filter(({ action }) => !confirmingActions.includes(action))
     : panel.actions;
   const hints = keyHints({ ...context, panel: { ...panel, actions } });
-  if (cut || isScrolled) return hints;
+  if (cut || isPaneEndHidden) return hints;
 
   // The pane lists each action that has a description in `does`, so the bar needn't repeat it.
   const onlyInPane = panel.actions
@@ -137,13 +140,13 @@ function layOutProgress(context: ScreenContext, change: ChangeState) {
   const isWide = columns >= wideColumns && height >= minFramedHeight;
   const hasTitleBeside = isWide && titleBeside(change, columns) !== null;
   const omitsStageLine = isPlan || hasTitleBeside || height <= minFramedHeight;
-  const above = omitsStageLine ? null : stageLine(change, columns);
-  const room = height - (above === null ? 0 : 1);
+  const lineAbove = omitsStageLine ? null : stageLine(change, columns);
+  const room = height - (lineAbove === null ? 0 : 1);
   const withProgress = (body: FocusBody): FocusBody => {
     if (isPlan) return body;
-    if (isWide) return { ...body, above, aside: progressBeside(context, change, room) };
+    if (isWide) return { ...body, above: lineAbove, aside: progressBeside(context, change, room) };
     const free = room - (body.pane ? paneHeight(body.pane) : 0) - body.below.length;
-    return { ...body, above, bottom: progressBelow(context, change, free) };
+    return { ...body, above: lineAbove, bottom: progressBelow(context, change, free) };
   };
   return { room, withProgress };
 }
@@ -158,24 +161,24 @@ export function changeScreen(
   at: ScreenOf<'change'>,
   dialogLines: readonly Line[] | null = null,
 ): Drawing {
-  const { change: model, panel, columns } = context;
-  if (model === null || panel === null)
+  const { change, panel, columns } = context;
+  if (change === null || panel === null)
     return createDrawing(placeholderBody('Checking the hosts…'), keyHints(context));
 
-  const { room, withProgress } = layOutProgress(context, model);
-  const isPlan = model.run.lock.kind === 'none';
+  const { room, withProgress } = layOutProgress(context, change);
+  const isPlan = change.run.lock.kind === 'none';
   const pane = changePane(context, panel, dialogLines);
-  const below = isPlan ? [] : linesBelowPane(context, model.run, panel);
+  const below = isPlan ? [] : linesBelowPane(context, change.run, panel);
   const subject = {
     name: 'the change',
-    text: () => [fullTitle(model.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
+    text: () => [fullTitle(change.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
   };
   if (dialogLines !== null) {
     const { body, cut } = showQuestion(pane, dialogLines.length, room, below);
     return createDrawing(withProgress(body), keyHints(context), { cut, subject });
   }
 
-  const checks = at.open === 'checks' ? checkLines(model, mainPaneWidth(columns)) : [];
+  const checks = at.open === 'checks' ? checkLines(change, mainPaneWidth(columns)) : [];
   // The list of checks replaces a pane that leaves it no room.
   const showsOnlyChecks = checks.length > 0 && room - paneHeight(pane) < roomForChecks;
   const wayBack: PaneContent = {
@@ -183,7 +186,7 @@ export function changeScreen(
     frame: 'none',
     lines: [line(' v: back to the question ', 'inverse')],
   };
-  const isOpen = model.run.ended === null;
+  const isOpen = change.run.ended === null;
   const belowWithChecks = checks.length > 0 ? [...below, blank, ...checks] : below;
   const { body, page, maxScroll, isUnread } = scrollPane(
     showsOnlyChecks ? wayBack : pane,
@@ -195,7 +198,7 @@ export function changeScreen(
   // While a part of the question is off the screen, it can't be confirmed.
   const cut = showsOnlyChecks || (isOpen && isUnread);
   const readOn = isUnread ? [{ key: 'Space', label: 'read on', isEssential: true }] : [];
-  const isScrolled = isUnread || body.pane === null;
-  const keys = [...readOn, ...changeKeyHints(context, panel, { cut, isScrolled })];
+  const isPaneEndHidden = isUnread || body.pane === null;
+  const keys = [...readOn, ...changeKeyHints(context, panel, { cut, isPaneEndHidden })];
   return createDrawing(withProgress(body), keys, { page, maxScroll, cut, subject });
 }

@@ -54,7 +54,9 @@ function stageLines(
   tone: Tone,
   columns: number,
 ): readonly Line[] {
-  const room = columns - 2 - (stage.note === '' ? 0 : stage.note.length + 1);
+  const signWidth = 2;
+  const noteWidth = stage.note === '' ? 0 : stage.note.length + 1;
+  const room = columns - signWidth - noteWidth;
   const title = renderForRun(run, stage.title);
   const number = stageNumber(stages, stage) ?? ' ';
   const [first = [], ...rest] = wrapWithLabel(`${number} `, title, room, tone);
@@ -108,15 +110,15 @@ function peersPane(view: ClusterView, width: number, height: number): PaneConten
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
   const lines = drawRows([{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }], rows);
-  const hidden = groups.slice(room).flat().length;
+  const hiddenPeerCount = groups.slice(room).flat().length;
   return {
     ...thinPane('peers', width, lines.slice(0, room)),
-    footer: hidden === 0 ? [] : line(` and ${hidden} more `, 'dim'),
+    footer: hiddenPeerCount === 0 ? [] : line(` and ${hiddenPeerCount} more `, 'dim'),
   };
 }
 
 /** The fewest lines in which one of these panes is of use. */
-const minHeight = frameHeight + 2;
+const minPaneHeight = frameHeight + 2;
 
 /** The narrowest checklist that can be read. */
 const minChecklistWidth = 34;
@@ -124,7 +126,7 @@ const minChecklistWidth = 34;
 /** The narrowest pane of peers, which is enough for the usual states. It then doesn't move while these change. */
 const minPeersWidth = 26;
 
-/** Returns the title of a change if it fits the checklist beside the question. Otherwise it needs the line above. */
+/** Returns the title of a change for the checklist's frame; null if it is too long, and `stageLine` must show it. */
 export function titleBeside({ run }: ChangeState, columns: number): string | null {
   const title = fullTitle(withPlannedState(run));
   return fitsTitle(title, sidePaneWidth(columns)) ? title : null;
@@ -137,10 +139,15 @@ export function progressBeside(
   height: number,
 ): readonly PaneContent[] {
   const width = sidePaneWidth(columns);
-  const reserved = height >= 3 * minHeight ? minHeight : 0;
-  const checklist = checklistPane(change, titleBeside(change, columns) ?? 'steps', width, height - reserved);
+  const reservedForPeers = height >= 3 * minPaneHeight ? minPaneHeight : 0;
+  const checklist = checklistPane(
+    change,
+    titleBeside(change, columns) ?? 'steps',
+    width,
+    height - reservedForPeers,
+  );
   const freeLines = height - paneHeight(checklist);
-  return freeLines < minHeight ? [checklist] : [checklist, peersPane(model.view, width, freeLines)];
+  return freeLines < minPaneHeight ? [checklist] : [checklist, peersPane(model.view, width, freeLines)];
 }
 
 /** Returns the checklist and, beside it, the peers, for the `height` lines that are free below the question. */
@@ -150,7 +157,7 @@ export function progressBelow(
   height: number,
 ): readonly PaneContent[] {
   const width = usableWidth(columns);
-  if (height < minHeight || width < minChecklistWidth) return [];
+  if (height < minPaneHeight || width < minChecklistWidth) return [];
   const peers = peersPane(model.view, minPeersWidth, height);
   const frameWidth = minPeersWidth - textWidth(minPeersWidth);
   const peersWidth = Math.max(minPeersWidth, ...peers.lines.map((row) => lineWidth(row) + frameWidth));

@@ -23,8 +23,14 @@ const toRow = (container: ListedContainer) => ({ ...describeContainerRow(contain
 type Row = ReturnType<typeof toRow> & { readonly host?: string };
 
 /** Returns the columns of a table of containers, without the DNS names. `indent` is the space before the first. */
-const containerColumns = (indent: number, maxName: number): readonly Column<Row>[] => [
-  { title: 'CONTAINER', cell: ({ name }) => name, minWidth: 9, maxWidth: maxName, padding: [indent, 2] },
+const containerColumns = ({
+  indent,
+  maxNameWidth,
+}: {
+  indent: number;
+  maxNameWidth: number;
+}): readonly Column<Row>[] => [
+  { title: 'CONTAINER', cell: ({ name }) => name, minWidth: 9, maxWidth: maxNameWidth, padding: [indent, 2] },
   { title: 'ADDRESS', cell: ({ addresses }) => addresses, minWidth: 7, maxWidth: 37, padding: [0, 2] },
   {
     title: 'ATTACHED',
@@ -40,7 +46,7 @@ const containerTable = memoize((containers: HostContainers, columns: number): re
   const rows = listContainers(containers).map(toRow);
   if (rows.length === 0) return [];
   const { header, drawRow } = layOutTable(
-    [...containerColumns(3, Math.max(20, columns - 52)), dnsColumn],
+    [...containerColumns({ indent: 3, maxNameWidth: Math.max(20, columns - 52) }), dnsColumn],
     rows,
   );
   const rowLines = (row: Row): readonly Line[] => {
@@ -78,8 +84,10 @@ export function containerSection(host: HostState, columns: number): readonly Lin
 export const containerRows = memoize((containers: HostContainers, columns: number): readonly Line[] => {
   const rows = listContainers(containers).map(toRow);
   const showsAttached = columns > 70 || rows.some(({ container }) => container.isCutOff);
-  const maxName = Math.max(12, Math.floor(columns / 2));
-  const wanted = containerColumns(0, maxName).filter(({ title }) => showsAttached || title !== 'ATTACHED');
+  const maxNameWidth = Math.max(12, Math.floor(columns / 2));
+  const wanted = containerColumns({ indent: 0, maxNameWidth }).filter(
+    ({ title }) => showsAttached || title !== 'ATTACHED',
+  );
   return drawTable([...wanted, dnsColumn], rows);
 });
 
@@ -96,7 +104,9 @@ export function searchPane(
   const { matches, isExact } = search;
   const noteLines = describeSearchNotes(view, search).flatMap((text) => paragraph(text, textWidth(width)));
   if (matches.length === 0) return thinPane('no container matches', width, noteLines.slice(0, room));
-  const shown = matches.slice(0, Math.max(1, room - 1 - Math.min(2, noteLines.length)));
+  const headerHeight = 1;
+  const reservedForNotes = Math.min(2, noteLines.length);
+  const shown = matches.slice(0, Math.max(1, room - headerHeight - reservedForNotes));
   const rows = shown.map(({ host, container }) => ({ ...toRow(container), host: displayName(view, host) }));
   const hostColumn: Column<Row> = {
     title: 'HOST',
@@ -105,7 +115,10 @@ export function searchPane(
     maxWidth: 24,
     padding: [0, 2],
   };
-  const table = drawTable([hostColumn, ...containerColumns(0, 28), dnsColumn], rows);
+  const table = drawTable(
+    [hostColumn, ...containerColumns({ indent: 0, maxNameWidth: 28 }), dnsColumn],
+    rows,
+  );
   let title = plural(matches.length, 'container matches', 'containers match');
   if (!isExact) title += ' in part';
   if (shown.length < matches.length) title += `, ${shown.length} shown`;

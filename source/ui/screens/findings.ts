@@ -33,9 +33,10 @@ import { drawPage } from './page.ts';
 /** The columns that are kept free for the age of a finding, such as `seen for 59 min`. */
 const ageWidth = 16;
 
-/** Draws a key and what it does. That is wrapped and never cut, since it may end in a condition. */
+/** Draws a key and what it does. The description is wrapped and never cut, since it may end in a condition. */
 const offerLines = (key: Line, does: string, columns: number): readonly Line[] =>
   wrapWithLabel(plainText(key), does, columns).map((parts, index) =>
+    // The plain label only set the indent. The coloured key takes its place.
     index === 0 ? [...key, ...parts.slice(1)] : parts,
   );
 
@@ -45,7 +46,8 @@ function titleLines(context: ScreenContext, finding: Finding, columns: number): 
   const tone = severity === 'critical' ? severity : 'strong';
   // The age gets a fixed width, so that the title doesn't wrap anew whenever the age grows.
   const roomForAge = Math.min(Math.floor(columns / 4), ageWidth);
-  const [first = '', ...rest] = wrap(finding.title, columns - 2 - roomForAge);
+  const signWidth = 2;
+  const [first = '', ...rest] = wrap(finding.title, columns - signWidth - roomForAge);
   const sign = span(`${severityGlyph[severity]} `, severity);
   return [
     withRight([sign, span(first, tone)], findingAge(finding, context)),
@@ -55,6 +57,7 @@ function titleLines(context: ScreenContext, finding: Finding, columns: number): 
 
 /** Draws what to do about a finding, and what blocks that now. */
 function remedyLines(context: ScreenContext, finding: Finding, columns: number): readonly Line[] {
+  // While the cluster is locked, the advice names the keys that show the lock (`l`) and resume its change (`u`).
   const resume = context.can.change ? 'u' : consoleCommand('resume');
   const remedy = adviceGivenLock(context.lock.view, finding, { see: 'l', resume });
   const lines = renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, isCommand }) =>

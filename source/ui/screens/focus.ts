@@ -23,10 +23,11 @@ export type ScrolledPane = {
   readonly isUnread: boolean;
 };
 
-/** The fewest lines below a pane in which text scrolls by itself. */
+/** With at least this many lines free below it, a pane stays in place while those lines scroll. */
 const minRoomBelow = 6;
 
-const focus = (pane: PaneContent | null, below: readonly Line[]): FocusBody => ({
+/** Creates the body of a screen that centres on one pane, such as a question, with plain lines below it. */
+const focusBody = (pane: PaneContent | null, below: readonly Line[]): FocusBody => ({
   kind: 'focus',
   above: null,
   pane,
@@ -34,14 +35,13 @@ const focus = (pane: PaneContent | null, below: readonly Line[]): FocusBody => (
 });
 
 /** Draws a screen that has nothing to show but one sentence. */
-export const placeholderBody = (text: string): FocusBody => focus(null, [blank, line(text)]);
+export const placeholderBody = (text: string): FocusBody => focusBody(null, [blank, line(text)]);
 
 const moreLinesHint = (count: number): Line => line(` ${plural(count, 'more line')} (Space) `, 'inverse');
 
 /**
- * Fits a pane and the lines below it into `room` lines. Where there is room, the pane stays and the rest
- * scrolls; otherwise all scrolls together. `unreadHint` stands in the frame until the end of the pane is
- * reached, where it hides no line.
+ * Fits a pane and the lines below it into `room` lines. Where there is room, the pane stays and the rest scrolls;
+ * otherwise all scrolls together. Until the end of the pane is reached, its footer shows `unreadHint`.
  */
 export function scrollPane(
   fullPane: PaneContent,
@@ -75,7 +75,7 @@ export function scrollPane(
     shownBelow = shownBelow.with(-1, moreLinesHint(hiddenLines + 1));
   }
 
-  const body = focus(shownPane.lines.length === 0 ? null : shownPane, shownBelow);
+  const body = focusBody(shownPane.lines.length === 0 ? null : shownPane, shownBelow);
   return { body, page: Math.max(1, page), maxScroll, isUnread };
 }
 
@@ -90,10 +90,10 @@ export function showQuestion(
   below: readonly Line[] = [],
 ): { readonly body: FocusBody; readonly cut: boolean } {
   const pane = framedIfRoom(fullPane, room);
-  const space = room - (pane.frame === 'none' ? 0 : frameHeight);
-  const lines = pane.lines.slice(Math.max(0, pane.lines.length - space));
+  const roomInPane = room - (pane.frame === 'none' ? 0 : frameHeight);
+  const lines = pane.lines.slice(Math.max(0, pane.lines.length - roomInPane));
   return {
-    body: focus({ ...pane, lines }, below.slice(0, space - lines.length)),
+    body: focusBody({ ...pane, lines }, below.slice(0, roomInPane - lines.length)),
     cut: questionLength + frameHeight > room,
   };
 }

@@ -3,7 +3,7 @@ import { width } from '../../base/text/width.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import type { Drawing } from '../drawing.ts';
 import { bindingLabel, keyBindings } from '../keys/index.ts';
-import type { KeyBinding } from '../keys/key-binding.ts';
+import { DISABLED, type KeyBinding } from '../keys/key-binding.ts';
 import { type KeyName, keyLabel } from '../keys/key-names.ts';
 import { separated } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -50,12 +50,13 @@ const commandOfKey: Partial<Readonly<Record<KeyName, string>>> = {
 const EXAMPLES =
   'To add a host, press a. To remove a peer, select it and press d. You see the plan before anything changes.';
 
+/** Returns the subcommand of weave-console that does what this key does. Keys are grouped like the subcommands. */
 const commandOf = ({ starts, keys: [key] }: KeyBinding): string | undefined => {
   if (starts) return procedures[starts].command;
   return key && commandOfKey[key];
 };
 
-/** Returns the place of a key in its group. */
+/** Returns the sort position of a key in its group: that of its subcommand, or else the everyday keys first. */
 const placeOf = (binding: KeyBinding): number => {
   const command = commandOf(binding);
   if (command !== undefined) return placeInHelpGroup(command);
@@ -70,6 +71,7 @@ const navigationKeys: readonly KeyName[] = ['esc', 'q', '?', 'C', 'ctrl-c', 'ctr
 const groupOf = (binding: KeyBinding): (typeof groups)[number] => {
   const { keys, moves, decides, starts } = binding;
   if (moves || keys.some((key) => navigationKeys.includes(key))) return 'Moving around';
+  // `decides` marks a key that makes a decision, and `starts` one that starts a change to the cluster.
   if (decides && !starts) return 'Deciding';
   const command = commandOf(binding);
   return command === undefined ? 'Looking' : helpGroupOf(command);
@@ -97,7 +99,7 @@ export function helpScreen(context: ScreenContext): Drawing {
   const currentGroupOf = (binding: KeyBinding) => {
     const group = groupOf(binding);
     const isDisabled =
-      group !== 'Moving around' && bindingLabel(binding, { context, on: from, target }) === null;
+      group !== 'Moving around' && bindingLabel(binding, { context, on: from, target }) === DISABLED;
     return isDisabled ? 'Not needed now' : group;
   };
   const section = (group: (typeof groups)[number]): readonly Line[] => {

@@ -70,7 +70,7 @@ export function peerMatrix(
   firstColumn = 0,
 ): readonly Line[] {
   const { view } = model;
-  const short = hasShortNames(model);
+  const usesNamesAsTitles = hasShortNames(model);
   const rows = view.peers.map((peer, index) => ({
     peer,
     name: displayName(view, peer.id),
@@ -78,12 +78,12 @@ export function peerMatrix(
   }));
   type Row = (typeof rows)[number];
   const label: Column<Row> = {
-    cell: ({ name, number }) => (short ? name : `${number.padStart(2)} ${name}`),
+    cell: ({ name, number }) => (usesNamesAsTitles ? name : `${number.padStart(2)} ${name}`),
     width: labelWidth(model),
   };
   const targets = rows.slice(firstColumn, firstColumn + fittingPeerCount(model, columns)).map(
     (target): Column<Row> => ({
-      title: short ? target.name : target.number,
+      title: usesNamesAsTitles ? target.name : target.number,
       cell: (row) => (row === target ? span('·', 'dim') : sign(row.peer, target.peer.id)),
       width: cellWidth,
     }),
@@ -91,7 +91,7 @@ export function peerMatrix(
   return drawTable([label, ...targets], rows);
 }
 
-/** Returns the symbol for what a peer reports of its link to another. */
+/** Returns the symbol for what a peer reports of its link to another; a dot if they need no direct link. */
 export const signOfLink = (from: PeerView, to: HostAddress): Span =>
   from.indirect?.has(to) ? span('·', 'dim') : linkSign[linkState(from, to)];
 
@@ -104,14 +104,14 @@ const linksProveLittle =
 
 /** Draws the groups of peers that are linked with each other; a single sentence if there is only one group. */
 function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
-  const { cliques, answering } = view.quorum.mesh;
+  const { cliques, answering: answeringCount } = view.quorum.mesh;
   const grouped = new Set(cliques.flat());
   const isolated = view.peers.map(({ id }) => id).filter((id) => !grouped.has(id));
   if (cliques.length === 1 && isolated.length === 0) {
-    if (answering < view.peers.length)
+    if (answeringCount < view.peers.length)
       return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
-    const isPartial = view.peers.some(({ indirect }) => indirect);
-    const allIsWell = isPartial ? ' All links of this partial mesh are up.' : ' All peers are linked.';
+    const isPartialMesh = view.peers.some(({ indirect }) => indirect);
+    const allIsWell = isPartialMesh ? ' All links of this partial mesh are up.' : ' All peers are linked.';
     if (view.peers.some(({ links }) => links.established < links.expected))
       return [line(' Some peers reach each other only through others.', 'warning')];
     return [line(allIsWell, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
@@ -129,10 +129,11 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   const { model, columns } = context;
   const peerCount = model.view.peers.length;
   const visibleCount = fittingPeerCount(model, columns - 1);
+  // The matrix scrolls sideways. `left` is the index of the first peer whose column is shown.
   const maxLeft = Math.max(0, peerCount - visibleCount);
   const left = Math.min(at.left ?? 0, maxLeft);
   const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
-  const lacking = brokenLinkLines(model.view, columns - 1).map(indented);
+  const brokenLinks = brokenLinkLines(model.view, columns - 1).map(indented);
   const transports = describeTransports(model.view).flatMap((text) =>
     wrapWithLabel(' ', renderForView(model.view, text), columns - 1),
   );
@@ -143,7 +144,7 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
         ? 'LINKS'
         : `LINKS   columns ${left + 1}-${left + visibleCount} of ${peerCount} (Left, Right)`,
     lines: [
-      ...separated(lacking, table, [indented(linkLegend)], groupLines(context), transports),
+      ...separated(brokenLinks, table, [indented(linkLegend)], groupLines(context), transports),
       ...(joining === null ? [] : [line(` ${joining}`)]),
     ],
     name: 'the links',

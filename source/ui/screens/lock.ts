@@ -26,10 +26,15 @@ import type { FrameTone } from '../text/palette.ts';
 import { blank, type Line, paragraph, wrapWithLabel } from '../text/spans.ts';
 import { detailsOf, scrollPane, showQuestion } from './focus.ts';
 
+// Each peer gives its own `LockEvidence` of the cluster's lock: the `record` in its lock file, which names the owner
+// and the change, and the `lease`, which tells whether the owner is still active. Null means that it wasn't read.
+
 /** Formats how long ago the lock's owner was last active, by the clocks of the peers. */
 function lastActive(evidence: readonly LockEvidence[]): string {
-  const heartbeatAges = evidence.flatMap(({ lease }) => lease?.beatAge ?? []);
-  return heartbeatAges.length === 0 ? 'not known' : formatTimeAgo(Math.min(...heartbeatAges) * 1000);
+  const secondsSinceHeartbeats = evidence.flatMap(({ lease }) => lease?.beatAge ?? []);
+  return secondsSinceHeartbeats.length === 0
+    ? 'not known'
+    : formatTimeAgo(Math.min(...secondsSinceHeartbeats) * 1000);
 }
 
 /** Says whether a command of the unfinished change still runs on a peer. */
@@ -64,6 +69,7 @@ function paneWriters(context: ScreenContext) {
 
 function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held' }): LockText {
   const { room, headline, detail, lockedChange } = paneWriters(context);
+  // The handover lists the steps for whoever may resume. The first one that isn't surely done is the current one.
   const { mayHaveRun = [], notDone = [] } = view.record?.step?.handover ?? {};
   const [currentStep] = [...mayHaveRun, ...notDone];
   const advice =

@@ -40,10 +40,11 @@ const joinDistinct = (...parts: readonly string[]): string => [...new Set(parts)
  * of them.
  */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
+  // `outside` has the known hosts that are no peers. A tombstone is the record that a peer was removed as dead.
   const ids = view.outside.map(({ peer }) => peer.address);
   const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
   const wasRemovedAsDead = (id: HostAddress) => tombstone(id) !== undefined;
-  // A dead peer that owned no addresses leaves no tombstone.
+  // A dead peer that owned no addresses leaves no tombstone, so hosts that don't answer count as gone, too.
   const silent = view.outside
     .filter((host) => currentReading(host)?.kind === 'none' && polledLiveness(host, []).state === 'dead')
     .map((host) => host.peer.address)
@@ -134,12 +135,12 @@ export const refreshLabels = (
 /** Returns the items that match the filter: first by their key, then by their label, then with their synonyms. */
 export function filterItems(items: readonly MenuItem[], filter: string): readonly MenuItem[] {
   // A synonym must match from its start: "lock" must not find an action by the hidden word "blocked".
-  const typed = filter.toLowerCase().split(/\s+/);
-  const isFound = ({ label, words = '' }: MenuItem) =>
-    typed.every((word) => hasAllWords(label, word) || ` ${words}`.includes(` ${word}`));
+  const typedWords = filter.toLowerCase().split(/\s+/);
+  const matchesLabelOrSynonym = ({ label, words = '' }: MenuItem) =>
+    typedWords.every((word) => hasAllWords(label, word) || ` ${words}`.includes(` ${word}`));
   const byKey = items.filter(({ keys }) => keys?.includes(filter));
   const byLabel = items.filter(({ label }) => hasAllWords(label, filter));
-  const bySynonym = items.filter(isFound);
+  const bySynonym = items.filter(matchesLabelOrSynonym);
   return [...new Set([...byKey, ...byLabel, ...bySynonym])];
 }
 
@@ -155,14 +156,14 @@ export function menuScreen(context: ScreenContext, at: ScreenOf<MenuName>): Draw
   const height = bodyHeight(context);
   const isFramed = height >= minFramedHeight;
   const filter = at.filter ?? '';
-  const typed =
+  const filterFooter =
     filter === '' ? [span(' Type to filter. ', 'dim')] : [span(` Filter: ${filter}`), span('_ ', 'strong')];
   const pane: PaneContent = {
     title: titles[at.screen],
     frame: isFramed ? 'heavy' : 'none',
     width: Math.min(100, usableWidth(context.columns)),
     lines: [],
-    footer: filteredMenus.includes(at.screen) ? typed : [],
+    footer: filteredMenus.includes(at.screen) ? filterFooter : [],
   };
   const keys = [{ key: 'Enter', label: 'choose', isEssential: true }, ...keyHints(context)];
   return createDrawing(

@@ -37,18 +37,18 @@ export const fieldLines = (fields: readonly Field[], columns: number): readonly 
   fields.flatMap(([label, text, tone]) => {
     const beside = wrapWithLabel(span(fitText(label, 12), 'dim'), text, Math.max(20, columns), tone);
     // A single word, such as a host name, gets a line of its own instead of being broken.
-    const isBroken = beside.length > 1 && !text.includes(' ');
-    return isBroken ? [line(label, 'dim'), ...wrapWithLabel('  ', text, columns, tone)] : beside;
+    const wouldSplitWord = beside.length > 1 && !text.includes(' ');
+    return wouldSplitWord ? [line(label, 'dim'), ...wrapWithLabel('  ', text, columns, tone)] : beside;
   });
 
-const formatFact = <T>(fact: Known<T>, say: (value: T) => string): string =>
-  fact.known ? say(fact.value) : `not known: ${fact.because}`;
+const formatFact = <T>(fact: Known<T>, format: (value: T) => string): string =>
+  fact.known ? format(fact.value) : `not known: ${fact.because}`;
 
 /** Says why a peer doesn't answer. If no other peer reaches it either, the routes of this machine are not the cause. */
 const describeSilence = (view: ClusterView, peer: PeerView, why: ConnectionProblem): string => {
-  const isOff = why.kind === 'unreachable' && appearsDown(peer, view);
+  const isHostOff = why.kind === 'unreachable' && appearsDown(peer, view);
   return textWithCountdown(
-    isOff ? { ...why, text: 'SSH finds no route to it, and no other peer reaches it either.' } : why,
+    isHostOff ? { ...why, text: 'SSH finds no route to it, and no other peer reaches it either.' } : why,
   );
 };
 
@@ -69,6 +69,7 @@ function describeSeenBy(view: ClusterView, { seenBy }: PeerView): string {
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   const { host, ipam, links, version, name, seenBy } = peer;
   const { poll, lastReport } = host;
+  // `poll` is the last request for the report: `silent` got no answer, and `garbled` an invalid one.
   const isLoginPending = poll?.kind === 'silent' && poll.why.waitsFor !== undefined;
   if (isLoginPending && seenBy.length === 0) return [['login', poll.why.text]];
 
@@ -119,6 +120,7 @@ function factFields(facts: HostFacts): readonly Field[] {
 function connectionLines(view: ClusterView, connection: Connection, columns: number): readonly Line[] {
   const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
+  // The other end gets its host's name if the console knows that host, and otherwise goes by its weave nickname.
   const member = peer && view.memory.directory.byRef(peer);
   const name = member ? displayName(view, member) : peer && labelOfName(view, peer.nickname);
   const endpoint = outbound ? `to ${address}` : `from ${address}`;

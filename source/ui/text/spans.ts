@@ -10,7 +10,7 @@ export type Span = {
   readonly tone: Tone;
   /** Marks the last span of a line as one that stands at the right edge. */
   readonly isRight?: true;
-  /** Marks a bar, which a screen reader doesn't get. */
+  /** Marks the bar of a chart, which a screen reader doesn't get. */
   readonly isBar?: true;
 };
 
@@ -46,15 +46,17 @@ export function fitText(text: string, columns: number, align: 'left' | 'right' =
 export function cutLine(parts: Line, columns: number): Line {
   if (lineWidth(parts) <= columns) return parts;
   const kept: Span[] = [];
-  let left = columns - 1;
+  const ellipsisWidth = 1;
+  let freeColumns = columns - ellipsisWidth;
   for (const part of parts) {
     const size = width(part.text);
-    if (size > left) {
-      kept.push({ ...part, text: truncate(`${part.text}…`, left + 1) });
+    if (size > freeColumns) {
+      // The appended `…` makes the text too long in any case, so that `truncate` always ends it with an ellipsis.
+      kept.push({ ...part, text: truncate(`${part.text}…`, freeColumns + ellipsisWidth) });
       break;
     }
     kept.push(part);
-    left -= size;
+    freeColumns -= size;
   }
   return kept;
 }
@@ -84,6 +86,7 @@ export const createPainter =
 
 /** Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken. */
 export const wrap = (text: string, columns: number): readonly string[] => {
+  // This is a fast path: in a narrow text, each character takes one column.
   if (isNarrow(text) && text.length <= columns) return [text.trim()];
   return wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
 };
@@ -125,7 +128,7 @@ export const wrapWithLabel = (
   const head = typeof label === 'string' ? span(label, tone) : label;
   const margin = span(' '.repeat(lineWidth([head])));
   return wrap(text, columns - margin.text.length).map((part, index) => [
-    index ? margin : head,
+    index === 0 ? head : margin,
     span(part, tone),
   ]);
 };
