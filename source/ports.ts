@@ -5,6 +5,9 @@ import type { Slowness } from './host/slowness.ts';
 import type { JournalEntry } from './journal/entry.ts';
 import type { Command, Outcome } from './remote/command.ts';
 
+// The interfaces through which the program reaches the outside world: hosts, and the log on disk. They are "ports" as
+// in ports and adapters, not TCP ports.
+
 /** A receiver of streamed bytes. It resolves with true when it can take more, or with false if it takes no more. */
 export type Sink = (bytes: Uint8Array) => Promise<boolean>;
 
@@ -78,7 +81,7 @@ export interface ChangingShell {
       readonly onOutput?: (text: string) => void;
     },
   ): Promise<Outcome>;
-  /** Starts a command that keeps running, such as a lease. `onLine` gets its output, raw. */
+  /** Starts a command that keeps running, such as the one that holds a lock. `onLine` gets its output, raw. */
   open(command: Command<'changes'>, onLine: (line: string) => void): LiveChannel;
 }
 

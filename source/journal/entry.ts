@@ -3,8 +3,13 @@ import { tryParseJson } from '../base/text/json.ts';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
 
+// The format of the journal: the log that this machine keeps of a change (a maintenance procedure), with one JSON entry
+// on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
+
+/** The id of a step. */
 const step = z.string();
 const text = z.string();
+/** The sentences that give the evidence for a result. */
 const because = z.array(z.string());
 
 /** The fields of every line: the wall-clock time, and the id of the change that it belongs to. */
@@ -59,10 +64,12 @@ const opened = entrySchema('opened', {
   /** The hosts that the change adds, if its command names any after the target. */
   newHosts: z.array(text).optional(),
   members: z.array(text),
+  /** The local user, the name of their machine, and the version of their console. */
   who: text,
   host: text,
   version: text,
   reason: text,
+  /** The id of the cluster's lock under which the change runs. */
   lock: text,
   /** The checksum of the plan file that the change was started from. */
   plan: text.optional(),
@@ -80,6 +87,7 @@ const opened = entrySchema('opened', {
 const intent = entrySchema('intent', {
   step,
   attempt: z.int(),
+  /** The host that gets the command. */
   on: text,
   /** The command as people type it; missing for file edits. */
   says: text.optional(),
@@ -109,7 +117,7 @@ const arrived = entrySchema('arrived', {
   notes: z.record(text, lines),
 });
 
-/** The result of a step was seen on the hosts. */
+/** The result of a step was seen on the hosts. With `already`, it was there before, and nothing had to run. */
 const verified = entrySchema('verified', { step, already: z.boolean(), because });
 /** A step failed. */
 const notVerified = entrySchema('not-verified', {
@@ -151,6 +159,7 @@ const closed = entrySchema('closed', {
   handover: handover.optional(),
   /** The command that continues it. */
   resume: text.optional(),
+  /** What a person must still do or know afterwards. */
   remember: text.optional(),
   /** Set if the final check has proved that containers can talk. */
   proved: z.boolean().optional(),

@@ -26,6 +26,8 @@ import { areEnoughVoters, countShortage, decideLock } from './votes.ts';
 // only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
 // The phases are asking, leasing, writing, held and leaving. Each function returns the next state and the I/O to
 // start, so `[state, []]` means: wait for the next event. `need` is the number of voters that must be locked.
+// A takeover is an attempt that, with a person's consent, replaces the records of a change that was left unfinished.
+// It raises the record's `epoch`. A voter's `peerLock` is null until it answers, and `seen` if its lock was readable.
 
 const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
@@ -43,10 +45,10 @@ const tooFew = (state: LockState, held: readonly HostAddress[], need: number): L
     unwritten.map(([peer, { problem }]) => [peer, problem ?? 'it did not get our record'] as const),
   );
   // A peer that answered is alive, even if it can't be locked. Nobody may declare it dead.
-  const unknown = unwritten
+  const possiblyAlive = unwritten
     .filter(([, { peerLock }]) => peerLock?.kind !== 'unreachable')
     .map(([peer]) => peer);
-  return { kind: 'too-few', ...countShortage(held, need, state.options), missing, unknown };
+  return { kind: 'too-few', ...countShortage(held, need, state.options), missing, unknown: possiblyAlive };
 };
 
 /** Starts to read the lock of every voter that has not answered yet and is not being read already. */
@@ -59,9 +61,9 @@ const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis
   forEachPeer(state, peers, (after, peer) => openLease(after, peer, now));
 
 /**
- * Takes the next step of the `asking` phase, in which the peers' locks are read. Normally it leases the first peer that
+ * Sends the next requests of the `asking` phase, which reads the peers' locks. Normally it leases the first peer that
  * answers before it reads the others, so that all but one of several racing sessions stop there. A takeover reads all
- * peers first, because our own lease would look like a sign of life of the old holder (`too-soon`).
+ * peers first, because our own lease would look like a recent heartbeat of the old holder, and delay the takeover.
  */
 export const startAsking = (state: LockState, now: Millis): LockUpdate => {
   if (state.options.takeover !== null) return askRemainingPeers(state);
@@ -69,6 +71,7 @@ export const startAsking = (state: LockState, now: Millis): LockUpdate => {
     const voter = state.voters.get(peer);
     if (voter === undefined || voter.peerLock === null) return askPeer(state, peer);
     if (voter.peerLock.kind !== 'seen') continue;
+    // This is the first readable peer. Every case below returns, so no later peer is leased here.
     if (voter.lease.kind === 'none') return openLease(state, peer, now);
     if (voter.lease.kind === 'opening') return [state, []];
     const isLeasedByOther = voter.lease.kind === 'refused' && voter.lease.busy;
@@ -108,6 +111,7 @@ const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
     leaseTimeout: state.options.timing.leaseTimeout,
   });
   if (decision.kind !== 'take') return [refuse(state, decision), []];
+  // A `raced` refusal must name a peer. The change is gone from all of them, so the first will do.
   const [peer] = peers;
   if (peer !== undefined && hasEndedMeanwhile(state)) return [refuse(state, { kind: 'raced', peer }), []];
   const startedAt = firstPeerClock(state);
@@ -116,8 +120,9 @@ const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
 };
 
 /**
- * Runs the `leasing` phase: leases the first peer alone, then all others at once. In a race, the losers stop at the
- * first peer.
+ * Runs the `leasing` phase. Unless `startAsking` has got a lease already, it leases the first peer alone, so that the
+ * losers of a race stop there. Then it leases all others at once, and starts to write our record.
+ * `expectedRecords` has the peers that may be locked, each with what our compare-and-swap must find there.
  */
 const advanceLeasing = (
   state: LockState,
@@ -158,7 +163,7 @@ const advanceWriting = (state: LockState, need: number, now: Millis): LockUpdate
     const why: LockRefusal = raced ? { kind: 'raced', peer: raced[0] } : tooFew(state, written, need);
     return [refuse(state, why), []];
   }
-  // If leasing took too long, heartbeats must confirm the leases first.
+  // `heldPeers` leaves out leases that may have expired by now. If too few remain, wait for heartbeats to renew them.
   if (!areEnoughVoters(heldPeers(state, now), need, state.options)) return [state, []];
   return [{ ...state, phase: { kind: 'held', need } }, []];
 };
@@ -171,22 +176,23 @@ const scheduleReread = (state: LockState, peer: HostAddress): LockUpdate => [
 
 /**
  * Locks a peer that we don't hold, or updates its record.
- * A foreign record is replaced only while we hold the lock: then its session can't hold it.
+ * A foreign record is replaced only while we hold the cluster's lock, which proves that its writer does not.
  */
 const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): LockUpdate => {
   const hasRequestInFlight = voter.asking || voter.writingRevision !== null || voter.lease.kind === 'opening';
   if (hasRequestInFlight) return [state, []];
-  const live = voter.lease.kind === 'live';
-  if (live && voter.writtenRevision === state.revision) return [state, []];
+  const hasLease = voter.lease.kind === 'live';
+  if (hasLease && voter.writtenRevision === state.revision) return [state, []];
   const { expected, peerLock, retryAt } = voter;
   // Without an expected record, the peer's lock must be read first.
   if (expected === null) {
     if (now < retryAt) return [state, []];
     return askPeer(withVoter(state, peer, { retryAt: now + state.options.timing.retryInterval }), peer);
   }
+  // The other kinds are `absent` and `own`. Only a foreign record is expected by its exact checksum.
   const replacesForeignRecord = expected.kind === 'exact';
   if (replacesForeignRecord && !isHeld(state, now)) return scheduleReread(state, peer);
-  if (live) return writeRecord(state, peer, expected);
+  if (hasLease) return writeRecord(state, peer, expected);
   const free = peerLock?.kind === 'seen' && peerLock.lease.kind === 'free';
   return free ? openLease(state, peer, now) : scheduleReread(state, peer);
 };
@@ -197,7 +203,8 @@ const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: M
  */
 const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate => {
   const replaced = [...state.voters.values()].filter((voter) => voter.replaced);
-  if (replaced.length > state.voters.size - need) {
+  const spareVoterCount = state.voters.size - need;
+  if (replaced.length > spareVoterCount) {
     const records = replaced.map(({ peerLock }) => peerRecord(peerLock)).filter((record) => record !== null);
     // The lock went to the session with the highest epoch.
     const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;
@@ -229,7 +236,8 @@ const advanceLeaving = (
 ): LockUpdate => {
   if (allVoters(state).some((voter) => voter.writingRevision !== null || voter.removing)) return [state, []];
   const leftOn = filterVoters(state, (voter) => voter.mayHoldRecord);
-  if (phase.remove && !phase.asked)
+  const mustSendRemovals = phase.remove && !phase.asked;
+  if (mustSendRemovals)
     return forEachPeer({ ...state, phase: { ...phase, asked: true } }, leftOn, (after, peer) => [
       withVoter(after, peer, { removing: true }),
       [{ kind: 'remove', peer }],

@@ -8,6 +8,9 @@ import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
 import { explainShellError } from '../remote/shell-errors.ts';
 import { type LockRecord, type ParsedRecord, parseLockRecord } from './record.ts';
 
+// Parses the output of the shell scripts that keep the cluster's lock on a peer. There the lock has two parts: a lease,
+// which lasts only while a console sends heartbeats, and a record, a file that describes the change in progress.
+
 /**
  * The lease of a peer. `beatAge`: seconds since the last heartbeat of any session, by the peer's own clock; null if
  * nobody held the lease since the peer booted.
@@ -36,7 +39,7 @@ export type PeerLock =
       readonly kind: 'seen';
       readonly lease: LeaseSeen;
       readonly record: RecordSeen;
-      /** Name of a fenced command that still runs there, from any session. */
+      /** The name of a command that any session started under the lock, and that still runs there. */
       readonly running: string | null;
       /** The peer's time, for display only. */
       readonly clock: string;
@@ -56,6 +59,11 @@ export type LeaseLine =
   | { readonly kind: 'over' }
   | { readonly kind: 'cannot'; readonly why: string };
 
+/**
+ * The answers to a compare-and-swap of the record. All but `swapped` are refusals: the record `differs` from the
+ * expected one, we have `no-lease`, an earlier holder's command is `running`, or the file is `guarded` by another
+ * writer. Incomplete input also gives `guarded`.
+ */
 const SWAP_WORDS = ['swapped', 'differs', 'no-lease', 'running', 'guarded'] as const;
 
 /** Result of a swap or a removal. `maybe`: the connection broke; it may have happened, or may still happen. */
@@ -74,6 +82,27 @@ export const whyNoAnswer = (outcome: Outcome): string => {
   return explainShellError(outcome.stderr) ?? (stderr === '' ? noAnswer : `${noAnswer}: ${stderr}`);
 };
 
+const FIRST_LINE = `${LOCK_WORD} 1\n`;
+const RECORD_FOLLOWS = '\nrecord follows\n';
+const LAST_LINE = `\n${LOCK_WORD} end\n`;
+
+/**
+ * Splits the output of `readLockCommand`: lines of `FIELD VALUE` come first, and then the text of the record, if there
+ * is one. Returns null if the output is incomplete.
+ */
+const splitLockAnswer = (stdout: string) => {
+  const begin = stdout.indexOf(FIRST_LINE);
+  const end = stdout.lastIndexOf(LAST_LINE);
+  if (begin < 0 || end < begin) return null;
+  const body = stdout.slice(begin, end + '\n'.length);
+  const follows = body.indexOf(RECORD_FOLLOWS);
+  const header = follows < 0 ? body : body.slice(0, follows);
+  return {
+    fields: new Map(header.split('\n').map(splitFirstWord)),
+    recordText: follows < 0 ? null : body.slice(follows + RECORD_FOLLOWS.length).replace(/\n+$/, ''),
+  };
+};
+
 /** Parses the output of `readLockCommand`. */
 export const parsePeerLock = (outcome: Outcome): PeerLock => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
@@ -81,21 +110,14 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
       kind: reasonMayBeAlive(outcome.why) === null ? 'unreachable' : 'unknown',
       why: whyNoAnswer(outcome),
     };
-  const { stdout } = outcome;
-  const begin = stdout.indexOf(`${LOCK_WORD} 1\n`);
-  const end = stdout.lastIndexOf(`\n${LOCK_WORD} end\n`);
-  if (begin < 0 || end < begin) return { kind: 'unknown', why: whyNoAnswer(outcome) };
-  const body = stdout.slice(begin, end + 1);
-  // Lines of `FIELD VALUE` come first, and then the lock file as it is.
-  const follows = body.indexOf('\nrecord follows\n');
-  const header = follows < 0 ? body : body.slice(0, follows);
-  const fields = new Map(header.split('\n').map(splitFirstWord));
+  const answer = splitLockAnswer(outcome.stdout);
+  if (answer === null) return { kind: 'unknown', why: whyNoAnswer(outcome) };
+  const { fields, recordText } = answer;
   const cannot = fields.get('cannot');
   if (cannot !== undefined) return { kind: 'unknown', why: reasonFor(cannot) };
   const commandName = fields.get('running');
   let running: string | null = null;
   if (commandName !== undefined) running = clean(commandName, 80) || 'a command';
-  const raw = follows < 0 ? null : body.slice(follows + '\nrecord follows\n'.length).replace(/\n+$/, '');
   const token = clean(fields.get('token') ?? '', 200);
   const beat = parseInteger(fields.get('beat'));
   const beatAge = parseInteger(fields.get('beat-age'));
@@ -103,7 +125,7 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
     kind: 'seen',
     lease:
       fields.get('lease') === 'free' ? { kind: 'free', beatAge } : { kind: 'busy', token, beat, beatAge },
-    record: parseRecordSeen(raw, fields),
+    record: parseRecordSeen(recordText, fields),
     running,
     clock: clean(fields.get('clock') ?? '', 60),
   };
@@ -152,7 +174,7 @@ export const parseSwapResult = (outcome: Outcome): SwapResult => {
   const answer = lines.at(-1)?.[1];
   const kind = SWAP_WORDS.find((word) => word === answer);
   if (answer !== undefined) return kind ? { kind } : { kind: 'cannot', why: reasonFor(answer) };
-  // 128 and up: killed by a signal.
+  // A script that was cut off may have swapped without saying so. Codes from 128 up mean that a signal killed it.
   const hasEnded = outcome.kind === 'exited' && outcome.code < 128;
   return hasEnded ? { kind: 'cannot', why: whyNoAnswer(outcome) } : { kind: 'maybe' };
 };

@@ -15,12 +15,15 @@ import { findUnfinishedChange } from './unfinished.ts';
 
 // The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
 // only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+// This file notes each answer of a peer in our state of that voter. A record is written by compare-and-swap, and the
+// voter's `expected` is what the swap must find. Setting it to null makes a holder read the peer before it writes.
 
 /** Returns what our next compare-and-swap must find on this peer; null if we must not write there. */
 const expectedRecord = (state: LockState, seen: PeerLock): ExpectedRecord | null => {
   if (seen.kind !== 'seen' || seen.record.kind === 'broken') return null;
   if (seen.record.kind === 'absent') return { kind: 'absent' };
   if (isOwnRecord(state, seen.record.record)) return { kind: 'own', prefix: recordPrefix(state.record) };
+  // The record is another session's. Unless its change is unfinished, it may be replaced, given its exact checksum.
   if (findUnfinishedChange(state, seen) !== null) return null;
   return seen.record.sum === null ? null : { kind: 'exact', sum: seen.record.sum };
 };
@@ -36,15 +39,15 @@ const findLockProblem = (state: LockState, peerLock: PeerLock): string | null =>
 
 /** Returns the update of a voter whose lock was just read. */
 const voterAfterRead = (state: LockState, voter: Voter, peerLock: PeerLock): Partial<Voter> => {
-  const seen = { peerLock, asking: false, problem: findLockProblem(state, peerLock) };
-  // While taking the lock, `decideLock` sets `expected` for all voters at once. Once it is held, this does.
-  if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return seen;
+  const afterRead = { peerLock, asking: false, problem: findLockProblem(state, peerLock) };
+  // While taking the lock, `decideLock` judges all records together. Only a holder judges each as it is read.
+  if (state.phase.kind !== 'held' || peerLock.kind !== 'seen') return afterRead;
   const { record } = peerLock;
   const hasOurRecord = record.kind === 'record' && isOwnRecord(state, record.record);
   const hasOtherRecord = !hasOurRecord && record.kind !== 'absent';
   const wasOursRemoved = record.kind === 'absent' && voter.mayHoldRecord;
   return {
-    ...seen,
+    ...afterRead,
     expected: expectedRecord(state, peerLock),
     mayHoldRecord: voter.mayHoldRecord || hasOurRecord,
     writtenRevision: hasOurRecord ? voter.writtenRevision : null,
@@ -101,6 +104,7 @@ const voterAfterLeaseLine = (
     case 'beat':
       return { lease: leaseAfterHeartbeat(lease, line.beat) };
     case 'busy':
+      // With our own token, the lease is held by an earlier channel of ours, and not by a rival.
       return leaseRefused('another session is active there', retryAt, {
         busy: line.token !== ownLeaseToken(state),
       });
@@ -169,8 +173,9 @@ export const applyEvent = (state: LockState, event: LockEvent, now: Millis): Loc
       return update({ writingRevision: null, expected: null, ...change });
     }
     case 'removed': {
-      const mayHoldRecord = !['swapped', 'differs'].includes(event.result.kind);
-      return update({ removing: false, mayHoldRecord, writtenRevision: null });
+      // Either our record was removed (`swapped`), or it was not there any more (`differs`).
+      const isRecordGone = ['swapped', 'differs'].includes(event.result.kind);
+      return update({ removing: false, mayHoldRecord: !isRecordGone, writtenRevision: null });
     }
   }
 };

@@ -4,6 +4,10 @@ import type { LeaseSeen } from './answers.ts';
 import type { LockRecord } from './record.ts';
 import type { LockDecision, PeerLocks, SurvivorsConsent, TakeoverConsent } from './votes.ts';
 
+// The cluster's lock is held on a majority of its peers, each with a lease (kept alive by heartbeats) and a record (the
+// lock file). Two things need a person's consent: to take over the records that a console has left behind, and to go on
+// without a majority. This file builds what the person is shown, and checks what they type.
+
 /** Length of the part of the lock id that a person types to take over. */
 export const TYPED_ID_LENGTH = 6;
 
@@ -16,7 +20,7 @@ export type LockEvidence = {
   readonly record: 'none' | 'broken' | LockRecord | null;
   /** The age of its lock file in seconds, by the peer's own clock. */
   readonly recordAge: number | null;
-  /** The name of a fenced command that still runs there; null also if there is none. */
+  /** The name of a command that was started under the lock and still runs there; null also if there is none. */
   readonly running: string | null;
 };
 
@@ -44,16 +48,16 @@ export const minorityRecordWarning = (
   record: LockRecord,
   evidence: readonly LockEvidence[],
 ): string | null => {
-  const seen = evidence.filter((shown) => shown.record !== null);
-  const confirming = seen.filter(({ record: theirs }) => {
+  const readPeers = evidence.filter((shown) => shown.record !== null);
+  const confirming = readPeers.filter(({ record: theirs }) => {
     if (theirs === 'none' || theirs === 'broken' || theirs?.id !== record.id) return false;
     // If the record says that the change runs without a majority, the peer's copy must say so, too.
     return record.survivors === null || theirs.survivors !== null;
   });
-  const without = seen.length - confirming.length;
-  if (without < majorityOf(evidence.length)) return null;
+  const lackingCount = readPeers.length - confirming.length;
+  if (lackingCount < majorityOf(evidence.length)) return null;
   const peers = confirming.map(({ peer }) => peer).join(', ');
-  return `Only ${peers} ${confirming.length === 1 ? 'has' : 'have'} this lock file. ${without} other peers don't.`;
+  return `Only ${peers} ${confirming.length === 1 ? 'has' : 'have'} this lock file. ${lackingCount} other peers don't.`;
 };
 
 /**
@@ -63,12 +67,14 @@ export const minorityRecordWarning = (
 export const takeoverOffer = (decision: LockDecision, peerLocks: PeerLocks): TakeoverConsent | null => {
   if (decision.kind !== 'left-behind' && decision.kind !== 'broken') return null;
   const records = [...peerLocks.values()].filter((seen) => seen.kind === 'seen').map(({ record }) => record);
+  // Broken records have no id, so the consent names them by their checksums.
   const broken = records
     .filter((file) => file.kind === 'broken')
     .map(({ sum }) => sum)
     .filter((sum) => sum !== null);
+  // A record that a newer release wrote only looks broken, and must never be replaced.
   if (decision.kind === 'broken') return decision.isNewer ? null : { locks: [], broken };
-  // The highest epoch of each lock id. The change to continue must come first.
+  // Collect the highest epoch of each lock id; each takeover raises it. The change to continue must come first.
   const epochs = new Map([[decision.record.id, decision.record.epoch]]);
   for (const file of records) {
     if (file.kind !== 'record') continue;
@@ -113,14 +119,14 @@ export const whyMajorityRequired = (decision: LockDecision): string | null => {
  * typed the cluster's name, and all missing peers must be unreachable.
  */
 export const consentToSurvivors = (
-  seen: LockDecision,
+  decision: LockDecision,
   typed: string,
   cluster: string,
 ): SurvivorsConsent | string => {
-  const why = whyMajorityRequired(seen);
-  if (seen.kind !== 'too-few') return NOTHING_TO_OVERRIDE;
+  const why = whyMajorityRequired(decision);
+  if (decision.kind !== 'too-few') return NOTHING_TO_OVERRIDE;
   if (why !== null) return why;
   if (typed.trim() !== cluster)
     return `type the cluster's name (${cluster}) to go on without the missing peers`;
-  return { missing: [...seen.missing.keys()] };
+  return { missing: [...decision.missing.keys()] };
 };

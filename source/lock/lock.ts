@@ -46,12 +46,16 @@ export const initialState = (options: LockOptions): LockState => ({
   channels: 0,
 });
 
-/** Sends a heartbeat on live leases. Remembers at most 50 without an answer. */
+const MAX_UNANSWERED_BEATS = 50;
+/** A silent lease stops counting as held within one timeout. Its channel is closed only after this many. */
+const TIMEOUTS_UNTIL_DEAD = 3;
+
+/** Sends a numbered heartbeat on live leases, and notes when: an answer proves that the lease was alive then. */
 const sendHeartbeat = (state: LockState, peers: readonly HostAddress[], now: Millis): LockUpdate => {
   const number = state.beat + 1;
   return forEachPeer({ ...state, beat: number }, peers, (after, peer, { lease }) => {
     if (lease.kind !== 'live') return [after, []];
-    const sent = [...lease.sent.slice(-49), { beat: number, at: now }];
+    const sent = [...lease.sent, { beat: number, at: now }].slice(-MAX_UNANSWERED_BEATS);
     return [
       withVoter(after, peer, { lease: { ...lease, sent } }),
       [{ kind: 'beat', peer, channel: lease.channel, beat: number }],
@@ -64,7 +68,7 @@ const dropDeadLeases = (state: LockState, now: Millis): LockUpdate => {
   const { timing } = state.options;
   return forEachPeer(state, voterAddresses(state), (after, peer, { lease }) => {
     const late = lease.kind === 'opening' && now >= lease.since + timing.openTimeout;
-    const dead = lease.kind === 'live' && now >= lease.provenAt + 3 * timing.leaseTimeout;
+    const dead = lease.kind === 'live' && now >= lease.provenAt + TIMEOUTS_UNTIL_DEAD * timing.leaseTimeout;
     if (!late && !dead) return [after, []];
     const why = late ? 'the lock did not answer in time' : 'the lock does not answer any more';
     return [
@@ -76,7 +80,7 @@ const dropDeadLeases = (state: LockState, now: Millis): LockUpdate => {
 
 /** Handles the timer: asks the remaining peers, drops dead leases, and sends a heartbeat when one is due. */
 const tick = (state: LockState, now: Millis): LockUpdate => {
-  // Don't wait for a dead peer before asking the others.
+  // At first only one peer may have been asked. It may be dead, so the first tick asks the others.
   const asked: LockUpdate = state.phase.kind === 'asking' ? askRemainingPeers(state) : [state, []];
   const swept = andThen(asked, (after) => dropDeadLeases(after, now));
   if (now < state.beatAt + state.options.timing.heartbeatInterval) return swept;
@@ -93,7 +97,7 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdat
     case 'prove':
       return sendHeartbeat(state, voterAddresses(state), now);
     case 'line':
-      // Opening may have taken long, so send a heartbeat at once.
+      // The line `held` says that a peer has granted the lease. That may have taken long, so send a heartbeat at once.
       return event.line.kind === 'held'
         ? sendHeartbeat(applyEvent(state, event, now), [event.peer], now)
         : [applyEvent(state, event, now), []];
@@ -105,11 +109,12 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdat
     case 'leave': {
       if (state.phase.kind === 'leaving') return [state, []];
       const { takeover } = state.options;
+      // The records stay only if there is something to resume. Otherwise `keep` is treated like `release`.
       if (event.how === 'keep' && mayHaveChanged(state.record))
         return [startLeaving(state, { kind: 'left' }, { remove: false }), []];
       // The records of a takeover that is given up still describe the unfinished change.
-      const remove = state.phase.kind === 'held' || takeover === null;
-      return [startLeaving(state, { kind: 'released', leftOn: [] }, { remove }), []];
+      const isAbandonedTakeover = state.phase.kind !== 'held' && takeover !== null;
+      return [startLeaving(state, { kind: 'released', leftOn: [] }, { remove: !isAbandonedTakeover }), []];
     }
     default:
       return [applyEvent(state, event, now), []];

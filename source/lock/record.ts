@@ -4,6 +4,9 @@ import { tryParseJson } from '../base/text/json.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { handover } from '../journal/handover.ts';
 
+// The lock record is a JSON file on each peer. It says who holds the cluster's lock, for which change, and how far that
+// change has come, so that another console can resume it. This file has its schema, its parser and its serialiser.
+
 /** The format that is written. Every earlier one is read, too. */
 const RECORD_SCHEMA = 2;
 
@@ -18,14 +21,14 @@ const place = z.object({ index: count, of: count }).readonly();
 
 const step = z
   .object({
-    /** The number of this step and of all steps. Each host has steps of its own. */
+    /** The internal position: step `index` of `of`, where a step that is repeated per host counts each time. */
     index: count,
     of: count,
     id: text(100),
     /** The step number as people see it. Missing in records of older versions. */
     place: place.optional(),
     /**
-     * Whether commands may have been sent, in this step or earlier.
+     * Which commands may have been sent: `nothing`, only those of `earlier` steps, or also that of `this` step.
      * It is written to a majority before the first command goes out.
      */
     sent: z.enum(['nothing', 'earlier', 'this']),
@@ -114,24 +117,25 @@ export type ParsedRecord =
 
 const broken = (why: string): ParsedRecord => ({ kind: 'broken', why });
 
-const format = z.object({ schema: z.number() });
+const withFormatNumber = z.object({ schema: z.number() });
 
 /** The schema of a record of format 1, which converts it to the current format. */
 const format1 = z.lazy(() =>
   record
     .unwrap()
     .extend({ step: step.unwrap().omit({ sent: true }).nullable() })
-    .transform(({ step: at, ...old }): LockRecord => {
-      if (at === null) return { ...old, step: null };
-      const { notes = {} } = at;
+    .transform(({ step: oldStep, ...old }): LockRecord => {
+      if (oldStep === null) return { ...old, step: null };
+      const { notes = {} } = oldStep;
       return {
         ...old,
         // In format 1 a sync had no target, but noted the host to copy from.
         target: old.target ?? notes.reference?.[0] ?? null,
         step: {
-          ...at,
+          ...oldStep,
           // Format 1 did not say whether the command of a step was sent. Assume so, except at the very start.
-          sent: at.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
+          sent: oldStep.index === 1 && old.epoch === 1 ? 'nothing' : 'this',
+          // `word` is what a person types to confirm a step that can't be undone. In format 1 it was the nickname.
           notes: notes.nickname === undefined ? notes : { ...notes, word: notes.nickname },
         },
       };
@@ -144,7 +148,7 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
   if (raw.trim() === '') return broken('the file is empty');
   const value = tryParseJson(raw);
   if (value === undefined) return broken('it is not JSON');
-  const schema = format.safeParse(value).data?.schema;
+  const schema = withFormatNumber.safeParse(value).data?.schema;
   if (schema !== undefined && schema > RECORD_SCHEMA)
     return {
       kind: 'broken',
@@ -197,7 +201,7 @@ export const serializeRecord = (lock: LockRecord): string =>
 
 /**
  * Returns the start of a serialised lock record: its schema, id, epoch and session. The lock scripts
- * recognise this session's record by that prefix.
+ * recognise this session's record by that prefix. The closing brace becomes a comma, since more fields follow.
  */
 export const recordPrefix = (lock: Identity): string =>
   `${JSON.stringify(identityFields(lock)).slice(0, -1)},`;

@@ -12,6 +12,10 @@ import {
 import { describeUnfinished } from './unfinished.ts';
 import { areEnoughVoters } from './votes.ts';
 
+// Answers questions about the state of our own lock, above all whether a command may be sent now. The lock is held on a
+// majority of the peers, the voters. We hold a voter while it has our record (a file with the change and its current
+// step) and our lease there is kept alive by heartbeats.
+
 /** A summary of our own lock, for the code that runs a change. */
 export type LockReport = {
   /** `suspended`: no longer held on enough peers, or contested. May come back; until then nothing may be changed. */
@@ -45,10 +49,12 @@ const whySuspended = (state: LockState, need: number, now: Millis): string | nul
     const foreign = foreignHolder(state, voter);
     if (foreign !== null) return `${foreign.who} holds the lock on some peers, too`;
   }
+  // A peer may show the record of another change, which its console has left unfinished.
   const unfinished = describeUnfinished(state);
   if (unfinished !== null) return `${unfinished}. Pause this change to decide about both`;
   const held = heldPeers(state, now);
   if (held.length < need) return `only ${held.length} of the ${need} peers needed hold it`;
+  // The number is not enough: a host that is being added votes, but a majority of the present members is needed too.
   return areEnoughToHold(state, held) ? null : 'no majority of the current peers holds it';
 };
 
@@ -99,6 +105,7 @@ export const whyCannotSend = (state: LockState, peer: HostAddress, now: Millis):
   if (phase.kind !== 'held') return 'the lock is not held yet';
   const suspended = whySuspended(state, phase.need, now);
   if (suspended !== null) return suspended;
+  // The record must first say that the command of `this` step may have been sent, so that whoever resumes knows it.
   if (record.step?.sent !== 'this') return 'the command was not announced to the peers';
   if (!isStepWritten(state, now)) return `the step is not yet written to ${phase.need} peers`;
   const voter = state.voters.get(peer);

@@ -7,10 +7,12 @@ import type { DecisionOptions, LockDecision, PeerLocks } from './votes.ts';
 
 // The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
 // only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+// This file has the types of the state machine that takes and holds the lock, and its elementary updates.
+// Each lease has its own channel to a script on the peer, which answers the numbered heartbeats (`beat`).
 
 /** The timeouts and intervals of the lock. */
 export type LockTiming = {
-  /** A peer frees the lease after this long without a heartbeat. Whole seconds. */
+  /** A peer frees the lease after this long without a heartbeat. It must be a multiple of 1,000 ms. */
   readonly leaseTimeout: Millis;
   /** The holder gives up this much earlier than any peer could free its lease. */
   readonly safetyMargin: Millis;
@@ -54,7 +56,7 @@ export type Lease =
     }
   /** `busy`: another session holds it. */
   | { readonly kind: 'refused'; readonly busy: boolean }
-  /** Input closed; the peer hasn't confirmed yet that the lease is free. */
+  /** We have closed the channel's input, and the peer hasn't confirmed yet that the lease is free. */
   | { readonly kind: 'closing'; readonly channel: number; readonly since: Millis };
 
 /** What we know of one peer that votes on the lock, and what we have in flight there. */
@@ -96,6 +98,7 @@ export type LockResult =
   | { readonly kind: 'released'; readonly leftOn: readonly HostAddress[] }
   /** The leases are free; the record stays for whoever resumes. */
   | { readonly kind: 'left' }
+  /** Our record was replaced on too many peers. `to` is the record of the new holder, if it is known. */
   | { readonly kind: 'lost'; readonly to: LockRecord | null };
 
 /**
@@ -140,8 +143,11 @@ export type LockState = {
 export type LockEvent =
   /** `prove`: sends a heartbeat right before a command. */
   | { readonly kind: 'start' | 'tick' | 'prove' }
+  /** The answer to the effect `ask`, which reads a peer's lock. */
   | { readonly kind: 'seen'; readonly peer: HostAddress; readonly peerLock: PeerLock }
+  /** A lease channel has printed a line. */
   | { readonly kind: 'line'; readonly peer: HostAddress; readonly channel: number; readonly line: LeaseLine }
+  /** A lease channel has ended. */
   | { readonly kind: 'ended'; readonly peer: HostAddress; readonly channel: number; readonly why: string }
   | {
       readonly kind: 'wrote';

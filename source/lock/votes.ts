@@ -8,6 +8,10 @@ import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 // The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
 // only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
 // A record without a lease is left behind. Taking it over needs a person's consent, and raises the record's epoch.
+//
+// `decideLock` tells from the voters' answers whether we may take the lock. The `members` are the voters that are in
+// the cluster already, so not a host that is being added. If no majority is alive, a person may consent to go on with
+// the rest, the `survivors`.
 
 /** Merges lists of peers, such as the old and the new PEERS, into the sorted list of those that vote. */
 export const mergeVoters = (...lists: readonly (readonly HostAddress[])[]): HostAddress[] =>
@@ -43,6 +47,7 @@ type MemberCount = Readonly<Record<'have' | 'need' | 'count', number>>;
 
 /** Whether we may take the lock. All answers but `take` are shown to a person. */
 export type LockDecision =
+  /** `from` has the peers that may be locked, each with the record to expect there. `need` of them must be locked. */
   | { readonly kind: 'take'; readonly from: ReadonlyMap<HostAddress, ExpectedRecord>; readonly need: number }
   /** `by` is null while another session is just taking it; a retry makes sense then. */
   | { readonly kind: 'held'; readonly by: LockRecord | null; readonly peers: readonly HostAddress[] }
@@ -65,7 +70,11 @@ export type LockDecision =
 /** The decision that too few peers can be locked, with the reason for each missing one. */
 export type TooFewDecision = Extract<LockDecision, { kind: 'too-few' }>;
 
-/** Whether a majority contradicts this record, by having no lock record or one that `speaksAgainst` it. */
+/**
+ * Whether a majority contradicts this record, by having no lock record or one that `speaksAgainst` it.
+ * The majority is of the current `members`, not of the record's `peers`, which one bad peer could invent.
+ * For a session that ran without a majority, it is of the record's `survivors`.
+ */
 const isDeniedByMajority = (
   record: LockRecord,
   peerLocks: PeerLocks,
@@ -82,10 +91,9 @@ const isDeniedByMajority = (
 };
 
 /**
- * Whether a lock record can be ignored because its change ended or changed nothing. That is proven if a majority has no
- * record of this change that says that a command was `sent`: a session writes that to a majority before its first
- * command. The majority is of the current `members`, not of the record's `peers`, which one bad peer could invent.
- * For a session that ran without a majority, it is of the record's `survivors`.
+ * Whether a lock record can be ignored because its change ended or changed nothing.
+ * Before its first command, a session notes in its record on a majority that it may have changed something. So if a
+ * majority lacks that note, either no command was sent, or the change ended and removed its records.
  */
 export const isObsolete = (
   record: LockRecord,
@@ -117,6 +125,7 @@ const classifyVoter = (
   const mayReplace =
     isConsented(takeover, record) ||
     (record.kind === 'record' && isObsolete(record.record, peerLocks, members));
+  // The file is replaced by a compare-and-swap on its checksum, so that is impossible without one.
   if (mayReplace && record.sum !== null)
     return { kind: 'free', expected: { kind: 'exact', sum: record.sum } };
   return record.kind === 'broken'
@@ -162,6 +171,7 @@ export const countShortage = (
   return { ...counted, ofMembers: { have, need: majorityOf(members.length), count: members.length } };
 };
 
+/** What a change may have sent, in rising order: no command, those of earlier steps, or that of the current step. */
 const sentOrder: readonly LockStep['sent'][] = ['nothing', 'earlier', 'this'];
 /** Ranks how far a record's change has come: by its step, and within a step by what was sent. */
 const progress = ({ step }: LockRecord): number =>
@@ -169,6 +179,7 @@ const progress = ({ step }: LockRecord): number =>
 
 const newerFirst = (a: LockRecord, b: LockRecord): number => b.epoch - a.epoch || progress(b) - progress(a);
 
+/** Returns the record with the highest epoch, then the most progress, then the highest heartbeat number. */
 const newest = (records: readonly LockRecord[]): LockRecord | undefined =>
   records.toSorted((a, b) => newerFirst(a, b) || b.beat - a.beat)[0];
 
@@ -213,11 +224,11 @@ const checkTakeoverDelay = (
   for (const seen of peerLocks.values()) {
     if (seen.kind !== 'seen' || seen.record.kind !== 'record' || seen.lease.kind !== 'free') continue;
     const { record } = seen.record;
-    const { beatAge } = seen.lease;
+    const { beatAge: beatAgeSeconds } = seen.lease;
     const isTakenOver = takeover?.locks.some((lock) => lock.id === record.id);
-    if (beatAge === null || !isTakenOver) continue;
+    if (beatAgeSeconds === null || !isTakenOver) continue;
     // Negative age: the peer's clock was set back. Then only our own observation counts.
-    const sinceHeartbeat = beatAge < 0 ? silentFor : beatAge * 1000;
+    const sinceHeartbeat = beatAgeSeconds < 0 ? silentFor : beatAgeSeconds * 1000;
     waits.push({ wait: leaseTimeout - sinceHeartbeat, record });
   }
   const longest = waits.toSorted((a, b) => b.wait - a.wait)[0];
@@ -245,8 +256,9 @@ const countVotes = (votes: readonly Vote[], options: DecisionOptions): LockDecis
   const required = requiredVoterCount(peers, options.survivors);
   // A peer that answers is alive, even if a person declared it dead. So lock all that can be locked.
   const need = waivesMajority ? Math.max(required, free.length) : required;
-  const mayIgnoreLivePeer = waivesMajority && unknown.length > 0;
-  if (areEnoughVoters(free, need, options) && !mayIgnoreLivePeer) return { kind: 'take', from, need };
+  // Going on without a majority is safe only if the others are dead, and an `unknown` peer may be alive.
+  const risksSplitBrain = waivesMajority && unknown.length > 0;
+  if (areEnoughVoters(free, need, options) && !risksSplitBrain) return { kind: 'take', from, need };
   return { kind: 'too-few', ...countShortage(free, need, options), missing, unknown };
 };
 

@@ -13,10 +13,10 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly script: string;
   readonly args: readonly string[];
   /**
-   * Its standard input: what is too long for the command line, or must not be there: all users of a host can read that.
+   * Its standard input: for long texts and for secrets. Every user of a host can see the command line.
    */
   readonly input?: Secret;
-  /** Bytes from another host, which follow `input`. */
+  /** More standard input, which is streamed from another host after `input`. */
   readonly feed?: Feed;
   /** Whether its last line of output is shown while it runs. */
   readonly showsOutput?: true;
@@ -24,11 +24,11 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   /** Its time limit on a quick host. */
   readonly timeout: Millis;
   /**
-   * The factor for the limits within its script, which gets it as `$slowness`.
-   * A command that reads gets at least that of its host.
+   * The factor for the time limits within its script, which gets it as `$slowness`.
+   * A command that reads gets at least the factor that was measured for its host.
    */
   readonly slowness?: number;
-  /** Whether its first line tells how slow the host is. */
+  /** Whether its first line of output tells how slow the host is. */
   readonly measuresHost?: true;
   /**
    * Whether it needs root, and so runs by sudo for other users.
@@ -79,7 +79,7 @@ export type Outcome =
 export const succeeded = (outcome: Outcome): outcome is Outcome & { kind: 'exited'; code: 0 } =>
   outcome.kind === 'exited' && outcome.code === 0;
 
-/** How a command becomes root: not at all, by `sudo -n`, or with a password on standard input. */
+/** How a command becomes root: not at all (false), by `sudo -n` (true), or with a `password` on standard input. */
 export type SudoMode = boolean | 'password';
 
 /** The line that follows sudo's password on standard input. The command's own input comes after it. */
@@ -93,14 +93,19 @@ export const sudoMarks = { asks: 'weave-console:asks:', started: 'weave-console:
 /**
  * The script that sudo starts when it is given a password. sudo reads the password from standard input, but leaves
  * it there if it needs none. The command must not get it as input, so everything up to `endOfPassword` is dropped
- * first. Without that line nothing runs. The mark is printed in two pieces, because sudo repeats a command that it
- * forbids.
+ * first. Without that line nothing runs.
+ *
+ * The script begins by printing `sudoMarks.started`, which printf joins from two pieces. When sudo forbids a command,
+ * its error quotes the script, and a whole mark in that quote would look like a start.
  */
 const skipPassword =
   'printf %s:root: weave-console >&2; ' +
   `while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`;
 
-/** The prefix that runs a command by sudo with a password. */
+/**
+ * The prefix that runs a command by sudo with a password. `-k` ignores a cached login, `-S` reads standard input, and
+ * `-p` sets the prompt. The last word is only the script's `$0`, so the command after it becomes `"$@"`.
+ */
 const sudoWithPassword = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(skipPassword)} sudo`;
 
 /** Returns the exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */

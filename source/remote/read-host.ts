@@ -25,6 +25,9 @@ import { scripts } from './scripts.ts';
 
 import { isWeaveAddress } from './weave.ts';
 
+// Builds the command for the probe, `scripts/probe.sh`. Monitoring runs it all the time. A change (a maintenance
+// procedure, such as adding a peer) runs it with `ProbeOptions`, to read more.
+
 /** The extra facts that a change wants of a host, beyond those that polling reads. */
 export type ProbeOptions = {
   /** Entries of PEERS to look up on the host. Invalid entries are skipped. */
@@ -50,7 +53,7 @@ export type ProbeOptions = {
   readonly launch?: boolean;
   /** The addresses at both ends of the SSH connection. */
   readonly ssh?: boolean;
-  /** The copies that the change has kept of the environment files. The salt of its readings is its id. */
+  /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
   readonly backups?: boolean;
 };
 
@@ -64,7 +67,10 @@ export const CONTAINER_FORMAT =
   '{{range .Args}}{{println "-" .}}{{end}}' +
   '{{range .Config.Env}}{{println .}}{{end}}';
 
-/** The awk functions that the probe gets from here, and the pattern for which each tests its argument. */
+/**
+ * The patterns by which the probe tells harmless words from possible secrets. Each becomes an awk function of that
+ * name, so that the host and this program use the same patterns.
+ */
 const AWK_PATTERNS = {
   has_common_words: COMMON_NAME,
   is_address: ADDRESS_WORD,
@@ -108,6 +114,7 @@ const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
 
+/** The options that are passed to the probe by name, as a list with commas. */
 const EXTRAS = ['attached', 'names', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
 
 /**
@@ -134,6 +141,7 @@ const optionArguments = (
   const extras = EXTRAS.filter((extra) => options[extra]);
   // To the script, `-` means "none": no extras here, and no port to test below.
   const args = [extras.join() || '-', ...layoutArguments(peer)];
+  // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {
     const { host, port } = parseHostPort(address, options.portOf?.(address));
@@ -142,10 +150,16 @@ const optionArguments = (
   return args;
 };
 
+/** Tells whether the whole probe runs by sudo. */
+const probePrivilege = (peer: HostConfig, options: ProbeOptions | undefined): Command['privileged'] => {
+  // With `sudo: passwordless` the script itself uses `sudo -n`, and only where it needs root.
+  if (peer.sudo !== 'prompt') return false;
+  // A change needs root. Monitoring uses it only once the password is known.
+  return options ? true : 'if-possible';
+};
+
 /**
  * Builds the probe: the command that reads everything about a host that weave doesn't report.
- * With `sudo: passwordless` the script uses `sudo -n` only where it needs root.
- * If sudo wants a password, the whole script runs by sudo once that is known.
  * `salt` is for the digests by which hosts are compared, and is the same for all hosts.
  * Without it there are no digests.
  * With `options` it also reads what a change needs, and the environment file with its secrets, because the new file
@@ -155,13 +169,11 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
   const addresses = (options?.ask ?? []).filter(
     (address) => isWeaveAddress(address) || BARE_IPV6.test(address),
   );
-  let privileged: Command['privileged'] = false;
-  if (peer.sudo === 'prompt') privileged = options ? true : 'if-possible';
   // The script tests 16 addresses at a time.
   const addressBatches = Math.ceil(addresses.length / 16);
   return {
     name: options ? 'inspect' : 'probe',
-    // As an argument, the script would be longer than an SSH packet may be.
+    // The script comes on standard input. As an argument, it would be longer than an SSH packet may be.
     script: 'eval "$(cat)"',
     input: options?.upgrade || options?.packages ? PROBE_FOR_UPGRADE : PROBE,
     args: [
@@ -178,7 +190,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     effect: 'reads',
     measuresHost: true,
     timeout: options ? 60_000 + addressBatches * 10_000 : 30_000,
-    privileged,
+    privileged: probePrivilege(peer, options),
   };
 };
 

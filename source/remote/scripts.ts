@@ -124,6 +124,7 @@ const includes = {
   'traffic/trace.sh': traceInWeave,
 };
 
+/** Makes a script self-contained, by putting in the text of the files that it includes. */
 const assemble = (text: string): string => assembleScript(text, includes);
 
 /**

@@ -7,6 +7,10 @@ import { scripts } from './scripts.ts';
 import { linesOfKind } from './traffic.ts';
 import { weaveSetupArguments } from './weave.ts';
 
+// Starts the script that finds the firewall rules that drop test packets on a host, and parses its reports. The script
+// uses the kernel's packet trace where the host has nft, and otherwise the counters of iptables.
+// The packets are the test's `ping`, `tcp` and DNS `lookup`, or those of the `link` between two weave routers.
+
 /** The packets that a trace follows through the firewall of a host. */
 export type Watched = {
   /** The addresses between which pings, and TCP to `tcpPort`, are traced. */
@@ -20,6 +24,7 @@ export type Watched = {
   readonly weavePort: number;
 };
 
+/** Formats IPv4 addresses for the script: with commas between them, or `-` for none. */
 const addressList = (addresses: readonly string[]): string => addresses.filter(isIpv4).join() || '-';
 
 /** Builds the command that watches a host's firewall: see `scripts/traffic/trace.sh`. It adds a table while it runs. */
@@ -46,6 +51,7 @@ const readDropLine = (words: readonly string[]) => {
   const rule = ruleWords.join(' ');
   return {
     packets,
+    // A counter can't tell which packets it has counted.
     seenBy: packets === '?' ? 'counter' : 'trace',
     count: Number(count),
     tool,
@@ -57,6 +63,7 @@ const readDropLine = (words: readonly string[]) => {
     /** The zones of firewalld, or else signs of the programs that manage the rules. */
     hints: hints.split(',').filter((hint) => hint !== '' && hint !== '-'),
     file: file === '-' ? null : file.replaceAll('%20', ' '),
+    /** Null if no rule has dropped the packets, but the chain's default policy. */
     rule: rule === 'policy' ? null : clean(rule, 400),
   };
 };
@@ -101,7 +108,7 @@ export const parseDrops = (
 ): readonly CountedDrop[] => {
   const drops: CountedDrop[] = [];
   for (const line of linesOfKind(lines, 'drop').map(readDropLine)) {
-    // Weave's guard against unencrypted packets is no fault, and must get no exception.
+    // Weave's guard against unencrypted packets is no fault, so the user must not be advised to bypass it.
     if (line.chain === 'WEAVE-IPSEC-IN') continue;
     const drop = toDrop(line, sent, host);
     if (drop) drops.push({ drop, count: line.count });

@@ -6,6 +6,9 @@ import { pathWithFormat } from './report.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
+// In a traffic test each host runs an endpoint: a script that is attached to weave as a container is, and exchanges
+// packets with the others. This file builds its command and parses its output, whose lines begin with a keyword.
+
 /** The TCP port on which the endpoints of a traffic test answer. */
 export const TEST_PORT = 80;
 
@@ -26,19 +29,24 @@ const USED_ADDRESSES_FORMAT =
 /**
  * Builds the command that runs a host's end of a traffic test: see `scripts/traffic/endpoint.sh`.
  * It counts as changing, because it adds links while it runs.
- * They are named after the number of the test, so the kernel refuses a second test with that number.
+ * These network links are named after `testNumber`, so the kernel refuses a second test with that number.
  */
-export const trafficEndpointCommand = (peer: HostConfig, test: number): Command<'changes'> =>
+export const trafficEndpointCommand = (peer: HostConfig, testNumber: number): Command<'changes'> =>
   changes(
     'traffic',
     scripts.traffic,
-    [...weaveSetupArguments(peer), USED_ADDRESSES_FORMAT, String(test), pathWithFormat(DNS_SERVER_TEMPLATE)],
+    [
+      ...weaveSetupArguments(peer),
+      USED_ADDRESSES_FORMAT,
+      String(testNumber),
+      pathWithFormat(DNS_SERVER_TEMPLATE),
+    ],
     20_000,
   );
 
 /**
- * Returns the words after the first of each line that begins with `kind`.
- * Other text, such as a login's banner, has no kind.
+ * Returns the remaining words of each line whose first word is `kind`: for `dns`, the line `dns 53` gives `['53']`.
+ * Other lines, such as a login's banner, are ignored.
  */
 export const linesOfKind = (lines: readonly string[], kind: string): readonly (readonly string[])[] =>
   lines
@@ -59,6 +67,7 @@ export const describeFailedProgram = (lines: readonly string[]): string | undefi
 
 /** The facts that a test endpoint reports about its host when it starts. */
 export type EndpointFacts = {
+  /** Whether it can test TCP as well as pings. */
   readonly hasTcp: boolean;
   /** The addresses that containers have or will get back, on weave and on Docker's bridge. */
   readonly used: readonly string[];
@@ -97,6 +106,7 @@ export const parseTestAnswer = (
   lines: readonly string[],
 ): { readonly reach: ReadonlyMap<string, Reach>; readonly dns: DnsResult | undefined } => {
   const reach = new Map<string, Reach>();
+  // Each line is `to ADDRESS RESULT`, and may go on with the round-trip time in ms and `ping-only`.
   for (const [address = '', word, rtt = '', remark] of linesOfKind(lines, 'to')) {
     const result = pairResults.find((candidate) => candidate === word);
     if (result === undefined) continue;

@@ -18,7 +18,7 @@ export const isWeaveAddress = (text: string): boolean => ADDRESS.test(text);
 export const requireWeaveAddress = (text: string): string =>
   requireMatch(text, ADDRESS, 'an address that weave takes');
 
-/** A peer name has six hex pairs. rmpeer takes nicknames, too, but several peers may have the same. */
+/** A peer name has six hex pairs. `weave rmpeer` also takes nicknames, but those need not be unique. */
 const PEER_NAME = /^[0-9a-f]{2}(?::[0-9a-f]{2}){5}$/;
 
 /** Whether a text is a weave peer name: six lower-case hex pairs with colons between them. */
@@ -27,7 +27,7 @@ export const isPeerName = (text: string): boolean => PEER_NAME.test(text);
 /** Returns the text if it is a peer name. Otherwise throws RangeError. */
 export const requirePeerName = (text: string): string => requireMatch(text, PEER_NAME, 'a peer name');
 
-/** Returns the id of a change if it is safe in tombstones and file names. Otherwise throws RangeError. */
+/** Returns the id of a change if it is safe in file names and stored lines. Otherwise throws RangeError. */
 export const requireChangeId = (text: string): string =>
   requireMatch(text, /^[A-Za-z0-9][\w-]{0,63}$/, 'the id of a run');
 
@@ -51,7 +51,7 @@ const weaveCommand = (
     says: ['weave', ...words].join(' '),
   });
 
-/** Exit code: systemd would start weave again, so nothing was reset. */
+/** The exit code of a reset script if systemd would start weave again, so nothing was reset. */
 export const EXIT_WOULD_RESTART = 75;
 
 /** Builds the command that stops the unit and then weave, for a unit whose stop leaves weave running. */
@@ -78,7 +78,7 @@ export const unitAndWeaveRestart = (peer: HostConfig): Command<'changes'> =>
 export const weaveReset = (peer: HostConfig): Command<'changes'> =>
   weaveCommand(peer, 'weave-reset', scripts.weaveReset, ['reset'], 120_000);
 
-/** Exit code: weave runs on the host, or docker doesn't answer, so nothing was reset. */
+/** The exit code of `weaveWipe` if weave runs on the host, or docker doesn't answer, so nothing was reset. */
 export const EXIT_WEAVE_MAY_RUN = 76;
 
 /**

@@ -45,15 +45,16 @@ export const readHost = async (
     return problem('closed', `the command that reads the host was killed by ${clean(outcome.signal, 40)}.`);
   if (raw) raw.facts = outcome.stdout;
   const read = parse(outcome.stdout, peer.environmentFile);
-  // The script went on without sudo, so its facts would wrongly say that this account lacks the rights.
+  // If sudo timed out, the script went on without it. Its facts would wrongly say that this account lacks the rights.
   if (read.kind === 'facts' && read.facts.timedOut?.includes('sudo'))
     return problem('timeout', 'sudo ran out of time.');
   if (read.kind === 'facts') {
-    const remote = readProbeClock(outcome.stdout);
-    // The clock is the last thing that the host reads.
-    const skew = remote.known ? Math.round(remote.value - wallTimeAtEnd) : null;
+    const hostClock = readProbeClock(outcome.stdout);
+    // `skew` is how far the host's clock is ahead of ours. The script reads it last, so it compares with our end time.
+    const skew = hostClock.known ? Math.round(hostClock.value - wallTimeAtEnd) : null;
     return { kind: 'facts', at, facts: read.facts, skew };
   }
+  // The output has no usable facts, although the script has started.
   if (read.began) return problem('protocol', `${read.why}.`);
   // The script did not even start.
   const excerpt = read.excerpt || clean(outcome.stderr.slice(0, 400), 200);

@@ -16,6 +16,10 @@ import { createHostStates } from './view/host-states.ts';
 import { createModelStore, type ModelStore } from './view/model-store.ts';
 import { startViewTimer } from './view/view-timer.ts';
 
+// Answers flow one way: `polling` fetches them, `hosts` keeps the latest of each host, `timer` decides when to
+// `rebuild` the view of the cluster from them, and `store` publishes it to the screens.
+// A poll fetches weave's report, and a reading collects a host's facts by script. A change is a maintenance procedure.
+
 /** The dependencies of a session: the hosts, a way to poll each of them, and a clock. */
 export type SessionParts = {
   readonly inventory: Inventory;
@@ -46,6 +50,7 @@ const logLines = 40;
 const defaultReadInterval = ({ interval, hosts }: Inventory): Millis =>
   Math.max(15_000, interval * 5, Math.min(45_000, hosts.length * 300));
 
+/** Whether a host of the config is no member of the cluster. */
 const isSpare = ({ outside }: ClusterView, id: HostAddress): boolean =>
   outside.some(({ peer }) => peer.address === id);
 
@@ -71,8 +76,9 @@ const readUnitLog = async (
   store.publish({ logs: new Map(store.snapshot().logs).set(id, log) });
 };
 
+/** Whether all members were read since the time `since`, and all other hosts at least once. */
 const areFilesRead = ({ peers, outside }: ClusterView, hostCount: number, since: Millis): boolean => {
-  // A host that was just added is in the next view.
+  // A host that was just added is missing from this view, so it can't count as read.
   if (peers.length + outside.length < hostCount) return false;
   return peers.every(wasReadSince(since)) && outside.every((host) => wasRead({ host }));
 };
@@ -178,6 +184,7 @@ export const openSession = (parts: SessionParts): Session => {
     setChange: (next) => {
       const isNews = change.set(next);
       if (!isNews) return;
+      // A change has ended, and may have edited the hosts' files.
       if (next === null) polling.readNow();
       // `isPeer` is set once a host was added or removed. The "done" screen must show the new count at once.
       if (next?.isPeer !== undefined) timer.rebuildNow();

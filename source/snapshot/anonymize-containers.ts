@@ -3,6 +3,9 @@ import { NOT_TESTED, type TrafficTest } from '../cluster/traffic/traffic-test.ts
 import { rangesOverlap } from '../host/address.ts';
 import type { Alias } from './pseudonyms.ts';
 
+// Anonymises the container, firewall and traffic data of a snapshot. Most of it is from the probe, the script that
+// reads a host, whose lines have a field name and words. An `Alias` maps a word to its replacement.
+
 /** The chains of iptables, Docker and weave, which say nothing about a site. */
 const USUAL_CHAIN =
   /^(?:FORWARD|INPUT|DOCKER(?:-USER|-FORWARD|-ISOLATION(?:-STAGE-[12])?)?|WEAVE(?:-EXPOSE|-NPC)?)$/;
@@ -22,6 +25,7 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
   const numberOf = createNumbering();
   /** Replaces a container id by a serial number that looks like a short id. */
   const id: Alias = (word) => `c${numberOf(word.slice(0, 12)).toString(16).padStart(11, '0')}`;
+  /** Keeps a known state, and hides any other word. */
   const state: Alias = (word) => (STATE_WORD.test(word) ? word : '?');
   /** Applies a replacer to a comma-separated list. The probe prints `-` for an empty list, and `?` if it is unknown. */
   const forEachInList =
@@ -92,10 +96,12 @@ export const createContainerAnonymizer = (alias: Alias, ranges: readonly string[
   };
 };
 
+/** The reasons for an untested host that are fixed texts, and so name nobody. Null means that it was tested. */
 const NAMELESS_REASONS = [null, ...Object.values(NOT_TESTED)];
 
 /**
- * Replaces the hosts of a traffic test with their pseudonyms, and drops its rules and the reasons that may name a host.
+ * Replaces the hosts of a traffic test with their pseudonyms, and drops what may identify a site: the firewall
+ * rules that were found (`search`), and reasons in free text.
  */
 export const anonymizeTraffic = (alias: Alias, test: TrafficTest): TrafficTest => ({
   ...test,

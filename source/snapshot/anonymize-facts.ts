@@ -5,7 +5,7 @@ import type { createContainerAnonymizer } from './anonymize-containers.ts';
 import type { Alias } from './pseudonyms.ts';
 
 // Anonymises the output of the probe, the script that reads a host. Each of its lines has a field and a text.
-// `ranges` are weave's own address ranges, which stay.
+// `ranges` are weave's own address ranges, which stay. `alias` returns the stable pseudonym of a word.
 
 /**
  * The fields of the probe that identify nobody, and are kept as they are.
@@ -67,8 +67,10 @@ const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[
   const anonymizeWord = (word: string): string => {
     const [, prefix = '', value = ''] = PREFIX_AND_VALUE.exec(word) ?? [];
     const isOption = /^--?\w/.test(prefix) && !HARMLESS_UNIT_WORD.test(word);
+    // The name of an odd option may itself contain a password. `--password` is known, so its name can stay.
     const mayNameBeSecret = isOption && mayHoldPassword(prefix) && !prefix.startsWith('--password');
     if (mayNameBeSecret) return `--option=${REDACTED}`;
+    // A command substitution is only marked as one.
     if (value.startsWith('$(')) return `${prefix}$(computed)`;
     const isHarmless = value === '' || HARMLESS_UNIT_WORD.test(value) || ranges.includes(value);
     if (isHarmless) return prefix + value;
@@ -80,7 +82,9 @@ const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[
 
 /** Anonymises the record of a removed peer. It begins with peer name, address and nickname. Its time and state stay. */
 const anonymizeTombstone = (alias: Alias, words: readonly string[]): string => {
-  const isTimeOrState = (word: string, index: number) => index > 2 && /^(?:\d+|marked|begun)$/.test(word);
+  const identifyingWordCount = 3;
+  const isTimeOrState = (word: string, index: number) =>
+    index >= identifyingWordCount && /^(?:\d+|marked|begun)$/.test(word);
   return words.map((word, index) => (isTimeOrState(word, index) ? word : alias(word))).join(' ');
 };
 
@@ -127,6 +131,7 @@ export const createFactAnonymizer =
       case 'configured-file':
         return alias(text);
       case 'file':
+        // The text is `KIND /PATH`.
         return text.replace(/\/.*/, alias);
       case 'unit':
         // A property from systemd. Of those with a path, only `EnvironmentFiles=/PATH (FLAGS)` is kept.

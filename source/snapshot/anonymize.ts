@@ -9,6 +9,9 @@ import { configuredRanges, keepScriptDefaults, withoutFalseDifferences } from '.
 import type { Snapshot, SnapshotHost } from './format.ts';
 import { type Alias, createAlias, PEER_NAME } from './pseudonyms.ts';
 
+// A snapshot stores what each host answered: weave's JSON report, the facts from a script, and the lock. It also has
+// the events of the console's timeline. `alias` gives a word the same pseudonym in all of them, so they still agree.
+
 /**
  * The words that are kept in events.
  * All others are dropped, since events may name hosts that are gone, and quote people.
@@ -91,6 +94,7 @@ const anonymizeHost = (
 
   const anonymousFacts = (): SnapshotHost['facts'] => {
     if ('problem' in facts) return anonymousProblem(facts.problem);
+    // The values of these variables are arguments of `weave launch`, and are anonymised word by word.
     const argumentVariables = ['PEERS'];
     const keptRanges = [...ranges];
     const reading = restoreReading(host);
@@ -99,6 +103,7 @@ const anonymizeHost = (
       keptRanges.push(...configuredRanges(reading.facts));
     }
     const anonymizeFact = createFactAnonymizer(
+      // The default values of the weave script name no site, so they get no pseudonym.
       keepScriptDefaults(alias),
       keptRanges,
       argumentVariables,
@@ -106,12 +111,14 @@ const anonymizeHost = (
     );
     return {
       ...facts,
+      // The container's arguments are dropped if only the pseudonyms make them differ from the files.
       lines: withoutFalseDifferences(facts.lines, rewriteFacts(facts.lines, anonymizeFact)),
     };
   };
 
   const anonymousLock = (): SnapshotHost['lock'] => {
     if ('problem' in lock) return anonymousProblem(lock.problem);
+    // The line `file PATH` has the path of the lock file.
     const lines = lock.lines.filter((line) => !line.startsWith('file '));
     return { lines, record: anonymizeLockRecord(alias, lock.record) };
   };
@@ -134,7 +141,7 @@ const anonymizeEventText = (text: string, alias: Alias, aliasedWords: ReadonlySe
 
 /**
  * Replaces the names and addresses in a snapshot with stable pseudonyms, and drops free text. Weave's own address range
- * stays, because the shares are computed from it.
+ * stays, because each peer's share of the addresses is computed from it.
  */
 export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   const aliasedWords = new Set<string>();
@@ -144,7 +151,7 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   for (const poll of polls)
     if (poll.kind === 'report' && poll.report.ipam?.range) ranges.push(poll.report.ipam.range);
   const containers = createContainerAnonymizer(alias, ranges);
-  // Numbered first, so that hosts keep their order.
+  // Pseudonyms are numbered by first use. The addresses get theirs first, so that the hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
   const hosts = renamed.map((host) => anonymizeHost(host, alias, ranges, containers));
   // Events come after the hosts, whose answers have filled `aliasedWords`.

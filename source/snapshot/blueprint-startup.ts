@@ -51,6 +51,7 @@ type Substitutes = {
   readonly serial: (value: string) => string;
   /** A number that is the same for hosts with the same unit, so that the copies differ where the originals do. */
   readonly variant: number;
+  /** The address range of weave on the host. */
   readonly range: string;
 };
 
@@ -64,7 +65,7 @@ const copyOption = ({ option, value }: Argument, password: string): string | nul
   return isSafeRange || isSafeSetting ? `--${option}=${value}` : null;
 };
 
-/** Whether an option comes from a variable. Otherwise it is written in the unit. */
+/** Whether a whole option comes from a variable, such as PEERS. Otherwise it is written in the unit. */
 const isFromVariable = ({ holder }: Argument): boolean => Boolean(holder);
 
 const optionWords = (options: readonly Argument[], password: string): readonly string[] =>
@@ -91,6 +92,7 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
     } else if (HARMLESS.test(`${name}=${value}`)) {
       lines.push(`${name}=${value}\n`);
     } else {
+      // Under another name the variable steers nothing, but still shows where hosts differ.
       const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
       const standIn = value === '' ? '' : serial(digest ?? value);
       lines.push(`${copiedName}=${standIn}\n`);
@@ -114,7 +116,7 @@ const launchCommand = (facts: HostFacts, { serial, range }: Substitutes): string
 /** Writes a unit for a simulated host, which launches and stops weave as the real unit does. */
 const unitText = (facts: HostFacts, path: string, substitutes: Substitutes): string => {
   const { variant } = substitutes;
-  const { list, mode, stops, resets, directives } = analyzeStartup(facts);
+  const { list, mode, stops: stopsWeave, resets: resetsWeave, directives } = analyzeStartup(facts);
   const restart = facts.unit.known && isSafeWord(facts.unit.value.restart) ? facts.unit.value.restart : 'no';
   const launch = launchCommand(facts, substitutes);
   const exposed = findWeaveCalls(directives, 'expose').flatMap((call) =>
@@ -123,16 +125,17 @@ const unitText = (facts: HostFacts, path: string, substitutes: Substitutes): str
   const description = variant === 1 ? 'Weave Network' : `Weave Network (variant ${variant})`;
   const attach = 'ExecStart=/usr/bin/docker attach weave';
 
+  // After the launch, a unit `remains` active without a process, stays `attached` to the container, or just ends.
   const lines = ['[Unit]', `Description=${description}`, '[Service]'];
   if (mode === 'remains') lines.push('Type=oneshot', 'RemainAfterExit=yes');
   lines.push(`EnvironmentFile=-${path}`);
-  if (resets) lines.push(`ExecStartPre=${SCRIPT} reset --force`);
+  if (resetsWeave) lines.push(`ExecStartPre=${SCRIPT} reset --force`);
   // If the console can't work out the real list of peers, `$(true)` makes that of the copy unclear to it, too.
   if (list.kind === 'unclear') lines.push(`ExecStartPre=/bin/sh -c '${launch} $(true)'`, attach);
   else if (mode === 'attached') lines.push(`ExecStartPre=${launch}`, attach);
   else lines.push(`ExecStart=${launch}`);
   for (const address of exposed) lines.push(`ExecStartPost=${SCRIPT} expose ${address}`);
-  if (stops) lines.push(`ExecStop=${SCRIPT} stop`);
+  if (stopsWeave) lines.push(`ExecStop=${SCRIPT} stop`);
   if (restart !== 'no') lines.push(`Restart=${restart}`);
   lines.push('[Install]', 'WantedBy=multi-user.target\n');
   return lines.join('\n');

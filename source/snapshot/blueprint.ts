@@ -20,6 +20,9 @@ import {
 } from './blueprint-startup.ts';
 import { type ContainerBlueprint, containerBlueprints, pathBlueprint } from './blueprint-traffic.ts';
 
+// A rehearsal tries a change on a simulated copy of the cluster, on this machine. This file describes that copy from
+// what is known of each real host: weave's `report`, and the `facts` read over SSH. Either is null if it is missing.
+
 /**
  * The description from which one host is simulated in a rehearsal. Scripts on this machine read the files made from
  * it, so those files have only shell-safe words, and serial numbers in place of other values.
@@ -52,6 +55,7 @@ export type HostBlueprint = {
     readonly range: string;
     /** Whether Docker restarts the container. */
     readonly restarts: boolean;
+    /** Weave's table of which peer owns which part of the address range. */
     readonly ring: readonly Omit<RingEntry, 'known'>[];
     /** Whether parts of the cluster have divided the address range independently, and so refuse each other. */
     readonly isSeededApart: boolean;
@@ -99,12 +103,12 @@ const lacksLink = (from: Host, to: Host): boolean => {
 const simulatedState = ({ report, facts, unit }: Host, peer?: PeerView): HostBlueprint['state'] => {
   if (peer?.state === 'hung') return 'hung';
   if (report !== null) return 'running';
-  if (peer?.state !== 'stopped') {
-    const isSeenByOtherPeers = peer !== undefined && peer.seenBy.length > 0;
-    if (isSeenByOtherPeers) return 'running';
-    if (facts === null) return 'off';
-  }
-  return unit?.active === 'failed' ? 'failed' : 'stopped';
+  const stateIfDown = unit?.active === 'failed' ? 'failed' : 'stopped';
+  if (peer?.state === 'stopped') return stateIfDown;
+  // Weave gave us no report, but it runs if other peers see it.
+  const isSeenByOtherPeers = peer !== undefined && peer.seenBy.length > 0;
+  if (isSeenByOtherPeers) return 'running';
+  return facts === null ? 'off' : stateIfDown;
 };
 
 /** Returns the IPv4 address of each name in PEERS, as the hosts resolve it. */
@@ -145,19 +149,20 @@ const surveyCluster = (view: ClusterView): Cluster => {
     .toSorted((a, b) => a.drift.length - b.drift.length)
     .map(({ host }) => currentHost(host))
     .find(({ facts }) => facts !== null);
-  // Number its unit first, so that it becomes variant 1.
+  // Number its unit first, so that it becomes variant 1, the one whose copy has no number in its description.
   variantOf(typicalPeer?.unit?.digest ?? '');
+  // Only the path is used here, and it depends on neither `range` nor `variant`.
   const { environmentPath } = typicalPeer?.facts
     ? startupBlueprint(typicalPeer.facts, { serial, range: '', variant: 1 })
     : noStartup;
-  const [commonPath] = groupByMtu(view)[0] ?? [];
+  const [hostWithUsualMtu] = groupByMtu(view)[0] ?? [];
   return {
     view,
     hosts,
     typicalPeer,
     environmentPath,
     resolved: resolvedNames(hosts),
-    usualMtu: commonPath ? bridgeMtu(commonPath) : null,
+    usualMtu: hostWithUsualMtu ? bridgeMtu(hostWithUsualMtu) : null,
     numberOf,
     serial,
     variantOf,

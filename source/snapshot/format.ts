@@ -6,12 +6,15 @@ import { dropSchema } from '../cluster/traffic/drop.ts';
 import { dnsResults, pairResults, pathFaults, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { problemKinds } from '../host/connection-problem.ts';
 
+// The file format of a snapshot: the saved answers of a cluster's hosts, to be opened elsewhere. Such a file may come
+// from anybody, so its sizes are limited and its words are checked.
+
 /** The value of the field `format`, which marks a file as a snapshot. */
 export const SNAPSHOT_FORMAT = 'weave-console-snapshot';
 /** The version of the format. It rises only if an earlier release would misread a file; new fields are optional. */
 export const SNAPSHOT_SCHEMA = 1;
 const MAX_LINES = 10_000;
-/** A limit above the largest real file. Parsing millions of brackets takes seconds and 700 MB. */
+/** The limit on `[` and `{` in a file, above that of any real one. Parsing millions takes seconds and 700 MB. */
 const MAX_BRACKETS = 400_000;
 
 /** The most pairs of a stored traffic test: all those of 500 peers. */
@@ -52,6 +55,7 @@ const lines = z.custom<readonly string[]>(
     Array.isArray(value) && value.length <= MAX_LINES && value.every((line) => typeof line === 'string'),
 );
 
+/** What is stored in place of an answer that did not come. */
 const noAnswer = z.lazy(() =>
   z.object({
     problem: z.object({
@@ -65,6 +69,7 @@ const noAnswer = z.lazy(() =>
     }),
   }),
 );
+/** The way in which weave's report was fetched. */
 const via = z.enum(['status-port', 'curl', 'weave-report']);
 
 const host = z.lazy(() =>
@@ -85,6 +90,7 @@ const host = z.lazy(() =>
   }),
 );
 
+/** A wall-clock time in ms since 1970, within the range of `Date`. */
 const wall = z.number().min(0).max(8e15);
 
 /** The schema of a traffic test as it is stored: in a snapshot, and as the last test of a cluster. */
@@ -167,7 +173,8 @@ export const snapshotText = (taken: Snapshot): string => `${JSON.stringify(taken
 export const parseSnapshot = (raw: string): Snapshot | { readonly why: string } => {
   const foreign = { why: 'it is not a snapshot of weave-console' };
   if (!raw.includes(SNAPSHOT_FORMAT)) return foreign;
-  if (raw.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS) return foreign;
+  const hasTooManyBrackets = raw.split(/[[{]/, MAX_BRACKETS).length === MAX_BRACKETS;
+  if (hasTooManyBrackets) return foreign;
   const value = tryParseJson(raw);
   if (value === undefined) return { why: 'it is damaged or cut off. Copy it again' };
   const schema = heading.safeParse(value).data?.schema;

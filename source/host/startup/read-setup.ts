@@ -14,23 +14,30 @@ import {
 import { ProbeFields, parseSha256, parseYesNo, splitFirstWord } from '../probe-fields.ts';
 import { analyzeStartup, DEFAULT_VARIABLE, environmentFiles } from './startup.ts';
 
-// Parses what the host probe reports about the unit and its files. `startup.ts` interprets the result.
+// Parses what the probe, a shell script run on a host, reports about weave's systemd unit and its files.
+// `startup.ts` interprets the result. The probe prints lines of `= FIELD VALUE`, with digests in place of secrets.
+// For a change (a maintenance procedure, not monitoring) it also prints the exact content of each file.
 
 /** The most characters that the probe reads of a file. */
 const MOST_CHARACTERS = 65_536;
 const MOST_FILES = 64;
 const MOST_DIRECTIVES = 200;
 
+/** Makes a name, a path or another short text from the host safe to print, and limits its length. */
+const cleanName = (text: string) => clean(text, 300);
+
 /** Splits the lines into sections, each from one `= FIELD HEADING` up to the next. */
 const sections = (lines: readonly string[], field: string) => {
   const found: { readonly heading: string; readonly lines: string[] }[] = [];
+  const prefix = `= ${field} `;
   for (const line of lines) {
-    if (line.startsWith(`= ${field} `)) found.push({ heading: line.slice(field.length + 3), lines: [] });
+    if (line.startsWith(prefix)) found.push({ heading: line.slice(prefix.length), lines: [] });
     else found.at(-1)?.lines.push(line);
   }
   return found.slice(0, MOST_FILES);
 };
 
+/** Parses the places where systemd would misread a file. Each is `KIND LINE`, or `KIND LINE VARIABLE`. */
 const readFlaws = (fields: ProbeFields): readonly FileFlaw[] =>
   fields.all('file-flaw').flatMap((text) => {
     const [, kind, line, variable = ''] =
@@ -40,6 +47,7 @@ const readFlaws = (fields: ProbeFields): readonly FileFlaw[] =>
     return kind === undefined ? [] : { kind: kind as FileFlaw['kind'], line: Number(line), variable };
   });
 
+/** Parses lines of `NAME SHA256`, each of which stands for the secret value of a variable or of `--password`. */
 const parseDigests = (lines: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
     lines
@@ -53,28 +61,34 @@ export const parseVariables = (
   read = (value: string) => value,
 ): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    parseEnvironmentFile(text).entries.map(({ name, value }) => [clean(name, 300), read(value)]),
+    parseEnvironmentFile(text).entries.map(({ name, value }) => [cleanName(name), read(value)]),
   );
 
-/** Parses the probe's section about one file. A file of the kind `unit` has only its content, and no variables. */
+/**
+ * Parses the probe's section about one file. A file of the kind `unit` has only its content, and no variables.
+ * `variable`, `peers` and `obstacle` stay empty until `selectListFile` has found the file with the list of peers.
+ */
 const readFile = (fields: ProbeFields, name: string, kind = 'environment'): FileState => {
-  // The probe resolves the path only when it reads for a change.
   const resolvedPath = fields.first('file-path');
   const digest = parseSha256(fields.first('file-digest'));
   const flaws = readFlaws(fields);
-  const whole = digest === null ? null : fields.content('file-content');
+  const rawContent = digest === null ? null : fields.content('file-content');
   const content =
-    whole && hasByteOrderMark({ flaws }) ? new Secret(whole.reveal().replace(BYTE_ORDER_MARK, '')) : whole;
+    rawContent && hasByteOrderMark({ flaws })
+      ? new Secret(rawContent.reveal().replace(BYTE_ORDER_MARK, ''))
+      : rawContent;
+  // The probe resolves the path only for a change.
+  const isReadForChange = resolvedPath !== undefined;
   // For a change, a file whose exact bytes are not known counts as unreadable.
-  const lacksExactContent = resolvedPath !== undefined && content === null;
+  const lacksExactContent = isReadForChange && content === null;
   const lines = lacksExactContent ? [] : fields.all('environment');
   const isThere = kind === 'unit' ? content !== null : lines.length > 0;
   const stateIfNotThere = fields.why('environment') === 'missing' ? 'missing' : 'unreadable';
   const hidden = parseDigests(fields.all('environment-secret'));
   const mode = fields.first('file-mode');
   return {
-    name: clean(name, 300),
-    path: clean(resolvedPath ?? name, 300),
+    name: cleanName(name),
+    path: cleanName(resolvedPath ?? name),
     state: isThere ? 'there' : stateIfNotThere,
     variable: '',
     peers: null,
@@ -88,7 +102,7 @@ const readFile = (fields: ProbeFields, name: string, kind = 'environment'): File
     passwordDigest: hidden.WEAVE_PASSWORD ?? parseSha256(fields.first('password-digest')),
     runningPasswordDigest: null,
     content,
-    digest: content && digest,
+    digest: content ? digest : null,
     mode: mode ? clean(mode, 20) : null,
     writable: fields.first('file-writable') === 'yes',
     obstacle: null,
@@ -102,11 +116,21 @@ const readDirectives = (lines: readonly string[]): readonly Directive[] =>
       new ProbeFields(sectionLines).all('unit-line').flatMap((text) => {
         const [, line, key, value = ''] = /^(\d{1,6}) (\w{1,40})=(.*)$/s.exec(text) ?? [];
         return key
-          ? { path: clean(heading, 300), line: Number(line), key, value: clean(value, MOST_CHARACTERS) }
+          ? { path: cleanName(heading), line: Number(line), key, value: clean(value, MOST_CHARACTERS) }
           : [];
       }),
     )
     .slice(0, MOST_DIRECTIVES);
+
+/** Parses `EnvironmentFiles=PATH (ignore_errors=yes)` from `systemctl show`. Any other line gives an empty list. */
+const parseFilePattern = (line: string): Setup['patterns'] => {
+  const [, path, optional] = /^EnvironmentFiles?=(\/.*) \(ignore_errors=(yes|no)\)$/.exec(line) ?? [];
+  return path ? [{ path, optional: optional === 'yes' }] : [];
+};
+
+/** Parses `DropInPaths=PATH PATH` from `systemctl show`. Any other line gives an empty list. */
+const parseDropInPaths = (line: string): readonly string[] =>
+  /^DropInPaths=(.+)/.exec(clean(line, 4_000))?.[1]?.split(' ') ?? [];
 
 const PLATFORMS = ['kubernetes', 'plugin', 'no-systemd'] as const;
 
@@ -125,14 +149,17 @@ export const readSetup = (
   });
   if (all.length === 0) return { file: readFile(fields, expected) };
   const filesOfKind = (wanted: string) => all.flatMap(({ kind, file }) => (kind === wanted ? file : []));
-  const text = (name: string) => clean(fields.first(name) ?? '', 300);
-  const texts = (name: string) => fields.all(name).map((line) => clean(line, 300));
+  const text = (name: string) => cleanName(fields.first(name) ?? '');
+  const texts = (name: string) => fields.all(name).map((line) => cleanName(line));
   const files = filesOfKind('environment');
   const root = text('root-folder');
   const configured = text('configured-file');
-  const wanted = [configured, expected, root + expected];
+  // This choice of the main file is provisional: `selectListFile` may replace it. Only simulated hosts have a `root`.
+  const mainFileNames = [configured, expected, root + expected];
   const file =
-    files.find(({ name }) => wanted.includes(name)) ?? files[0] ?? readFile(new ProbeFields([]), expected);
+    files.find(({ name }) => mainFileNames.includes(name)) ??
+    files[0] ??
+    readFile(new ProbeFields([]), expected);
   const setup: Setup = {
     platform: PLATFORMS.find((platform) => fields.all('platform').includes(platform)) ?? null,
     root,
@@ -140,13 +167,8 @@ export const readSetup = (
     script: text('script-path'),
     directives: fields.first('unit-read') ? readDirectives(lines) : null,
     hidden: parseDigests(fields.all('unit-secret')),
-    patterns: texts('unit').flatMap((line) => {
-      const [, path, optional] = /^EnvironmentFiles?=(\/.*) \(ignore_errors=(yes|no)\)$/.exec(line) ?? [];
-      return path ? { path, optional: optional === 'yes' } : [];
-    }),
-    dropIns: fields
-      .all('unit')
-      .flatMap((line) => /^DropInPaths=(.+)/.exec(clean(line, 4_000))?.[1]?.split(' ') ?? []),
+    patterns: texts('unit').flatMap(parseFilePattern),
+    dropIns: fields.all('unit').flatMap(parseDropInPaths),
     isFileConfigured: configured !== '',
     otherFiles: files.filter((other) => other !== file),
     runningArguments: clean(fields.first('running-arguments') ?? '', MOST_CHARACTERS) || null,
@@ -182,24 +204,26 @@ export const mergeListIntoSettings = (file: FileState): FileState => ({
 /**
  * Returns the facts with `file` set to the environment file that holds the peer list, unless the config names
  * a file. The list moves from that file's `settings` to its `peers`. No file in `facts` may have `peers` yet.
+ * For example, PEERS="--no-dns 10.0.0.1" leaves `--no-dns` in `settings`, and puts 10.0.0.1 in `peers`.
  */
 export const selectListFile = (facts: HostFacts): HostFacts => {
   const { list } = analyzeStartup(facts);
-  const { setup, file: before } = facts;
-  const chosen = list.kind === 'file' && setup?.isFileConfigured === false ? list.file : before;
+  const { setup, file: provisional } = facts;
+  const chosen = list.kind === 'file' && setup?.isFileConfigured === false ? list.file : provisional;
   const variable = ('variable' in list && list.variable) || DEFAULT_VARIABLE;
   const value = chosen.settings[variable];
   const file: FileState = {
     ...chosen,
     variable,
-    peers: value === undefined ? null : parsePeers(value).map((peer) => clean(peer, 300)),
+    peers: value === undefined ? null : parsePeers(value).map((peer) => cleanName(peer)),
     settings:
       value === undefined
         ? chosen.settings
         : { ...chosen.settings, [variable]: joinArguments(parseLaunchOptions(value)) },
-    unresolved: before.unresolved,
-    resolved: before.resolved,
-    runningPasswordDigest: before.runningPasswordDigest,
+    // These three describe the host, so they carry over to whichever file is chosen.
+    unresolved: provisional.unresolved,
+    resolved: provisional.resolved,
+    runningPasswordDigest: provisional.runningPasswordDigest,
     obstacle: chosen.content && whyListNotEditable(chosen.content.reveal(), variable),
   };
   if (!setup) return { ...facts, file };

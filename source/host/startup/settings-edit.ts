@@ -7,8 +7,9 @@ import type { FileState, HostFacts } from '../host-facts.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
 import { analyzeStartup } from './startup.ts';
 
-// Edits of the environment files of a host.
-// They need facts that were read for a change, and their results have secrets.
+// Computes new texts for the environment files of weave's systemd unit. Nothing here writes to a host.
+// The edits need each file's `content`, which is read only for a change (a maintenance procedure, not monitoring).
+// The texts are not redacted, so they may contain the password.
 
 /** A function that returns the new text of one environment file, or null if it can't be made. It is idempotent. */
 export type SettingsEdit = (facts: HostFacts, file: FileState) => string | null;
@@ -19,23 +20,21 @@ export type Assignments = ReadonlyMap<string, string | null>;
 const assignmentsOf = (text: string, name: string) =>
   parseEnvironmentFile(text).entries.filter((entry) => entry.name === name);
 
-/**
- * Returns the text of a file with one variable set or removed.
- * One that no file sets is added to the main file only.
- */
+/** Returns `text`, the text of `file` as edited so far, with one variable set, or removed if `value` is null. */
 const assign = (facts: HostFacts, file: FileState, text: string, name: string, value: string | null) => {
   if (value === null) return withoutVariable(text, name);
   const existing = assignmentsOf(text, name).at(-1);
   if (existing) return existing.value === value ? text : withVariable(text, name, value);
-  const isElsewhere = analyzeStartup(facts).files.some(
+  const isSetInAnyFile = analyzeStartup(facts).files.some(
     ({ content }) => assignmentsOf(content?.reveal() ?? '', name).length > 0,
   );
-  return file.name === facts.file.name && !isElsewhere ? withVariable(text, name, value) : text;
+  const isMainFile = file.name === facts.file.name;
+  return isMainFile && !isSetInAnyFile ? withVariable(text, name, value) : text;
 };
 
 /**
  * Returns the edit that changes variables in each file that sets them.
- * A new variable goes into the file with the list of peers.
+ * A variable that no file sets is added to the host's main file, `facts.file`.
  */
 export const assignVariables =
   (values: Assignments): SettingsEdit =>
@@ -52,7 +51,7 @@ export const passwordOptionVariable = (facts: HostFacts): string | undefined =>
 
 /**
  * Returns the edit that sets the password, or removes it if that is null.
- * A `--password` in a variable such as PEERS is replaced by WEAVE_PASSWORD, which no process list shows.
+ * The password goes into NAME if the unit has `--password $NAME`, and otherwise into WEAVE_PASSWORD.
  */
 export const assignPassword =
   (password: Secret | null): SettingsEdit =>
@@ -60,15 +59,18 @@ export const assignPassword =
     const variable = passwordOptionVariable(facts) ?? 'WEAVE_PASSWORD';
     const setVariable = assignVariables(new Map([[variable, password?.reveal() ?? null]]));
     let text = setVariable(facts, file);
-    for (const launchVariable of analyzeStartup(facts).holders)
-      if (text) text = withLaunchOption(text, launchVariable, 'password', null);
+    // An option inside a variable, as in PEERS="--password old 10.0.0.1", could override the new password. Remove it.
+    const { holders: variablesWithArguments } = analyzeStartup(facts);
+    for (const name of variablesWithArguments) {
+      if (text) text = withLaunchOption(text, name, 'password', null);
+    }
     return text;
   };
 
 /**
- * Whether the usual backup of a file would match a wildcard of `EnvironmentFile=`, so that systemd would read its
- * old values.
- * Only such a backup is hidden, because earlier releases look for no other name.
+ * Whether the backup of a file, made by the change with the id `run`, must be hidden: named with a leading dot.
+ * A backup lies beside its file, so a wildcard in `EnvironmentFile=` may match it, and systemd would read the old
+ * values. Wildcards skip hidden files. Other backups keep the usual name, the only one that older consoles look for.
  */
 export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileState, run: string): boolean =>
   (facts?.setup?.patterns ?? []).some(({ path: pattern }) => {
@@ -78,19 +80,23 @@ export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileSt
     return matchesBackupOf(file.name) || matchesBackupOf(file.path);
   });
 
+const hiddenBackupPath = (path: string, run: string): string => backupPath(path, run, /* isHidden */ true);
+
 /**
- * Returns the edit that brings back what a file was before the change `run`.
+ * Returns the edit that brings back what a file was before the change with the id `run`.
  * The host must have been read with its backups.
  */
 export const restoreBackup =
   (run: string): SettingsEdit =>
   (facts, file) => {
     const usualPath = backupPath(file.path, run);
-    const hiddenPath = backupPath(file.path, run, true);
+    const hiddenPath = hiddenBackupPath(file.path, run);
+    // `unitFiles` has an entry for each backup that was looked for. Without one, it is not known whether it exists.
     const backup = facts.setup?.unitFiles.find(({ name }) => name === usualPath || name === hiddenPath);
-    // Without a backup, the change has not touched the file.
-    const source = backup?.state === 'missing' ? file : backup;
-    return source?.content?.reveal().replace(BYTE_ORDER_MARK, '') ?? null;
+    if (backup === undefined) return null;
+    // If the backup is known not to exist, the change has not touched the file.
+    const source = backup.state === 'missing' ? file : backup;
+    return source.content?.reveal().replace(BYTE_ORDER_MARK, '') ?? null;
   };
 
 /**

@@ -18,7 +18,7 @@ import {
 } from '../release.ts';
 import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 
-/** A reason why weave won't start on a host, or not as its files say. Both findings and checks report it. */
+/** A reason why weave won't start on a host, or not as its files say. It is shown to the user. */
 export type Obstacle = {
   /** Returns the explanation, given the names of the hosts that have the obstacle. */
   readonly because: (hosts: Message) => Message;
@@ -59,7 +59,11 @@ export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because
 export const nextVersion = (facts: HostFacts): string | null =>
   launchVariable(facts, 'WEAVE_VERSION') ?? (facts.scriptVersion.known ? facts.scriptVersion.value : null);
 
-const API = 'DOCKER_API_VERSION';
+// Docker refuses a client whose API version is outside its range. Weave has two such clients: the `weave` script, and
+// the router in weave's container. DOCKER_API_VERSION sets the version of the script, and reaches the router only if
+// WEAVE_DOCKER_ARGS passes it on (`isApiPassed`).
+
+const API_VARIABLE = 'DOCKER_API_VERSION';
 /** The API version that weave speaks since `NEWER_API_SINCE`, if nothing is set. */
 const DEFAULT_API = '1.24';
 /** The API version that weave speaks before `NEWER_API_SINCE`. */
@@ -79,7 +83,8 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
   // Each Docker has a minimum version, so the highest minimum is the lowest version that can suit all.
   const minimums = dockers.map(({ oldestApi }) => oldestApi).toSorted(compareNumerically);
   const api = minimums.at(-1) ?? DEFAULT_API;
-  const apiSetting = analyzeStartup(facts).variables.get(API);
+  const apiSetting = analyzeStartup(facts).variables.get(API_VARIABLE);
+  // The variable is set in an environment `file`, at a `place` in the unit, or not at all.
   const whereSet = apiSetting?.file ?? apiSetting?.place;
   const { path } = whereSet ?? facts.file;
   const place = source ? `${path} on ${source.hostname}, which is copied` : path;
@@ -89,8 +94,8 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
       'Update the older Docker first.'
     );
   return isOlderVersion(DEFAULT_API, api)
-    ? `Set ${API}=${api} and WEAVE_DOCKER_ARGS="-e ${API}=${api}" in ${place}.`
-    : `Remove ${API}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
+    ? `Set ${API_VARIABLE}=${api} and WEAVE_DOCKER_ARGS="-e ${API_VARIABLE}=${api}" in ${place}.`
+    : `Remove ${API_VARIABLE}, also from WEAVE_DOCKER_ARGS, in ${place}.`;
 };
 
 /**
@@ -98,7 +103,7 @@ const apiRemedy = (facts: HostFacts, docker: Docker, source?: HostFacts): string
  * `source` is the host that they come from.
  */
 export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle | null => {
-  const { docker, isApiPassed } = facts.start;
+  const { docker } = facts.start;
   if (docker === 'podman')
     return fatalObstacle((on) => msg`The docker command on ${on} is Podman, and weave needs Docker.`, '');
   if (docker === null)
@@ -106,19 +111,31 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
       (on) => msg`The version of Docker on ${on} is not known.`,
       'It may refuse weave.',
     );
-  const { version, oldestApi, newestApi } = docker;
-  const accepts = (api: string) => !isOlderVersion(api, oldestApi);
+  const { version, newestApi } = docker;
   // The docker commands in the script of every release obey the variable.
-  const apiSetting = launchVariable(facts, API);
+  const apiSetting = launchVariable(facts, API_VARIABLE);
   if (apiSetting !== null && isTooNew(apiSetting, docker)) {
-    const reason = `${API} is ${apiSetting}, and this Docker takes at most ${newestApi}`;
+    const reason = `${API_VARIABLE} is ${apiSetting}, and this Docker takes at most ${newestApi}`;
     return fatalObstacle(
       (on) => msg`Weave can't start with Docker ${version} on ${on}: ${reason}.`,
       apiRemedy(facts, docker, source),
     );
   }
+  return oldApiObstacle(facts, docker, apiSetting, source);
+};
+
+/** Returns an obstacle if weave's API version is, or may be, too old. `apiSetting` is its DOCKER_API_VERSION. */
+const oldApiObstacle = (
+  facts: HostFacts,
+  docker: Docker,
+  apiSetting: string | null,
+  source?: HostFacts,
+): Obstacle | null => {
+  const { version, oldestApi } = docker;
+  const accepts = (api: string) => !isOlderVersion(api, oldestApi);
   if (accepts(OLD_WEAVE_API)) return null;
   const weave = nextVersion(facts);
+  // Such a release starts only with DOCKER_API_VERSION, which the unreadable file may or may not set.
   const dependsOnUnreadableFile = (release: string) =>
     facts.file.state === 'unreadable' && !isOlderVersion(release, NEWER_API_SINCE) && !accepts(DEFAULT_API);
   if (!isVersion(weave) || dependsOnUnreadableFile(weave))
@@ -133,9 +150,8 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
       refuses(OLD_WEAVE_API),
       msg`Install weave ${NEWER_API_SINCE} or later first: ${consoleCommand('upgrade', '--download', NEWEST_VERSION)}.`,
     );
-  // The script's own calls get the variable. Weave's container gets it only by WEAVE_DOCKER_ARGS.
   const scriptApi = apiSetting ?? DEFAULT_API;
-  const routerApi = isApiPassed ? scriptApi : DEFAULT_API;
+  const routerApi = facts.start.isApiPassed ? scriptApi : DEFAULT_API;
   if (!accepts(scriptApi)) return fatalObstacle(refuses(scriptApi), apiRemedy(facts, docker, source));
   if (!accepts(routerApi)) return fatalObstacle(refuses(routerApi), apiRemedy(facts, docker, source));
   return null;
@@ -143,7 +159,7 @@ export const dockerObstacle = (facts: HostFacts, source?: HostFacts): Obstacle |
 
 /** Returns a key that is the same for hosts that set the Docker API version alike. */
 const apiSettingKey = (facts: HostFacts): string =>
-  `${launchVariable(facts, API)} ${facts.start.isApiPassed}`;
+  `${launchVariable(facts, API_VARIABLE)} ${facts.start.isApiPassed}`;
 
 /**
  * Returns the obstacle that a host would newly get from the Docker API version in the files of `source`; null if none.
@@ -164,7 +180,7 @@ export const dockerSpecificVariables = (hosts: readonly HostFacts[]): readonly s
   const isNeeded = hosts.some((facts) =>
     isOlderVersion(DEFAULT_API, dockerOf(facts)?.oldestApi ?? DEFAULT_API),
   );
-  return isNeeded && new Set(hosts.map(apiSettingKey)).size > 1 ? [API, 'WEAVE_DOCKER_ARGS'] : [];
+  return isNeeded && new Set(hosts.map(apiSettingKey)).size > 1 ? [API_VARIABLE, 'WEAVE_DOCKER_ARGS'] : [];
 };
 
 /** Returns the oldest API version that this version of Docker accepts by default. */
@@ -172,6 +188,7 @@ const oldestApiOf = (version: string): string => {
   if (isOlderVersion(version, '25')) return '1.12';
   if (isOlderVersion(version, '29')) return '1.24';
   if (isOlderVersion(version, '29.3')) return '1.44';
+  // Docker 29.3 lowered the minimum again.
   return '1.40';
 };
 
@@ -189,6 +206,7 @@ export const describeDockerUpdate = (facts: HostFacts): Message | null => {
   if (obstacle === null) return `${update} Weave ${weave} starts with it.`;
 
   const warning = msg`${update} Weave ${weave} won't start with it. ${obstacle.remedy}`;
+  // If the remedy is to set DOCKER_API_VERSION, the installed Docker may be too old for the new value.
   const installed = dockerOf(facts);
   if (installed && isTooNew(oldestApi, installed) && !isOlderVersion(weave, NEWER_API_SINCE))
     return msg`${warning} Do that after the update: Docker ${installed.version} refuses this value.`;
@@ -299,11 +317,15 @@ const findFlaws = (facts: HostFacts): readonly LocatedFlaw[] => {
   const continuesComments = (facts.start.systemd ?? 0) < COMMENTS_END_SINCE;
   const flaws: LocatedFlaw[] = [];
   for (const file of new Set([facts.file, ...analyzeStartup(facts).files])) {
-    // A flaw that names no variable affects the whole file.
-    const wholeFile = file === facts.file ? facts.file.variable : 'its settings';
+    // A flaw that names no variable affects the whole file. In the file with the peers, their variable matters most.
+    const affectedByDefault = file === facts.file ? facts.file.variable : 'its settings';
     for (const flaw of file.flaws) {
       if (flaw.kind === 'continued-comment' && !continuesComments) continue;
-      flaws.push({ ...flaw, path: file.path, affected: describeHiddenNames(flaw.variable) || wholeFile });
+      flaws.push({
+        ...flaw,
+        path: file.path,
+        affected: describeHiddenNames(flaw.variable) || affectedByDefault,
+      });
     }
   }
   return flaws;

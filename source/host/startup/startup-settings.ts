@@ -18,6 +18,9 @@ import {
 import type { HostFacts } from '../host-facts.ts';
 import { analyzeStartup, launchOption } from './startup.ts';
 
+// Breaks the way a host starts weave into named settings, such as `--port` or `WEAVE_MTU`, so that hosts can be
+// compared. Some settings, such as `--name`, are host-specific: they are meant to differ, and are never copied.
+
 type Span = readonly [start: number, end: number];
 
 /** A setting that is written in a unit or drop-in itself. The spans are offsets into its directive's value. */
@@ -65,6 +68,7 @@ const launchSettings = ({ directive, verb, words }: WeaveCall): readonly UnitSet
     else if (variable) settings.push(settingOfWords(directive, `$${variable}`, '', written));
   }
   const rest = directive.value.slice(words.at(-1)?.end ?? verb.end);
+  // A single character, such as the closing quote of `sh -c '...'`, is not a setting.
   if (rest.trim().length > 1) settings.push(settingOfWords(directive, 'after launch', rest, []));
   return settings;
 };
@@ -102,15 +106,16 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
 
 /**
  * Returns all settings with which a host starts weave, except the peers.
- * A hidden variable is represented by its digest, and an empty one is left out.
+ * A secret variable is represented by its digest, and an empty one is left out. So is a variable with whole
+ * arguments, such as PEERS: the options in it are settings of their own.
  */
 export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, string> => {
-  const { directives, variables, holders, options } = analyzeStartup(facts);
+  const { directives, variables, holders: variablesWithArguments, options } = analyzeStartup(facts);
   const settings = new Map<string, string>();
   for (const { name, value } of unitSettings(directives.filter(({ key }) => key !== 'Environment')))
     settings.set(name, value);
   for (const [name, { value, digest }] of variables)
-    if (value !== '' && !holders.includes(name)) settings.set(name, digest ?? value);
+    if (value !== '' && !variablesWithArguments.includes(name)) settings.set(name, digest ?? value);
   for (const { option, value } of options) settings.set(`--${option}`, value);
   return settings;
 });
@@ -120,6 +125,7 @@ export const findVariableUse = (facts: HostFacts, name: string): string | undefi
   const { options, directives } = analyzeStartup(facts);
   const option = options.find(({ valueFrom }) => valueFrom === name)?.option;
   if (option) return `--${option}`;
+  // Looks for `$NAME` or `${NAME}`, with or without `ip:` in front.
   const isExposed = findWeaveCalls(directives, 'expose').some(({ words }) =>
     words.some(({ text }) => new RegExp(`^(?:ip:)?\\$\\{?${name.replace(/\W/g, '')}\\b`).test(text)),
   );
@@ -147,7 +153,8 @@ export const mentions = (text: string, names: readonly string[]): boolean =>
 
 /**
  * Returns a test of which settings are host-specific in this cluster: those that identify a host by their nature,
- * and those that differ on every host. An option whose value has a variable or a specifier is the same for all hosts.
+ * and those that differ on every host. An option whose value has a placeholder, such as `$IP` or systemd's `%H`,
+ * is not host-specific: the same text suits all hosts.
  */
 export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecificTest => {
   const settingsByHost = hosts.map((facts) => ({
@@ -157,6 +164,7 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
   const cachedByName = new Map<string, boolean>();
   const differsOnEveryHost = (name: string): boolean => {
     const values = settingsByHost.map(({ settings }) => settings.get(name));
+    // A host that is called `weave` proves nothing, since many values have that word anyway.
     const namesItsHost = settingsByHost.every(
       ({ hostname, settings }) => hostname !== 'weave' && mentions(settings.get(name) ?? '', [hostname]),
     );
@@ -171,8 +179,10 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
     const isOptionWithPlaceholder = name.startsWith('--') && /[$%]/.test(value);
     if (isOptionWithPlaceholder) return false;
     if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
+    // `isHostSpecific` has already caught the listen addresses that only one host has.
     if (isListenAddressSetting(name)) return false;
     const usedBy = hosts[0] && findVariableUse(hosts[0], name);
+    // `weave expose net:CIDR` names a subnet, which hosts may share, and not one address.
     const exposesSubnet = usedBy === EXPOSE && value.startsWith('net:');
     // A variable is judged like the option or command that uses it.
     if (usedBy !== undefined && !exposesSubnet) return isSpecificToHost({ name: usedBy, value });
@@ -209,12 +219,13 @@ export const NEW_MACHINE_ID_COMMANDS = [
 ] as const;
 
 /**
- * Returns the advice for a host that has the same peer name as another. Weave must be stopped first: `weave reset` on a
- * running clone gives away the addresses of the original.
+ * Returns the advice for a clone, a host that has the same peer name as another. `where` names it in the text.
+ * Weave must be stopped first: `weave reset` on a running clone gives away the addresses of the original.
  * The name comes back from the old bridge and volume, so `--force` has to delete them.
  */
 export const cloneAdvice = (facts: Facts, where: Message) => {
   const isNamed = configuredPeerName(facts) !== null;
+  // The name goes into commands that the user will paste, so only harmless characters are accepted.
   const unit = /^[\w@.:-]+$/.exec(facts?.setup?.unit ?? '')?.[0] ?? 'weave.service';
   const cure = isNamed ? 'another --name in its files, and then reset it' : 'a new machine-id, and reset it';
   return {

@@ -25,6 +25,10 @@ import { reconstructLaunch } from './container-launch.ts';
 //
 // has three `Argument`s: the option `port`, whose `valueFrom` is PORT, and the option `no-dns` and the peer 10.0.0.1,
 // whose `holder` is PEERS. The entry point is `analyzeStartup`.
+//
+// The facts come from the probe, a script run on the host. It replaces each secret by `(removed)`, and reports a digest
+// of it in `hidden`. If the unit runs a shell script, the probe reports its lines as directives with made-up keys:
+// `Script` for a command, and `ScriptSets` for a line that may set the arguments of `weave launch`.
 
 /**
  * A variable that the unit gives to weave, with the environment `file` or the `place` in the unit that sets it.
@@ -65,14 +69,19 @@ export type Startup = {
   readonly files: readonly FileState[];
   /** The call of `weave launch`; null if the unit has none. */
   readonly launch: WeaveCall | null;
-  /** While weave runs the unit is `attached` to it, `remains` active without a process, or has `ended`. */
+  /**
+   * What the unit does once `weave launch` has started the container and returned.
+   * - `attached`: it keeps a process running, such as `docker attach weave`.
+   * - `remains`: it stays active without a process, by `RemainAfterExit=`.
+   * - `ended`: it has nothing more to run.
+   */
   readonly mode: 'attached' | 'remains' | 'ended';
   /** Whether a stop of the unit stops weave. */
   readonly stops: boolean;
   /** Where the unit runs `weave reset`, so that a restart deletes weave's data. */
   readonly resets: FileLocation | null;
   readonly variables: ReadonlyMap<string, Variable>;
-  /** The variables that stand for arguments of `weave launch`. */
+  /** The variables that stand for whole arguments of `weave launch`, such as PEERS. */
   readonly holders: readonly string[];
   readonly options: readonly Argument[];
   /** The names of the options that follow a peer. Within the variable that has the list, the order is not known. */
@@ -148,6 +157,7 @@ const collectVariables = (
   };
   const addFile = (file: FileState) => {
     for (const [name, text] of Object.entries(file.settings)) {
+      // The variable with the list is stored in two parts: its options in `settings`, and its peers in `peers`.
       const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
       const digest = name === 'WEAVE_PASSWORD' ? file.passwordDigest : file.hidden[name.toUpperCase()];
       variables.set(name, { value, digest: digest ?? null, file });
@@ -167,7 +177,10 @@ const collectVariables = (
 
 type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: string };
 
-/** Expands the variables in the arguments of a launch. The weave script splits `${NAME}` as systemd splits `$NAME`. */
+/**
+ * Expands the variables in the arguments of a launch. `$NAME` and `${NAME}` are treated alike: systemd splits only the
+ * first into words, but the weave script then splits the second.
+ */
 const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => {
   const holders: string[] = [];
   const expand = (text: string) =>
@@ -216,8 +229,9 @@ const whyUnclear = (
   if (scriptAssignment) return unclear(scriptAssignment, 'may set the arguments of weave launch in a script');
   const hasListInScript =
     launch.directive.key === 'Script' && all.some((argument) => argument.option === null && !argument.holder);
-  const computed = all.filter(isComputed).some(({ holder }) => holder !== DEFAULT_VARIABLE);
-  if (computed) return unclear(launch.directive, 'computes the arguments of weave launch');
+  // An odd word inside PEERS still leaves it clear where the list is.
+  const hasComputedPeer = all.filter(isComputed).some(({ holder }) => holder !== DEFAULT_VARIABLE);
+  if (hasComputedPeer) return unclear(launch.directive, 'computes the arguments of weave launch');
   return hasListInScript ? unclear(launch.directive, 'has the list of peers in a script') : null;
 };
 
@@ -256,6 +270,7 @@ const findListSource = (
   if (variable === undefined) return { kind: 'unit', variable: null, place };
   const definition = variables.get(variable);
   const hasUnreadableFile = files.some(({ state }) => state === 'unreadable');
+  // Files override `Environment=`, so peers that the unit sets count only if no unreadable file may replace them.
   if (definition?.place && peers.length > 0 && !hasUnreadableFile)
     return { kind: 'unit', variable, place: definition.place };
   const file = definition?.file ?? chooseListFile(facts, files);
@@ -271,12 +286,13 @@ const detectUnitMode = (directives: readonly Directive[], launch: WeaveCall | nu
   if (/^(?:yes|true|on|1)$/i.test(last('RemainAfterExit'))) return 'remains';
   if (['oneshot', 'forking'].includes(last('Type'))) return 'ended';
   const main = directives.filter(({ key }) => key === 'ExecStart' || key === 'Script').flatMap(parseCommands);
-  const waits = main.some((words) =>
+  const hasBlockingCommand = main.some((words) =>
     words.some(({ text }) => /^(?:attach|logs|wait)$|(?:sleep|tail)$/.test(text)),
   );
+  // It is not known which directive runs a script. Without an `ExecStartPre=`, it is taken to be `ExecStart=`.
   const isLaunchMainProcess =
     launch?.directive.key === 'Script' ? !last('ExecStartPre') : launch?.directive.key === 'ExecStart';
-  return isLaunchMainProcess && !waits ? 'ended' : 'attached';
+  return isLaunchMainProcess && !hasBlockingCommand ? 'ended' : 'attached';
 };
 
 const stopsWeave = (directives: readonly Directive[]): boolean =>
@@ -331,11 +347,13 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
     options,
     optionsAfterPeers: namesAfterPeers(all),
   };
-  const hasNoUnit =
+  const hasContainerButNoUnit =
     unit.known && unit.value.load === 'not-found' && container.known && container.value.status !== 'absent';
   // Null if the unit shows how weave is launched.
   const opaqueSource =
-    setup && hasNoUnit ? ({ kind: 'no-unit' } as const) : whyUnclear(directives, all, facts.unitFile.path);
+    setup && hasContainerButNoUnit
+      ? ({ kind: 'no-unit' } as const)
+      : whyUnclear(directives, all, facts.unitFile.path);
   if (opaqueSource === null && launch !== null) {
     const list = findListSource(facts, common, peerArguments, launch.directive);
     const areFilesReadable = files.every(({ state }) => state !== 'unreadable');
@@ -347,7 +365,7 @@ export const analyzeStartup = memoize((facts: HostFacts): Startup => {
       password: areFilesReadable ? findPassword(common, hidden) : null,
     };
   }
-  // Only the container tells what weave gets.
+  // The unit is missing or not understood, so the arguments of the container stand in for it.
   const running = setup?.runningArguments
     ? reconstructLaunch(splitArguments(setup.runningArguments), facts.hostname)
     : null;

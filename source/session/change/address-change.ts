@@ -13,6 +13,9 @@ import { waitForCondition } from '../emitter.ts';
 import { untilLoggedIn } from '../logins.ts';
 import type { ChangeServiceParts } from './model.ts';
 
+// A move is the maintenance procedure for a host that has got a new address. Its checks must reach the host there, so
+// the session switches to that address as soon as the move is planned, and back if the plan is dropped.
+
 /** Returns the change of address that a change with these parameters makes in the config, if it makes one. */
 export const addressChangeOf = (
   kind: ChangeKind,
@@ -59,7 +62,7 @@ export const createAddressFollower = ({
     const next = await withAddressChange(inventory, change, movedHost);
     if (next === inventory) return;
     session.setInventory(next);
-    // Until it has answered, the host is a spare, and these are polled rarely.
+    // Until it has answered, the host counts as no member, and would be polled only rarely.
     const endPolling = session.pollForChange([change.to]);
     const isReadAtNewAddress = () => {
       const hosts = allHosts(session.snapshot().view);
@@ -91,7 +94,8 @@ export const createAddressFollower = ({
     },
     /** Resolves the arguments of a change, and follows the host if it is a move. */
     resolveParams: async (kind: ChangeKind, args?: Arguments): Promise<StoredParams | undefined> => {
-      // A login question makes the console ask again, and by then nothing is known of the old address.
+      // After a login question, the console repeats this call. The session has forgotten the old address by then, so
+      // the arguments can't be resolved again, and the first result is reused.
       const request = JSON.stringify([kind, args]);
       if (planned?.request === request) return planned.params;
       cancel(planned?.params);

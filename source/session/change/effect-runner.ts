@@ -23,10 +23,13 @@ import type { HostAccess } from './send-commands.ts';
 import { sendStep } from './send-step.ts';
 import { createStepAnnouncer, type StepAnnouncer } from './step-announcer.ts';
 
+// The engine of a change is a pure state machine: from its state, the `Run`, and an event it returns the next state and
+// effects. This file performs those effects. A plan runs the same way, but only checks, and changes nothing.
+
 /** The lock, shells and log that are needed to change hosts. */
 type ChangingParts = HostAccess &
   LogFile & {
-    /** Called before the lock is released, so that a crash in between leaves a change that can be resumed. */
+    /** Updates the config. It runs before the lock is released, so that after a crash the change can be resumed. */
     readonly onFinished: () => void;
   };
 
@@ -85,7 +88,7 @@ const leaveLock = async (
 export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRunnerParts): ActiveChange => {
   const { clock, changing, reason } = parts;
   let run = firstRun;
-  let model: ChangeState;
+  let published: ChangeState;
   const currentRun = () => run;
   const emitter = createEmitter();
   const ending = Promise.withResolvers<void>();
@@ -96,7 +99,14 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   const inspector = startInspector(parts, currentRun, (context) => dispatch({ kind: 'context', context }));
 
   const publish = (): void => {
-    model = { run, steps: allSteps(run), log: log.entries(), output: log.output(), reason, now: clock.now() };
+    published = {
+      run,
+      steps: allSteps(run),
+      log: log.entries(),
+      output: log.output(),
+      reason,
+      now: clock.now(),
+    };
     emitter.emit();
   };
 
@@ -107,7 +117,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     const outcome = await sendStep(effect, { access: changing, log, announcer, clock, onProgress });
     if (step && !leavesTrafficAlone(step)) inspector.invalidateTraffic();
     dispatch(outcome);
-    // The command certainly did not run. The lock records say so, for whoever resumes.
+    // If the engine doesn't count the step as sent now, its command certainly did not run. The lock records then say
+    // that only `earlier` commands were sent, for whoever resumes.
     if (run.ended === null && !run.sent.has(effect.step)) announcer.announceLater(effect.step, 'earlier');
   };
 
@@ -164,5 +175,5 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
   for (const effect of firstEffects) perform(effect);
   publish();
 
-  return { snapshot: () => model, subscribe: emitter.subscribe, send: dispatch, ended: ending.promise };
+  return { snapshot: () => published, subscribe: emitter.subscribe, send: dispatch, ended: ending.promise };
 };

@@ -12,6 +12,9 @@ import { groupTime, isPolledSince, type PolledSession, startChangePolls } from '
 import { createHostReadings } from './host-readings.ts';
 import { createStepTraffic } from './step-traffic.ts';
 
+// A change is a maintenance procedure, and a plan runs only its checks. A poll fetches weave's status report from a
+// host, and a reading runs a script that collects the host's facts.
+
 /** The ways in which a change learns about its hosts. */
 export type InspectorParts = {
   readonly session: PolledSession;
@@ -41,7 +44,7 @@ export const startInspector = (
   currentRun: () => Run,
   onContext: (context: CheckContext) => void,
 ) => {
-  const reports = createEmitter();
+  const contextUpdates = createEmitter();
   const hasEnded = () => currentRun().ended !== null;
   let cancelPoll = () => {};
   let cancelReport: (() => void) | null = null;
@@ -55,12 +58,14 @@ export const startInspector = (
     unlocked: changing?.lock.report().unlocked,
   });
 
+  /** Hands all that is known now to the checks. */
   const report = (): void => {
     if (hasEnded()) return;
     onContext(context());
-    reports.emit();
+    contextUpdates.emit();
   };
 
+  /** Like `report`, but after a short delay, so that answers that arrive together are handed over once. */
   const reportSoon = (): void => {
     cancelReport ??= clock.after(groupTime, () => {
       cancelReport = null;
@@ -75,7 +80,7 @@ export const startInspector = (
 
   /** Resolves with true once these hosts were polled and read at `since` or later, and with false on timeout. */
   const untilKnown = (hosts: readonly HostAddress[], since: Millis): Promise<boolean> =>
-    waitUntil(reports, () => {
+    waitUntil(contextUpdates, () => {
       const current = context();
       if (hosts.every((id) => isPolledAndReadSince(current, id, since))) return true;
       if (current.now - since > maxReadWait) return false;
@@ -106,7 +111,7 @@ export const startInspector = (
      */
     inspect: ({ hosts, testsFor, renews }: EffectOf<'inspect'>, isRetry: boolean): void => {
       if (isRetry) traffic.invalidate();
-      // The test comes first, so that the readings and the poll below are new enough for it.
+      // To reuse an earlier result, the test needs readings and a poll from after its call. So it is called first.
       if (testsFor) void traffic.test(testsFor, renews);
       readings.read(hosts, renews);
       polls.poll({ renews, isRetry });

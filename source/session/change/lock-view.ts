@@ -20,6 +20,9 @@ import { formatStepPosition, type LockRecord, stepPosition } from '../../lock/re
 import type { LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
 
+// Presents the cluster's lock to people: as a `LockView`, a line of text or JSON, and in the advice for findings (the
+// problems that the console has diagnosed). The lock's record names the change, or maintenance procedure, that took it.
+
 /** Who holds a lock: this console, another console of the same user on this machine, or somebody else. */
 type LockOwner = 'this-console' | 'you' | 'other';
 
@@ -79,6 +82,7 @@ export const buildLockView = (
     return record?.who === me.who ? 'you' : 'other';
   };
   switch (decision.kind) {
+    // The decision answers whether we could take the lock now. `too-soon` means that a takeover must still wait.
     case 'take':
       return { kind: 'free' };
     case 'held':
@@ -96,6 +100,7 @@ export const buildLockView = (
       };
     }
     case 'too-few': {
+      // `ofMembers` is set if enough hosts can be locked, but too few of them are members of the cluster already.
       const { have, need } = decision.ofMembers ?? decision;
       const missing = groupMessagesByText([...decision.missing]).join('; ');
       const summary = `${have} of the ${need} peers needed can be locked`;
@@ -111,7 +116,8 @@ export const buildLockView = (
 
 /**
  * Tells the session which change holds the lock, so that the effects of that change aren't reported as findings. A free
- * or abandoned lock clears the session's change; an unknown state leaves it. Returns `view` unchanged.
+ * or abandoned lock clears the session's change; any other state leaves it, since the change may still run.
+ * Returns `view` unchanged.
  */
 export const followLock = (
   session: Pick<Session, 'setChange' | 'setLockState'>,
@@ -124,7 +130,6 @@ export const followLock = (
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))
     session.setChange(runningChange(record.procedure, record.target, record.newHosts));
-  // If too few peers answer, a change may still be running.
   else if (view.kind === 'free' || view.kind === 'left-behind') session.setChange(null);
   return view;
 };
@@ -228,6 +233,7 @@ const mayBeSideEffect = (record: LockRecord, { id, suggestedChange }: Finding): 
   const changesAllPeers = record.target === null;
   if (changesAllPeers && suggestedChange && procedures[suggestedChange.kind].scope === 'cluster') return true;
   // Healing a split stops all peers of one side, and none of them may start in between.
+  // `seeded-apart` is the finding of the split itself.
   if (record.procedure === healSplit.kind) return suggestedChange !== undefined || id === 'seeded-apart';
   return false;
 };
@@ -237,7 +243,7 @@ const mayBeSideEffect = (record: LockRecord, { id, suggestedChange }: Finding): 
  * unfinished change may have caused the finding, its own remedy is left out: a manual repair would undo half of the
  * change.
  */
-export const adviceGivenLock = (lock: LockView | null, finding: Finding, how: LockAdvice): Message => {
+export const adviceGivenLock = (lock: LockView | null, finding: Finding, commands: LockAdvice): Message => {
   const { severity, remedy, suggestedChange } = finding;
   const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
   if (record === null) return remedy;
@@ -247,19 +253,19 @@ export const adviceGivenLock = (lock: LockView | null, finding: Finding, how: Lo
   if (lock?.kind === 'held') {
     if (!isAffected) return remedy;
     const subject = target === null ? 'the cluster' : hostRef(target);
-    const running = msg`${who} is changing ${subject} now: ${how.see} shows it.`;
+    const running = msg`${who} is changing ${subject} now: ${commands.see} shows it.`;
     return isAboutItsHost ? running : msg`Fix it afterwards. ${running}`;
   }
   const change = target === null ? 'A change' : msg`A change of ${hostRef(target)}`;
-  const resume = msg`${change} is unfinished. Resume it first: ${how.resume}.`;
+  const resume = msg`${change} is unfinished. Resume it first: ${commands.resume}.`;
   if (isAffected) return resume;
   const isOnlyNote = severity === 'info' && !suggestedChange;
   return isOnlyNote ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };
 
 /**
- * Returns a finding for JSON. While a change is unfinished, its advice is to resume that, and it has no change as its
- * fix.
+ * Returns a finding for JSON. While a change is unfinished, its advice is to resume that, and no other change is
+ * offered as a fix.
  */
 export const findingGivenLock =
   (lock: LockView) =>

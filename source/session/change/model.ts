@@ -17,6 +17,9 @@ import type { LockPorts } from '../lock/lock-effects.ts';
 import type { Session } from '../model.ts';
 import type { LockView } from './lock-view.ts';
 
+// The types through which screens and commands run a change: a maintenance procedure, such as adding a peer. A change
+// holds the cluster's lock, which needs a majority of the peers. Its plan only runs its checks, and takes no lock.
+
 /** The events that a person can send to a change. */
 export type HumanEvent = Extract<
   RunEvent,

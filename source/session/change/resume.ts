@@ -26,6 +26,9 @@ import { adoptRecordedNames } from './recorded-names.ts';
 import { startLockedChange } from './start.ts';
 import { lockChangedMessage } from './take-lock.ts';
 
+// A change that was interrupted leaves its lock record on the peers, with its procedure, hosts, step and saved state.
+// Any console can rebuild the change from that record, take the lock over, and go on.
+
 /** What resuming a change needs from the change service. */
 type ResumeContext = {
   readonly parts: ChangeServiceParts;
@@ -59,11 +62,12 @@ const resumedParams = async (
   kind: ChangeKind,
   saved: SavedState,
 ): Promise<StoredParams> => {
+  // Both give arguments for `resolveParams`: the first to get a secret in place of the original, the second the host.
   const { substituteFrom, sourceHostFrom } = procedures[kind].params ?? {};
   const substitute = substituteFrom && (await resolveParams(kind, substituteFrom))?.secret;
-  const args = sourceHostFrom?.(saved);
+  const sourceArgs = sourceHostFrom?.(saved);
   // The change may no longer need that host. If it does, its step says what is missing.
-  const source = args && (await resolveParams(kind, args).catch(() => undefined));
+  const source = sourceArgs && (await resolveParams(kind, sourceArgs).catch(() => undefined));
   return { saved, substitute, sourceHost: source?.sourceHost };
 };
 
@@ -78,6 +82,7 @@ const withRecordedUser = (
 ): string | null => {
   if (id === null || id !== record.target) return id;
   const isSamePerson = record.who === `${who}@${host}`;
+  // A target may also be given by weave's peer name, which is no host to log in to.
   const isOutsideConfig = !isPeerName(id) && findHostConfig(session, id) === null;
   const isUserInConfig = session.snapshot().inventory.hosts.some(({ user }) => user === record.user);
   const hasSpecialUser = record.user !== '' && !isUserInConfig;
@@ -105,8 +110,8 @@ const withRecordedVoters = (request: LockRequest, kind: ChangeKind, record: Lock
   const { target, newHosts = [] } = record;
   // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for
   // one host only: majorities of two lists that differ by one host always overlap.
-  const isRemoval = procedures[kind].effect === 'removes' && newHosts.length === 0;
-  const leaving = isRemoval ? record.peers.filter((peer) => peer === target) : [];
+  const removesOneHost = procedures[kind].effect === 'removes' && newHosts.length === 0;
+  const leaving = removesOneHost ? record.peers.filter((peer) => peer === target) : [];
   return {
     ...request,
     peers: [...request.peers, ...record.peers],
@@ -163,10 +168,10 @@ export const resumeUnfinishedChange = async (
 
   // 4. Take the lock over, and go on at the recorded step.
   const request = withRecordedVoters(clusterLock.buildRequest(kind, hosts, record), kind, record);
-  const forbidden = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
+  const whyMajorityIsRequired = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
   const taken = await clusterLock.take(
     { ...request, takeover: { consent: takeover, step: record.step } },
-    { forbidden, consent },
+    { forbidden: whyMajorityIsRequired, consent },
   );
   if (!taken.ok) return taken;
   const change: ChangeRequest = { kind, target, newHosts, reason, params };

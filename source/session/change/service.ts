@@ -21,6 +21,9 @@ import { differencesFromReview, STALE_PLAN } from './reviewed-plan.ts';
 import { startLockedChange, startPlan } from './start.ts';
 import { lockChangedMessage } from './take-lock.ts';
 
+// A change is a maintenance procedure, such as adding a peer, that runs under the cluster's lock. Its plan only runs
+// its checks, without the lock.
+
 type ServiceContext = { readonly parts: ChangeServiceParts; readonly clusterLock: ClusterLock };
 
 /**
@@ -40,8 +43,11 @@ const beginChange = async (
   if (problem !== null) return refuse(problem);
 
   const hosts = participatingHosts(session, kind);
-  const forbidden = majorityRequirement(kind, 'Remove the dead peers first.');
-  const taken = await clusterLock.take(clusterLock.buildRequest(kind, hosts, change), { forbidden, consent });
+  const whyMajorityIsRequired = majorityRequirement(kind, 'Remove the dead peers first.');
+  const taken = await clusterLock.take(clusterLock.buildRequest(kind, hosts, change), {
+    forbidden: whyMajorityIsRequired,
+    consent,
+  });
   if (!taken.ok) return taken;
   const { id } = taken.lock.report().record;
 
@@ -55,6 +61,7 @@ const beginChange = async (
   }
 
   const built = buildProcedureForCluster(session.snapshot(), change, id, hosts);
+  // The checksum of the reviewed plan goes into the change's saved state, from where it reaches the log.
   const review = changeState.write({ reviewedPlan: reviewed?.checksum });
   const procedure = { ...built, initialState: { ...built.initialState, ...review } };
   return startLockedChange(parts, taken.lock, openRun(id, procedure, clock.now(), decided));
@@ -90,6 +97,7 @@ const forceUnlock = async (
   const problem = validateTakeover(takeover, { typed, reason, cluster });
   if (problem !== null) return refuse(problem, view);
 
+  // An unlock works on no hosts and resumes no step. Nothing forbids it without a majority, if the person consents.
   const request = clusterLock.buildRequest(FORCE_UNLOCK, [], { target: null, reason });
   const taken = await clusterLock.take(
     { ...request, takeover: { consent: takeover, step: null } },
@@ -103,7 +111,8 @@ const forceUnlock = async (
 /** Creates the service that plans, starts and resumes the changes of a session's cluster. */
 export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
   const { session } = parts;
-  // A plan may add hosts to the session, or watch a host at a new address. Both last once the lock is taken.
+  // A plan may add hosts to the session, or watch a host at a new address. Both are provisional, and
+  // become permanent in the callback below, which runs when the lock is taken.
   const temporaryHosts = createTemporaryHosts(parts);
   const addresses = createAddressFollower(parts);
   const clusterLock = createClusterLock(parts, () => {

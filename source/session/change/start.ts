@@ -50,6 +50,7 @@ const needsFastPolling = ({ run, steps, now }: ChangeState): boolean => {
   if (run.ended !== null || step === undefined || phase === undefined) return false;
   if (step.wait.progress !== undefined) return ['running', 'verifying', 'uncertain'].includes(phase.phase);
   if (phase.phase !== 'verifying' || commandOf(step)?.weave === undefined) return false;
+  // `heldSince` is the time since which the conditions that end the step have been true.
   const awaitsPostconditions = phase.heldSince === null;
   return awaitsPostconditions && now - phase.since < linkingTime;
 };
@@ -76,8 +77,8 @@ const createSwitch = (begin: () => () => void) => {
 };
 
 /**
- * Calls `onAdded` for each host that a finished change has `added`, with its address in PEERS if SSH uses another. In a
- * new cluster it does so for every host whose two addresses differ.
+ * Reports the hosts that a finished change has `added`, so that the config gets them. If PEERS lists a host by another
+ * address than SSH uses, that address is passed too. In a new cluster, such a host is reported even if not in `added`.
  */
 const reportNewPeers = (
   { onAdded, session }: ChangeServiceParts,

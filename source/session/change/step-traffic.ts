@@ -10,6 +10,9 @@ import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { TrafficTester } from '../traffic/test-traffic.ts';
 
+// Some steps of a change send test packets between hosts, to prove that containers reach each other. A step may reuse
+// the last test that passed, if it is recent, covers the same hosts, and their network state has not changed since.
+
 /** The age beyond which a test is repeated, even if the hosts show no difference. */
 const maxTestAge: Millis = 60_000;
 
@@ -70,18 +73,19 @@ export const createStepTraffic = ({
     askedAt: Millis,
   ): Promise<TrafficTest | null> => {
     if (lastPassed === null) return null;
-    const { request, test, context: tested } = lastPassed;
+    const { request, test, context: contextAtTest } = lastPassed;
     const coversSameHosts = () => isSameRequest(request, requestFor(traffic, context()));
-    if (tested.now <= invalidatedAt) return null;
-    const isTooOld = clock.now() - tested.now > maxTestAge;
+    if (contextAtTest.now <= invalidatedAt) return null;
+    const isTooOld = clock.now() - contextAtTest.now > maxTestAge;
     if (isTooOld || !coversSameHosts()) return null;
 
     // Compare new readings with those from the time of the test. The step reads its own hosts anyway.
     const hosts = traffic.only === undefined ? request.hosts : [traffic.only];
     read(hosts.filter((id) => !hostsToRead(step).includes(id)));
     const isRead = await untilKnown(hosts, askedAt);
+    // During the wait, a host may have begun or ceased to answer, so the hosts are compared again.
     if (!isRead || !coversSameHosts()) return null;
-    return isPathAsTested(tested, context(), request.hosts) ? test : null;
+    return isPathAsTested(contextAtTest, context(), request.hosts) ? test : null;
   };
 
   const sendPackets = async (traffic: StepTraffic, send: TrafficTester): Promise<TrafficTest> => {
@@ -93,24 +97,24 @@ export const createStepTraffic = ({
   };
 
   /**
-   * Gets a result for the test of a step. If another test is running, this one is queued. With `renews`, the call is a
-   * periodic refresh: it is never queued, and never reuses an earlier result.
+   * Gets a result for the test of a step. If another test is running, this one replaces any that is queued.
+   * With `isRefresh`, the call is a periodic refresh: it is never queued, and never reuses an earlier result.
    */
-  const test = async (step: Step, renews = false, askedAt = clock.now()): Promise<void> => {
+  const test = async (step: Step, isRefresh = false, askedAt = clock.now()): Promise<void> => {
     const traffic = trafficOf(step);
     if (tester === undefined || traffic === undefined) return;
     if (isRunning) {
-      if (!renews) queued = { step, askedAt };
+      if (!isRefresh) queued = { step, askedAt };
       return;
     }
     isRunning = true;
     const at = clock.now();
-    const earlier = traffic.mayReuse && !renews ? await findReusableTest(step, traffic, askedAt) : null;
+    const earlier = traffic.mayReuse && !isRefresh ? await findReusableTest(step, traffic, askedAt) : null;
     last = { step: step.id, at, test: earlier ?? (await sendPackets(traffic, tester)) };
     isRunning = false;
     const waiting = queued;
     queued = null;
-    if (waiting !== null) void test(waiting.step, false, waiting.askedAt);
+    if (waiting !== null) void test(waiting.step, /* isRefresh */ false, waiting.askedAt);
     onResult();
   };
 

@@ -18,6 +18,9 @@ import { fence } from '../../remote/lock/fence.ts';
 import { createEmitter, waitUntil } from '../emitter.ts';
 import { type LockPorts, type NoteFormatter, runLockEffect } from './lock-effects.ts';
 
+// Runs the lock's pure state machine (`lockTransition`) with real timers and connections. Before each command, a change
+// calls `announce`, `prove` and `fenceOf`. Waiting calls check their deadline at each transition, so also at each tick.
+
 /** Permission to send one command to a peer now, or why not. */
 type Fence =
   | { readonly ok: true; readonly wrap: (command: Command<'changes'>) => Command<'changes'> }
@@ -57,8 +60,8 @@ interface NewLock extends HeldLock {
 
 /**
  * Returns a clock that never goes back and includes suspend time. Linux CLOCK_MONOTONIC stops during suspend, so each
- * reading adds whatever moved more, monotonic or wall clock. If the wall clock jumps forward, that costs one heartbeat
- * at most.
+ * reading adds whatever moved more, monotonic or wall clock. If the wall clock jumps forward, our leases only look
+ * expired until the next heartbeat is answered.
  */
 export const suspendAwareClock = (clock: Pick<Clock, 'now' | 'wall'>): (() => Millis) => {
   let elapsed = 0;
@@ -86,6 +89,7 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
   let state = initialState(options);
   let lastKind = buildLockReport(state, now()).kind;
   let cancelTick = () => {};
+  // How the change ended. `leave` sets it, for the note in the peers' audit logs.
   let ending: ChangeEnding | undefined;
   const formatNote: NoteFormatter = (did, record) => formatLockNote(did, record, clock.wall(), ending);
 
@@ -144,11 +148,12 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
       const folders = ports.get(peer)?.folders;
       if (why !== null || folders === undefined)
         return { ok: false, why: why ?? `${peer} is not in the config` };
+      // The peer runs the command only if its lease has this token, and its lock record starts with this prefix.
       const claim = { token: leaseToken(state.record), prefix: recordPrefix(state.record) };
       return { ok: true, wrap: (command) => fence(command, folders, claim) };
     },
-    leave: (how, given) => {
-      ending = given;
+    leave: (how, changeEnding) => {
+      ending = changeEnding;
       dispatch({ kind: 'leave', how });
       return waitUntil(transitions, result);
     },

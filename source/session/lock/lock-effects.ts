@@ -19,6 +19,9 @@ import { leaseCommand } from '../../remote/lock/lease.ts';
 import { readLockCommand } from '../../remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../remote/lock/swap.ts';
 
+// On each peer the cluster's lock has two parts. The lease is held by a script that runs as long as heartbeats (`beat`)
+// arrive on its channel. The record is a file that describes the change, and is written by compare-and-swap.
+
 /** The access to one peer that locking needs: a shell to read, a shell to change, and the folders of its lock files. */
 export type LockPeerPorts = {
   readonly read: RemoteShell;
@@ -99,6 +102,7 @@ export const runLockEffect = (
       return;
     case 'write': {
       const { revision, expected } = effect;
+      // `expected` is what the swap must find on the peer. After our first write, that is our `own` record.
       const isFirstWrite = expected.kind !== 'own';
       const action = options.takeover === null ? 'taken' : 'taken over';
       const write = swapRecord(peerPorts.folders, {

@@ -41,7 +41,7 @@ export interface Overview {
   checkAgain(name: string): void;
 }
 
-/** Returns how old a lock may get before it is read again, which costs a sudo on every peer. */
+/** Returns how long a reading of the lock is good: 1 s per peer, from 5 to 30 s. Each costs a sudo on every peer. */
 const maxLockAge = ({ peers }: ClusterView): Millis =>
   Math.min(Math.max(5_000, peers.length * 1_000), 30_000);
 
@@ -53,6 +53,7 @@ const isLoggingIn = ({ peers }: ClusterView): boolean =>
   });
 
 /**
+ * Whether the overview may read a cluster's lock, which needs sudo.
  * A read-only console asks for a sudo password only on its lock screen, and the overview must not make it ask earlier.
  */
 const mayReadLock = ({ inventory }: Model): boolean =>
@@ -60,23 +61,23 @@ const mayReadLock = ({ inventory }: Model): boolean =>
 
 /** Follows one cluster for its row. `onLock` is called when its lock was read. */
 const followCluster = (name: string, { session, readLock, isAsking }: OverviewSource, onLock: () => void) => {
-  const isFirstRead = createFirstReadCheck();
+  const isFirstViewComplete = createFirstReadCheck();
   let wasRead = false;
   let lock: { readonly view: LockView; readonly at: Millis } | null = null;
   let isReadingLock = false;
-  let isLockDue = false;
+  let isRereadRequested = false;
   /** Whether the first view of the cluster is complete. Once true, it stays true. */
   const isRead = ({ view, now }: Model): boolean => {
-    if (!wasRead) wasRead = isFirstRead(view, now) && !isLoggingIn(view);
+    if (!wasRead) wasRead = isFirstViewComplete(view, now) && !isLoggingIn(view);
     return wasRead;
   };
   const lockAge = ({ now }: Model): Millis => (lock === null ? Number.POSITIVE_INFINITY : now - lock.at);
   const readLockIfDue = (): void => {
     const model = session.snapshot();
     if (isReadingLock || !isRead(model) || !mayReadLock(model)) return;
-    if (!isLockDue && lockAge(model) < maxLockAge(model.view)) return;
+    if (!isRereadRequested && lockAge(model) < maxLockAge(model.view)) return;
     isReadingLock = true;
-    isLockDue = false;
+    isRereadRequested = false;
     void readLock()
       .catch(unreadLock)
       .then((view) => {
@@ -88,7 +89,7 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
   return {
     readLockIfDue,
     expireLock: (): void => {
-      isLockDue = true;
+      isRereadRequested = true;
     },
     row: (): OverviewRow => {
       const model = session.snapshot();

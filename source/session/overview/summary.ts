@@ -13,6 +13,9 @@ import { isKnownVerdict, judgeCluster, type Verdict, verdicts } from '../../find
 import { loginWaitsFor } from '../../host/host-state.ts';
 import { hasKnownOwner, type LockView, lockDocument, lockLine } from '../change/lock-view.ts';
 
+// Condenses a cluster to one row. Findings are its diagnosed problems, the verdict is one word for its whole state, and
+// a tone is the severity in which a text is shown.
+
 /** A text with its tone. `unknown` is neither fine nor failed. */
 export type SummaryText = { readonly tone: StyledText['tone'] | 'unknown'; readonly text: string };
 
@@ -111,7 +114,7 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
   const quorum = describeQuorum(view);
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
-    // The header of a console counts the findings if a title is too long for it. Here the title is wanted.
+    // `health` is made for the console's header, and is just a count of findings if the title is too long for that.
     const title = health.isCount ? worst.title : health.text;
     const text = others.length > 0 ? `${title} (and ${others.length} more)` : title;
     const mentionsQuorum = verdict === 'no-quorum' && quorum.tone !== 'plain';
@@ -123,8 +126,8 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
   }
   if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished: resume it' };
   if (lock?.kind === 'broken') return { tone: 'critical', text: "the lock can't be read" };
-  if (health.tone !== 'good') return health;
-  if (verdict !== 'healthy')
+  const soundsBetterThanVerdict = health.tone === 'good' && verdict !== 'healthy';
+  if (soundsBetterThanVerdict)
     return { tone: 'warning', text: quorum.tone === 'good' ? 'not all peers are ready' : quorum.text };
   return health;
 };
@@ -167,7 +170,7 @@ export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
 
 const toneOrder: readonly SummaryText['tone'][] = ['critical', 'warning', 'unknown', 'info', 'plain', 'good'];
 
-/** A cluster that is still being checked stands just above the healthy ones. */
+/** Returns the place in `verdicts`, worst first. A cluster that is still being checked stands just above `healthy`. */
 const rank = ({ verdict }: ClusterSummary): number =>
   verdict === null ? verdicts.indexOf('healthy') - 0.5 : verdicts.indexOf(verdict);
 

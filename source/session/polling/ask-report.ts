@@ -59,14 +59,18 @@ export const askStatusPort = async (
     : { kind: 'failed', via, why };
 };
 
-/** Exit codes of curl(1): 7 couldn't connect, 28 timeout, 52 empty answer, 56 connection lost. */
-const CURL_FAILURES: Readonly<
-  Record<number, readonly ['refused' | 'failed', ConnectionProblem['kind'], string]>
-> = {
-  7: ['refused', 'refused', 'refused the connection: weave does not listen there.'],
-  28: ['failed', 'timeout', 'gave no answer in time: it hangs or is overloaded.'],
-  52: ['failed', 'closed', 'hung up without an answer.'],
-  56: ['failed', 'closed', 'hung up in the middle of the answer.'],
+type CurlFailure = {
+  readonly kind: 'refused' | 'failed';
+  readonly problem: ConnectionProblem['kind'];
+  readonly words: string;
+};
+
+/** The failures of curl that say something about weave, by exit code. */
+const CURL_FAILURES: Readonly<Record<number, CurlFailure>> = {
+  7: { kind: 'refused', problem: 'refused', words: 'refused the connection: weave does not listen there.' },
+  28: { kind: 'failed', problem: 'timeout', words: 'gave no answer in time: it hangs or is overloaded.' },
+  52: { kind: 'failed', problem: 'closed', words: 'hung up without an answer.' },
+  56: { kind: 'failed', problem: 'closed', words: 'hung up in the middle of the answer.' },
 };
 
 /** Requests weave's report by running curl on the host. It is the fallback if the tunnel is refused or prohibited. */
@@ -91,9 +95,10 @@ export const askByCurl = async (
   }
   const curlFailure = status === undefined || code === null ? undefined : CURL_FAILURES[code];
   if (curlFailure !== undefined) {
-    const [kind, problem, words] = curlFailure;
+    const { kind, problem, words } = curlFailure;
     return { kind, via, why: weaveProblem(problem, clean(from, 100), peer.host, words) };
   }
+  // Any other ending says nothing about weave: curl did not run, or failed for a reason of its own.
   const rawOutput = outcome.stderr || outcome.stdout;
   const output = describeOutputLine(clean(rawOutput.slice(0, 400), 160)) || 'nothing';
   const ended = outcome.kind === 'exited' ? `exit code ${code}` : `killed by ${clean(outcome.signal, 40)}`;

@@ -55,12 +55,18 @@ type LastRequest = {
   notBefore: Millis;
 };
 
-const partKeys = ({ since }: HostState, { facts }: FactsReading, auditKey = ''): PartKeys => {
+const partKeys = (
+  { since: pollsUnchangedSince }: HostState,
+  { facts }: FactsReading,
+  auditKey = '',
+): PartKeys => {
+  // With other privileges, more or less of every part is readable.
   const access = `${facts.root} ${facts.sudo}`;
   return {
+    // What happened before the console connected. It is read again after a reboot.
     past: `${access} ${facts.bootId.known && facts.bootId.value}`,
-    // Without access to Docker, only the polls show a quick restart.
-    unit: `${access} ${runKey(facts)} ${since}`,
+    // `runKey` changes when weave starts, stops or fails. Without access to Docker, only polls show a quick restart.
+    unit: `${access} ${runKey(facts)} ${pollsUnchangedSince}`,
     changes: `${access} ${auditKey}`,
   };
 };
@@ -103,8 +109,8 @@ export const watchHistories = (
    */
   const updateAuditKey = (id: HostAddress, position: number | null, lockChanges: number): void => {
     const followsLock = position !== null && position < maxAuditedHosts;
-    const period = position === 0 ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
-    if (followsLock || !auditKeys.has(id)) auditKeys.set(id, `${lockChanges} ${period}`);
+    const intervalsPassed = position === 0 ? Math.floor((clock.now() - startedAt) / auditInterval) : 0;
+    if (followsLock || !auditKeys.has(id)) auditKeys.set(id, `${lockChanges} ${intervalsPassed}`);
   };
 
   return {

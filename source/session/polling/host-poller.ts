@@ -80,15 +80,15 @@ export const createHostPoller = (
   /** Asks for the short report, and for the full one if the answer to that is unreadable. */
   const ask = async (transport: typeof askStatusPort): Promise<PollAttempt> => {
     const started = clock.now();
-    const request = async (full: boolean) => {
+    const request = async ({ full }: { readonly full: boolean }) => {
       const answer = await transport(link, detectedConfig, { full, timeout });
       const isReadable = answer.kind === 'answer' && answer.problem === null;
       return { answer, read: isReadable ? parseCached(answer.body) : null };
     };
-    let { answer, read } = await request(needsFullReport);
+    let { answer, read } = await request({ full: needsFullReport });
     const isGarbled = answer.kind === 'answer' && read?.kind !== 'report';
     if (isGarbled && !needsFullReport) {
-      ({ answer, read } = await request(true));
+      ({ answer, read } = await request({ full: true }));
       needsFullReport = read?.kind === 'report';
     }
     if (answer.kind !== 'answer') return answer;
@@ -108,6 +108,7 @@ export const createHostPoller = (
     const at = clock.now();
     if (report) return { kind: 'report', at, took: at - started, via: answer.via, report };
     steady = null;
+    // An answer that doesn't confirm the report calls for a new report. No answer at all is the result of the poll.
     return answer.kind === 'answer' ? null : answer;
   };
 
@@ -117,17 +118,21 @@ export const createHostPoller = (
   const askSummaryOrReport = async (): Promise<PollAttempt> => {
     const bySummary = steady && clock.now() < steady.until ? await askSummary(steady) : null;
     if (bySummary !== null) return bySummary;
-    const before = lastSummary();
+    const previousSummary = lastSummary();
     const attempt = await ask(askStatusPort);
+    // If `ask` got a report, it has updated `lastParsed`, so this is the summary of the new one.
     const summary = lastSummary();
     const mayUseSummary =
       attempt.kind === 'report' && !needsFullReport && attempt.report.peers.length >= peersForSummary;
-    if (mayUseSummary && before && summary?.repeats(before)) {
+    if (mayUseSummary && previousSummary && summary?.repeats(previousSummary)) {
       // The jitter keeps the peers from all sending their next report at the same time.
       steady = { summary, until: clock.now() + summaryTime * (1 - clock.random() / 2) };
     } else steady = null;
     return attempt;
   };
+
+  const recentCurlFailure = (): PollAttempt | null =>
+    cachedCurlFailure !== null && clock.now() < cachedCurlFailure.until ? cachedCurlFailure.attempt : null;
 
   /** `onlyWatching`: no change depends on this poll, so a summary is good enough. */
   const poll = async (onlyWatching: boolean): Promise<PollResult> => {
@@ -137,8 +142,7 @@ export const createHostPoller = (
     if (byPort.kind === 'failed') return { kind: 'silent', at: clock.now(), why: byPort.why };
 
     // The port is closed or forwarding is prohibited, so curl on the host gets a try.
-    let byCurl =
-      cachedCurlFailure !== null && clock.now() < cachedCurlFailure.until ? cachedCurlFailure.attempt : null;
+    let byCurl = recentCurlFailure();
     if (byCurl === null) {
       byCurl = await ask(askByCurl);
       // If both were refused, the port will tell when weave is back.

@@ -10,6 +10,9 @@ import type { ExpectedPeer, HostConfig, Inventory } from '../../host/inventory.t
 import { wrongHostProblem } from '../../host/routes.ts';
 import type { HostPoller } from './polling.ts';
 
+// To poll a host is to fetch weave's report, which is quick. To read it is to run the slower script that collects its
+// facts. A spare is a host of the config that is no member of the cluster.
+
 /**
  * Fetches weave's report and the facts of one host, once and in parallel. `onPolled` gets the state before the facts.
  */
@@ -20,11 +23,11 @@ export const pollHostOnce = async (
 ): Promise<HostState> => {
   const id = host.address;
   const stateAfter = (result: PollResult) => updateHost(newHostState(host), { kind: 'polled', id, result });
-  const polling = poller.poll();
-  const readings = poller.read();
-  let result = await polling;
+  const pendingPoll = poller.poll();
+  const pendingReading = poller.read();
+  let result = await pendingPoll;
   onPolled?.(stateAfter(result));
-  const reading = await readings;
+  const reading = await pendingReading;
   // The report had too little time if the host has only now turned out to be slow.
   const hasTimedOut = result.kind === 'silent' && result.why.kind === 'timeout';
   if (hasTimedOut && reading.slowness && !result.slowness)
@@ -50,16 +53,15 @@ export const verifyPeer = async (
 };
 
 /**
- * How often to check whether only spares (hosts that are not members) have yet to answer. Nobody waits for a spare that
- * is switched off.
+ * How often to check whether only spares have yet to answer. Nobody waits for a spare that is switched off.
  */
 const spareCheckInterval: Millis = 1_500;
 
 /**
  * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is
  * linked with one, until its own timeout. It waits for a spare only if it may be one of `wanted`, which are addresses
- * or names. A name that no host has reported yet may be that of any spare. `onReports` gets the view of the reports
- * alone, at each check that finds all peers polled and some not read yet.
+ * or names.
+ * While all members are polled but readings are still awaited, `onReports` periodically gets a view without facts.
  */
 export const pollOnce = async (
   { cluster, hosts, naming }: Inventory,
@@ -74,6 +76,7 @@ export const pollOnce = async (
 
   const areNeededHostsRead = (): boolean => {
     const wantedHosts = wanted.map(createEntryResolver([...states.values()]));
+    // A name that no host has reported yet may be that of any spare, so all hosts are needed then.
     const hasUnknownName = wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
     const linked = hostsForChange('linked', { hosts }, view()).map(({ address }) => address);
     const needed = [...states].filter(

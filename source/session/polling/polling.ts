@@ -12,7 +12,8 @@ import { repeat } from './repeat.ts';
 /** Fetches weave's report, the facts and the log of one host. No method rejects: a failure is returned as a result. */
 export interface HostPoller {
   /**
-   * Asks weave for its report. `onlyWatching`: no check of a change reads it, so a summary may confirm the last one.
+   * Asks weave for its report. `onlyWatching`: no maintenance depends on the answer, so it is enough to
+   * ask for a short summary that confirms the last report.
    */
   poll(onlyWatching?: boolean): Promise<PollResult>;
   /** Reads the host's files, its unit and its container. */
@@ -54,6 +55,7 @@ const watchHost = (
 ) => {
   const id = peer.address;
   let readingsInTransition = 0;
+  // `repeat` runs its first function again and again. The second takes each result, and returns the delay to the next.
   const readings = repeat(
     () => poller.read(),
     (reading) => {
@@ -116,6 +118,7 @@ export const startPolling = (
     if (event.kind === 'polled') readingQueue.onPolled(event.id);
   };
 
+  // Each set has one entry for each call of `pollFast` or `pollForChange` that is still in effect.
   const fastPollRequests = new Set<symbol>();
   const hostsOfOpenChanges = new Set<readonly HostAddress[]>();
   const isPolledRarely = (id: HostAddress): boolean =>
@@ -165,10 +168,10 @@ export const startPolling = (
     },
     /** Polls the members at `fastInterval` until the returned function is called. */
     pollFast: () => {
-      const watcher = Symbol();
-      fastPollRequests.add(watcher);
+      const request = Symbol();
+      fastPollRequests.add(request);
       pollNow();
-      return () => void fastPollRequests.delete(watcher);
+      return () => void fastPollRequests.delete(request);
     },
     postponeReadings: readingQueue.postpone,
     /** Notes that a change needs these hosts, spares included, until the returned function is called. */

@@ -8,6 +8,9 @@ import { explainShellError, wantsPassword } from '../../remote/shell-errors.ts';
 import { describeFailedProgram, linesOfKind } from '../../remote/traffic.ts';
 import { lastLine } from '../transfer.ts';
 
+// Talks to the script that a traffic test runs on a host. The script prints some lines and `done` when it is up, and
+// again after each request. An empty line of input only keeps it alive.
+
 /** The access to hosts that a traffic test needs. */
 export type TrafficPorts = {
   readonly read: (id: HostAddress) => RemoteShell;
@@ -15,7 +18,7 @@ export type TrafficPorts = {
   readonly clock: Clock;
 };
 
-/** How the start of a script went. `taken`: its test number is in use on the host. `because` is a clause for people. */
+/** How the start of a script went. `taken`: another test there has its number. `because` is a clause for people. */
 export type ChannelStart =
   | { readonly kind: 'up'; readonly lines: readonly string[] }
   | { readonly kind: 'taken' }
@@ -74,6 +77,7 @@ export const openChannel = (
   startLimit: Millis,
 ): Channel => {
   const slowness = Math.ceil(command.slowness ?? 1);
+  // The lines of the answer that is arriving, and its promise. Each request replaces both.
   let lines: string[] = [];
   let answer = Promise.withResolvers<readonly string[]>();
   let isGone = false;

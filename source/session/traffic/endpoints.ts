@@ -57,8 +57,8 @@ const askForRoot = async (id: HostAddress, { read, clock }: TrafficPorts): Promi
 };
 
 /**
- * Starts the script on every host, under a random test number. All start again if that number is in use on any host, or
- * once sudo has its password.
+ * Starts the script on every host, under a random test number, which keeps the links and addresses of simultaneous
+ * tests apart. All start again if that number is in use on any host, or once sudo has its password.
  */
 const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, slowness: number) => {
   const { change, clock } = ports;
@@ -79,6 +79,7 @@ const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, 
     const hasRootNow = sudoResults.includes(true);
 
     const isNumberTaken = scripts.some(({ start }) => start.kind === 'taken');
+    // A random draw may repeat a number, so there are more attempts than numbers.
     const triesAnotherNumber = isNumberTaken && attempt < 2 * MOST_TESTS;
     if (!hasRootNow && !triesAnotherNumber) return { testNumber, scripts, close };
     await close();
@@ -88,8 +89,8 @@ const startScripts = async (hosts: readonly Participant[], ports: TrafficPorts, 
 const withoutPrefixLength = (cidr: string): string => cidr.replace(/\/.*/, '');
 
 /**
- * Starts an endpoint of a test on every host, and gives each its addresses. All get the same `slowness`, since they
- * wait for each other.
+ * Starts an endpoint of a test on every host, and gives each its addresses. All get the same `slowness`, the factor
+ * for their time limits, since they wait for each other.
  */
 export const openEndpoints = async (
   hosts: readonly Participant[],
@@ -107,7 +108,7 @@ export const openEndpoints = async (
   const withTcp = started.every(({ hasTcp }) => hasTcp);
   // One address for each started script, in the same order; null where weave's range has none to spare.
   const addresses = chooseWeaveAddresses(
-    // Take no address from the range of a peer that has not told which ones are in use.
+    // Take no address from the range of a peer that has not told which ones are in use: hide its `ipam` data.
     started.map(({ report, isUseKnown }) => (isUseKnown ? report : { ...report, ipam: null })),
     started.flatMap(({ used }) => used),
     testNumber,
@@ -115,6 +116,7 @@ export const openEndpoints = async (
   const joining = started.map(async ({ id, channel, gateway, used, dnsPort, dnsAddress }, index) => {
     const address = addresses[index] ?? standInAddress(testNumber, index);
     const dockerAddress = gateway ? chooseDockerAddress(gateway, used, testNumber) : null;
+    // `join` makes the script take its addresses on weave's bridge, and on Docker's if it got one.
     const request = ['join', withTcp ? 'tcp' : 'icmp', address];
     if (dockerAddress) request.push(dockerAddress);
     const answer = await channel.ask(request.join(' '));

@@ -16,12 +16,16 @@ type Pair = readonly [from: HostAddress, to: HostAddress];
 
 /** What the endpoints of one test have found, before it is judged. */
 export type Exchange = {
+  /** Whether TCP was tested as well as pings. */
   readonly withTcp: boolean;
   readonly hosts: readonly {
     readonly id: HostAddress;
+    /** Why the host was not tested; null if it was. */
     readonly notTested: string | null;
     readonly dns: DnsResult;
+    /** Whether its endpoint had a link-local substitute address, because weave's range had none to spare. */
     readonly isStandIn: boolean;
+    /** The result of searching its firewall for rules that drop the packets, if it was searched. */
     readonly search: DropSearch | undefined;
   }[];
   readonly pairs: readonly (Reach & { readonly from: HostAddress; readonly to: HostAddress })[];
@@ -74,10 +78,11 @@ const testFrom = async (
   state: TestState,
   endpoint: Endpoint,
   directions: readonly Direction[],
-  withLookup: boolean,
+  { withLookup }: { readonly withLookup: boolean },
 ): Promise<void> => {
   const batch = directions.slice(0, batchSize);
   const targets = batch.map(({ to }) => to.address);
+  // The word `dns` among the addresses asks the endpoint for a DNS lookup.
   if (withLookup) targets.unshift('dns');
   // A request without targets only checks that the endpoint is alive, within the default time limit.
   const limit = targets.length > 0 ? requestTimeout : undefined;
@@ -89,7 +94,8 @@ const testFrom = async (
   const { reach, dns } = parseTestAnswer(lines);
   for (const direction of batch) direction.reach = reach.get(direction.to.address) ?? UNKNOWN;
   if (dns) state.lookups.set(endpoint, dns);
-  if (directions.length > batchSize) await testFrom(state, endpoint, directions.slice(batchSize), false);
+  if (directions.length > batchSize)
+    await testFrom(state, endpoint, directions.slice(batchSize), { withLookup: false });
 };
 
 /** Tests these directions, and DNS from `dnsClients`. Every endpoint must answer, even with nothing to test. */
@@ -102,7 +108,9 @@ const testRound = async (
   const endpoints = [...state.alive.values()];
   await Promise.all(
     endpoints.map((endpoint) =>
-      testFrom(state, endpoint, directionsFrom.get(endpoint) ?? [], dnsClients.includes(endpoint)),
+      testFrom(state, endpoint, directionsFrom.get(endpoint) ?? [], {
+        withLookup: dnsClients.includes(endpoint),
+      }),
     ),
   );
 };

@@ -11,6 +11,7 @@ import { type Channel, type ChannelStart, openChannel, startTimeout, type Traffi
 
 // Finds the firewall rules that drop test packets. A script on each host watches the kernel's packet trace, or the
 // counters of the rules. Other traffic raises counters, too, so that noise is measured first.
+// A drop's `hook` is where netfilter saw the packet: `input` to the host, `output` from it, or `forward` through it.
 
 /** The packets to look for. */
 type WatchedPackets = {
@@ -36,6 +37,9 @@ const quietTime: Millis = 1_000;
 /** How long a report may take. It lists rules, and may ask firewalld. */
 const reportTimeout: Millis = 15_000;
 const maxDropsPerHost = 10;
+/** To stand out, a counter must rise by this multiple of its noise, plus a margin of this many packets. */
+const noiseFactor = 2;
+const noiseMargin = 5;
 
 const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
   `${tool} ${table} ${chain} ${rule}`;
@@ -45,8 +49,10 @@ const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
  * port and to its host, or the answer that a host sends in the name of a container when a rule rejects a packet.
  */
 const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean => {
+  // The packets of the link between two weave routers always matter.
   if (packets === 'link') return false;
   const isMeantForHost = packets === 'lookup' || isTarget;
+  // The host gets its own copy, so the copies that the bridge forwards to its ports are not needed.
   if (isMeantForHost) return family === 'bridge' && hook === 'forward';
   // A packet between containers is only forwarded, so the host's own chains don't decide on it.
   return hook === 'input' || hook === 'output';
@@ -57,7 +63,7 @@ const exceedsNoise = (counted: CountedDrop, noise: readonly CountedDrop[]): bool
   const baseline = noise.find((other) => ruleKey(other) === ruleKey(counted))?.count ?? 0;
   if (baseline === 0 && counted.drop.hook === 'forward') return counted.count >= 1;
   // Port scanners raise the counters of a host's own chains now and then, so these always need a margin.
-  return counted.count >= 5 + 2 * baseline;
+  return counted.count >= noiseMargin + noiseFactor * baseline;
 };
 
 /** Returns the drops of a report that are due to our packets. `noise` is a report from a time without them. */
@@ -72,6 +78,7 @@ const causedDrops = (
   if (sent === 'lookup') {
     // A late packet of an earlier trial must not hide the counter that explains the lookups.
     traced = traced.filter(isOfSentKind);
+    // A lookup goes to the host itself, so rules for forwarded packets don't explain it.
     counted = counted.filter(({ drop }) => drop.hook !== 'forward');
   }
   // The kernel's trace is proof, while a counter is only evidence.

@@ -35,6 +35,9 @@ import { lastLine } from '../transfer.ts';
 import type { TrafficPorts } from './channel.ts';
 import { findDrops, type Trial } from './find-drops.ts';
 
+// Tests whether one container, the source, reaches a name or an address, the target. The script `inside.sh` does the
+// lookups, pings and TCP connections from the source's network namespace. `ports` has the shells and the clock.
+
 /** The most addresses of one name that are tried. */
 const MAX_ADDRESSES = 32;
 /** The most addresses whose packet loss is measured. */
@@ -157,7 +160,8 @@ const investigateFailure = async (context: TestContext, attempt: Attempt) => {
   const { address, source } = attempt;
   const sourceHost = request.from.host;
 
-  // The address belongs to a container, or to a host by `weave expose`. Any other may be one of the source's host.
+  // The address belongs to a container, or to a host by `weave expose`. If neither is known, the source's own host
+  // is taken as the destination, since the address may be one of its own.
   const [targetContainer] = findContainers(view, address).matches;
   const exposedBy = findExposingHost(view, address);
   let destinationHost = sourceHost;

@@ -20,6 +20,9 @@ import type { Participant } from './endpoints.ts';
 import { type Exchange, exchangePackets } from './exchange.ts';
 import { judgeExchange } from './judge.ts';
 
+// A traffic test sends packets over the weave network between pairs of hosts, to prove that containers reach each
+// other. This file chooses the hosts and pairs, runs the exchange of packets, and assembles the result.
+
 /** Which hosts a traffic test covers, by default all peers, and which pairs of them. */
 export type TrafficRequest = PairChoice<HostAddress> & { readonly hosts?: readonly HostAddress[] };
 
@@ -79,6 +82,7 @@ const findSuspects = (
   for (const { from, to, result } of pairs) if (isFailure(result)) suspects.add(from).add(to);
   for (const { id, notTested, dns } of hosts) if (notTested !== null || isDnsFailure(dns)) suspects.add(id);
 
+  // Only the hosts' own facts count here, not the result of the previous test.
   const withFaults = pathFaults.flatMap((fault) => hostsWithFault({ ...view, traffic: undefined }, fault));
   const withUnclearFirewall = trafficPaths(view).filter(({ unjudgedFilters }) => unjudgedFilters.length > 0);
   for (const { id } of [...withFaults, ...withUnclearFirewall]) if (involved.has(id)) suspects.add(id);
@@ -118,10 +122,11 @@ export const testTraffic = async (
   const failedBefore = failedHosts(view.traffic).filter((id) =>
     hosts.some((host) => host.id === id && host.notTested),
   );
+  const possiblePairCount = testable.length * (testable.length - 1);
   return {
     wall,
     tookMs: Math.round(clock.now() - began),
-    isSample: pairs.length < testable.length * (testable.length - 1),
+    isSample: pairs.length < possiblePairCount,
     withTcp: exchange.withTcp,
     hosts,
     pairs: judged.pairs,
