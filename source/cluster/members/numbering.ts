@@ -5,6 +5,13 @@ import { launchPeers } from '../../host/startup/startup.ts';
 
 const toNumber = (ip: string): number => ipv4Range(ip)?.[0] ?? 0;
 
+/** Returns the entries of a host's PEERS, and the addresses to which the names among them resolve there. */
+const resolvedEntries = ({ lastReading }: HostState): readonly string[] => {
+  const facts = lastReading?.facts;
+  const entries = launchPeers(facts) ?? [];
+  return [...entries, ...Object.values(facts?.file.resolved ?? {})];
+};
+
 /**
  * Returns the addresses in PEERS of hosts that were never read, and that the config has only by their login addresses.
  * That works where a site numbers its hosts alike in both networks, as in 10.0.0.14 and 10.0.1.14.
@@ -18,7 +25,7 @@ export const inferFromNumbering = (
     ({ lastReading, lastReport }) => lastReading === null && lastReport === null,
   );
   if (unread.length === 0) return [];
-  const entries = new Set(hosts.flatMap(({ lastReading }) => launchPeers(lastReading?.facts) ?? []));
+  const entries = new Set(hosts.flatMap(resolvedEntries));
   const listed = new Set([...entries].map(hostPart));
   // For each host that was read: its address in PEERS minus its login address.
   const offsets = withIpLogin.flatMap(({ peer, lastReading }) => {

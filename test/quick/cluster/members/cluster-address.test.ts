@@ -182,6 +182,20 @@ it.each([
   expect(createEntryResolver([...up, hostState('192.168.0.3', silent())])('10.0.0.3')).toBe(expected);
 });
 
+it('a peer that is down is also found by its number if PEERS has names', () => {
+  const resolved = { db1: '10.0.0.1', db2: '10.0.0.2', db3: '10.0.0.3' };
+  const up = [1, 2].map((number) => {
+    const reading = facts(
+      hostFacts({
+        file: { ...file(['db1', 'db2', 'db3']), resolved },
+        addresses: owning(`192.168.0.${number}/24 10.0.0.${number}/24`),
+      }),
+    );
+    return hostState(`192.168.0.${number}`, down, { reading, lastReading: reading });
+  });
+  expect(createEntryResolver([...up, hostState('192.168.0.3', silent())])('db3')).toBe('192.168.0.3');
+});
+
 it.each([
   ['a new host gets both addresses', [], [{ address: '10.0.0.9', host: 'new' }]],
   [
