@@ -32,7 +32,10 @@ export const expectNoFalseFinding = async (site: Site): Promise<void> => {
     ok(untrue.length === 0, `${command} has false findings:\n${untrue.map(describeFinding).join('\n')}`);
     if (down.length > 0 && command === 'status')
       ok(findings.some(isAboutPeerDown), 'status misses the peer that is down.');
-    if (down.length > 0 || code === 0) continue;
+    const hasTrueWarning = findings.some(
+      ({ id, severity }) => severity !== 'info' && layout.trueFindings.includes(id),
+    );
+    if (down.length > 0 || code === 0 || (code === 3 && hasTrueWarning)) continue;
     await operator.ask(command);
     throw new Error(`${command} ended with ${code}, although containers lose nothing.`);
   }
