@@ -98,15 +98,34 @@ export const wrap = (text: string, columns: number): readonly string[] => {
 export const exactWrap = (text: string, columns: number): readonly string[] =>
   wrapAnsi(text, Math.max(1, columns), { hard: true, trim: false }).split('\n');
 
+/** Matches a word of a shell command with the blanks around it. A blank in quotes or after a backslash ends no word. */
+const SHELL_WORD = /\s*(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+\s*/g;
+
 /**
- * Wraps a shell command so that it still works when it is copied from the screen: a line that goes on ends
- * with a backslash.
+ * Wraps a shell command so that it still works when it is copied from the screen: lines break between words, and end
+ * with a backslash. A break inside a word would change that word, so a comment warns if one is longer than a line.
  */
 export function wrapCommand(text: string, columns: number): readonly string[] {
   if (width(text) <= columns) return [text];
-  const parts = exactWrap(text, columns - 1);
-  return parts.map((part, index) => (index < parts.length - 1 ? `${part}\\` : part));
+  const room = columns - 1;
+  const words = text.match(SHELL_WORD) ?? [];
+  if (words.some((word) => width(word) > room))
+    return [...withBackslashes(exactWrap(text, room)), '# Widen the terminal to copy this.'];
+
+  const lines: string[] = [];
+  let current = '';
+  for (const word of words) {
+    if (width(current + word) > room) {
+      lines.push(current);
+      current = '';
+    }
+    current += word;
+  }
+  return withBackslashes([...lines, current]);
 }
+
+const withBackslashes = (lines: readonly string[]): readonly string[] =>
+  lines.map((text, index) => (index < lines.length - 1 ? `${text}\\` : text));
 
 /** Wraps a text into lines of one tone. */
 export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>

@@ -85,6 +85,12 @@ it('paints neighbours of one tone as one, and keeps only bold and inverse withou
 it.each([
   ['that fits', 'cp -p a b', ['cp -p a b']],
   ['that is too long', 'cp -p weave.old weave', ['cp -p weave.old \\', 'weave']],
+  ['with a blank in quotes', "iptables -I 'my own' 1", ['iptables -I \\', "'my own' 1"]],
 ])('a command %s can be copied from the screen', (_, command, lines) => {
   expect(wrapCommand(command, 18)).toEqual(lines);
+});
+
+it('warns against copying a command that has to break inside a word', () => {
+  const command = "firewall-cmd --add-rich-rule='rule family=ipv4 source address=10.32.0.1 accept'";
+  expect(wrapCommand(command, 40).at(-1)).toBe('# Widen the terminal to copy this.');
 });
