@@ -28,12 +28,13 @@ function withoutImpostor(state: HostState): HostState {
   if (poll?.kind !== 'report' || !reading) return state;
   const host = currentHost(state);
   const { facts, container, unit } = host;
-  // Kubernetes and the plugin have no container of that name.
+  // The test below looks for the container `weave`, which doesn't exist under Kubernetes or as a Docker plugin.
   if (facts?.setup?.platform && facts.setup.platform !== 'no-systemd') return state;
-  // Docker may run weave without an active unit.
+  // A unit that ends after `weave launch` is inactive while weave runs, so its state proves nothing.
   const needsUnit = facts !== null && unit?.load === 'loaded' && analyzeStartup(facts).mode !== 'ended';
   const isStoppedByUnit = needsUnit && ['inactive', 'failed'].includes(unit.active);
   const runs = container ? isRunning(host) : !isStoppedByUnit;
+  // A reading from before the reports began proves nothing either: weave may have been started since.
   const isReadingOlder = reading.at < Math.min(since ?? poll.at, poll.at - poll.took);
   if (runs || isReadingOlder) return state;
   const why = 'weave is stopped there, something else answers on its port';
@@ -57,7 +58,7 @@ const selfEntry = memoize((report: PeerReport) =>
 
 /**
  * Returns values that no two machines share.
- * Containers share the boot id of their kernel, so it counts only together with the names of host and peer.
+ * Hosts that are containers share their kernel's boot id, so it counts only together with the names of host and peer.
  */
 function identitiesOf(state: HostState): readonly string[] {
   const { report, facts } = currentHost(state);

@@ -106,7 +106,7 @@ export const describeRestores = (steps: readonly Step[], context: CheckContext):
   const lines: Message[] = [...describeAtRisk(atRisk)];
   if (withoutNameList.length > 0)
     lines.push(
-      msg`Weave on ${listHosts(withoutNameList)} doesn't list its names. Any of weave dns-add will be lost.`,
+      msg`Weave on ${listHosts(withoutNameList)} doesn't list its names. Names that were added with weave dns-add will be lost.`,
     );
   if (isCrowded)
     lines.push(

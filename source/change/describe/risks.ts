@@ -8,12 +8,10 @@ import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { commandOf, receivingHosts, type Step, stepUndo } from '../steps/step.ts';
 
-/**
- * The hosts whose containers lose the weave network, and for about how many seconds, if the console brings it
- * back at once.
- */
+/** A loss of the weave network for the containers of some hosts. */
 export type Outage = {
   readonly hosts: readonly HostAddress[];
+  /** An estimate in seconds, if the same confirmation also starts weave again. */
   readonly lasts: number | 'until-started' | 'for-good';
 };
 
@@ -21,15 +19,17 @@ export type Outage = {
 export const isIrreversible = ({ context }: Run, steps: readonly Step[]): boolean =>
   steps.some((step) => stepUndo(step, context).kind === 'impossible');
 
-/** Returns the outage that these steps of one question cause, or null if they leave weave running. */
+/** Returns the outage caused by `steps`, which a person confirms together. Null if they leave weave running. */
 export const outageOf = (run: Run, steps: readonly Step[]): Outage | null => {
   const withEffect = (list: readonly Step[], ...effects: readonly string[]) =>
     list.filter((candidate) => effects.includes(commandOf(candidate)?.weave ?? ''));
   const disruptive = withEffect(steps, 'stops', 'restarts', 'resets');
   const hosts = [...new Set(disruptive.flatMap((step) => receivingHosts(step, run.context)))];
   if (hosts.length === 0) return null;
+  // A stop is final if any step of the change resets that host, even one that is confirmed later.
   if (withEffect(allSteps(run), 'resets').some(({ on }) => on === hosts[0]))
     return { hosts, lasts: 'for-good' };
+  // Peers that restart together get one command. A single peer gets a stop and a start.
   if (withEffect(steps, 'restarts').length > 0) return { hosts, lasts: RESTART_SECONDS.together };
   return { hosts, lasts: withEffect(steps, 'starts').length > 0 ? RESTART_SECONDS.alone : 'until-started' };
 };
