@@ -12,6 +12,7 @@ import {
   readsOn,
 } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
+import { unitResetsWeave } from '../checks/network/containers.ts';
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
@@ -83,10 +84,11 @@ const mayLoseBridge = (steps: readonly Step[]): boolean =>
 
 /** Returns what each host would lose by these steps. */
 const findAtRisk = (steps: readonly Step[], context: CheckContext): ReadonlyMap<HostAddress, Additions> => {
-  const losesBridge = mayLoseBridge(steps);
+  const stepsLoseBridge = mayLoseBridge(steps);
   const atRisk = new Map<HostAddress, Additions>();
   for (const id of restartedHosts(steps)) {
     const { names, exposed } = findAdditions(context, id);
+    const losesBridge = stepsLoseBridge || unitResetsWeave(context, id);
     const additions = { names, exposed: losesBridge ? exposed : [] };
     if (countAdditions(additions) > 0) atRisk.set(id, additions);
   }

@@ -3,7 +3,7 @@ import { type Message, msg } from '../../base/text/message.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
-import { describeContainers, RESTART_SECONDS } from '../checks/network/containers.ts';
+import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-steps.ts';
 import { commandOf, receivingHosts, type Step, stepUndo } from '../steps/step.ts';
@@ -50,7 +50,8 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
   if (outage === null || context === null) return null;
   const { lasts } = outage;
   const hosts = outage.hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id));
-  const time = describeDuration(lasts, waitFactor(context.view));
+  const isResetByUnit = hosts.every((id) => unitResetsWeave(context, id));
+  const time = describeDuration(isResetByUnit ? 'for-good' : lasts, waitFactor(context.view));
   if (hosts.some((id) => !lookUpHost(context, id).facts?.containers?.known))
     return msg`The containers on ${listHosts(hosts)} lose the weave network ${time}.`;
   const { total, occupied, names } = describeContainers(context, hosts);

@@ -65,7 +65,8 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
   return `restart policy ${restartPolicy}`;
 };
 
-const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
+/** Whether the unit of a host runs `weave reset`, so that each restart deletes weave's bridge. */
+export const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
   factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
 
 /**

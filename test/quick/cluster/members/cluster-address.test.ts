@@ -191,7 +191,10 @@ it('a peer that is down is also found by its number if PEERS has names', () => {
         addresses: owning(`192.168.0.${number}/24 10.0.0.${number}/24`),
       }),
     );
-    return hostState(`192.168.0.${number}`, down, { reading, lastReading: reading });
+    return hostState(`192.168.0.${number}`, down, {
+      reading,
+      lastReading: reading.kind === 'facts' ? reading : null,
+    });
   });
   expect(createEntryResolver([...up, hostState('192.168.0.3', silent())])('db3')).toBe('192.168.0.3');
 });
