@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findAdditions } from '../../../source/change/additions/additions.ts';
 import { describeLostAdditions } from '../../../source/change/additions/describe.ts';
+import { describeRestores } from '../../../source/change/additions/restore-steps.ts';
 import { saveAdditions, savedAdditions } from '../../../source/change/additions/saved-additions.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
@@ -13,6 +14,7 @@ import { container, containersOf } from '../../support/cluster/containers.ts';
 import { host, stepOf } from '../../support/cluster/world.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { changeOf, five, issues, maintenanceOf, worldAt } from '../../support/plans/steps.ts';
+import { recordedWorld } from '../../support/setups/recordings.ts';
 
 const h2 = host('h2');
 const at = (name: string, ...addresses: string[]) =>
@@ -162,4 +164,14 @@ describe('a lock record', () => {
     };
     expect(savedAdditions(saved, h2)).toMatchObject({ names: [], exposed: [] });
   });
+});
+
+it('lists an exposed address in the plan of a plain restart if the unit resets weave', () => {
+  const [resetting] = recordedWorld('reset-at-each-start').readings.values();
+  const context = healthy({
+    hosts: { h2: { ...resetting?.facts, containers: containersOf([shop], exposed) } },
+  });
+  const steps = changeOf('restart-peer', five, 'h2').steps({});
+  expect(describeRestores(steps, context).map(textOf).join()).toContain('10.32.0.9');
+  expect(describeRestores(steps, contextOf(exposed)).map(textOf).join()).not.toContain('10.32.0.9/12');
 });
