@@ -82,9 +82,9 @@ describe(`a secret at any position of a line (seed ${SECRET_SEED})`, { timeout: 
 
 describe('the search finds a planted leak', { timeout: 60_000 }, () => {
   it.each([
-    ['of values', 'raw = "(removed)"', 'raw = value'],
+    ['of values', 'shown_value = "(removed)"', 'shown_value = value'],
     ['of names', 'name = key = name_alias(key)', 'name = key'],
-    ['of arguments', 'unlisted " " word; return "(removed)"', 'unlisted " " word; return word'],
+    ['of arguments', 'removed_words = removed_words " " word', 'return word'],
   ])('in the host script: %s', (_, right, wrong) => {
     const edit = (script: string) => script.replace(right, wrong);
     const answers = [look('/usr/bin/awk', partOf(environment, 0), partOf(unit, 0), edit)];
