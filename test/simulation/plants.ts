@@ -35,9 +35,9 @@ export const plants = {
   },
   'short-list': {
     file: 'source/change/steps/join.ts',
-    right: 'nextPeerList(context, ids, added, leaving)',
+    right: 'nextPeerList(context, memberIds, added, leaving)',
     wrong:
-      'nextPeerList(context, ids, added, leaving).filter((one) => !findSilentPeers(context, ids).includes(one))',
+      'nextPeerList(context, memberIds, added, leaving).filter((one) => !findSilentPeers(context, memberIds).includes(one))',
     unguard: {
       file: 'source/change/steps/look-ahead.ts',
       right: 'if (refusals.length === 0) return null;',
@@ -47,14 +47,14 @@ export const plants = {
   // The header overlooks the symptom of a missing link, and waits for its cause.
   'green-header': {
     file: 'source/findings/index.ts',
-    right: "const open = collectFindings(view).filter(({ severity }) => severity !== 'info');",
+    right: "const problems = collectFindings(view).filter(({ severity }) => severity !== 'info');",
     wrong:
-      "const open = collectFindings(view).filter(({ severity, id }) => severity !== 'info' && id !== 'link-missing');",
+      "const problems = collectFindings(view).filter(({ severity, id }) => severity !== 'info' && id !== 'link-missing');",
   },
   // The end of a change keeps quiet about a fault that was there before it.
   'quiet-end': {
     file: 'source/change/steps/prove-traffic.ts',
-    right: 'test ? describeTrafficFaults(test, context) : []',
+    right: 'describeTrafficFaults(test, context)',
     wrong: '[]',
   },
   'password-on-record': {
