@@ -1,7 +1,8 @@
 import { listHosts, plural } from '../../base/text/formatting.ts';
-import { type Message, msg } from '../../base/text/message.ts';
+import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
 import type { Run } from '../engine/run.ts';
@@ -19,19 +20,31 @@ export type Outage = {
 export const isIrreversible = ({ context }: Run, steps: readonly Step[]): boolean =>
   steps.some((step) => stepUndo(step, context).kind === 'impossible');
 
-/** Returns the outage caused by `steps`, which a person confirms together. Null if they leave weave running. */
-export const outageOf = (run: Run, steps: readonly Step[]): Outage | null => {
-  const withEffect = (list: readonly Step[], ...effects: readonly string[]) =>
-    list.filter((candidate) => effects.includes(commandOf(candidate)?.weave ?? ''));
+const withEffect = (steps: readonly Step[], ...effects: readonly string[]): readonly Step[] =>
+  steps.filter((step) => effects.includes(commandOf(step)?.weave ?? ''));
+
+/** Whether the unit of a host resets weave, or any step of the change does, even one that is confirmed later. */
+const willBeReset = (run: Run, id: HostAddress): boolean => {
+  if (run.context !== null && unitResetsWeave(run.context, id)) return true;
+  return withEffect(allSteps(run), 'resets').some(({ on }) => on === id);
+};
+
+const timeUntilBack = (steps: readonly Step[]): Outage['lasts'] => {
+  // Peers that restart together get one command. A single peer gets a stop and a start.
+  if (withEffect(steps, 'restarts').length > 0) return RESTART_SECONDS.together;
+  if (withEffect(steps, 'starts').length > 0) return RESTART_SECONDS.alone;
+  return 'until-started';
+};
+
+/** Returns the outages caused by `steps`, which a person confirms together. None if they leave weave running. */
+export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] => {
   const disruptive = withEffect(steps, 'stops', 'restarts', 'resets');
   const hosts = [...new Set(disruptive.flatMap((step) => receivingHosts(step, run.context)))];
-  if (hosts.length === 0) return null;
-  // A stop is final if any step of the change resets that host, even one that is confirmed later.
-  if (withEffect(allSteps(run), 'resets').some(({ on }) => on === hosts[0]))
-    return { hosts, lasts: 'for-good' };
-  // Peers that restart together get one command. A single peer gets a stop and a start.
-  if (withEffect(steps, 'restarts').length > 0) return { hosts, lasts: RESTART_SECONDS.together };
-  return { hosts, lasts: withEffect(steps, 'starts').length > 0 ? RESTART_SECONDS.alone : 'until-started' };
+  const outages: Outage[] = [
+    { hosts: hosts.filter((id) => willBeReset(run, id)), lasts: 'for-good' },
+    { hosts: hosts.filter((id) => !willBeReset(run, id)), lasts: timeUntilBack(steps) },
+  ];
+  return outages.filter((outage) => outage.hosts.length > 0);
 };
 
 function describeDuration(lasts: Outage['lasts'], slowness: number): string {
@@ -40,22 +53,27 @@ function describeDuration(lasts: Outage['lasts'], slowness: number): string {
   return slowness > 1 ? `for about ${lasts} s, or longer on a slow host` : `for about ${lasts} s`;
 }
 
-/**
- * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
- * down already.
- */
-export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
-  const outage = outageOf(run, steps);
-  const { context } = run;
-  if (outage === null || context === null) return null;
+const describeLoss = (context: CheckContext, outage: Outage): Message | null => {
   const { lasts } = outage;
   const hosts = outage.hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id));
-  const isResetByUnit = hosts.every((id) => unitResetsWeave(context, id));
-  const time = describeDuration(isResetByUnit ? 'for-good' : lasts, waitFactor(context.view));
+  const time = describeDuration(lasts, waitFactor(context.view));
   if (hosts.some((id) => !lookUpHost(context, id).facts?.containers?.known))
     return msg`The containers on ${listHosts(hosts)} lose the weave network ${time}.`;
   const { total, occupied, names } = describeContainers(context, hosts);
   if (total === 0) return null;
   const verb = total === 1 ? 'loses' : 'lose';
   return msg`${plural(total, 'container')} on ${listHosts(occupied)} ${verb} the weave network ${time}: ${names}.`;
+};
+
+/**
+ * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
+ * down already.
+ */
+export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
+  const { context } = run;
+  if (context === null) return null;
+  const losses = outagesOf(run, steps)
+    .map((outage) => describeLoss(context, outage))
+    .filter((loss) => loss !== null);
+  return losses.length === 0 ? null : joinMessages(losses);
 };

@@ -11,7 +11,7 @@ import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { shownPath } from '../describe/effects.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
-import { outageOf } from '../describe/risks.ts';
+import { outagesOf } from '../describe/risks.ts';
 import { fullTitle, hostName, runNames } from '../describe/titles.ts';
 import type { Run } from '../engine/run.ts';
 import { buildStages, stageNumber } from '../engine/stages.ts';
@@ -130,8 +130,8 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
       return stage.steps.map((step) => stepContent(run, context, step, number));
     }),
     outages: stages.flatMap((stage) => {
-      const outage = outageOf(run, stage.steps);
-      return outage ? { step: stageNumber(stages, stage) ?? null, ...outage, hosts: [...outage.hosts] } : [];
+      const step = stageNumber(stages, stage) ?? null;
+      return outagesOf(run, stage.steps).map(({ hosts, lasts }) => ({ step, hosts: [...hosts], lasts }));
     }),
     checks: checks.map((result) => checkContent(run, result)),
     hosts: [...addresses].map((address) => hostContent(run, context, address)),

@@ -15,6 +15,7 @@ import {
   withCommands,
 } from '../check.ts';
 import { hostCheck, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { unitResetsWeave } from '../network/containers.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
 
 // Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. Each peer has a copy of
@@ -122,6 +123,7 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
 /**
  * Checks the addresses of a restarted peer that owned some before. By default it blocks if the peer owns none now. With
  * `exactly`, which is for the end of a change, it only warns, but of any difference in their number.
+ * It never blocks where the unit resets weave: the plan has warned of that loss, and no wait would undo it.
  */
 export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Check =>
   check(exactly ? `share:${id}` : 'share-back', msg`${hostRef(id)} has its addresses`, (context) => {
@@ -132,5 +134,6 @@ export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Ch
     if (before === 0 || before === now) return null;
     if (!exactly && now > 0) return null;
     const text = msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`;
+    if (unitResetsWeave(context, id)) return exactly ? warn(msg`${text} Its unit runs weave reset.`) : null;
     return exactly ? warn(text) : block(text);
   });
