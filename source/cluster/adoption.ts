@@ -12,7 +12,8 @@ import {
 import type { HostFacts } from '../host/host-facts.ts';
 import { unitTexts } from '../host/predicted-facts.ts';
 import { type RunningLaunch, reconstructLaunch } from '../host/startup/container-launch.ts';
-import { analyzeStartup, DEFAULT_VARIABLE, type Startup } from '../host/startup/startup.ts';
+import { analyzeStartup } from '../host/startup/startup.ts';
+import { DEFAULT_VARIABLE, type Startup } from '../host/startup/startup-model.ts';
 import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
 import { pathOnHost } from './host-layout.ts';
 

@@ -3,7 +3,8 @@ import { memoize } from '../base/memoize.ts';
 import { type Directive, parseCommands } from '../host/files/unit-directives.ts';
 import type { FileState, HostFacts } from '../host/host-facts.ts';
 import type { HostConfig, HostLayout, StartSetting } from '../host/inventory.ts';
-import { analyzeStartup, environmentFiles } from '../host/startup/startup.ts';
+import { environmentFiles } from '../host/startup/effective-unit.ts';
+import { analyzeStartup } from '../host/startup/startup.ts';
 import { allHosts, type ClusterView } from './cluster-view.ts';
 
 // Works out which files a host has for weave, and where a copy of them goes on another host.

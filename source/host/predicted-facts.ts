@@ -4,8 +4,9 @@ import { parseEnvironmentPaths } from './files/environment-paths.ts';
 import { effectiveDirectives, parseDirectives } from './files/unit-directives.ts';
 import type { FileState, HostFacts, Setup, UnitFacts } from './host-facts.ts';
 import { knownFact } from './probe-fields.ts';
+import { environmentFiles } from './startup/effective-unit.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
-import { environmentFiles, launchVariable } from './startup/startup.ts';
+import { launchVariable } from './startup/startup.ts';
 
 // Predicts the facts of a host (its systemd unit, environment files and so on) as a change, a maintenance procedure,
 // would leave them. The checks of the change can then judge the result before anything is written.

@@ -1,6 +1,7 @@
 import { displayPath, findWeaveCalls } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
-import { type Argument, analyzeStartup } from '../host/startup/startup.ts';
+import { analyzeStartup } from '../host/startup/startup.ts';
+import type { Argument } from '../host/startup/startup-model.ts';
 
 // Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so
 // they have only plain words and serial numbers. All environment files of the host are merged into one.

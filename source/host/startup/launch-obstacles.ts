@@ -10,9 +10,10 @@ import type { HostFacts } from '../host-facts.ts';
 import { withSecretsRevealed } from '../predicted-facts.ts';
 import { isOlderVersion, isVersion, NEWEST_VERSION } from '../release.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
+import { namesAfterPeers } from './expand-launch.ts';
 import { nextLaunch, nextRange } from './next-launch.ts';
 import { fatalObstacle, nextVersion, type Obstacle } from './start-obstacles.ts';
-import { analyzeStartup, launchOption, launchVariable, namesAfterPeers } from './startup.ts';
+import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 
 // Finds the launch options and variables in a host's files that would make weave exit at its start.
 // The systemd unit calls the `weave` script, which starts the router, weave's daemon, with these options.

@@ -5,7 +5,8 @@ import { isIpv4Range } from '../address.ts';
 import type { WeaveCall } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
-import { analyzeStartup, launchOption, launchVariable, type Startup } from './startup.ts';
+import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
+import type { Startup } from './startup-model.ts';
 
 // Predicts weave's options at its next start. The systemd unit has a launch line, such as `weave launch $PEERS`, whose
 // variables come from environment files. `weave` is a shell script, which adds options of its own: defaults

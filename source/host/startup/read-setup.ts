@@ -12,7 +12,9 @@ import {
   type Setup,
 } from '../host-facts.ts';
 import { ProbeFields, parseSha256, parseYesNo, splitFirstWord } from '../probe-fields.ts';
-import { analyzeStartup, DEFAULT_VARIABLE, environmentFiles } from './startup.ts';
+import { environmentFiles } from './effective-unit.ts';
+import { analyzeStartup } from './startup.ts';
+import { DEFAULT_VARIABLE } from './startup-model.ts';
 
 // Parses what the probe, a shell script run on a host, reports about weave's systemd unit and its files.
 // `startup.ts` interprets the result. The probe prints lines of `= FIELD VALUE`, with digests in place of secrets.

@@ -12,18 +12,14 @@ import { displayPath, formatLocation } from '../../../host/files/unit-directives
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
+import { environmentFiles } from '../../../host/startup/effective-unit.ts';
 import {
   adoptionObstacle,
   manualFixObstacle,
   NO_FULL_LIST,
 } from '../../../host/startup/peer-list-obstacles.ts';
 import { DEFAULT_RANGE } from '../../../host/startup/start-obstacles.ts';
-import {
-  analyzeStartup,
-  environmentFiles,
-  launchOption,
-  launchVariable,
-} from '../../../host/startup/startup.ts';
+import { analyzeStartup, launchOption, launchVariable } from '../../../host/startup/startup.ts';
 import {
   type Check,
   type CheckContext,
