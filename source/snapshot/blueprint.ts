@@ -4,7 +4,7 @@ import { bridgeMtu, groupByMtu } from '../cluster/traffic/path-faults.ts';
 import { isIpv4 } from '../host/address.ts';
 import { type Docker, startsAtBoot } from '../host/host-facts.ts';
 import { createHost, currentHost, type Host } from '../host/host-state.ts';
-import { DEFAULT_RANGE } from '../host/startup/start-obstacles.ts';
+import { DEFAULT_RANGE } from '../host/startup/network-obstacles.ts';
 import { analyzeStartup, launchPeers } from '../host/startup/startup.ts';
 import type { Tombstone } from '../host/tombstone.ts';
 import { isPeerName } from '../remote/weave.ts';

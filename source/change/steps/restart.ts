@@ -1,6 +1,6 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { dockerUpgradeWarning } from '../../host/startup/start-obstacles.ts';
+import { dockerUpgradeWarning } from '../../host/startup/docker-update.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
 import { unitAndWeaveStop } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';

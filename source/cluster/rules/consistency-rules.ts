@@ -8,7 +8,7 @@ import { type HostSpecificTest, sharedOptions } from '../../host/files/host-spec
 import { describeHiddenNames } from '../../host/files/redaction.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
-import { dockerSpecificVariables } from '../../host/startup/start-obstacles.ts';
+import { dockerSpecificVariables } from '../../host/startup/docker-obstacles.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
 import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';

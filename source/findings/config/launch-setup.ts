@@ -9,13 +9,13 @@ import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
 import { formatLocation } from '../../host/files/unit-directives.ts';
 import { isRunning } from '../../host/peer-state.ts';
+import { groupObstacles } from '../../host/startup/obstacle.ts';
 import {
   adoptionObstacle,
   describeUnsupportedPlatform,
   manualFixObstacle,
   NO_FULL_LIST,
 } from '../../host/startup/peer-list-obstacles.ts';
-import { groupObstacles } from '../../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchOption } from '../../host/startup/startup.ts';
 import {
   adviceWithCommands,

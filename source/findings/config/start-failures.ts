@@ -4,16 +4,15 @@ import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { hasByteOrderMark, leftoverNames } from '../../host/host-facts.ts';
 import { isRunning } from '../../host/peer-state.ts';
+import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
+import { fileObstacle } from '../../host/startup/file-obstacles.ts';
+import { nameObstacle, routeObstacle } from '../../host/startup/network-obstacles.ts';
 import {
-  dockerObstacle,
   fatalObstacle,
-  fileObstacle,
   groupObstacles,
-  nameObstacle,
   type Obstacle,
   possibleObstacle,
-  routeObstacle,
-} from '../../host/startup/start-obstacles.ts';
+} from '../../host/startup/obstacle.ts';
 import {
   adviceWithCommands,
   excerpt,

@@ -12,7 +12,8 @@ import { isOlderVersion, isVersion, NEWEST_VERSION } from '../release.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
 import { namesAfterPeers } from './expand-launch.ts';
 import { nextLaunch, nextRange } from './next-launch.ts';
-import { fatalObstacle, nextVersion, type Obstacle } from './start-obstacles.ts';
+import { nextVersion } from './next-version.ts';
+import { fatalObstacle, type Obstacle } from './obstacle.ts';
 import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 
 // Finds the launch options and variables in a host's files that would make weave exit at its start.

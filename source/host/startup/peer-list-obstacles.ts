@@ -1,7 +1,7 @@
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { displayPath, formatLocation } from '../files/unit-directives.ts';
 import type { HostFacts, Setup } from '../host-facts.ts';
-import { fatalObstacle, type Obstacle } from './start-obstacles.ts';
+import { fatalObstacle, type Obstacle } from './obstacle.ts';
 import { analyzeStartup } from './startup.ts';
 
 // The reasons why a change can't edit the list of peers on a host. Both findings and checks report them.

@@ -4,7 +4,7 @@ import { parseLaunchOptions } from '../../weave/launch-arguments.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from './container-launch.ts';
 import { type GivenOption, literalValue, type NextLaunch, nextLaunch } from './next-launch.ts';
-import { nextVersion } from './start-obstacles.ts';
+import { nextVersion } from './next-version.ts';
 import { launchOption, launchVariable } from './startup.ts';
 
 // Compares the options of a running weave with those that its systemd unit and environment files would give it now.

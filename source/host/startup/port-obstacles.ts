@@ -9,7 +9,7 @@ import {
   ON_DOCKER_BRIDGE,
   runningOptions,
 } from './launch-obstacles.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from './start-obstacles.ts';
+import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
 
 /** Returns the ports that weave will open at its next start, and doesn't hold itself now. */
 const portsToOpen = (facts: HostFacts): readonly Listener[] => {

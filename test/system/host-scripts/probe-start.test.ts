@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeLossless } from '../../../source/base/text/bytes.ts';
 import { configuredConsensus } from '../../../source/cluster/ipam/election.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
-import { fileObstacle } from '../../../source/host/startup/start-obstacles.ts';
+import { fileObstacle } from '../../../source/host/startup/file-obstacles.ts';
 import { launchVariable } from '../../../source/host/startup/startup.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';

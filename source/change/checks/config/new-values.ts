@@ -7,6 +7,7 @@ import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { LAST_WITH_LEGACY } from '../../../host/release.ts';
+import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
 import {
   launchObstacle,
   listeners,
@@ -14,13 +15,8 @@ import {
   runningOptions,
 } from '../../../host/startup/launch-obstacles.ts';
 import { configuredMtu } from '../../../host/startup/next-launch.ts';
+import { fatalObstacle, type Obstacle, possibleObstacle } from '../../../host/startup/obstacle.ts';
 import { type Assignments, assignVariables, factsAfterEdit } from '../../../host/startup/settings-edit.ts';
-import {
-  dockerObstacle,
-  fatalObstacle,
-  type Obstacle,
-  possibleObstacle,
-} from '../../../host/startup/start-obstacles.ts';
 import { analyzeStartup } from '../../../host/startup/startup.ts';
 import { DEFAULT_MTUS } from '../../../remote/bridge.ts';
 import { parseArguments } from '../../../weave/launch-arguments.ts';

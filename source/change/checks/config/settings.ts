@@ -15,6 +15,7 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { disablesCheckpoint } from '../../../host/release.ts';
 import { BY_SCRIPT, FROM_VARIABLE } from '../../../host/startup/container-launch.ts';
+import { nextVersion } from '../../../host/startup/next-version.ts';
 import { pendingSettings } from '../../../host/startup/pending-settings.ts';
 import {
   type Assignments,
@@ -22,7 +23,6 @@ import {
   factsAfterEdit,
   nextPassword,
 } from '../../../host/startup/settings-edit.ts';
-import { nextVersion } from '../../../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchOption, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
 import { nearestSetting, weaveSettings } from '../../../weave/settings.ts';
 import {

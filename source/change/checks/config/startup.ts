@@ -13,12 +13,12 @@ import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { environmentFiles } from '../../../host/startup/effective-unit.ts';
+import { DEFAULT_RANGE } from '../../../host/startup/network-obstacles.ts';
 import {
   adoptionObstacle,
   manualFixObstacle,
   NO_FULL_LIST,
 } from '../../../host/startup/peer-list-obstacles.ts';
-import { DEFAULT_RANGE } from '../../../host/startup/start-obstacles.ts';
 import { analyzeStartup, launchOption, launchVariable } from '../../../host/startup/startup.ts';
 import {
   type Check,

@@ -6,7 +6,7 @@ import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { findWeavePort, firewallPorts, portAfterCopy } from '../../../cluster/weave-port.ts';
 import { isIpv4, parseHostPort } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { nameObstacle } from '../../../host/startup/start-obstacles.ts';
+import { nameObstacle } from '../../../host/startup/network-obstacles.ts';
 import type { HostRead } from '../check.ts';
 import {
   type Check,

@@ -6,24 +6,16 @@ import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
+import { copiedApiObstacle, dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
+import { describeDockerUpdate } from '../../../host/startup/docker-update.ts';
+import { fileObstacle } from '../../../host/startup/file-obstacles.ts';
+import { diskObstacle, imageObstacle, scriptObstacle } from '../../../host/startup/install-obstacles.ts';
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
+import { iptablesObstacle, nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
+import { nextVersion } from '../../../host/startup/next-version.ts';
+import { groupObstacles, type Obstacle } from '../../../host/startup/obstacle.ts';
 import { lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
-import {
-  copiedApiObstacle,
-  describeDockerUpdate,
-  diskObstacle,
-  dockerObstacle,
-  fileObstacle,
-  groupObstacles,
-  imageObstacle,
-  iptablesObstacle,
-  nameObstacle,
-  nextVersion,
-  type Obstacle,
-  routeObstacle,
-  scriptObstacle,
-  withCopiedFiles,
-} from '../../../host/startup/start-obstacles.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { changeState } from '../../saved-state.ts';

@@ -4,13 +4,9 @@ import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { knownFact } from '../../../host/probe-fields.ts';
 import { FORK_SINCE, imageNames, isOlderVersion, type Release } from '../../../host/release.ts';
-import {
-  dockerObstacle,
-  fatalObstacle,
-  iptablesObstacle,
-  type Obstacle,
-  possibleObstacle,
-} from '../../../host/startup/start-obstacles.ts';
+import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
+import { iptablesObstacle } from '../../../host/startup/network-obstacles.ts';
+import { fatalObstacle, type Obstacle, possibleObstacle } from '../../../host/startup/obstacle.ts';
 import { launchVariable } from '../../../host/startup/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../../host/upgrade-facts.ts';
 import {

@@ -5,13 +5,10 @@ import { planPage } from '../../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { stepDiff } from '../../../../source/change/steps/step.ts';
 import type { FileFlaw, StartFacts } from '../../../../source/host/host-facts.ts';
-import {
-  describeDockerUpdate,
-  dockerObstacle,
-  dockerSpecificVariables,
-  iptablesObstacle,
-  withCopiedFiles,
-} from '../../../../source/host/startup/start-obstacles.ts';
+import { withCopiedFiles } from '../../../../source/host/startup/copied-files.ts';
+import { dockerObstacle, dockerSpecificVariables } from '../../../../source/host/startup/docker-obstacles.ts';
+import { describeDockerUpdate } from '../../../../source/host/startup/docker-update.ts';
+import { iptablesObstacle } from '../../../../source/host/startup/network-obstacles.ts';
 import { containerFacts, known, startFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Release, releases } from '../../../../source/demo/releases.ts';
 import { readHostFacts } from '../../../../source/host/read-host-facts.ts';
-import { dockerObstacle, imageObstacle } from '../../../../source/host/startup/start-obstacles.ts';
+import { dockerObstacle } from '../../../../source/host/startup/docker-obstacles.ts';
+import { imageObstacle } from '../../../../source/host/startup/install-obstacles.ts';
 import { rmpeerNotRunCodes } from '../../../../source/remote/tombstones.ts';
 import { primeNotStartedCodes } from '../../../../source/remote/weave.ts';
 import { textOf } from '../../../support/plans/messages.ts';

@@ -1,0 +1,39 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { type Message, messageKey } from '../../base/text/message.ts';
+import type { HostAddress } from '../inventory.ts';
+
+/** A reason why weave won't start on a host, or not as its files say. It is shown to the user. */
+export type Obstacle = {
+  /** Returns the explanation, given the names of the hosts that have the obstacle. */
+  readonly because: (hosts: Message) => Message;
+  /** What the user should do about it. */
+  readonly remedy: Message;
+  /** `fatal`: the problem is certain. `doubt`: weave may start all the same. */
+  readonly weight: 'fatal' | 'doubt';
+};
+
+type SharedObstacle = Omit<Obstacle, 'because'> & {
+  readonly because: Message;
+  readonly hosts: readonly HostAddress[];
+};
+
+/** Returns a key that is the same for equal obstacles on different hosts: the explanation without host names. */
+export const obstacleKey = (obstacle: Obstacle | null) => messageKey(obstacle?.because(''));
+
+/** Groups equal obstacles, and returns each once with all hosts that have it. */
+export const groupObstacles = (
+  found: readonly (readonly [HostAddress, Obstacle | null])[],
+): readonly SharedObstacle[] =>
+  groupsBy(found, ([, obstacle]) => obstacleKey(obstacle)).flatMap((group) => {
+    const [, obstacle] = group[0];
+    const hosts = group.map(([id]) => id);
+    return obstacle ? { ...obstacle, hosts, because: obstacle.because(listHosts(hosts)) } : [];
+  });
+
+type ObstacleFactory = (because: Obstacle['because'], remedy: Message) => Obstacle;
+
+/** Creates an `Obstacle` of weight `fatal`: the problem is certain. */
+export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
+/** Creates an `Obstacle` of weight `doubt`: weave may start all the same. */
+export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
