@@ -1,6 +1,6 @@
 import { render } from '../../source/base/text/render.ts';
 import { resultKey, runChecks } from '../../source/change/checks/check.ts';
-import { stepsSkippedTogether } from '../../source/change/engine/run-steps.ts';
+import { stepsSkippedTogether } from '../../source/change/engine/step-groups.ts';
 import { optionalReason, receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { textOf } from '../support/plans/messages.ts';

@@ -5,7 +5,7 @@ import { type Command, commandLine, describeInput, sudoModeFor } from '../../rem
 import { fence } from '../../remote/lock/fence.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-steps.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { buildStages, stagesToConfirm, stepsTitle } from '../engine/stages.ts';
 import { type Step, stepCommands } from '../steps/step.ts';
 import { collapsedFileLines, effectLines, formatStepHosts } from './effects.ts';

@@ -4,14 +4,8 @@ import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { canRestore } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import {
-  canRollBack,
-  hasChangedNothing,
-  isSafeToAbandon,
-  needsNoResume,
-  skipReason,
-  stepsSkippedTogether,
-} from '../engine/run-steps.ts';
+import { skipReason, stepsSkippedTogether } from '../engine/step-groups.ts';
+import { canRollBack, hasChangedNothing, isSafeToAbandon, needsNoResume } from '../engine/stop-rules.ts';
 import type { Step } from '../steps/step.ts';
 import { runNames } from './titles.ts';
 

@@ -7,8 +7,9 @@ import type { CheckRecord } from '../checks/check.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import { canRestore } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
-import { allSteps, isOnlyWatching, needsNoResume } from '../engine/run-steps.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
+import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
 import { commandOf, type Progress, type Step, stableTime } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
 import {

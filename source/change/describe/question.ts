@@ -4,7 +4,7 @@ import { hostRef, type Message, messageKey, msg } from '../../base/text/message.
 import type { Confirmation } from '../../journal/entry.ts';
 import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-steps.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/stages.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';

@@ -6,7 +6,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-steps.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { commandOf, receivingHosts, type Step, stepUndo } from '../steps/step.ts';
 
 /** A loss of the weave network for the containers of some hosts. */

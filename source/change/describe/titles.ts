@@ -8,7 +8,7 @@ import { pathOnHost } from '../../cluster/host-layout.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import { currentStep } from '../engine/run-steps.ts';
+import { currentStep } from '../engine/run-update.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
 import { changeState, removalState } from '../saved-state.ts';
 

@@ -3,7 +3,8 @@ import type { CheckContext } from '../checks/check.ts';
 import { isLeftOut } from '../steps/absent-peers.ts';
 import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
 import type { Run } from './run.ts';
-import { allSteps, restOfGroup } from './run-steps.ts';
+import { allSteps } from './run-update.ts';
+import { restOfGroup } from './step-groups.ts';
 
 // Decides which steps one confirmation covers, and what of them must stay the same until they run.
 // A rolling change works on one peer after the other. The group of steps for one peer is called its turn.

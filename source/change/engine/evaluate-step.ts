@@ -18,22 +18,23 @@ import {
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
+import { completeStep, markStepVerified } from './run-steps.ts';
 import {
   allSteps,
-  areHostsReadSince,
-  completeStep,
   currentStep,
   journalEffect,
-  markStepVerified,
-  maxContextAge,
   type RunUpdate,
+  withEffects,
+  withPhase,
+} from './run-update.ts';
+import {
+  areHostsReadSince,
+  maxContextAge,
   readHostsEffect,
   readIntervals,
   renewReadingsEffects,
   unreadGroupHosts,
-  withEffects,
-  withPhase,
-} from './run-steps.ts';
+} from './step-readings.ts';
 
 // Decides whether the current step of a change may start. A group is several steps that the operator confirms at once.
 // A batch is several confirmed steps whose commands are sent at the same time. The pre-check is a change's first step.

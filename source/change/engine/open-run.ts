@@ -11,7 +11,9 @@ import { changeState, withoutFields } from '../saved-state.ts';
 import { commandOf, type Step } from '../steps/step.ts';
 import { recordedBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
-import { enterStep, journalEffect, markStepUncertain, type RunUpdate, withEffects } from './run-steps.ts';
+import { enterStep } from './run-steps.ts';
+import { journalEffect, type RunUpdate, withEffects } from './run-update.ts';
+import { markStepUncertain } from './step-problems.ts';
 
 // Creates a run, the state of a change in progress: as a plan, as a new change, or from the record in the cluster's
 // lock, which names the step that an interrupted change had reached. The first step is always the pre-check.

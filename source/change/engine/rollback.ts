@@ -2,14 +2,9 @@ import type { Millis } from '../../base/time.ts';
 import { changeState } from '../saved-state.ts';
 import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
-import {
-  allSteps,
-  enterStep,
-  hasChangedNothing,
-  journalEffect,
-  type RunUpdate,
-  withEffects,
-} from './run-steps.ts';
+import { enterStep } from './run-steps.ts';
+import { allSteps, journalEffect, type RunUpdate, withEffects } from './run-update.ts';
+import { hasChangedNothing } from './stop-rules.ts';
 
 const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(commandOf(step)?.weave ?? '');
 

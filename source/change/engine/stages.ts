@@ -5,7 +5,7 @@ import type { StepPosition } from '../../lock/record.ts';
 import { isLeftOut } from '../steps/absent-peers.ts';
 import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import type { Run, StepPhase } from './run.ts';
-import { allSteps } from './run-steps.ts';
+import { allSteps } from './run-update.ts';
 
 /**
  * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a

@@ -9,22 +9,19 @@ import { withLaterTurns } from './confirmed-steps.ts';
 import { evaluateStep, executeStep, skipStep, stepCheckKey } from './evaluate-step.ts';
 import { canRestore, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
+import { enterStep } from './run-steps.ts';
 import {
-  canRollBack,
   currentStep,
   endAfter,
   endRun,
-  enterStep,
   journalEffect,
-  maxContextAge,
-  maxReadingAge,
   type RunUpdate,
-  readHostsEffect,
-  renewReadingsEffects,
-  stepsSkippedTogether,
   withEffects,
   withPhase,
-} from './run-steps.ts';
+} from './run-update.ts';
+import { stepsSkippedTogether } from './step-groups.ts';
+import { maxContextAge, maxReadingAge, readHostsEffect, renewReadingsEffects } from './step-readings.ts';
+import { canRollBack } from './stop-rules.ts';
 import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
 
 // The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,

@@ -12,23 +12,24 @@ import { commandOf, receivingHosts, type Step, stableTime, trafficOf } from '../
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
+import { markStepVerified } from './run-steps.ts';
 import {
   allSteps,
-  areHostsReadSince,
   currentStep,
   endAfter,
   journalEffect,
-  markStepFailed,
-  markStepUncertain,
-  markStepVerified,
-  maxContextAge,
   type RunUpdate,
+  withEffects,
+  withPhase,
+} from './run-update.ts';
+import { markStepFailed, markStepUncertain } from './step-problems.ts';
+import {
+  areHostsReadSince,
+  maxContextAge,
   readHostsEffect,
   readIntervals,
   renewReadingsEffects,
-  withEffects,
-  withPhase,
-} from './run-steps.ts';
+} from './step-readings.ts';
 
 // What happens to a step after its command was sent: its outcome is judged, and then its postconditions are watched.
 // The fence is a wrapper on the host that runs a command only while the cluster's lock there is ours.

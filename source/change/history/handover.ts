@@ -5,7 +5,7 @@ import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record
 import { formatStepHosts } from '../describe/effects.ts';
 import { renderForRun, withFullNames } from '../describe/titles.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
-import { allSteps } from '../engine/run-steps.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
 import { loggedAcceptances, loggedOperators } from './record.ts';

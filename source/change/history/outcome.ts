@@ -5,7 +5,7 @@ import { type ChangeEnding, MAX_NOTE_UNDO } from '../../lock/note.ts';
 import { runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
-import { allSteps } from '../engine/run-steps.ts';
+import { allSteps } from '../engine/run-update.ts';
 import { stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
 import { createLogReader } from './log-reader.ts';

@@ -2,13 +2,8 @@ import { createSerialHandler } from '../../base/queue.ts';
 import { cleanLines } from '../../base/text/clean.ts';
 import { errorMessage } from '../../base/text/formatting.ts';
 import type { EffectOf, LockState, Run, RunEffect, RunEvent } from '../../change/engine/run.ts';
-import {
-  allSteps,
-  currentStep,
-  hasChangedNothing,
-  needsNoResume,
-  type RunUpdate,
-} from '../../change/engine/run-steps.ts';
+import { allSteps, currentStep, type RunUpdate } from '../../change/engine/run-update.ts';
+import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { transition } from '../../change/engine/transition.ts';
 import { changeEnding } from '../../change/history/outcome.ts';
 import { leavesTrafficAlone } from '../../change/steps/prove-traffic.ts';

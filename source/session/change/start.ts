@@ -3,7 +3,7 @@ import { consoleCommand } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { openPlan } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
-import type { RunUpdate } from '../../change/engine/run-steps.ts';
+import type { RunUpdate } from '../../change/engine/run-update.ts';
 import { handoverFromLock } from '../../change/history/handover.ts';
 import type { Procedure } from '../../change/procedure.ts';
 import { findProcedure, runningChange } from '../../change/procedures/index.ts';

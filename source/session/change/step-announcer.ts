@@ -1,6 +1,6 @@
 import type { Clock, Millis } from '../../base/time.ts';
+import { stateToRecord } from '../../change/engine/record-state.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { stateToRecord } from '../../change/engine/run-steps.ts';
 import { buildStages, stagePosition } from '../../change/engine/stages.ts';
 import { buildHandover } from '../../change/history/handover.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';

@@ -1,7 +1,7 @@
 import { useEffect, useMemo } from 'react';
 import { errorMessage } from '../../base/text/formatting.ts';
 import type { Millis } from '../../base/time.ts';
-import { isOnlyWatching } from '../../change/engine/run-steps.ts';
+import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
 import { type ChangeRecord, withRecord } from '../../change/history/record.ts';
 import { chooseKind, procedures } from '../../change/procedures/index.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';

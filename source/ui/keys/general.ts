@@ -1,6 +1,6 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { hostName } from '../../change/describe/titles.ts';
-import { needsNoResume } from '../../change/engine/run-steps.ts';
+import { needsNoResume } from '../../change/engine/stop-rules.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { validateAnswer } from '../dialogs.ts';
 import { currentDialog, isChangeOpen, type ScreenContext } from '../screen-context.ts';

@@ -1,4 +1,4 @@
-import { isOnlyWatching } from '../../change/engine/run-steps.ts';
+import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';

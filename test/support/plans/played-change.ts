@@ -3,7 +3,7 @@ import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
 import { type CheckDecisions, openPlan, openRun, resumeRun } from '../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent, StepPhase } from '../../../source/change/engine/run.ts';
-import type { RunUpdate } from '../../../source/change/engine/run-steps.ts';
+import type { RunUpdate } from '../../../source/change/engine/run-update.ts';
 import { transition } from '../../../source/change/engine/transition.ts';
 import { buildLogEntry, loggedOutcome } from '../../../source/change/history/entries.ts';
 import { handoverFromLock } from '../../../source/change/history/handover.ts';

@@ -5,8 +5,9 @@ import type { Check, CheckLevel } from '../../../../source/change/checks/check.t
 import { readsOn, warn, withCommands } from '../../../../source/change/checks/check.ts';
 import { openPlan, openRun, resumeRun } from '../../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../../source/change/engine/run.ts';
-import { maxContextAge, needsNoResume } from '../../../../source/change/engine/run-steps.ts';
 import { buildStages } from '../../../../source/change/engine/stages.ts';
+import { maxContextAge } from '../../../../source/change/engine/step-readings.ts';
+import { needsNoResume } from '../../../../source/change/engine/stop-rules.ts';
 import { transition } from '../../../../source/change/engine/transition.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { type CommandAction, commandAction } from '../../../../source/change/steps/action.ts';

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { allHostRefs, type Message, msg, partsOf } from '../../../../source/base/text/message.ts';
 import { render } from '../../../../source/base/text/render.ts';
 import { plannedRun } from '../../../../source/change/describe/plan.ts';
-import { allSteps } from '../../../../source/change/engine/run-steps.ts';
+import { allSteps } from '../../../../source/change/engine/run-update.ts';
 import { planContent } from '../../../../source/change/review/plan-content.ts';
 import { planDifferences } from '../../../../source/change/review/plan-differences.ts';
 import { stepCommands } from '../../../../source/change/steps/step.ts';

@@ -1,0 +1,33 @@
+import type { Message } from '../../base/text/message.ts';
+import { optionalReason, type Step } from '../steps/step.ts';
+import type { Run } from './run.ts';
+import { allSteps } from './run-update.ts';
+
+// A group is several steps that the operator confirms, or skips, at once.
+
+/**
+ * Returns the steps that can be confirmed together with this one: the later steps of its group whose command was never
+ * sent.
+ */
+export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
+  allSteps(run)
+    .slice(run.at + 1)
+    .filter(
+      (later) => later.group !== undefined && later.group.id === step.group?.id && !run.sent.has(later.id),
+    );
+
+/**
+ * Returns the steps that a skip applies to: all that are offered for one confirmation if each is optional,
+ * otherwise only `step`.
+ */
+export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
+  const phase = run.phases[run.at];
+  const offered = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
+  if (offered.length === 0) return [step];
+  const areAllOptional = offered.every((member) => optionalReason(member, run.context) !== null);
+  return areAllOptional ? offered : [step];
+};
+
+/** Returns why the operator may skip this step and those that go with it, or null if it is required. */
+export const skipReason = (run: Run, step: Step): Message | null =>
+  optionalReason(stepsSkippedTogether(run, step).at(-1) ?? step, run.context);

@@ -1,0 +1,52 @@
+import type { Message } from '../../base/text/message.ts';
+import { render } from '../../base/text/render.ts';
+import type { Millis } from '../../base/time.ts';
+import { entryParts } from '../../journal/parts.ts';
+import type { CheckRecord } from '../checks/check.ts';
+import type { Step } from '../steps/step.ts';
+import type { Run, StepPhase } from './run.ts';
+import { journalEffect, type RunUpdate, withEffects, withPhase } from './run-update.ts';
+import { readHostsEffect } from './step-readings.ts';
+
+/** Why a step failed or is uncertain, with its last check results. */
+type StepProblem = { readonly why: Message; readonly checks?: readonly CheckRecord[] };
+
+/**
+ * Puts the current step into a failed or uncertain phase, and cancels its group's confirmation and a requested
+ * pause.
+ */
+const withProblemPhase = (run: Run, phase: StepPhase): Run =>
+  withPhase({ ...run, confirmedGroup: null, pausing: false }, phase);
+
+/** Marks the current step as failed, and logs why. `changed` says whether its host may have been changed. */
+export const markStepFailed = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { why, checks = [], changed }: StepProblem & { readonly changed: 'no' | 'maybe' },
+): RunUpdate => {
+  const because = checks.filter(({ level }) => level !== 'pass').map((result) => result.because);
+  return withEffects(
+    withProblemPhase(run, { phase: 'failed', since: now, why, checks, changed }),
+    journalEffect({
+      kind: 'not-verified',
+      step: step.id,
+      why: render(why),
+      because: because.map((text) => render(text)),
+      parts: entryParts({ why, because }),
+    }),
+  );
+};
+
+/** Marks the current step as uncertain: its command may have run. Its hosts are read until the result is seen. */
+export const markStepUncertain = (
+  run: Run,
+  step: Step,
+  now: Millis,
+  { why, checks = [] }: StepProblem,
+): RunUpdate =>
+  withEffects(
+    withProblemPhase(run, { phase: 'uncertain', since: now, why, checks }),
+    journalEffect({ kind: 'uncertain', step: step.id, why: render(why), parts: entryParts({ why }) }),
+    readHostsEffect(step),
+  );

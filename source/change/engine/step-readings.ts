@@ -1,0 +1,97 @@
+import type { Millis } from '../../base/time.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { hostsToRead, readsExtraFacts } from '../steps/reads.ts';
+import { commandOf, isAlreadyDone, type Step, trafficOf } from '../steps/step.ts';
+import type { Run, RunEffect } from './run.ts';
+import { allSteps } from './run-update.ts';
+import { restOfGroup } from './step-groups.ts';
+
+// Decides when the hosts of a step are read, and how long a reading is good. The check context holds the latest ones.
+
+/** The maximum age of the check context with which a step may start, in ms. */
+export const maxContextAge: Millis = 10_000;
+
+/**
+ * The maximum age of the host readings with which a step may be confirmed, in ms. They are renewed well before
+ * that.
+ */
+export const maxReadingAge: Millis = 60_000;
+
+/** The age at which the host readings of a step are renewed, in ms, by the step's phase. */
+export const readIntervals = {
+  verifying: 5_000,
+  uncertain: 5_000,
+  checking: 10_000,
+  blocked: 10_000,
+  ready: 30_000,
+};
+
+/** Returns the effect that reads the hosts that the step needs, and `more`, and runs its traffic test. */
+export const readHostsEffect = (step: Step, more: readonly HostAddress[] = []): RunEffect => ({
+  kind: 'inspect',
+  hosts: [...new Set([...hostsToRead(step), ...more])],
+  ...(trafficOf(step) && { testsFor: step }),
+});
+
+/**
+ * Whether all hosts of the step were read, and its traffic was tested, at or after `since`. A failed reading
+ * counts.
+ */
+export const areHostsReadSince = (
+  step: Step,
+  { readings, traffic }: CheckContext,
+  since: Millis,
+): boolean => {
+  const isTrafficTested = traffic?.step === step.id && traffic.at >= since;
+  if (trafficOf(step) !== undefined && !isTrafficTested) return false;
+  return hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
+};
+
+/**
+ * Returns the hosts that only the rest of the step's group needs and that have no reading yet, as after a resume. One
+ * confirmation for the group needs them all.
+ */
+export const unreadGroupHosts = (run: Run, step: Step): readonly HostAddress[] => [
+  ...new Set(
+    restOfGroup(run, step)
+      .flatMap((later) => hostsToRead(later))
+      .filter((host) => !run.context?.readings.has(host) && !hostsToRead(step).includes(host)),
+  ),
+];
+
+/**
+ * Returns the effect that reads those hosts of the step again whose reading is at least `maxAge` ms old, or no
+ * effect if there are none. A reading that is missing or older than `since` counts as taken at `since`. The step's
+ * traffic test is renewed alike.
+ */
+export const renewReadingsEffects = (
+  step: Step,
+  { readings, traffic, now }: CheckContext,
+  since: Millis,
+  maxAge: Millis,
+): readonly RunEffect[] => {
+  const isStale = (takenAt = since) => now - Math.max(takenAt, since) >= maxAge;
+  const hosts = hostsToRead(step).filter((host) => isStale(readings.get(host)?.at));
+  const testEndedAt = traffic ? traffic.at + traffic.test.tookMs : since;
+  const needsTest = trafficOf(step) !== undefined && isStale(testEndedAt);
+  if (hosts.length === 0 && !needsTest) return [];
+  return [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }];
+};
+
+/**
+ * Whether this step can reuse the readings that have just verified the previous one, which were taken after `since`.
+ * That is safe if it has nothing to do, or only writes a file: a write refuses a file that changed after it was read.
+ */
+export const canReuseReadings = (run: Run, step: Step, context: CheckContext, since: Millis): boolean => {
+  const previous = allSteps(run)[run.at - 1];
+  const isSameGroup = step.group !== undefined && step.group.id === previous?.group?.id;
+  if (!isSameGroup || step.on !== previous?.on) return false;
+  const areTooOld = context.now - since > maxContextAge;
+  if (areTooOld || !areHostsReadSince(step, context, since)) return false;
+  const hasAllReadings = hostsToRead(step).length > 0 && unreadGroupHosts(run, step).length === 0;
+  if (!hasAllReadings || step.isRestore) return false;
+  if (isAlreadyDone(step, { ...context, saved: run.saved })) return true;
+  const writesFile = commandOf(step)?.file?.diff !== undefined;
+  return writesFile && !readsExtraFacts(step);
+};
