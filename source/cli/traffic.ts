@@ -8,9 +8,9 @@ import {
   describeTraffic,
   describeUntested,
   summarizeTraffic,
-  trafficTable,
 } from '../cluster/traffic/describe.ts';
 import { MAX_HOSTS_FOR_ALL_PAIRS } from '../cluster/traffic/sample.ts';
+import { trafficTable } from '../cluster/traffic/table.ts';
 import { type TrafficTest, trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { trafficDocument, trafficFindings } from '../findings/json/traffic-document.ts';
 import { findingGivenLock, type LockView } from '../session/change/lock-view.ts';

@@ -3,7 +3,7 @@ import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
-import { describeFilters } from '../../cluster/traffic/describe.ts';
+import { describeFilters } from '../../cluster/traffic/describe-unchecked.ts';
 import { changedSinceTest, uncheckedPeers, untestedFilters } from '../../cluster/traffic/path-faults.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { endsOf } from '../../cluster/transport.ts';

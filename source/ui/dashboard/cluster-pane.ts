@@ -8,7 +8,7 @@ import { describePeer } from '../../cluster/describe/peer-status.ts';
 import { describeRoutes } from '../../cluster/describe/routes.ts';
 import { describeDatapath } from '../../cluster/describe/transport.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
-import { describeLastTest } from '../../cluster/traffic/describe.ts';
+import { describeLastTest } from '../../cluster/traffic/describe-last-test.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { whyNoTrafficTest } from '../keys/traffic.ts';
 import { type PaneContent, separated, textWidth, thinPane } from '../pane-content.ts';

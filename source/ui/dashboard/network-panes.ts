@@ -1,7 +1,8 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatCount, upperFirst } from '../../base/text/formatting.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
-import { describeLastTest, describeTraffic, summarizeTraffic } from '../../cluster/traffic/describe.ts';
+import { describeTraffic, summarizeTraffic } from '../../cluster/traffic/describe.ts';
+import { describeLastTest } from '../../cluster/traffic/describe-last-test.ts';
 import { isFailure, type TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';

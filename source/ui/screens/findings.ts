@@ -4,7 +4,7 @@ import { renderLines } from '../../base/text/render.ts';
 import { renderForView, viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
-import { describeUnchecked } from '../../cluster/traffic/describe.ts';
+import { describeUnchecked } from '../../cluster/traffic/describe-unchecked.ts';
 import { type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';

@@ -5,15 +5,14 @@ import type { Message } from '../../base/text/message.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import {
-  describeStaleness,
   describeStandIns,
   describeTraffic,
-  describeUnchecked,
   describeUntested,
   summarizeTraffic,
-  testAge,
-  trafficTable,
 } from '../../cluster/traffic/describe.ts';
+import { describeStaleness, testAge } from '../../cluster/traffic/describe-last-test.ts';
+import { describeUnchecked } from '../../cluster/traffic/describe-unchecked.ts';
+import { trafficTable } from '../../cluster/traffic/table.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficFindings } from '../../findings/json/traffic-document.ts';
 import type { Drawing } from '../drawing.ts';

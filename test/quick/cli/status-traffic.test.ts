@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { statusExitCode } from '../../../source/cli/exit-code.ts';
 import { statusPage } from '../../../source/cli/status/page.ts';
-import { describeTraffic, trafficTable } from '../../../source/cluster/traffic/describe.ts';
+import { describeTraffic } from '../../../source/cluster/traffic/describe.ts';
+import { trafficTable } from '../../../source/cluster/traffic/table.ts';
 import type { TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { trafficFindings } from '../../../source/findings/json/traffic-document.ts';

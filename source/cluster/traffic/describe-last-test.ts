@@ -1,0 +1,37 @@
+import { formatTimeAgo, listHosts } from '../../base/text/formatting.ts';
+import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
+import type { ClusterView } from '../cluster-view.ts';
+import { changedSinceTest } from './path-faults.ts';
+import { type TrafficTest, trafficVerdict } from './traffic-test.ts';
+
+/** Returns the time since a test ended. `now` is wall-clock time. */
+export const testAge = (test: TrafficTest, now: number): number => {
+  const startedAt = test.wall;
+  return now - startedAt - test.tookMs;
+};
+
+/** Returns when traffic was last proved, or what the last test found instead. `now` is wall-clock time. */
+export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, now: number) => {
+  const { traffic: test } = view;
+  const verdict = test && trafficVerdict(test);
+  const isStale = verdict === 'ok' && changedSinceTest(view).length > 0;
+  const ago = test && formatTimeAgo(testAge(test, now));
+  const words = {
+    ok: isStale ? `tested ${ago}, hosts changed since` : `proved ${ago}`,
+    failed: `failed ${ago}`,
+    unknown: `test incomplete, ${ago}`,
+  };
+  const result = verdict ? words[verdict] : 'not tested';
+  const needsAttention = verdict === 'failed' || verdict === 'unknown' || isStale;
+  const tone = needsAttention ? 'warning' : 'plain';
+  return { tone, result, isStale, text: `traffic ${result}` } as const;
+};
+
+/** Says why a test that has passed no longer proves anything; nothing if it does. */
+export const describeStaleness = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => {
+  const changed = view.traffic && trafficVerdict(view.traffic) === 'ok' ? changedSinceTest(view) : [];
+  if (changed.length === 0) return [];
+  return [
+    msg`Since the last test, the rules on ${listHosts(changed)} have changed, or a new fault has appeared there. To test again: ${consoleCommand('traffic')}`,
+  ];
+};
