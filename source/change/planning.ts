@@ -7,7 +7,7 @@ import { UsageProblem } from '../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-status.ts';
 import { withDetectedSetups } from '../cluster/host-layout.ts';
-import { hostsForChange } from '../cluster/members/members.ts';
+import { hostsForChange } from '../cluster/members/change-hosts.ts';
 import { findOldNames } from '../cluster/members/old-names.ts';
 import { currentHost, currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';

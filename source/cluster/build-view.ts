@@ -10,7 +10,7 @@ import { readAddressSpace, separateClusters } from './ipam/ring.ts';
 import { findRingConflicts } from './ipam/ring-conflicts.ts';
 import { findConnectedGroups, type ReportedLinks, trackPendingLinks } from './link-states.ts';
 import { type ClassifiedHosts, classifyHosts } from './members/classify-hosts.ts';
-import { isFresh } from './members/members.ts';
+import { isFresh } from './members/fresh-cluster.ts';
 import { buildPeerDirectory } from './members/peer-directory.ts';
 import { findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { listedMembers } from '../../cluster/members/members.ts';
+import { listedMembers } from '../../cluster/members/listed-members.ts';
 import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../../disk/inventory.ts';
 import { addCluster, addHost, moveHost } from '../../disk/save-config.ts';

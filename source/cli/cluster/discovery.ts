@@ -1,10 +1,10 @@
 import { lookup } from 'node:dns/promises';
+import type { ListedMembers } from '../../cluster/members/listed-members.ts';
 import {
   describeListedPeers,
   type ListedPeer,
   ownClusterAddresses,
 } from '../../cluster/members/listed-peers.ts';
-import type { ListedMembers } from '../../cluster/members/members.ts';
 import { type HostEntry, isAddress, jumpSchema } from '../../disk/config-schema.ts';
 import { isIp, rangesOverlap, shortName } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';

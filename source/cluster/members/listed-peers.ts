@@ -3,7 +3,7 @@ import type { HostState } from '../../host/host-state.ts';
 import type { ExpectedPeer } from '../../host/inventory.ts';
 import { isLive } from '../../weave/peer-report.ts';
 import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
-import type { ListedMembers } from './members.ts';
+import type { ListedMembers } from './listed-members.ts';
 
 /** What one host knows of another peer in its list, before that peer was reached. */
 export type ListedPeer = ExpectedPeer & {

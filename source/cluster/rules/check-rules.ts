@@ -10,7 +10,7 @@ import {
 } from '../cluster-view.ts';
 import type { HostReport } from '../ipam/owners.ts';
 import type { ClassifiedHosts } from '../members/classify-hosts.ts';
-import { isFresh } from '../members/members.ts';
+import { isFresh } from '../members/fresh-cluster.ts';
 import { findNewcomers, overruleNewcomers } from '../members/newcomers.ts';
 import type { PeerDirectory } from '../members/peer-directory.ts';
 import { clockRule, consistencyRules, startAtBootRule } from './consistency-rules.ts';

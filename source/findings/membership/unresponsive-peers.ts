@@ -5,7 +5,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
-import { linkedHosts } from '../../cluster/members/members.ts';
+import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';

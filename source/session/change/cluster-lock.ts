@@ -1,7 +1,7 @@
 import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
 import { changedHosts } from '../../cluster/cluster-view.ts';
-import { lockMembers } from '../../cluster/members/members.ts';
+import { lockMembers } from '../../cluster/members/change-hosts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';

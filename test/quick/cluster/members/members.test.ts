@@ -4,7 +4,7 @@ import { buildView } from '../../../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../../../source/cluster/cluster-view.ts';
 import { describeQuorum } from '../../../../source/cluster/describe/peer-status.ts';
 import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
-import { listedMembers } from '../../../../source/cluster/members/members.ts';
+import { listedMembers } from '../../../../source/cluster/members/listed-members.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';

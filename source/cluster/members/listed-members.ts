@@ -1,0 +1,55 @@
+import { hostPart, shortName } from '../../host/address.ts';
+import type { HostState } from '../../host/host-state.ts';
+import { compareNumerically } from '../../host/release.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import { createEntryResolver } from './entry-resolver.ts';
+
+// A host's `lastReport` is the status that its weave last gave, and `lastReading` what SSH last read of its setup.
+
+/** The members of a cluster according to one of its hosts. */
+export type ListedMembers = {
+  readonly members: readonly string[];
+  /** The entry of this host; null if it isn't known. */
+  readonly itself: string | null;
+  /** The addresses that this host finds for the names. */
+  readonly resolved: Readonly<Record<string, string>>;
+};
+
+/** The addresses of the peers that a host is linked with, and that none of these entries means. */
+const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly string[]) => {
+  const resolved = Object.values(lastReading?.facts.file.resolved ?? {});
+  const words = new Set(
+    [...entries, ...resolved].flatMap((entry) => [hostPart(entry), shortName(hostPart(entry))]),
+  );
+  return (lastReport?.report.connections ?? []).flatMap(({ state, address, peer }) => {
+    if (state !== 'established' || !peer) return [];
+    const isListed = words.has(hostPart(address)) || words.has(shortName(peer.nickname));
+    return isListed ? [] : hostPart(address);
+  });
+};
+
+/**
+ * Returns the members of a cluster according to one host: its PEERS, or else the addresses that its weave dials. Linked
+ * peers are added if weave knows more peers than that list has. Returns null if no member is found.
+ */
+export const listedMembers = (host: HostState): ListedMembers | null => {
+  const id = host.peer.address;
+  const { lastReport, lastReading } = host;
+  const configuredList = launchPeers(lastReading?.facts);
+  const entries = configuredList?.length ? configuredList : (lastReport?.report.targets ?? []);
+  const list = entries.map((entry) => entry.replace(/:\d+$/, ''));
+  const hostOf = createEntryResolver([host]);
+  const itself = list.find((entry) => hostOf(entry) === id) ?? null;
+  // A peer may connect from another address than the listed one, so links count only if the list is too short.
+  const peersInMesh = lastReport?.report.peers.length ?? 0;
+  const listedWithItself = new Set(list).size + (itself === null ? 1 : 0);
+  const isShort = peersInMesh > listedWithItself;
+  const members = [...new Set([...list, ...(isShort ? unlistedLinks(host, list) : [])])];
+  if (members.length === 0) return null;
+  const resolved = lastReading?.facts.file.resolved ?? {};
+  // A running weave reports a connection to itself if its list names it, so `itself` would have been found.
+  const isMissingFromOwnList = itself === null && lastReport !== null;
+  return isMissingFromOwnList
+    ? { members: [...members, id].sort(compareNumerically), itself: id, resolved }
+    : { members: members.sort(compareNumerically), itself, resolved };
+};
