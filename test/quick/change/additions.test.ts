@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findAdditions } from '../../../source/change/additions/additions.ts';
 import { describeLostAdditions } from '../../../source/change/additions/describe.ts';
-import { describeRestores } from '../../../source/change/additions/restore-steps.ts';
+import { describeRestores } from '../../../source/change/additions/describe-restores.ts';
 import { saveAdditions, savedAdditions } from '../../../source/change/additions/saved-additions.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';

@@ -1,0 +1,115 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, msg } from '../../base/text/message.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { restoreAdditions } from '../../remote/restore.ts';
+import {
+  type Check,
+  type CheckContext,
+  checkOn,
+  inconclusive,
+  mergeIssues,
+  readsOn,
+} from '../checks/check.ts';
+import { lockHeldOnAll } from '../checks/service/service.ts';
+import type { SavedState } from '../saved-state.ts';
+import { commandAction, parallelAction } from '../steps/action.ts';
+import { hostAddresses, type Step, step } from '../steps/step.ts';
+import { nothingToUndo } from '../steps/undo.ts';
+import {
+  type Additions,
+  countAdditions,
+  findAdditions,
+  findMissingAdditions,
+  NO_ADDITIONS,
+} from './additions.ts';
+import { listAdditions, summarizeCommands } from './describe.ts';
+import { additionsState, crowdsLockRecord, saveAdditions, savedAdditions } from './saved-additions.ts';
+
+// The step that puts a host's additions (DNS names of `weave dns-add`, addresses of `weave expose`) back. They were saved
+// in the record of the maintenance lock, which has a size limit, and is "crowded" when it is more than half full.
+
+/** Returns the saved additions that a host lacks now, or null if that could not be read. */
+const missingOn = (context: CheckContext, id: HostAddress) =>
+  findMissingAdditions(context, id, savedAdditions(context.saved, id));
+
+/** Checks that these hosts lack nothing that could be restored. */
+const additionsAreBack = (ids: readonly HostAddress[]): Check =>
+  checkOn(
+    readsOn(ids, 'names'),
+    'additions-back',
+    msg`No name or exposed address is left to restore on ${listHosts(ids)}`,
+    (context) =>
+      mergeIssues(
+        ids.map((id) => {
+          const missing = missingOn(context, id);
+          if (missing === null)
+            return inconclusive(msg`Which names and addresses ${hostRef(id)} has is not known.`);
+          if (countAdditions(missing.restorable) === 0) return null;
+          return msg`${hostRef(id)} lacks ${listAdditions(missing.restorable)}.`;
+        }),
+      ),
+  );
+
+/**
+ * Returns what to save after a host's restore step: whether names still wait for their containers. In a crowded
+ * lock record, the host's additions also shrink to those that it still lacks.
+ */
+export const stateAfterRestore = (context: CheckContext, id: HostAddress): SavedState => {
+  const missing = missingOn(context, id);
+  if (missing === null) return {};
+  const { restorable, waiting, taken } = missing;
+  const waitingFlag = waiting.length > 0 ? additionsState.write({ isWaiting: true }, id) : {};
+  if (!crowdsLockRecord(context.saved)) return waitingFlag;
+  // Saving again would forget how many additions the lock record had no room for.
+  if (savedAdditions(context.saved, id).dropped > 0) return waitingFlag;
+  const names = [...restorable.names, ...waiting, ...taken.names];
+  return {
+    ...waitingFlag,
+    ...saveAdditions({ names, exposed: [...restorable.exposed, ...taken.exposed] }, id),
+  };
+};
+
+/**
+ * Whether an addition has a fixed address, which another peer may have taken by now. Only a name that is registered
+ * for the container (`owner`) that also had its address (`holder`) has none: it follows that container.
+ */
+const hasFixedAddress = ({ names, exposed }: Additions): boolean =>
+  exposed.length > 0 || names.some(({ owner, holder }) => owner !== holder);
+
+/** What a restore step shows in place of its commands if it has several hosts, or nothing to list. */
+const GENERIC_SUMMARY = 'weave dns-add, weave expose';
+
+/** Returns the step that restores the additions of `hosts`, all at once. `peers` may have taken their addresses. */
+export const restoreStep = (
+  stepId: string,
+  hosts: readonly HostConfig[],
+  peers: readonly HostAddress[],
+  saved: SavedState,
+): Step => {
+  const ids = hostAddresses(hosts);
+  const singleHost = hosts.length === 1 ? hosts[0] : undefined;
+  const command = (host: HostConfig, context: CheckContext) => {
+    const toRestore = missingOn(context, host.address)?.restorable ?? NO_ADDITIONS;
+    // A person confirms this step before weave stops, when nothing is missing yet. So show what will be lost.
+    const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);
+    const summary = singleHost ? summarizeCommands(context, host.address, shown) : null;
+    return restoreAdditions(host, toRestore.exposed, toRestore.names, summary || GENERIC_SUMMARY);
+  };
+  const hasFixedAddresses = ids.some((id) => hasFixedAddress(savedAdditions(saved, id)));
+  return step({
+    id: stepId,
+    title: msg`Restore names and addresses on ${listHosts(ids)}`,
+    label: 'restore names',
+    why: 'Weave has forgotten them. No name goes to an address that another container has by now.',
+    on: singleHost?.address ?? null,
+    isRestore: true,
+    optional: 'the end of the change lists what is missing',
+    reads: hasFixedAddresses ? readsOn(peers) : [],
+    preconditions: [lockHeldOnAll(ids)],
+    action: singleHost
+      ? commandAction((context) => command(singleHost, context))
+      : parallelAction(hosts, command),
+    postconditions: [additionsAreBack(ids)],
+    undo: nothingToUndo('they were there before'),
+  });
+};
