@@ -26,7 +26,7 @@ import {
 } from '../checks/host-lookup.ts';
 import { reportsCheck } from '../checks/reports.ts';
 import type { NetworkChoice } from './params/create.ts';
-import { warnOfShortPassword, warnOfSubstitute } from './params/password.ts';
+import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 
 // The part of `create` that applies a chosen IP range and password. All hosts get a copy of one host's environment
 // file. The range goes into its PEERS as the option `--ipalloc-range`, and the password into WEAVE_PASSWORD.

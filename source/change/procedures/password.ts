@@ -33,12 +33,8 @@ import {
   whenToRollBack,
 } from '../steps/settings-rollback.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
-import {
-  type NewPassword,
-  passwordParams,
-  warnOfShortPassword,
-  warnOfSubstitute,
-} from './params/password.ts';
+import { type NewPassword, passwordParams } from './params/password.ts';
+import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 
 /** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
 const passwordState = defineState({

@@ -1,0 +1,31 @@
+import { type Check, type CheckContext, check, warn } from '../../checks/check.ts';
+import type { NewPassword } from './password.ts';
+
+/** Warns if a resumed change is about to write a generated password in place of the one that a person chose. */
+export const warnOfSubstitute = (
+  { isChosen, secret }: NewPassword,
+  hasReachedAHost: (context: CheckContext) => boolean,
+): Check =>
+  check('password-substitute', 'The password is the one that was chosen', (context) => {
+    if (secret || !isChosen || hasReachedAHost(context)) return null;
+    return warn(
+      'The password that was chosen for this change has reached no host. If you go on, a generated one is used instead.',
+    );
+  });
+
+/** A password with fewer characters gets a warning: whoever reaches weave's port can try to guess it. */
+const MIN_SAFE_LENGTH = 12;
+
+/** Warns of a chosen password that is short. */
+export const warnOfShortPassword = ({ secret }: NewPassword): Check =>
+  check('password-length', 'The password is not short', () => {
+    if (secret && secret.reveal().length < MIN_SAFE_LENGTH)
+      return {
+        ...warn(
+          `The password has fewer than ${MIN_SAFE_LENGTH} characters, and may be guessed. A generated one is safer.`,
+        ),
+        // This leaves the warning out when a reviewed plan is compared with the current one.
+        varies: true,
+      };
+    return null;
+  });
