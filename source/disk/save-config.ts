@@ -227,12 +227,10 @@ export const addCluster = (name: string, cluster: ClusterConfig, file?: string, 
           `weave-console config edit${option} changes it.`,
       );
     }
-    const validated = parseConfig(
-      JSON.stringify({ schema: 1, clusters: { ...taken, [freeName]: cluster } }),
-      path,
-    );
-    checkUnitFiles(validated, path);
-    return validated.clusters;
+    // Only the new entry is validated, so that a mistake in another one doesn't block it.
+    const added = parseConfig(JSON.stringify({ schema: 1, clusters: { [freeName]: cluster } }), path);
+    checkUnitFiles(added, path);
+    return { ...taken, ...added.clusters };
   });
   return { path, name: freeName };
 };

@@ -221,6 +221,15 @@ describe('addCluster', () => {
   });
 
   it.each([
+    ['an unknown setting', { ...three, usr: 'ops' }],
+    ['a missing unit file', { ...three, unitFile: join(folder, 'missing.service') }],
+  ])('keeps another cluster with %s as it was written', (_, prod) => {
+    const path = file('mistake.json', JSON.stringify({ schema: 1, clusters: { prod } }));
+    addCluster('stage', three, path);
+    expect(JSON.parse(readFileSync(path, 'utf8')).clusters).toEqual({ prod, stage: three });
+  });
+
+  it.each([
     ['prod', three, /there is a cluster "prod" already\. Nothing was changed/],
     [
       'stage',
