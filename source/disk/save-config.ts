@@ -53,13 +53,25 @@ const tryLock = (lock: string): boolean => {
   }
 };
 
-const removeStaleLock = (lock: string): void => {
-  try {
-    rmSync(lock, { force: true });
-  } catch {
-    throw new Error(`the stale lock file ${lock} can't be removed`);
-  }
+/** Returns a text that changes when another process takes the lock; null if there is no lock file. */
+const lockIdentity = (lock: string): string | null => {
+  const stats = lstatSync(lock, { throwIfNoEntry: false });
+  return stats === undefined ? null : `${stats.ino} ${stats.ctimeMs}`;
 };
+
+/**
+ * Removes a stale lock file, unless another process has replaced it meanwhile. That happens under a lock of its own:
+ * otherwise the slower of two waiting processes could remove the lock that the faster one has just taken.
+ */
+const removeStaleLock = (lock: string, staleIdentity: string, staleAfter: number): void =>
+  withLockFile(lock, staleAfter, () => {
+    if (lockIdentity(lock) !== staleIdentity) return;
+    try {
+      rmSync(lock, { force: true });
+    } catch {
+      throw new Error(`the stale lock file ${lock} can't be removed`);
+    }
+  });
 
 /**
  * Runs `write` under a lock file, one process at a time.
@@ -71,11 +83,10 @@ const withLockFile = <T>(file: string, staleAfter: number, write: () => T): T =>
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
   let seen = { identity: '', since: 0 };
   while (!tryLock(lock)) {
-    const stats = lstatSync(lock, { throwIfNoEntry: false });
-    // This changes when another process takes the lock, which restarts the wait.
-    const identity = `${stats?.ino} ${stats?.ctimeMs}`;
-    if (identity !== seen.identity) seen = { identity, since: performance.now() };
-    else if (stats !== undefined && performance.now() - seen.since >= staleAfter) removeStaleLock(lock);
+    const identity = lockIdentity(lock);
+    if (identity === null) blockBriefly();
+    else if (identity !== seen.identity) seen = { identity, since: performance.now() };
+    else if (performance.now() - seen.since >= staleAfter) removeStaleLock(lock, identity, staleAfter);
     else blockBriefly();
   }
   try {

@@ -2,7 +2,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { editConfig } from '../../../source/cli/config.ts';
 import { loadConfig } from '../../../source/disk/config.ts';
@@ -100,6 +100,34 @@ describe('saving a config', () => {
     const path = file(text);
     fs.utimesSync(file('', `${path}.lock`), 4e9, 4e9);
     expect(replaceConfig(path, 'new', text, 0)).toBe(true);
+  });
+
+  it('waits for another console that has just taken over the same stale lock', () => {
+    const path = file(text);
+    const lock = file('', `${path}.lock`);
+    const wait = () => {};
+    const takeOver = () => fs.renameSync(file('their lock'), lock);
+    const saveAndUnlock = () => {
+      expect(fs.readFileSync(lock, 'utf8')).toBe('their lock');
+      file('theirs', path);
+      fs.rmSync(lock);
+    };
+    // The clock is read after each look at the lock. The other console acts at these moments.
+    const otherConsole = [wait, takeOver, saveAndUnlock];
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
+      otherConsole.shift()?.();
+      return 0;
+    });
+    onTestFinished(() => clock.mockRestore());
+    expect(replaceConfig(path, 'ours', text, 0)).toBe(false);
+    expect(fs.readFileSync(path, 'utf8')).toBe('theirs');
+  });
+
+  it('removes the locks of a console that died during a takeover', () => {
+    const path = file(text);
+    const locks = [file('', `${path}.lock`), file('', `${path}.lock.lock`)];
+    expect(replaceConfig(path, 'new', text, 0)).toBe(true);
+    expect(locks.filter(fs.existsSync)).toEqual([]);
   });
 
   it('names a stale lock that it cannot remove', () => {
