@@ -98,6 +98,8 @@ export const createFleet = (
         // Every jump host on the way has a wait of its own.
         for (let hops = peer.jump.length; hops > 0; hops--)
           jumpTo({ ...peer, jump: peer.jump.slice(0, hops) })?.retryNow();
+        // `spare` keeps its wait. A change calls this every few seconds for each host whose first connection works.
+        // If only new logins are refused, as with one-time codes, fail2ban would soon ban this machine.
         connection.retryNow();
         exec.retry();
       },
