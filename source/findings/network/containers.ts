@@ -92,11 +92,11 @@ export const reportContainerFaults = (context: FindingContext) =>
  * Returns the command that removes a name.
  * `weave dns-remove` knows only those of outside services and of containers that exist.
  */
-export const removeNameCommand = ({ owner, address, name }: DeadName): string => {
+export const removeNameCommand = ({ owner, address, name, controlAddress }: DeadName): string => {
   const isOutsideService = owner === 'weave:extern';
   if (isOutsideService) return `weave dns-remove ${address} -h ${quote(name)}`;
   // The container may no longer exist, so the name is deleted through weave's HTTP API.
-  const url = `http://127.0.0.1:6784/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`;
+  const url = `http://${controlAddress}/name/${owner}/${address}?fqdn=${encodeURIComponent(name)}`;
   return `docker exec weave curl -X DELETE ${quote(url)}`;
 };
 

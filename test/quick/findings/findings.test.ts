@@ -754,6 +754,20 @@ describe('findings', () => {
     await expect(`${textOf(problems)}\n`).toMatchFileSnapshot('../../golden/findings.txt');
   });
 
+  it.each([
+    ['10.0.0.1:7000', '10.0.0.1:7000'],
+    [':7000', '127.0.0.1:7000'],
+    ['(removed)', '127.0.0.1:6784'],
+  ])('remove a dead name through the control address %s', (given, expected) => {
+    const foreignNames = [{ owner: 'a'.repeat(64), address: '10.32.9.10', name: 'web.weave.local' }];
+    const site = files({
+      file: file(all(1), { settings: { WEAVE_HTTP_ADDR: given } }),
+      path: pathOf(),
+      containers: containersOf([], { foreignNames }),
+    });
+    expect(textOf({ site })).toContain(`curl -X DELETE 'http://${expected}/name/`);
+  });
+
   it('are empty for what is normal', () => {
     expect(textOf(normal)).toBe(Object.keys(normal).join('\n'));
   });
