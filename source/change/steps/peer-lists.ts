@@ -1,6 +1,7 @@
 import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
-import { hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
+import { findWeavePort } from '../../cluster/weave-port.ts';
+import { DEFAULT_PORT, hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
 import { listValue } from '../../host/files/environment-file.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -136,8 +137,8 @@ export const updatePeerLists = (
   );
 
 /**
- * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port, and those in the
- * outbound connections of `others`. Once the peer is gone, these connections no longer name it.
+ * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port and the site's,
+ * and those in the outbound connections of `others`. Once the peer is gone, these connections no longer name it.
  */
 const peerEndpoints = (
   context: CheckContext,
@@ -148,7 +149,9 @@ const peerEndpoints = (
   const connections = answeringPeerReports(context, others).flatMap(({ report }) =>
     report.connections.filter(({ outbound, peer }) => outbound && peer !== null && peer.name === name),
   );
-  return [...new Set([...(isIpv4(id) ? [`${id}:6783`] : []), ...connections.map(({ address }) => address)])];
+  const ports = [DEFAULT_PORT, findWeavePort(context.view, id, ...others)];
+  const ownEndpoints = isIpv4(id) ? ports.map((port) => `${id}:${port}`) : [];
+  return [...new Set([...ownEndpoints, ...connections.map(({ address }) => address)])];
 };
 
 /**

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { render } from '../../../../source/base/text/render.ts';
 import { type CheckRecord, runChecks } from '../../../../source/change/checks/check.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
-import type { SavedState } from '../../../../source/change/saved-state.ts';
-import { connectTargetsForPeer } from '../../../../source/change/steps/peer-lists.ts';
+import { removalState, type SavedState } from '../../../../source/change/saved-state.ts';
+import { captureConnectTargets, connectTargetsForPeer } from '../../../../source/change/steps/peer-lists.ts';
 import { container, containersOf } from '../../../support/cluster/containers.ts';
 import {
   factsOf,
@@ -186,6 +186,18 @@ describe('after its reset', () => {
     const forgotten = worldAt('19-golden-remove/9-after', rest)({ saved });
     expect(missing(remove, step({}).id, forgotten)).toBe('');
     expect(missing(remove, step({}).id, reset({ saved }))).toBe('block forgotten:h1');
+  });
+
+  it("its address is noted with the site's port, although no peer is linked with it", () => {
+    const context = removing();
+    const file = fileOf([peersLine(...six), 'WEAVE_PORT=6790']);
+    const lastReading = inspectionOf('h1', { file });
+    const peers = context.view.peers.map((one) =>
+      one.id === host('h1') ? { ...one, host: { ...one.host, lastReading } } : one,
+    );
+    const onOtherPort = { ...context, view: { ...context.view, peers } };
+    const noted = captureConnectTargets(onOtherPort, host('h9'), [host('h1')]);
+    expect(removalState.read(noted).endpoints).toContain(`${host('h9')}:6790`);
   });
 
   it('its file is renamed', () => {
