@@ -17,6 +17,20 @@ const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Messa
   return msg` If it is the new address of ${hostRef(from.id)}: ${consoleCommand('move', hostRef(from.id), to)}.`;
 };
 
+/**
+ * Advises to add the lacking peers. A member that matches no entry and was never read may be one of them, since its
+ * other names and addresses are not known. The config would then have that host twice.
+ */
+const adviceToAdd = ({ peers, missingInConfig }: FindingContext, it: 'it' | 'them'): Message => {
+  const unidentified = peers.filter(
+    ({ id, host }) => missingInConfig.unlistedMembers.includes(id) && host.lastReading === null,
+  );
+  if (unidentified.length === 0) return `Add ${it} to the config here.`;
+  const suspicion =
+    it === 'it' ? 'may be the same host. If not, add it' : 'may be among them. Add only the others';
+  return msg`${listHosts(unidentified)} can't be read, and ${suspicion} to the config here.`;
+};
+
 /** Reports peers that PEERS names, but that the config of this console doesn't have. */
 export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'list-drift'> | [] => {
   const { missingInConfig, elsewhere, quorum } = context;
@@ -39,6 +53,6 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
     subject: ['not-in-config', ...hosts],
     title: msg`${listHosts(hosts)} ${is} not in the config here`,
     because: `${where} names ${it}.${shortage}`,
-    remedy: msg`Add ${it} to the config here. After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
+    remedy: msg`${adviceToAdd(context, it)} After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
   };
 };
