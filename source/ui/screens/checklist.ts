@@ -66,6 +66,16 @@ function stageLines(
   ];
 }
 
+/** Returns how many of the first `limit` lines belong to stages that end within them. */
+function countLinesOfWholeStages(linesByStage: readonly (readonly Line[])[], limit: number): number {
+  let count = 0;
+  for (const { length } of linesByStage) {
+    if (count + length > limit) break;
+    count += length;
+  }
+  return count;
+}
+
 /**
  * Returns the checklist of a change in at most `height` lines. If it is longer, it shows the part around the
  * current stage.
@@ -88,8 +98,11 @@ function checklistPane(
   const currentLine = areAllDone ? lines.length - 1 : linesByStage.slice(0, currentStageIndex).flat().length;
   const linesAbove = Math.min(2, Math.floor(page / 4));
   const top = windowTop(currentLine - linesAbove, currentLine, page, lines.length);
+  // Half of a wrapped title may lack its host. So a stage that doesn't fit is left out, unless it is the current one.
+  const endOfWholeStages = countLinesOfWholeStages(linesByStage, top + page);
+  const bottom = endOfWholeStages > currentLine ? endOfWholeStages : top + page;
   return {
-    ...thinPane(title, width, lines.slice(top, top + page)),
+    ...thinPane(title, width, lines.slice(top, bottom)),
     footer: reason === '' ? [] : line(` ${reason} `, 'dim'),
   };
 }
