@@ -99,21 +99,36 @@ function unsupportedPlatformReason(view: ClusterView): Message | null {
   return describeUnsupportedPlatform(first.platform, listHosts(unsupported));
 }
 
-/** Does the work of `impossibleReason`, and leaves its message to be rendered. */
-const findImpossibleReason = (
+/** Returns a reason if the change needs a peer and the target is none, or if it would remove the last peer. */
+function membershipReason(
   kind: ChangeKind,
-  target: HostAddress | null,
+  target: HostAddress,
+  { inventory, view }: KnownCluster,
+): Message | null {
+  const { cluster } = inventory;
+  const { scope, effect } = procedures[kind];
+  const isMember = view.peers.some(({ id }) => id === target);
+  const name = nameWithAddress(view, target);
+  if (!isMember && scope === 'member')
+    return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
+  if (!isMember && effect !== undefined && hasNoWeaveData(target, view)) {
+    const verb = effect === 'resets' ? 'reset' : 'remove';
+    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${verb}.`;
+  }
+  if (effect === 'removes' && isMember && view.peers.length === 1)
+    return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
+  return null;
+}
+
+/** Returns why a change that takes a target can't apply to this one and these new hosts, or null if it can. */
+function targetReason(
+  kind: ChangeKind,
+  target: HostAddress,
   clusterState: KnownCluster,
-  newHosts: readonly HostAddress[] = [],
-): Message | null => {
+  newHosts: readonly HostAddress[],
+): Message | null {
   const { view } = clusterState;
-  const { cluster } = clusterState.inventory;
-  const { scope, command, effect, worksOnAnyPlatform } = procedures[kind];
-  const platformReason = worksOnAnyPlatform ? null : unsupportedPlatformReason(view);
-  if (platformReason !== null) return platformReason;
-  if (scope === 'cluster')
-    return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
-  if (target === null) return `${command}: which host?`;
+  const { scope, command } = procedures[kind];
   // The target may be a peer name that no host has any more, but that still owns addresses.
   if (targetsOldName(kind, target)) {
     if (findOldNames(view).some(({ name }) => name === target)) return null;
@@ -128,18 +143,25 @@ const findImpossibleReason = (
   if (foreignHost !== null) return foreignHost;
   const [replacement] = newHosts;
   if (replacement !== undefined) return replacementReason(target, replacement, clusterState);
+  return membershipReason(kind, target, clusterState);
+}
 
-  const isMember = view.peers.some(({ id }) => id === target);
-  const name = nameWithAddress(view, target);
-  if (!isMember && scope === 'member')
-    return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
-  if (!isMember && effect !== undefined && hasNoWeaveData(target, view)) {
-    const verb = effect === 'resets' ? 'reset' : 'remove';
-    return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${verb}.`;
-  }
-  if (effect === 'removes' && isMember && view.peers.length === 1)
-    return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
-  return null;
+/** Does the work of `impossibleReason`, and leaves its message to be rendered. */
+const findImpossibleReason = (
+  kind: ChangeKind,
+  target: HostAddress | null,
+  clusterState: KnownCluster,
+  newHosts: readonly HostAddress[] = [],
+): Message | null => {
+  const { view } = clusterState;
+  const { cluster } = clusterState.inventory;
+  const { scope, command, worksOnAnyPlatform } = procedures[kind];
+  const platformReason = worksOnAnyPlatform ? null : unsupportedPlatformReason(view);
+  if (platformReason !== null) return platformReason;
+  if (scope === 'cluster')
+    return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
+  if (target === null) return `${command}: which host?`;
+  return targetReason(kind, target, clusterState, newHosts);
 };
 
 /**

@@ -146,6 +146,15 @@ const temporaryCopy = (content: Uint8Array): string => {
   }
 };
 
+/** Replaces the config file with `after`. Throws if that is invalid, or the file no longer holds `before`. */
+function saveIfValid(path: string, before: Buffer | null, after: Buffer): void {
+  const text = decodeConfig(after, path);
+  // This only validates: it throws if the text is no valid config.
+  parseConfig(text, path);
+  if (!replaceConfig(path, text, before && decodeFile(before)))
+    throw new UsageProblem(`${path} was changed by somebody else.`);
+}
+
 /**
  * Lets a person edit a copy of the config file with `editor`, a command line as in $EDITOR, and saves the copy if it is
  * valid. Returns the message to print. Throws UsageProblem if the editor fails, the text is invalid, or somebody else
@@ -163,11 +172,7 @@ export const editConfig = (file: string | undefined, editor: string): string => 
   if (isChanged) {
     try {
       if (hasEditorFailed) throw new UsageProblem(`The editor (${clean(editor)}) failed.`);
-      const text = decodeConfig(after, path);
-      // This only validates: it throws if the text is no valid config.
-      parseConfig(text, path);
-      if (!replaceConfig(path, text, before && decodeFile(before)))
-        throw new UsageProblem(`${path} was changed by somebody else.`);
+      saveIfValid(path, before, after);
     } catch (problem) {
       // The copy is kept, so that the edits are not lost. A ConfigUnchanged says by itself that nothing was changed.
       const unchanged = problem instanceof ConfigUnchanged ? '' : 'Nothing was changed. ';

@@ -126,6 +126,27 @@ function evidenceLines(
   return [...lines, ...groupMessagesByText(problems)].map((text) => `  ${text}`);
 }
 
+const lacksMajority = ({ kind }: LockView): boolean => kind === 'too-few' || kind === 'unknown';
+
+/** Says what to do about an unfinished change, or about a lock without a majority. */
+function adviceLines(lock: LockView, options: CommonOptions): readonly string[] {
+  if (lock.kind === 'left-behind')
+    return [
+      ...progressFacts(handoverFromLock(lock.record)).map(formatLabeledValue),
+      'To resume it:',
+      `  ${formatCommandLine(['resume'], options)}`,
+      'To give it up, after you repaired the cluster by hand:',
+      `  ${formatCommandLine(['unlock', '--id', lock.record.id.slice(0, 6)], options)} --reason TEXT`,
+    ];
+  if (!lacksMajority(lock)) return [];
+  const lines = ['Too few peers can be locked, so no change can start. Fix that first.'];
+  if (lock.kind === 'too-few' && lock.evidence.some(({ problem }) => problem === null)) {
+    const removeDead = formatCommandLine(['remove-dead', 'PEER'], options);
+    lines.push(`If the missing peers are dead for good: ${removeDead}, then press o on the lock screen.`);
+  }
+  return lines;
+}
+
 /** Formats the output of `lock`: who has the lock, what each peer shows, and what to do next. */
 export const lockPage = (
   lock: LockView,
@@ -135,9 +156,8 @@ export const lockPage = (
   const nameOf = (id: HostAddress) => hostDisplayName(cluster, id);
   if (lock.kind === 'free') return [lockLine(lock, { host: nameOf })];
   const isUnfinished = lock.kind === 'left-behind';
-  const lacksMajority = lock.kind === 'too-few' || lock.kind === 'unknown';
   const record = 'record' in lock ? lock.record : null;
-  const lines = [lacksMajority ? 'lock not known' : lockLine(lock, { host: nameOf })];
+  const lines = [lacksMajority(lock) ? 'lock not known' : lockLine(lock, { host: nameOf })];
   if (record !== null) {
     const { id, startedAt, version } = record;
     const excluded = excludedPeers(record);
@@ -148,20 +168,7 @@ export const lockPage = (
     if (minorityWarning) lines.push(`  ${minorityWarning}`);
   }
   lines.push(...evidenceLines(lock.evidence, nameOf));
-
-  if (isUnfinished)
-    lines.push(
-      ...progressFacts(handoverFromLock(lock.record)).map(formatLabeledValue),
-      'To resume it:',
-      `  ${formatCommandLine(['resume'], options)}`,
-      'To give it up, after you repaired the cluster by hand:',
-      `  ${formatCommandLine(['unlock', '--id', record?.id.slice(0, 6) ?? 'SIX'], options)} --reason TEXT`,
-    );
-  if (lacksMajority) lines.push('Too few peers can be locked, so no change can start. Fix that first.');
-  if (lock.kind === 'too-few' && lock.evidence.some(({ problem }) => problem === null)) {
-    const removeDead = formatCommandLine(['remove-dead', 'PEER'], options);
-    lines.push(`If the missing peers are dead for good: ${removeDead}, then press o on the lock screen.`);
-  }
+  lines.push(...adviceLines(lock, options));
   return lines;
 };
 

@@ -67,74 +67,95 @@ const whyNameRefused = (text: string, name: string, object: OpenBracket | undefi
   return `"${clean(name, 100)}" occurs twice, first in line ${lineAt(text, first)}`;
 };
 
+const mistakeAt = (text: string, index: number, why: string): JsonMistake => {
+  const lines = text.slice(0, index).split('\n');
+  return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1, why };
+};
+
+/** A text that is being parsed, with its open brackets (innermost last) and the token before the current one. */
+type Parser = {
+  readonly text: string;
+  readonly open: OpenBracket[];
+  previous: { readonly token: string; readonly index: number };
+};
+
+const afterValue = (open: readonly OpenBracket[]): Expected => (open.length === 0 ? 'end' : 'comma');
+
+const closingBracket = ({ names }: OpenBracket): string => (names ? '}' : ']');
+
+// Each `take` function consumes one token, and returns what must follow it, or why it is a mistake.
+
+const takeValue = ({ text, open }: Parser, token: string, index: number): Expected | JsonMistake => {
+  if (token === '{' || token === '[') {
+    if (open.length === MAX_DEPTH) return mistakeAt(text, index, 'the brackets are nested too deeply');
+    open.push({ index, names: token === '{' ? new Map() : null });
+    return token === '{' ? 'name' : 'value';
+  }
+  if (LITERAL.test(token)) return afterValue(open);
+  if (!token.startsWith('"')) return mistakeAt(text, index, whyUnexpected(token, 'value'));
+  const value = readString(token);
+  return typeof value === 'string' ? afterValue(open) : mistakeAt(text, index, value.why);
+};
+
+const takeName = ({ text, open }: Parser, token: string, index: number): Expected | JsonMistake => {
+  const name = readString(token);
+  if (typeof name !== 'string') return mistakeAt(text, index, name.why);
+  const refusal = whyNameRefused(text, name, open.at(-1));
+  if (refusal !== null) return mistakeAt(text, index, refusal);
+  open.at(-1)?.names?.set(name, index);
+  return 'colon';
+};
+
+const takeComma = ({ text, open }: Parser, token: string, index: number): Expected | JsonMistake => {
+  const innermost = open.at(-1);
+  const isInObject = Boolean(innermost?.names);
+  if (token === ',') return isInObject ? 'name' : 'value';
+  if (/^[}\]]/.test(token)) {
+    const openingLine = lineAt(text, innermost?.index ?? 0);
+    return mistakeAt(text, index, `this bracket doesn't match the one in line ${openingLine}`);
+  }
+  return mistakeAt(text, index, whyUnexpected(token, 'comma'));
+};
+
+const takeToken = (
+  parser: Parser,
+  token: string,
+  index: number,
+  expected: Expected,
+): Expected | JsonMistake => {
+  const { text, open, previous } = parser;
+  const innermost = open.at(-1);
+  if (innermost !== undefined && token === closingBracket(innermost)) {
+    if (previous.token === ',')
+      return mistakeAt(text, previous.index, 'JSON allows no comma after the last entry');
+    const followsOpeningBracket = previous.index === innermost.index;
+    if (expected === 'comma' || followsOpeningBracket) {
+      open.pop();
+      return afterValue(open);
+    }
+  }
+  if (expected === 'value') return takeValue(parser, token, index);
+  if (expected === 'name' && token.startsWith('"')) return takeName(parser, token, index);
+  if (expected === 'colon' && token === ':') return 'value';
+  if (expected === 'comma') return takeComma(parser, token, index);
+  return mistakeAt(text, index, whyUnexpected(token, expected));
+};
+
 /**
  * Finds the first mistake in a JSON text; null if it has none. Unlike `JSON.parse` it always tells the line, and it
  * refuses what JavaScript would silently drop: a name that occurs twice in one object, and the name `__proto__`.
  */
 export const findJsonMistake = (text: string): JsonMistake | null => {
-  const mistakeAt = (index: number, why: string): JsonMistake => {
-    const lines = text.slice(0, index).split('\n');
-    return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1, why };
-  };
-  const open: OpenBracket[] = [];
-  const afterValue = (): Expected => (open.length === 0 ? 'end' : 'comma');
-  let previous = { token: '', index: 0 };
-
-  // Each `take` function consumes one token, and returns what must follow it, or why it is a mistake.
-  const takeValue = (token: string, index: number): Expected | JsonMistake => {
-    if (token === '{' || token === '[') {
-      if (open.length === MAX_DEPTH) return mistakeAt(index, 'the brackets are nested too deeply');
-      open.push({ index, names: token === '{' ? new Map() : null });
-      return token === '{' ? 'name' : 'value';
-    }
-    if (LITERAL.test(token)) return afterValue();
-    if (!token.startsWith('"')) return mistakeAt(index, whyUnexpected(token, 'value'));
-    const value = readString(token);
-    return typeof value === 'string' ? afterValue() : mistakeAt(index, value.why);
-  };
-
-  const takeName = (token: string, index: number): Expected | JsonMistake => {
-    const name = readString(token);
-    if (typeof name !== 'string') return mistakeAt(index, name.why);
-    const refusal = whyNameRefused(text, name, open.at(-1));
-    if (refusal !== null) return mistakeAt(index, refusal);
-    open.at(-1)?.names?.set(name, index);
-    return 'colon';
-  };
-
-  const takeToken = (token: string, index: number, expected: Expected): Expected | JsonMistake => {
-    const innermost = open.at(-1);
-    const isInObject = Boolean(innermost?.names);
-    const closingBracket = isInObject ? '}' : ']';
-    if (innermost !== undefined && token === closingBracket) {
-      if (previous.token === ',')
-        return mistakeAt(previous.index, 'JSON allows no comma after the last entry');
-      const followsOpeningBracket = previous.index === innermost.index;
-      if (expected === 'comma' || followsOpeningBracket) {
-        open.pop();
-        return afterValue();
-      }
-    }
-    if (expected === 'value') return takeValue(token, index);
-    if (expected === 'name' && token.startsWith('"')) return takeName(token, index);
-    if (expected === 'colon' && token === ':') return 'value';
-    if (expected === 'comma' && token === ',') return isInObject ? 'name' : 'value';
-    if (expected === 'comma' && /^[}\]]/.test(token))
-      return mistakeAt(
-        index,
-        `this bracket doesn't match the one in line ${lineAt(text, innermost?.index ?? 0)}`,
-      );
-    return mistakeAt(index, whyUnexpected(token, expected));
-  };
-
+  const parser: Parser = { text, open: [], previous: { token: '', index: 0 } };
   let expected: Expected = 'value';
   for (const { 0: token, index } of text.matchAll(TOKEN)) {
-    const next = takeToken(token, index, expected);
+    const next = takeToken(parser, token, index, expected);
     if (typeof next !== 'string') return next;
     expected = next;
-    previous = { token, index };
+    parser.previous = { token, index };
   }
-  const unclosed = open.at(-1);
-  if (unclosed !== undefined) return mistakeAt(unclosed.index, 'the file ends before this bracket is closed');
-  return expected === 'end' ? null : mistakeAt(0, 'the file is empty');
+  const unclosed = parser.open.at(-1);
+  if (unclosed !== undefined)
+    return mistakeAt(text, unclosed.index, 'the file ends before this bracket is closed');
+  return expected === 'end' ? null : mistakeAt(text, 0, 'the file is empty');
 };

@@ -1,5 +1,5 @@
 import { endSentence, formatDuration, formatTimeout, lowerFirst } from '../../base/text/formatting.ts';
-import { hostRef, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { succeeded } from '../../remote/command.ts';
@@ -148,6 +148,33 @@ function helpLine(help: NonNullable<Progress['help']>, canStartByKey: boolean): 
   return line(msg`${help.text}${howToStart}. Until then it waits.`, { tone: 'warning' });
 }
 
+/** Says what is being waited for. It names the command that has ended, unless the step reports its own progress. */
+function verifyingHeadline(run: Run, step: Step, hasProgress: boolean): Message {
+  const isManual = step.action.kind === 'human';
+  const commandText = run.context === null || hasProgress ? undefined : stepCommand(step, run.context)?.says;
+  const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
+  if (commandText) return `${commandText} ended${onHost(run, step)}. ${doing}.`;
+  return msg`${doing}: ${lowerFirst(step.title)}.`;
+}
+
+/** Returns the actions that the operator can take while a result is awaited. */
+function verifyingActions(
+  run: Run,
+  step: Step,
+  help: Progress['help'],
+  peerToStart: string | undefined,
+): readonly PanelAction[] {
+  const actions: PanelAction[] = [];
+  // Nothing was sent for a manual step, so it can still be skipped.
+  if (step.action.kind === 'human') actions.push(...skipAction(run, step));
+  const affectsWeave = Boolean(commandOf(step)?.weave);
+  if (affectsWeave && canRestore(run)) actions.push(...rollbackAction(run, step));
+  if (peerToStart !== undefined) actions.push(startAction(peerToStart));
+  // While no action is needed, the way out is only on the key bar.
+  actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
+  return actions;
+}
+
 /** Builds the panel of a step that waits for its postconditions, after its command or during a manual action. */
 export const verifyingPanel = (
   run: Run,
@@ -155,13 +182,8 @@ export const verifyingPanel = (
   phase: PhaseOf<'verifying'>,
   now: Millis,
 ): DraftPanel => {
-  const isManual = step.action.kind === 'human';
   const progress = run.context && step.wait.progress?.(run.context);
-  const commandText = run.context === null || progress ? undefined : stepCommand(step, run.context)?.says;
-  const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
-  const head = commandText
-    ? `${commandText} ended${onHost(run, step)}. ${doing}.`
-    : msg`${doing}: ${lowerFirst(step.title)}.`;
+  const head = verifyingHeadline(run, step, Boolean(progress));
 
   const statusLines = [...checkStatusLines(phase.checks, '◐')];
   if (phase.heldSince !== null) statusLines.push(stabilityLine(run, step, now - phase.heldSince));
@@ -177,15 +199,7 @@ export const verifyingPanel = (
     : waitingAdvice(step, phase, now, slowHostFactor);
   const advice = help === null ? whatComesNext : helpLine(help, Boolean(peerToStart));
 
-  const actions: PanelAction[] = [];
-  // Nothing was sent for a manual step, so it can still be skipped.
-  if (isManual) actions.push(...skipAction(run, step));
-  const affectsWeave = Boolean(commandOf(step)?.weave);
-  if (affectsWeave && canRestore(run)) actions.push(...rollbackAction(run, step));
-  if (peerToStart !== undefined) actions.push(startAction(peerToStart));
-  // While no action is needed, the way out is only on the key bar.
-  actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
-
+  const actions = verifyingActions(run, step, help, peerToStart);
   const headline = line(head, { right: formatDuration(now - phase.since) });
   return panel('busy', 'verifying', [headline, '', ...statusLines, advice], actions);
 };

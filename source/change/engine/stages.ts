@@ -95,39 +95,55 @@ const hostsAffectedBy = (step: Step): readonly HostAddress[] => {
   return hosts;
 };
 
+const isAutoSkipped = ({ saved }: Run, step: Step): boolean => step.autoSkipReason?.(saved) != null;
+
+/** Whether the step's command went out along with that of an earlier step. */
+const wasSentInBatch = ({ sent }: Run, step: Step): boolean =>
+  commandOf(step)?.batch !== undefined && sent.has(step.id);
+
+/** Whether a step is still to be checked, so that its phase doesn't tell whether it has work. */
+const isPending = ({ phase }: StepPhase): boolean => phase === 'waiting' || phase === 'checking';
+
 /**
- * Returns the steps that had something to do, or will have. A step whose result already holds still counts if an
- * earlier one changes its host: "start weave" looks needless only until "stop weave" has run.
+ * Whether the result of a pending step holds already. That proves nothing on the `affectedHosts`, which earlier steps
+ * change: "start weave" looks needless only until "stop weave" has run.
  */
-const stepsWithWork = ({ procedure, phases, saved, context, sent }: Run): readonly Step[] => {
+function isProvenNeedless({ context }: Run, step: Step, affectedHosts: ReadonlySet<HostAddress>): boolean {
+  if (step.on === null || context === null) return false;
+  // A command that is rarely needed stays hidden until the host shows a need for it.
+  const canBeJudgedNow = commandOf(step)?.isRare || !affectedHosts.has(step.on);
+  return canBeJudgedNow && isAlreadyDone(step, context);
+}
+
+/** Whether a step had something to do, or will have. */
+function hasWork(
+  run: Run,
+  step: Step,
+  phase: StepPhase,
+  currentContext: Run['context'],
+  affectedHosts: ReadonlySet<HostAddress>,
+): boolean {
+  if (phase.phase === 'done') return !phase.already;
+  if (phase.phase === 'skipped') return !phase.isLeftOut && !isAutoSkipped(run, step);
+  if (!isPending(phase)) return true;
+  const isHostAway = currentContext !== null && isLeftOut(step, currentContext);
+  if (isHostAway) return false;
+  // It had work, even if its result holds by now.
+  if (wasSentInBatch(run, step)) return true;
+  return !isAutoSkipped(run, step) && !isProvenNeedless(run, step, affectedHosts);
+}
+
+const stepsWithWork = (run: Run): readonly Step[] => {
+  const { procedure, phases, saved, context } = run;
   // The context lags behind the saved state until the next poll.
   const currentContext = context === null || context.saved === saved ? context : { ...context, saved };
   const affectedHosts = new Set<HostAddress>();
-  const isAutoSkipped = (step: Step) => step.autoSkipReason?.(saved) != null;
-  const isProvenNeedless = (step: Step): boolean => {
-    if (step.on === null || context === null) return false;
-    // A command that is rarely needed stays hidden until the host shows a need for it.
-    const canBeJudgedNow = commandOf(step)?.isRare || !affectedHosts.has(step.on);
-    return canBeJudgedNow && isAlreadyDone(step, context);
-  };
-
   const withWork: Step[] = [];
   for (const [index, step] of procedure.steps(saved).entries()) {
     const phase = phases[index] ?? { phase: 'waiting' };
-    if (phase.phase === 'done' && phase.already) continue;
-    if (phase.phase === 'skipped' && (phase.isLeftOut || isAutoSkipped(step))) continue;
-    if (phase.phase === 'waiting' || phase.phase === 'checking') {
-      const isHostAway = currentContext !== null && isLeftOut(step, currentContext);
-      if (isHostAway) continue;
-      // Its command went out along with that of an earlier step, so it had work even if its result holds by now.
-      const wasSentInBatch = commandOf(step)?.batch !== undefined && sent.has(step.id);
-      if (wasSentInBatch) {
-        withWork.push(step);
-        continue;
-      }
-      if (isAutoSkipped(step) || isProvenNeedless(step)) continue;
-    }
+    if (!hasWork(run, step, phase, currentContext, affectedHosts)) continue;
     withWork.push(step);
+    if (isPending(phase) && wasSentInBatch(run, step)) continue;
     for (const host of hostsAffectedBy(step)) affectedHosts.add(host);
   }
   return withWork;

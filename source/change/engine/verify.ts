@@ -189,6 +189,35 @@ const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
 };
 
 /**
+ * Marks a step whose postconditions pass as done, if they have passed for long enough and the lock is held. Otherwise
+ * it keeps watching. `gap` is the time since the context before this one.
+ */
+function finishOnceStable(
+  run: Run,
+  step: Step,
+  context: CheckContext,
+  phase: PhaseOf<'verifying'>,
+  gap: Millis,
+  readEffects: readonly RunEffect[],
+): RunUpdate {
+  const { now } = context;
+  // `heldSince` is since when the checks pass. After a long gap nobody knows whether they did, so it starts again.
+  const passingSinceEarlier = gap > maxContextAge ? null : phase.heldSince;
+  const heldSince = passingSinceEarlier ?? now;
+  const remaining = heldSince + stableTime(step, context) - now;
+  const isStable = remaining <= 0;
+  if (isStable && run.lock.kind === 'held') {
+    const wasAlreadyDone = false;
+    return markStepVerified(run, step, context, wasAlreadyDone, phase.checks);
+  }
+  const watching = withPhase(run, { ...phase, heldSince });
+  if (passingSinceEarlier !== null || isStable) return [watching, readEffects];
+  // The checks have just begun to pass.
+  const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
+  return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);
+}
+
+/**
  * Evaluates the postconditions of a verifying step. The step is done once they have passed for `stableFor` and the
  * lock is held. It fails on a `failFastReason`. After its timeout it fails, or becomes uncertain if the result
  * couldn't be checked.
@@ -210,22 +239,8 @@ export const verifyStep = (
   if (!isRead && !hasTimedOut) return [run, readEffects];
 
   const checks = runChecks(step.postconditions, context);
-  if (isRead && allPass(checks)) {
-    // `heldSince` is since when the checks pass. After a long gap nobody knows whether they did, so it starts again.
-    const passingSinceEarlier = gap > maxContextAge ? null : phase.heldSince;
-    const heldSince = passingSinceEarlier ?? now;
-    const remaining = heldSince + stableTime(step, context) - now;
-    const isStable = remaining <= 0;
-    if (isStable && run.lock.kind === 'held') {
-      const wasAlreadyDone = false;
-      return markStepVerified(run, step, context, wasAlreadyDone, checks);
-    }
-    const watching = withPhase(run, { ...phase, checks, heldSince });
-    if (passingSinceEarlier !== null || isStable) return [watching, readEffects];
-    // The checks have just begun to pass.
-    const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
-    return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);
-  }
+  if (isRead && allPass(checks))
+    return finishOnceStable(run, step, context, { ...phase, checks }, gap, readEffects);
 
   const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)

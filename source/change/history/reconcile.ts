@@ -103,9 +103,18 @@ const completeFromRelease = (record: ChangeRecord, note: LockNote): ChangeRecord
   };
 };
 
+/** Returns the record with what became of its change after the log ended (`sequel`), and the command to resume it. */
+function withSequel(record: ChangeRecord, sequel: string, resume: string | undefined): ChangeRecord {
+  const { end } = record;
+  const ending = end === 'paused' ? 'paused' : 'interrupted';
+  const moved = movedOn(record, `${ending}, then ${sequel}`);
+  // A lost lock remains the result to report, since both consoles may have sent commands.
+  return end === 'lost-lock' ? { ...record, undo: moved.undo, resume } : { ...moved, resume };
+}
+
 /** Completes a record from the current state of the lock, if no audit log has the end of its change. */
 const completeFromLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvidence): ChangeRecord => {
-  const { end, opened, epoch } = record;
+  const { opened, epoch } = record;
   const { clusterOptions } = opened;
   const lockRecord = lock?.record;
   if (!isLockKnown(lock)) {
@@ -126,10 +135,7 @@ const completeFromLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvide
   let sequel: string = MOVED_ON;
   if (isSameChange) sequel = `resumed by ${lockRecord?.who}`;
   if (isLeftBehind) sequel += ', not finished';
-  const ending = end === 'paused' ? 'paused' : 'interrupted';
-  const moved = movedOn(record, `${ending}, then ${sequel}`);
-  // A lost lock remains the result to report, since both consoles may have sent commands.
-  return end === 'lost-lock' ? { ...record, undo: moved.undo, resume } : { ...moved, resume };
+  return withSequel(record, sequel, resume);
 };
 
 /** The kinds of change, and the outcomes of any change, that leave the files and the members as they were. */

@@ -169,6 +169,35 @@ const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Ste
 };
 
 /**
+ * Returns what replaces a step at which the traffic or the containers are saved for comparison, or are finally tested.
+ * Returns null for any other step.
+ */
+function withBaselineOrFinalTest(
+  step: Step,
+  index: number,
+  saved: SavedState,
+  scope: TrafficScope,
+): readonly Step[] | null {
+  const { on } = step;
+  const action = commandOf(step);
+  const isPreCheck = index === 0;
+  if (isPreCheck) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
+  if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
+  if (action?.weave === 'stops' && on !== null)
+    return [alsoSaving(step, (context) => captureContainers(context, on))];
+  if (action?.weave === 'restarts') return [withContainerCapture(step, action)];
+  return null;
+}
+
+/** Whether the test of a `start` of weave can't go between `step` and `next`. */
+function mustTestWait(start: Step, step: Step, next: Step | undefined): boolean {
+  // If the next step restores the DNS names and exposed addresses of this host, the test comes after it.
+  if (step === start && next?.isRestore && next.on === step.on) return true;
+  // One confirmation covers a group, so the test comes after its last step.
+  return step.group !== undefined && next?.group?.id === step.group.id;
+}
+
+/**
  * Adds the proof of traffic to the steps of a change: a test after the pre-check, one after each start of weave,
  * and one in the final check. The containers of a host are saved when weave stops there, and compared after its
  * start.
@@ -182,30 +211,16 @@ export const withTrafficTests = (
   // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
   for (const [index, step] of steps.entries()) {
-    const { on, group } = step;
-    const action = commandOf(step);
-    const isPreCheck = index === 0;
-    if (isPreCheck) {
-      result.push(step);
-      if (scope.before.length > 0) result.push(baselineStep(scope));
-    } else if (step.id === FINAL_CHECK_ID) {
-      result.push(withFinalTest(step, saved, scope));
-    } else if (action?.weave === 'stops' && on !== null) {
-      result.push(alsoSaving(step, (context) => captureContainers(context, on)));
-    } else if (action?.weave === 'restarts') {
-      result.push(withContainerCapture(step, action));
-    } else {
-      result.push(step);
-      if (action?.weave === 'starts') untestedStart = step;
-      const next = steps[index + 1];
-      // If the next step restores the DNS names and exposed addresses of this host, the test comes after it.
-      const isRestoreNext = step === untestedStart && next?.isRestore && next.on === on;
-      // One confirmation covers a group, so the test comes after its last step.
-      const groupContinues = group !== undefined && next?.group?.id === group.id;
-      if (!untestedStart?.on || isRestoreNext || groupContinues) continue;
-      result.push(afterStartStep(untestedStart.on, untestedStart, steps.slice(index + 1), saved, scope));
-      untestedStart = undefined;
+    const extended = withBaselineOrFinalTest(step, index, saved, scope);
+    if (extended !== null) {
+      result.push(...extended);
+      continue;
     }
+    result.push(step);
+    if (commandOf(step)?.weave === 'starts') untestedStart = step;
+    if (!untestedStart?.on || mustTestWait(untestedStart, step, steps[index + 1])) continue;
+    result.push(afterStartStep(untestedStart.on, untestedStart, steps.slice(index + 1), saved, scope));
+    untestedStart = undefined;
   }
   return result;
 };

@@ -91,6 +91,29 @@ function splitArguments({ command, args: words, options }: Typed, clusterNames: 
   return { verb, args, mayClusterFollow: acceptsClusterWord && args.length === 0 && !isForAllClusters };
 }
 
+/** Returns the names that may be the next argument of a command that works on a cluster. */
+function offerClusterArguments(
+  typed: Typed,
+  local: LocalNames,
+  entries: readonly ConfigEntry[],
+  defaultCluster: string | undefined,
+): readonly string[] {
+  const { command, options } = typed;
+  const clusterNames = entries.map(({ name }) => name);
+  const { verb, args, typedCluster, mayClusterFollow } = splitArguments(typed, clusterNames);
+  const cluster = typedCluster ?? options.get('--cluster') ?? defaultCluster;
+  if (command.parent?.name() === 'history') {
+    const logs = selectLogs(local.logs(), { cluster, demo: options.has('--demo') });
+    return args.length === 0 && logs.length > 0 ? [LAST_CHANGE, ...logs.map(({ run }) => run)] : [];
+  }
+
+  // Hosts are offered if the command takes another one and its cluster is known, and otherwise clusters.
+  const clusters = mayClusterFollow ? clusterNames : [];
+  if (args.length >= countHostWords(verb, typed)) return clusters;
+  const hosts = options.get('--peers')?.split(',') ?? configuredHosts(entries, cluster);
+  return hosts?.filter((host) => !args.includes(host)) ?? clusters;
+}
+
 /** Returns the names that may be the next argument or value: of clusters, hosts or changes. */
 const offerNames = (
   typed: Typed,
@@ -108,19 +131,7 @@ const offerNames = (
   if (parent === 'config') return command.name() === 'remove' && typed.args.length === 0 ? clusterNames : [];
   const worksOnCluster = command.options.some(({ long }) => long === '--cluster');
   if (!worksOnCluster) return [];
-
-  const { verb, args, typedCluster, mayClusterFollow } = splitArguments(typed, clusterNames);
-  const cluster = typedCluster ?? options.get('--cluster') ?? defaultCluster;
-  if (parent === 'history') {
-    const logs = selectLogs(local.logs(), { cluster, demo: options.has('--demo') });
-    return args.length === 0 && logs.length > 0 ? [LAST_CHANGE, ...logs.map(({ run }) => run)] : [];
-  }
-
-  // Hosts are offered if the command takes another one and its cluster is known, and otherwise clusters.
-  const clusters = mayClusterFollow ? clusterNames : [];
-  if (args.length >= countHostWords(verb, typed)) return clusters;
-  const hosts = options.get('--peers')?.split(',') ?? configuredHosts(entries, cluster);
-  return hosts?.filter((host) => !args.includes(host)) ?? clusters;
+  return offerClusterArguments(typed, local, entries, defaultCluster);
 };
 
 /** Returns the words that the program itself defines for this place: subcommands, and the choices of an argument. */

@@ -159,6 +159,16 @@ function stepHeading(run: Run, step: Step): Message {
   return position === '' ? title : msg`${position}, ${title}`;
 }
 
+/** Says what became of the lock of an interrupted change, or how to resume the change. */
+function nextStepAdvice(run: Run, isLocking: boolean, clusterOptions: ClusterOptions): readonly OutputLine[] {
+  if (run.ended?.how === 'lost-lock')
+    return [renderForRun(run, 'Somebody else has the lock and may be changing the cluster. Check it first.')];
+  if (run.ended?.how === 'paused' && needsNoResume(run))
+    return [renderForRun(run, isLocking ? lockAdvice(clusterOptions) : 'The lock is free.')];
+  if (clusterOptions === null) return [renderForRun(run, 'The demo is over, so there is nothing to resume.')];
+  return resumeAdvice(clusterOptions);
+}
+
 /** Summarizes a change that was left before its end: how far it got, and what to do next. */
 function summarizeInterrupted(
   { run, steps }: ChangeState,
@@ -178,13 +188,9 @@ function summarizeInterrupted(
   if (stillRuns !== null) add(msg`  ${stillRuns}`);
   if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
   add(hasChangedNothing(run) ? 'Nothing was changed.' : logAdvice(run));
+  lines.push(...nextStepAdvice(run, isLocking, clusterOptions));
 
   const isLockLost = run.ended?.how === 'lost-lock';
-  if (isLockLost) add('Somebody else has the lock and may be changing the cluster. Check it first.');
-  else if (run.ended?.how === 'paused' && needsNoResume(run))
-    add(isLocking ? lockAdvice(clusterOptions) : 'The lock is free.');
-  else if (clusterOptions === null) add('The demo is over, so there is nothing to resume.');
-  else lines.push(...resumeAdvice(clusterOptions));
   return {
     lines,
     code: isLockLost || interruption?.isUnknown ? exitCode.resultUnknown : exitCode.unfinished,

@@ -1,13 +1,14 @@
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { isDockerDown, START_DOCKER } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { countOwnedAddresses, ringEntries } from '../../../weave/peer-report.ts';
+import { countOwnedAddresses, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { hostState } from '../../saved-state.ts';
 import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
   checkOn,
   inconclusive,
@@ -120,6 +121,22 @@ export const peerNameUnchanged = (id: HostAddress): Check =>
     return msg`${hostRef(id)} came back as ${report.name}, and its addresses belong to ${before}. ${advice}`;
   });
 
+/** Compares how many addresses a peer owns with the number from before its restart. See `addressesRestored`. */
+function addressCountIssue(
+  context: CheckContext,
+  id: HostAddress,
+  report: PeerReport,
+  exactly: boolean,
+): CheckIssue {
+  const before = hostState.read(context.saved, id).addressCount ?? 0;
+  const now = countOwnedAddresses(report, report.name);
+  if (before === 0 || before === now) return null;
+  if (!exactly && now > 0) return null;
+  const text = msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`;
+  if (unitResetsWeave(context, id)) return exactly ? warn(msg`${text} Its unit runs weave reset.`) : null;
+  return exactly ? warn(text) : block(text);
+}
+
 /**
  * Checks the addresses of a restarted peer that owned some before. By default it blocks if the peer owns none now. With
  * `exactly`, which is for the end of a change, it only warns, but of any difference in their number.
@@ -129,11 +146,5 @@ export const addressesRestored = (id: HostAddress, { exactly = false } = {}): Ch
   check(exactly ? `share:${id}` : 'share-back', msg`${hostRef(id)} has its addresses`, (context) => {
     const { report } = lookUpHost(context, id);
     if (report === null) return noAnswerIssue(context, id, exactly ? inconclusive : block);
-    const before = hostState.read(context.saved, id).addressCount ?? 0;
-    const now = countOwnedAddresses(report, report.name);
-    if (before === 0 || before === now) return null;
-    if (!exactly && now > 0) return null;
-    const text = msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`;
-    if (unitResetsWeave(context, id)) return exactly ? warn(msg`${text} Its unit runs weave reset.`) : null;
-    return exactly ? warn(text) : block(text);
+    return addressCountIssue(context, id, report, exactly);
   });

@@ -17,6 +17,7 @@ import { parseLaunchOptions } from '../../../weave/launch-arguments.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
   checkOn,
   inconclusive,
@@ -82,6 +83,26 @@ export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAdd
   });
 };
 
+/** Returns why the file of the host `from`, if any, can't be copied, or `targetFile` can't be replaced; else null. */
+function copyIssue(
+  context: CheckContext,
+  from: HostAddress | null,
+  id: HostAddress,
+  targetFile: FileState,
+): CheckIssue {
+  const source = from === null ? null : lookUpHost(context, from);
+  if (source !== null && source.facts === null) return unreadableHostIssue(source);
+  const fileToCopy = source?.facts?.file;
+  if (fileToCopy?.state === 'missing') return msg`${hostRef(from)} has no ${fileToCopy.path} to copy.`;
+  // The source is only read, so it need not be writable.
+  const sourceIssue = fileToCopy
+    ? whyNotEditable(from ?? UNKNOWN_HOST, { ...fileToCopy, writable: true })
+    : null;
+  // The target is replaced, so its content is no obstacle.
+  const targetIssue = whyNotEditable(id, { ...targetFile, obstacle: null });
+  return mergeIssues([sourceIssue, targetIssue]);
+}
+
 /**
  * Checks that the file `path` can be written on the host `id`, and that the environment file of the host `from`
  * can be copied. `from` is null if nothing is copied. It is `UNKNOWN_HOST` if the source is not known yet.
@@ -95,17 +116,7 @@ export const canWriteCopiedFile = (from: HostAddress | null, id: HostAddress, pa
         const targetFile = findFile(facts, path);
         if (targetFile === undefined)
           return inconclusive(msg`${path} on ${hostRef(id)} was not read. Open the plan again.`);
-        const source = from === null ? null : lookUpHost(context, from);
-        if (source !== null && source.facts === null) return unreadableHostIssue(source);
-        const fileToCopy = source?.facts?.file;
-        if (fileToCopy?.state === 'missing') return msg`${hostRef(from)} has no ${fileToCopy.path} to copy.`;
-        // The source is only read, so it need not be writable.
-        const sourceIssue = fileToCopy
-          ? whyNotEditable(from ?? UNKNOWN_HOST, { ...fileToCopy, writable: true })
-          : null;
-        // The target is replaced, so its content is no obstacle.
-        const targetIssue = whyNotEditable(id, { ...targetFile, obstacle: null });
-        return mergeIssues([sourceIssue, targetIssue]);
+        return copyIssue(context, from, id, targetFile);
       });
     }),
   );

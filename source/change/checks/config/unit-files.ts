@@ -7,7 +7,7 @@ import type { FileDiff } from '../../../host/files/file-diff.ts';
 import { redactSettingName } from '../../../host/files/redaction.ts';
 import { displayPath } from '../../../host/files/unit-directives.ts';
 import { redactUnit } from '../../../host/files/unit-redaction.ts';
-import type { HostFacts } from '../../../host/host-facts.ts';
+import type { HostFacts, UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
@@ -17,6 +17,7 @@ import { hasPlainUnitPaths, unitName, unitText } from '../../../remote/unit.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   checkOn,
   combineChecks,
   inconclusive,
@@ -57,6 +58,13 @@ function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
   return facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
 }
 
+function differentUnitWarning(context: CheckContext, id: HostAddress): CheckIssue {
+  const unit = lookUpHost(context, id).facts?.setup?.unit ?? 'weave';
+  return warn(
+    msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${unit}.`,
+  );
+}
+
 /**
  * Checks the weave units that the new `hosts` already have. A masked unit blocks. A unit that will be kept warns if it
  * differs from the others. A unit that launches weave differently from the `members` passes, because it will be
@@ -78,20 +86,14 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
       // In a new cluster, the hosts without a unit get the standard one.
       return newHosts.every(hasUnit) || hasStandardUnit(context, id);
     };
-    return mergeIssues(
-      newHosts.map((id) =>
-        checkUnitFacts(context, id, ({ load, enabled }) => {
-          if (load === 'not-found') return null;
-          if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
-          if (isJoining && willGetPeersUnit(context, id)) return null;
-          if (matchesOthers(id)) return null;
-          const unit = lookUpHost(context, id).facts?.setup?.unit ?? 'weave';
-          return warn(
-            msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${unit}.`,
-          );
-        }),
-      ),
-    );
+    const unitIssue = (id: HostAddress, { load, enabled }: UnitFacts): CheckIssue => {
+      if (load === 'not-found') return null;
+      if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
+      if (isJoining && willGetPeersUnit(context, id)) return null;
+      if (matchesOthers(id)) return null;
+      return differentUnitWarning(context, id);
+    };
+    return mergeIssues(newHosts.map((id) => checkUnitFacts(context, id, (unit) => unitIssue(id, unit))));
   });
 
 /**

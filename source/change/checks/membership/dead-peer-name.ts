@@ -1,5 +1,5 @@
 import { hostRef, msg } from '../../../base/text/message.ts';
-import { findUnreachableOwners } from '../../../cluster/ipam/owners.ts';
+import { findUnreachableOwners, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { findOldNames } from '../../../cluster/members/old-names.ts';
 import { isIpv4 } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -9,6 +9,7 @@ import { removalState } from '../../saved-state.ts';
 import {
   type Check,
   type CheckContext,
+  type CheckIssue,
   inconclusive,
   mandatoryCheck,
   mandatoryCheckOn,
@@ -107,6 +108,29 @@ export const nameToRemove = (
 export const formatPeerRef = ({ name, nickname }: PeerRef): string =>
   nickname === '' ? name : `${name} (${nickname})`;
 
+function unknownNameIssue(id: HostAddress, candidates: readonly PeerRef[]): CheckIssue {
+  const which = candidates.map(formatPeerRef).join(', ');
+  const choices = which === '' ? '' : `: one of ${which}`;
+  return inconclusive(
+    msg`Which peer name ${hostRef(id)} has is not known${choices}. Bring back the other missing peers first.`,
+  );
+}
+
+/** Returns why rmpeer would refuse this peer's name, or take it for another peer; null if it would do neither. */
+function whyRmpeerCannotUse(ref: PeerRef, reports: readonly HostReport[]): string | null {
+  if (!isPeerName(ref.name)) return `rmpeer can't take the peer name ${JSON.stringify(ref.name)}.`;
+  const namesake = reports
+    .flatMap(({ report }) => [
+      report,
+      ...report.peers,
+      ...ringEntries(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
+    ])
+    .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
+  if (!namesake) return null;
+  const advice = 'Give it another --nickname first.';
+  return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. ${advice}`;
+}
+
 /**
  * Checks that the dead host's peer name is known, because a wrong name may belong to a living peer. Also checks that
  * no other peer has that name as its nickname, because rmpeer looks for nicknames first.
@@ -117,26 +141,10 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
       const found = findDeadPeerName(context, id, others);
       if (found.kind === 'none')
         return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
-      if (found.kind === 'unknown') {
-        const which = found.candidates.map(formatPeerRef).join(', ');
-        const choices = which === '' ? '' : `: one of ${which}`;
-        return inconclusive(
-          msg`Which peer name ${hostRef(id)} has is not known${choices}. Bring back the other missing peers first.`,
-        );
-      }
+      if (found.kind === 'unknown') return unknownNameIssue(id, found.candidates);
       const { ref, sure } = found;
-      if (!isPeerName(ref.name)) return `rmpeer can't take the peer name ${JSON.stringify(ref.name)}.`;
-      const namesake = reports
-        .flatMap(({ report }) => [
-          report,
-          ...report.peers,
-          ...ringEntries(report).map(({ owner, nickname }) => ({ name: owner, nickname })),
-        ])
-        .find(({ name, nickname }) => nickname === ref.name && name !== ref.name);
-      if (namesake) {
-        const advice = 'Give it another --nickname first.';
-        return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. ${advice}`;
-      }
+      const refusal = whyRmpeerCannotUse(ref, reports);
+      if (refusal !== null) return refusal;
       if (sure) return null;
       const advice = 'Accept if no other host of this cluster is off.';
       return warn(

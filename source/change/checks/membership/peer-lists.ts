@@ -120,13 +120,46 @@ function unlistedMembersIssue(
   return msg`PEERS on ${listHosts(checkedHosts)} lacks ${listHosts(lacking)}. ${advice}`;
 }
 
-/**
- * Checks that PEERS on every member names all peers, and no host that the config lacks. `only` limits the check to one
- * host. `leaving` is a host that is being removed, which PEERS may list or omit.
- */
+type ListScope = {
+  /** The one host whose list is checked. By default, those of all readable members are. */
+  readonly only?: HostAddress;
+  /** A host that is being removed, which PEERS may list or omit. */
+  readonly leaving?: HostAddress;
+};
+
+/** Returns the first issue with the PEERS lists of the members, or null if they are complete. */
+function incompleteListIssue(
+  context: CheckContext,
+  members: readonly HostAddress[],
+  { only, leaving }: ListScope,
+): CheckIssue {
+  const cluster = toRuleContext(context, leaving);
+  const checkedHosts = only === undefined ? readableHosts(context, members) : [only];
+  const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
+  if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
+
+  const currentMembers = leaving ? [...members, leaving] : members;
+  if (hasNoFullList(toRuleContext(context), currentMembers)) {
+    // For changes of all lists, `peersComeFromFile` reports this.
+    if (only === undefined) return null;
+    return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
+  }
+  if (failedResults(results).length > 0)
+    return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
+  const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
+  if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
+
+  const unconfigured = findUnconfiguredPeers(cluster, members);
+  // No host's file has a list to compare with. That is fine, because a single peer needs none.
+  if (unconfigured.by !== 'files') return null;
+  if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts, members);
+  return unlistedMembersIssue(context, members, checkedHosts, leaving);
+}
+
+/** Checks that PEERS on every member names all peers, and no host that the config lacks. */
 export const peerListsComplete = (
   members: readonly HostAddress[],
-  { only, leaving }: { readonly only?: HostAddress; readonly leaving?: HostAddress } = {},
+  { only, leaving }: ListScope = {},
 ): Check => {
   const title = only ? msg`PEERS on ${hostRef(only)} names all peers` : 'PEERS names all peers';
   const hostsToRead = only ? [only] : members;
@@ -134,27 +167,7 @@ export const peerListsComplete = (
   const complete = checkOn(hostsToRead, checkId, title, (context) => {
     const isAboutSolePeer = members.length === 1 && only !== undefined;
     if (isAboutSolePeer) return null;
-    const cluster = toRuleContext(context, leaving);
-    const checkedHosts = only === undefined ? readableHosts(context, members) : [only];
-    const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
-    if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
-
-    const currentMembers = leaving ? [...members, leaving] : members;
-    if (hasNoFullList(toRuleContext(context), currentMembers)) {
-      // For changes of all lists, `peersComeFromFile` reports this.
-      if (only === undefined) return null;
-      return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
-    }
-    if (failedResults(results).length > 0)
-      return msg`${joinMessages(describeProblems(peerListRule, results))} ${peerListRule.action}`;
-    const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
-    if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
-
-    const unconfigured = findUnconfiguredPeers(cluster, members);
-    // No host's file has a list to compare with. That is fine, because a single peer needs none.
-    if (unconfigured.by !== 'files') return null;
-    if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts, members);
-    return unlistedMembersIssue(context, members, checkedHosts, leaving);
+    return incompleteListIssue(context, members, { only, leaving });
   });
   // If this fails, the checks of later steps are not run in advance: they would fail for the same cause.
   return { ...complete, precedesLookAhead: true };

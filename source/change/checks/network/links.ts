@@ -21,7 +21,16 @@ import {
   OWN_FAULTS,
 } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
-import { block, type Check, check, checkOn, inconclusive, mandatoryCheck, warn } from '../check.ts';
+import {
+  block,
+  type Check,
+  type CheckContext,
+  check,
+  checkOn,
+  inconclusive,
+  mandatoryCheck,
+  warn,
+} from '../check.ts';
 import { isAddressOfHost, lookUpHost, presentPeers, removedPeerName, whyNotRead } from '../host-lookup.ts';
 import { describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
@@ -62,6 +71,19 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
     return msg`The cluster is partitioned: ${sides}. ${partitionAdvice(reports, view)}`;
   });
 
+/** Returns the pairs of peers that should be linked and are not, as `h1–h2`, once for each side that says so. */
+function missingLinks(context: CheckContext, reports: readonly HostReport[]): readonly Message[] {
+  const missing: Message[] = [];
+  for (const peer of reports) {
+    for (const other of reports) {
+      if (other === peer || isLinked(peer.report, other.report.name)) continue;
+      const shouldBeLinked = !areIndirect(context, peer.id, other.id);
+      if (shouldBeLinked) missing.push(allHostRefs([peer.id, other.id].sort(), '–'));
+    }
+  }
+  return missing;
+}
+
 /**
  * Checks that every pair of answering peers has a direct link, except peers accepted as absent. A missing link is a
  * warning, unless `level` is another result, such as `block`.
@@ -69,14 +91,7 @@ export const noPartition = (ids: readonly HostAddress[]): Check =>
 export const fullMesh = (ids: readonly HostAddress[], level = warn): Check =>
   check('full-mesh', 'Every pair of peers is linked', (context) =>
     checkAvailableReports(context, presentPeers(context, ids), (reports) => {
-      const missing: Message[] = [];
-      for (const peer of reports) {
-        for (const other of reports) {
-          if (other === peer || isLinked(peer.report, other.report.name)) continue;
-          const shouldBeLinked = !areIndirect(context, peer.id, other.id);
-          if (shouldBeLinked) missing.push(allHostRefs([peer.id, other.id].sort(), '–'));
-        }
-      }
+      const missing = missingLinks(context, reports);
       if (missing.length === 0) return null;
       return level(
         msg`No direct link: ${listNames(uniqueMessages(missing))}. Traffic goes through another peer, or is lost. After a restart, a link can take more than a minute.`,

@@ -64,6 +64,36 @@ function attachCommand({ name, addresses }: SavedContainer, subnet: string): str
   return addresses.every(isDefault) ? `weave attach ${name}` : `weave attach ${addresses.join(' ')} ${name}`;
 }
 
+const asLost = (before: SavedContainer, state: string, ...commands: readonly string[]): LostContainer => ({
+  ...before,
+  state,
+  commands,
+});
+
+/** Describes a container that still exists but has no weave address, with the commands that bring it back. */
+function detachedContainer(
+  before: SavedContainer,
+  subnet: string,
+  { isRunning, wasReset }: { readonly isRunning: boolean; readonly wasReset: boolean },
+): LostContainer {
+  const { name, method } = before;
+  const state = isRunning ? 'runs without weave' : 'is not running';
+  const start = `docker start ${name}`;
+  if (method === 'proxy') {
+    // A reset deletes the entry point that weave's proxy gave the container, so it can't start again.
+    if (wasReset) return asLost(before, `${state}, and must be recreated`);
+    return asLost(before, state, isRunning ? `docker restart ${name}` : start);
+  }
+  if (method === 'attach') {
+    const attach = attachCommand(before, subnet);
+    return isRunning ? asLost(before, state, attach) : asLost(before, state, start, attach);
+  }
+  // The remaining method is Docker's network plugin.
+  const connect = `docker network connect weave ${name}`;
+  if (isRunning) return asLost(before, state, connect);
+  return wasReset ? asLost(before, state, connect, start) : asLost(before, state, start);
+}
+
 /**
  * Returns what became of a container and what brings it back; null if it is there. A new container of the
  * same name replaces it.
@@ -74,29 +104,14 @@ const findLoss = (
   subnet: string,
   wasReset: boolean,
 ): LostContainer | null => {
-  const { id, name, method } = before;
-  const lost = (state: string, ...commands: readonly string[]) => ({ ...before, state, commands });
+  const { id, name } = before;
   const current = now.attached.find((container) => container.id === id || container.name === name);
-  if (current?.brokenLink) return lost('is cut off from the bridge', ...relinkCommands(current));
+  if (current?.brokenLink) return asLost(before, 'is cut off from the bridge', ...relinkCommands(current));
   if (current && current.addresses.length > 0) return null;
 
   const isRunning = current !== undefined || now.otherIds.includes(id);
-  if (!isRunning && !now.stoppedIds.includes(id)) return lost('no longer exists');
-  const state = isRunning ? 'runs without weave' : 'is not running';
-  const start = `docker start ${name}`;
-  if (method === 'proxy') {
-    // A reset deletes the entry point that weave's proxy gave the container, so it can't start again.
-    if (wasReset) return lost(`${state}, and must be recreated`);
-    return lost(state, isRunning ? `docker restart ${name}` : start);
-  }
-  if (method === 'attach') {
-    const attach = attachCommand(before, subnet);
-    return isRunning ? lost(state, attach) : lost(state, start, attach);
-  }
-  // The remaining method is Docker's network plugin.
-  const connect = `docker network connect weave ${name}`;
-  if (isRunning) return lost(state, connect);
-  return wasReset ? lost(state, connect, start) : lost(state, start);
+  if (!isRunning && !now.stoppedIds.includes(id)) return asLost(before, 'no longer exists');
+  return detachedContainer(before, subnet, { isRunning, wasReset });
 };
 
 /** Returns the containers from before that a host lacks now; null if either list is not known. */

@@ -53,21 +53,33 @@ const baselineState = defineState({ faults: listField('traffic') });
  */
 const failedPaths = (test: TrafficTest) => groupFailures({ ...test, hosts: test.hosts.filter(isCutOff) });
 
-/** Returns the faults of the test before a change as saved state. */
-export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
-  if (!traffic) return {};
-  const { test } = traffic;
+/** Returns the lines of the baseline for the faults of single hosts. */
+function hostFaultLines(test: TrafficTest): readonly string[] {
   const faults: string[] = [];
   for (const host of test.hosts) {
     if (isCutOff(host)) faults.push(`${host.id} * none`);
     if (isDnsFailure(host.dns)) faults.push(`${host.id} * dns`);
     if (isUnproved(host)) faults.push(`${host.id} * unknown`);
   }
+  return faults;
+}
+
+/** Returns the lines of the baseline for the failed paths between hosts. */
+function pathFaultLines(test: TrafficTest): readonly string[] {
+  const faults: string[] = [];
   for (const { hosts, partners, failure } of failedPaths(test)) {
     for (const id of hosts) {
       for (const partner of partners ?? ['*']) faults.push(`${id} ${partner} ${failure}`);
     }
   }
+  return faults;
+}
+
+/** Returns the faults of the test before a change as saved state. */
+export const captureBaseline = ({ traffic }: CheckContext): SavedState => {
+  if (!traffic) return {};
+  const { test } = traffic;
+  const faults = [...hostFaultLines(test), ...pathFaultLines(test)];
   return baselineState.write({ faults: faults.length > 0 ? faults : undefined });
 };
 

@@ -5,7 +5,7 @@ import { hostDisplayName } from '../../../cluster/describe/peer-status.ts';
 import { ownAddressesOf } from '../../../cluster/members/cluster-address.ts';
 import { createEntryResolver } from '../../../cluster/members/entry-resolver.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
-import { findMoves, isListed, listedAddresses } from '../../../cluster/members/moves.ts';
+import { findMoves, isListed, listedAddresses, type Move } from '../../../cluster/members/moves.ts';
 import { hostPart, isHostIp, isIp, rangesOverlap } from '../../../host/address.ts';
 import { currentReport } from '../../../host/host-state.ts';
 import type { AddressChange, HostAddress } from '../../../host/inventory.ts';
@@ -110,6 +110,33 @@ function requireConfigEntry(view: ClusterView, host: HostAddress, { from, to }: 
   }
 }
 
+/**
+ * Returns the host at the old address and its peer name, each null if it is not known. Throws UsageProblem if the new
+ * address belongs to another peer.
+ */
+function identifyPeer(
+  word: string,
+  view: ClusterView,
+  { from, to }: AddressChange,
+  detectedMove: Move | undefined,
+) {
+  const hostOf = createEntryResolver(allHosts(view));
+  const hostAtOld = detectedMove?.host ?? hostOf(from);
+  const hostAtNew = hostOf(to);
+  const peerNameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
+  // An unsure detection is trusted only if the person named the peer itself, and not just its old address.
+  const trustsDetection = detectedMove && (detectedMove.isSure || word !== from);
+  const name = trustsDetection ? detectedMove.name : peerNameOf(hostAtOld);
+  const isSamePeer = hostAtNew === hostAtOld || (name !== null && peerNameOf(hostAtNew) === name);
+  // If one PEERS has both addresses, they belong to two peers, unless both are known to lead to the same one.
+  const areBothListed = isListed(view, from, to);
+  if (areBothListed && !isSamePeer) {
+    const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
+    throw new UsageProblem(`${to} is the address of another peer${which}. Check the new address of ${word}.`);
+  }
+  return { hostAtOld, name };
+}
+
 /** Finds out which peer has moved from where. Throws UsageProblem. */
 const resolveMove = (
   args: Arguments,
@@ -138,21 +165,7 @@ const resolveMove = (
       `${word} is known at ${to} already. If a peer still has its old address, name that.`,
     );
 
-  const hostOf = createEntryResolver(allHosts(view));
-  const hostAtOld = detectedMove?.host ?? hostOf(from);
-  const hostAtNew = hostOf(to);
-  const peerNameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
-  // An unsure detection is trusted only if the person named the peer itself, and not just its old address.
-  const trustsDetection = detectedMove && (detectedMove.isSure || word !== from);
-  const name = trustsDetection ? detectedMove.name : peerNameOf(hostAtOld);
-  const isSamePeer = hostAtNew === hostAtOld || (name !== null && peerNameOf(hostAtNew) === name);
-  // If one PEERS has both addresses, they belong to two peers, unless both are known to lead to the same one.
-  const areBothListed = isListed(view, from, to);
-  if (areBothListed && !isSamePeer) {
-    const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
-    throw new UsageProblem(`${to} is the address of another peer${which}. Check the new address of ${word}.`);
-  }
-
+  const { hostAtOld, name } = identifyPeer(word, view, { from, to }, detectedMove);
   // A host that the config knows by a name keeps that entry.
   const host = hostAtOld !== null && hostAtOld !== from ? hostAtOld : to;
   requireConfigEntry(view, host, { from, to });
