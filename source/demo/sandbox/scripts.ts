@@ -45,7 +45,7 @@ const bashScript = (path: string, { isOffline }: { readonly isOffline: boolean }
   const cases = ["*/dev/udp/*) echo 'bash: read error: Connection refused' >&2; exit 1 ;;"];
   if (isOffline) cases.push('*/dev/tcp/*) exit 1 ;;');
   const realBash = join(findOnPath('bash', path) ?? '/bin', 'bash');
-  return `#!/bin/sh\ncase $2 in ${cases.join(' ')} esac\nexec ${quote(realBash)} "$@"\n`;
+  return `#!/bin/sh\ncase "$*" in ${cases.join(' ')} esac\nexec ${quote(realBash)} "$@"\n`;
 };
 
 /**

@@ -157,7 +157,7 @@ it('takes no path, command or address to connect to from a snapshot', async () =
   ).rejects.toThrow('would run on this machine');
   const [{ address, port } = { address: '', port: 0 }] = demo.peers;
   const connects = (bash: string) =>
-    spawnSync(bash, ['-c', `exec 3<>/dev/tcp/${address}/${port}`]).status === 0;
+    spawnSync(bash, ['--norc', '-c', `exec 3<>/dev/tcp/${address}/${port}`]).status === 0;
   expect([connects('bash'), connects(files.path('bin/bash'))]).toEqual([true, false]);
 });
 

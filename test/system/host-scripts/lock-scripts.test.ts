@@ -413,6 +413,22 @@ describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, 
     if (outcome.kind === 'exited') process.kill(Number(outcome.stdout));
   });
 
+  it("takes the lease without running the account's .bashrc", () => {
+    const home = mkdtempSync(join(root, 'home-'));
+    writeFileSync(join(home, '.bashrc'), 'exit 9\n');
+    const command = leaseCommand(folders.runtimeDir, { token, leaseTimeout: 1_000 });
+    const { stdout } = spawnSync(
+      join(programs, 'sh'),
+      ['-c', command.script, command.name, ...command.args],
+      {
+        env: { PATH: process.env.PATH, HOME: home, SSH_CLIENT: '127.0.0.1 50000 22' },
+        input: revealInput(command),
+        encoding: 'utf8',
+      },
+    );
+    expect(stdout).toContain('weave-console-lease held');
+  });
+
   it('says so where the host has no flock', async () => {
     const bare = join(root, 'bare');
     mkdirSync(bare, { recursive: true });

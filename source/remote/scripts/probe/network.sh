@@ -106,7 +106,7 @@ port_state() {
   7) why_closed "$reply" && return ;;
   esac
   # shellcheck disable=SC2016 # bash expands these.
-  if [ -n "$timeout" ] && try_connect bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then return; fi
+  if [ -n "$timeout" ] && try_connect bash --norc -c 'exec 3<>"/dev/tcp/$0/$1"' "$1" "$2"; then return; fi
   if try_connect nc -vz -w 3 "$1" "$2"; then return; fi
   # Not every nc has -z, which only connects.
   if try_connect nc -w 3 "$1" "$2"; then return; fi
@@ -132,7 +132,7 @@ emit_reach() {
   # That port is PORT + 1. Hosts rate-limit such refusals, so up to four packets are sent, a second apart.
   # An exit code above 128 means that `read` has timed out.
   # shellcheck disable=SC2016 # bash expands these.
-  case $(exec 2>&1; $long_timeout bash -c 'exec 3<>"/dev/udp/$0/$1"
+  case $(exec 2>&1; $long_timeout bash --norc -c 'exec 3<>"/dev/udp/$0/$1"
 for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in
   *'Connection refused'*) emit reaches-udp "yes $1" ;;
   esac
