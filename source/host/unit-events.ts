@@ -13,6 +13,9 @@ export type UnitEvent = { readonly wall: number } & (
 /** A message of systemd about a unit, with its time. The text is raw. */
 export type UnitMessage = { readonly wall: number; readonly text: string };
 
+/** The state of the unit after the messages read so far. */
+type Phase = 'unknown' | 'starting' | 'running' | 'stopping' | 'ended';
+
 /** A unit that ends by itself so soon after its start has only launched weave, which goes on running. */
 const LAUNCH_TIME = 60_000;
 
@@ -43,13 +46,33 @@ function classifyMessage(text: string) {
   return 'other';
 }
 
+/** Returns the event for a failure message. A process that ends badly while it is being stopped has not failed. */
+function failureEvent({ wall, text }: UnitMessage, phase: Phase, exitCause: string): UnitEvent {
+  if (phase === 'stopping') return { wall, kind: 'stopped' };
+  const cause = RESULTS.get(/result '([\w-]+)'/.exec(text)?.[1]) ?? exitCause;
+  return { wall, kind: phase === 'starting' ? 'start-failed' : 'failed', cause };
+}
+
+/** Updates `events` for a unit that has ended without an error. */
+function recordDeactivation(events: UnitEvent[], wall: number, phase: Phase): void {
+  if (phase === 'starting') return;
+  const sinceStart = wall - (events.at(-1)?.wall ?? 0);
+  if (phase === 'running' && sinceStart < LAUNCH_TIME) {
+    // The unit has only launched weave, so its start loses `isOfUnit`.
+    const start = events.pop();
+    events.push({ wall: start?.wall ?? wall, kind: 'started' });
+    return;
+  }
+  events.push({ wall, kind: 'stopped' });
+}
+
 /**
  * Turns the messages of systemd about weave's unit, oldest first, into events. Systemd writes several for each, in
- * words that differ between its versions. A process that ends badly while it is being stopped has not failed.
+ * words that differ between its versions.
  */
 export function readUnitEvents(messages: readonly UnitMessage[]): readonly UnitEvent[] {
   const events: UnitEvent[] = [];
-  let phase: 'unknown' | 'starting' | 'running' | 'stopping' | 'ended' = 'unknown';
+  let phase: Phase = 'unknown';
   let cause = '';
   for (const { wall, text } of messages) {
     cause = describeExit(text) ?? cause;
@@ -73,23 +96,14 @@ export function readUnitEvents(messages: readonly UnitMessage[]): readonly UnitE
         events.push({ wall, kind: 'stopped' });
         phase = 'ended';
         break;
-      case 'failed': {
-        const why = RESULTS.get(/result '([\w-]+)'/.exec(text)?.[1]) ?? cause;
-        if (phase === 'stopping') events.push({ wall, kind: 'stopped' });
-        else events.push({ wall, kind: phase === 'starting' ? 'start-failed' : 'failed', cause: why });
+      case 'failed':
+        events.push(failureEvent({ wall, text }, phase, cause));
         phase = 'ended';
         break;
-      }
-      case 'deactivated': {
-        const sinceStart = wall - (events.at(-1)?.wall ?? 0);
-        if (phase === 'running' && sinceStart < LAUNCH_TIME) {
-          // The unit has only launched weave, so its start loses `isOfUnit`.
-          const start = events.pop();
-          events.push({ wall: start?.wall ?? wall, kind: 'started' });
-        } else if (phase !== 'starting') events.push({ wall, kind: 'stopped' });
+      case 'deactivated':
+        recordDeactivation(events, wall, phase);
         phase = 'ended';
         break;
-      }
     }
   }
   return events;

@@ -80,6 +80,12 @@ const anonymizeDirective = (alias: Alias, text: string, ranges: readonly string[
   return numberAndKey + words.replace(/[^\s"']+/g, anonymizeWord);
 };
 
+/** Anonymises a property from systemd. Of those with a path, only `EnvironmentFiles=/PATH (FLAGS)` is kept. */
+const anonymizeUnitProperty = (alias: Alias, text: string): string | null => {
+  if (/^EnvironmentFiles?=\//.test(text)) return text.replace(/\/.*(?= \()/, alias);
+  return text.includes('/') ? null : text;
+};
+
 /** Anonymises the record of a removed peer. It begins with peer name, address and nickname. Its time and state stay. */
 const anonymizeTombstone = (alias: Alias, words: readonly string[]): string => {
   const identifyingWordCount = 3;
@@ -134,9 +140,7 @@ export const createFactAnonymizer =
         // The text is `KIND /PATH`.
         return text.replace(/\/.*/, alias);
       case 'unit':
-        // A property from systemd. Of those with a path, only `EnvironmentFiles=/PATH (FLAGS)` is kept.
-        if (/^EnvironmentFiles?=\//.test(text)) return text.replace(/\/.*(?= \()/, alias);
-        return text.includes('/') ? null : text;
+        return anonymizeUnitProperty(alias, text);
       case 'route':
         return collidingDestination(words, ranges);
       default:

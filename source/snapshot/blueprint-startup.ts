@@ -1,7 +1,7 @@
 import { displayPath, findWeaveCalls } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { analyzeStartup } from '../host/startup/startup.ts';
-import type { Argument } from '../host/startup/startup-model.ts';
+import type { Argument, Variable } from '../host/startup/startup-model.ts';
 
 // Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so
 // they have only plain words and serial numbers. All environment files of the host are merged into one.
@@ -76,11 +76,20 @@ const optionWords = (options: readonly Argument[], password: string): readonly s
 const listVariable = ({ file }: HostFacts): string =>
   /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
 
-/** Writes the environment file of a simulated host. Values that are not known to be harmless get substitutes. */
+/** Formats a variable as a line for the copy. A value that is not known to be harmless gets a substitute. */
+const copyVariable = (name: string, { value, digest }: Variable, serial: Substitutes['serial']): string => {
+  if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
+  // Under another name the variable steers nothing, but still shows where hosts differ.
+  const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
+  const standIn = value === '' ? '' : serial(digest ?? value);
+  return `${copiedName}=${standIn}\n`;
+};
+
+/** Writes the environment file of a simulated host. */
 const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   const { variables, holders: argumentVariables, options, list, peers, password } = analyzeStartup(facts);
   const lines: string[] = [];
-  for (const [name, { value, digest }] of variables) {
+  for (const [name, variable] of variables) {
     if (!/^\w+$/.test(name)) continue;
     const listsPeers = name === facts.file.variable && list.kind === 'file';
     // The options of all other variables move to the list of peers, or into the unit.
@@ -90,13 +99,8 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
       const copiedOptions = optionWords(options.filter(isFromVariable), serial(password?.digest ?? ''));
       const words = [...copiedOptions, ...safeEntries(peers ?? [])];
       lines.push(`${listVariable(facts)}="${words.join(' ')}"\n`);
-    } else if (HARMLESS.test(`${name}=${value}`)) {
-      lines.push(`${name}=${value}\n`);
     } else {
-      // Under another name the variable steers nothing, but still shows where hosts differ.
-      const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
-      const standIn = value === '' ? '' : serial(digest ?? value);
-      lines.push(`${copiedName}=${standIn}\n`);
+      lines.push(copyVariable(name, variable, serial));
     }
   }
   return lines.join('');

@@ -251,6 +251,19 @@ const isUdpBlocked = ({ report }: Host): boolean => {
 /** Returns an address for a host that is known only by name. It is from the range that is reserved for benchmarks. */
 const madeUpAddress = (index: number): string => `198.19.${Math.floor(index / 128)}.${(index % 128) + 1}`;
 
+/** Returns the IP address of a host's copy, and the names that resolve to it. */
+const copyAddressAndNames = (
+  { host, peer }: Original,
+  index: number,
+  { resolved }: Cluster,
+): Pick<HostBlueprint, 'ip' | 'names'> => {
+  const { id, facts } = host;
+  const ip = isIpv4(id) ? id : (resolved.get(id) ?? madeUpAddress(index));
+  const aliases = [...resolved.keys()].filter((name) => resolved.get(name) === ip);
+  const fallbackName = isIpv4(id) ? `host-${index + 1}` : id;
+  return { ip, names: [facts?.hostname, peer?.nickname, ...aliases, fallbackName].filter(isSafeWord) };
+};
+
 /** Returns a host's Docker if it can be simulated: it is not Podman, and its version is safe in a file. */
 const copyDocker = (docker: Docker | 'podman' | null): Docker | null => {
   if (docker === null || docker === 'podman') return null;
@@ -259,7 +272,7 @@ const copyDocker = (docker: Docker | 'podman' | null): Docker | null => {
 
 /** Returns the blueprint of one host. Facts that could not be read are taken from a typical peer. */
 const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint => {
-  const { view, hosts, typicalPeer, resolved, numberOf } = cluster;
+  const { view, hosts, typicalPeer, numberOf } = cluster;
   const { id, report, facts } = host;
   const peer = view.peers.find((other) => other.id === id);
   const installation = facts ?? typicalPeer?.facts;
@@ -272,9 +285,7 @@ const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint =>
     range: [report?.ipam?.range, view.space.range].find(isCidrRange) ?? DEFAULT_RANGE,
     scriptVersion: installation?.scriptVersion.known ? installation.scriptVersion.value : '',
   };
-  const ip = isIpv4(id) ? id : (resolved.get(id) ?? madeUpAddress(index));
-  const aliases = [...resolved.keys()].filter((name) => resolved.get(name) === ip);
-  const fallbackName = isIpv4(id) ? `host-${index + 1}` : id;
+  const { ip, names } = copyAddressAndNames(original, index, cluster);
   // A host that could not be read is assumed to have weave's data if it is a member.
   const mayHaveWeaveData = facts ? facts.leftovers.volume !== false : peer !== undefined;
   const hadWeave = report !== null || mayHaveWeaveData;
@@ -282,7 +293,7 @@ const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint =>
   return {
     address: id,
     ip,
-    names: [facts?.hostname, peer?.nickname, ...aliases, fallbackName].filter(isSafeWord),
+    names,
     isPeer: peer !== undefined,
     state: simulatedState(host, peer),
     hasSsh: facts !== null || report !== null,

@@ -22,6 +22,12 @@ const USUAL_PATH =
 const twoBytes = (number: number) => [number >> 8, number & 255];
 const toHex = (byte: number) => byte.toString(16).padStart(2, '0');
 
+/** Returns the pseudonym of a path, or the path itself if it is a usual one. */
+const aliasPath = (word: string, labelNumber: (label: string) => number): string => {
+  const path = displayPath(word);
+  return USUAL_PATH.test(path) ? path : `/etc/n${labelNumber(path)}`;
+};
+
 /**
  * Returns a function that replaces a word by a serial number in the same form, and adds the word to `seen`:
  *
@@ -44,10 +50,7 @@ export const createAlias = (seen: Set<string>): Alias => {
     if (isIpv4(word)) return [198, 18, ...twoBytes(addressNumber(word))].join('.');
     if (IS_PEER_NAME.test(word)) return [2, 0, 0, 0, ...twoBytes(peerNumber(word))].map(toHex).join(':');
     if (IPV6.test(word)) return `2001:db8::${addressNumber(word)}`;
-    if (word.startsWith('/')) {
-      const path = displayPath(word);
-      return USUAL_PATH.test(path) ? path : `/etc/n${labelNumber(path)}`;
-    }
+    if (word.startsWith('/')) return aliasPath(word, labelNumber);
     // Names are replaced label by label, so that a short name still matches its full name.
     return word.replace(/[^.@]+/g, (label) => `n${labelNumber(label.toLowerCase())}`);
   };

@@ -71,6 +71,15 @@ export type ConnectionParts = Omit<LoginParts, 'ask' | 'fallbackReason'> & {
   readonly logIn?: typeof logIn;
 };
 
+/** Returns the problem of the last login while its backoff lasts; otherwise null. */
+const backoffProblem = (state: State, clock: LoginParts['clock']): ConnectionProblem | null => {
+  if (state.kind !== 'waiting') return null;
+  const left = state.until - clock.now();
+  if (left === Infinity) return state.why;
+  if (left > 0) return { ...state.why, nextTryIn: left };
+  return null;
+};
+
 /** Ends a connection in order, and hangs up if the server doesn't confirm that in time. */
 const disconnect = (client: SshClient, clock: LoginParts['clock']): Promise<void> =>
   new Promise((done) => {
@@ -286,11 +295,8 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
       if (state.kind === 'opening') return state.login;
       if (state.kind === 'asking') return problem(awaitingAnswerProblem(where));
       if (state.kind === 'closed') return cancelled;
-      if (state.kind === 'waiting') {
-        const left = state.until - clock.now();
-        if (left === Infinity) return problem(state.why);
-        if (left > 0) return problem({ ...state.why, nextTryIn: left });
-      }
+      const whyWaiting = backoffProblem(state, clock);
+      if (whyWaiting !== null) return problem(whyWaiting);
       const login = logInOrReportSlow();
       state = { kind: 'opening', login };
       return login;

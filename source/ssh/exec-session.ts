@@ -15,15 +15,24 @@ export type ExecSessionOptions = {
   readonly onSend: () => void;
 };
 
+/** The way a session ended. With `no-session` and `forbidden` the server refused, and nothing was run. */
+type SessionEnd = 'no-session' | 'forbidden' | 'closed';
+
 /** A command that was started in an SSH session. */
 export type ExecSession = {
   /** Returns how the command ended; null until the server has said so. What it started may still write output. */
   readonly exit: () => { kind: 'exited'; code: number } | { kind: 'killed'; signal: string } | null;
-  /** Resolves when the session is over. With `no-session` and `forbidden` the server refused, and nothing was run. */
-  readonly ended: Promise<'no-session' | 'forbidden' | 'closed'>;
+  /** Resolves when the session is over. */
+  readonly ended: Promise<SessionEnd>;
   readonly stdout: () => string;
   readonly stderr: () => string;
   readonly kill: () => void;
+};
+
+const classifyExecError = (client: SshClient, error: Error): SessionEnd => {
+  const isChannelRefused = typeof (error as ChannelError).reason === 'number';
+  if (isChannelRefused) return 'no-session';
+  return client.wasRefused() ? 'forbidden' : 'closed';
 };
 
 /** Runs a command line in a session of its own, without a terminal. */
@@ -50,13 +59,9 @@ export const startExecSession = (
       // The channel closes already.
     }
   };
-  const ended = new Promise<'no-session' | 'forbidden' | 'closed'>((resolve) => {
+  const ended = new Promise<SessionEnd>((resolve) => {
     client.exec(line, execOptionsWithSendHook(onSend), (error, opened) => {
-      if (error) {
-        const isChannelRefused = typeof (error as ChannelError).reason === 'number';
-        if (isChannelRefused) return resolve('no-session');
-        return resolve(client.wasRefused() ? 'forbidden' : 'closed');
-      }
+      if (error) return resolve(classifyExecError(client, error));
       channel = opened;
       opened.once('close', () => resolve('closed'));
       opened.on('error', () => {});

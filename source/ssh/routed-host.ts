@@ -70,10 +70,20 @@ export const connectByRoutes = (
     return why;
   };
 
+  /** Returns an access that fails with all the problems that a search has met. */
+  const failSearch = (
+    wrongHostProblems: readonly ConnectionProblem[],
+    loginFailure: ConnectionProblem | undefined,
+  ): HostAccess => {
+    const problems = loginFailure ? [...wrongHostProblems, loginFailure] : wrongHostProblems;
+    const text = problems.map((problem) => problem.text).join(' ');
+    return failingWith({ ...(loginFailure ?? noRouteYet), text });
+  };
+
   /** Returns the access by the first route that logs in to the expected peer, or else a failing one. */
   const search = async (): Promise<HostAccess> => {
     const wrongHostProblems: ConnectionProblem[] = [];
-    let loginFailure: ConnectionProblem | undefined;
+    let firstUnreachable: ConnectionProblem | undefined;
     for (const { route, access } of candidates) {
       const why = await access.logIn();
       if (why === null) {
@@ -85,16 +95,11 @@ export const connectByRoutes = (
         wrongHostProblems.push(rejection);
         continue;
       }
-      if (!isOutOfReach(why)) {
-        loginFailure = why;
-        break;
-      }
+      if (!isOutOfReach(why)) return failSearch(wrongHostProblems, why);
       // Report the first unreachable route that was expected to work.
-      if (loginFailure === undefined && !route.isUnlikely) loginFailure = why;
+      if (!route.isUnlikely) firstUnreachable ??= why;
     }
-    const problems = loginFailure ? [...wrongHostProblems, loginFailure] : wrongHostProblems;
-    const text = problems.map((problem) => problem.text).join(' ');
-    return failingWith({ ...(loginFailure ?? noRouteYet), text });
+    return failSearch(wrongHostProblems, firstUnreachable);
   };
 
   /** Returns the access by the chosen route, and searches for one if necessary. Concurrent callers share a search. */

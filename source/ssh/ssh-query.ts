@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { clean } from '../base/text/clean.ts';
@@ -23,6 +23,26 @@ type SshAnswer = { readonly output: string; readonly files: readonly string[] };
 /** Runs `ssh -G` with these arguments; null if ssh isn't installed. */
 export type RunSsh = (args: readonly string[]) => Promise<SshAnswer | null>;
 
+/** Returns the error for an `ssh -G` that failed, or was killed after `timeout` ms. */
+const queryProblem = (
+  args: readonly string[],
+  error: ExecFileException,
+  stderrLines: readonly string[],
+  timeout: number,
+): UsageProblem => {
+  const complaints = stderrLines.filter(
+    (line) => !/^(Pseudo-|OpenSSH_|debug\d: )|: terminating, /.test(line),
+  );
+  const why = error.killed
+    ? `it did not end within ${timeout / 1000} s (Match exec?)`
+    : clean(complaints.join(' ').trim(), 300);
+  const host = args.at(-1);
+  const text =
+    `ssh can't say how it reaches ${host}: ${why}\n` +
+    `Nothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`;
+  return error.killed ? new SlowSshConfig(text) : new UsageProblem(text);
+};
+
 /**
  * Creates the function that runs `ssh -G`. `options` are more options for ssh, such as `-F FILE`. `timeout` is in ms:
  * `Match exec` in ssh_config may run anything.
@@ -38,17 +58,7 @@ export const createSshRunner =
           .filter((file) => file !== undefined);
         if (error === null) return resolve({ output, files });
         if ((error as NodeJS.ErrnoException).code === 'ENOENT') return resolve(null);
-        const complaints = lines.filter(
-          (line) => !/^(Pseudo-|OpenSSH_|debug\d: )|: terminating, /.test(line),
-        );
-        const why = error.killed
-          ? `it did not end within ${timeout / 1000} s (Match exec?)`
-          : clean(complaints.join(' ').trim(), 300);
-        const host = args.at(-1);
-        const text =
-          `ssh can't say how it reaches ${host}: ${why}\n` +
-          `Nothing was changed. Fix your ssh_config; \`ssh -G ${host}\` shows the same.`;
-        reject(error.killed ? new SlowSshConfig(text) : new UsageProblem(text));
+        reject(queryProblem(args, error, lines, timeout));
       });
     });
 

@@ -3,7 +3,7 @@ import type { ConnectionProblem } from '../host/connection-problem.ts';
 import { type Outcome, succeeded } from '../remote/command.ts';
 import { explainAccountError } from '../remote/shell-errors.ts';
 import { maxPasswordPrompts, notAccepted, type Passwords } from './login/passwords.ts';
-import type { Questions } from './login/questions.ts';
+import type { Ask, Questions } from './login/questions.ts';
 import { createProblem } from './ssh-problems.ts';
 
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
@@ -28,16 +28,39 @@ type Parts = {
   readonly questions?: Questions;
 };
 
+const sudoProblem = (where: string, text: string): ConnectionProblem =>
+  createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);
+
+const accountProblem = (where: string, stderr: string): ConnectionProblem =>
+  sudoProblem(where, `can't be used: ${explainAccountError(stderr)}.`);
+
+/** Asks for a password until sudo accepts one, at most `maxPasswordPrompts` times. */
+const askForPassword = async ({ where, run, passwords }: Parts, ask: Ask): Promise<SudoAccess> => {
+  for (let round = 1; round <= maxPasswordPrompts; round++) {
+    const about = round === 1 ? '' : notAccepted;
+    const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
+    if (secret === null)
+      return sudoProblem(where, 'wants a password, and the question was cancelled. r asks again.');
+    // -k makes sudo ignore its cached credentials, so that it really checks this password.
+    const outcome = await run("env LC_ALL=C sudo -k -S -p '' true", `${secret.reveal()}\n`);
+    if (succeeded(outcome)) {
+      passwords.accepted(where);
+      return secret;
+    }
+    if (outcome.kind !== 'exited') return sudoProblem(where, 'could not be tried. r tries again.');
+    if (explainAccountError(outcome.stderr)) return accountProblem(where, outcome.stderr);
+    passwords.refused(where, secret);
+  }
+  return sudoProblem(where, 'did not take the password. r asks again.');
+};
+
 /**
  * Creates the object that finds out and remembers how commands become root on one host. It tries sudo at the
  * first use. If sudo needs a password, it asks the user, provided that `questions` is given.
  */
 export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo => {
-  const problem = (text: string): ConnectionProblem =>
-    createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);
-  const unusable = (stderr: string) => problem(`can't be used: ${explainAccountError(stderr)}.`);
   const awaitingPassword: ConnectionProblem = {
-    ...problem('wants a password and waits for your answer.'),
+    ...sudoProblem(where, 'wants a password and waits for your answer.'),
     waitsForSudo: true,
   };
   /** Null while sudo has yet to be tried, or must be tried again. */
@@ -45,32 +68,15 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   let detection: Promise<SudoAccess> | null = null;
 
   const askPerson = ({ turn }: Questions): Promise<SudoAccess> =>
-    turn(async (ask) => {
-      for (let round = 1; round <= maxPasswordPrompts; round++) {
-        const about = round === 1 ? '' : notAccepted;
-        const secret = await passwords.askFor({ where, text: 'Password for sudo', about }, ask);
-        if (secret === null)
-          return problem('wants a password, and the question was cancelled. r asks again.');
-        // -k makes sudo ignore its cached credentials, so that it really checks this password.
-        const outcome = await run("env LC_ALL=C sudo -k -S -p '' true", `${secret.reveal()}\n`);
-        if (succeeded(outcome)) {
-          passwords.accepted(where);
-          return secret;
-        }
-        if (outcome.kind !== 'exited') return problem('could not be tried. r tries again.');
-        if (explainAccountError(outcome.stderr)) return unusable(outcome.stderr);
-        passwords.refused(where, secret);
-      }
-      return problem('did not take the password. r asks again.');
-    });
+    turn((ask) => askForPassword({ where, run, passwords }, ask));
 
   const detectAccess = async (): Promise<SudoAccess> => {
     const outcome = await run('env LC_ALL=C sudo -k -n true', '');
     if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
     if (succeeded(outcome)) cachedAccess = 'free';
-    else if (explainAccountError(outcome.stderr)) cachedAccess = unusable(outcome.stderr);
+    else if (explainAccountError(outcome.stderr)) cachedAccess = accountProblem(where, outcome.stderr);
     else if (questions === undefined)
-      cachedAccess = problem('wants a password, which only the console asks for.');
+      cachedAccess = sudoProblem(where, 'wants a password, which only the console asks for.');
     else {
       cachedAccess = awaitingPassword;
       void askPerson(questions).then((access) => {

@@ -102,14 +102,18 @@ export const createTunnel = (connection: Connection, limits: TimeLimits, clock: 
         settle({ kind: 'closed-port', prohibited, why });
       };
 
+      const onHangUp = () => {
+        if (request.reusedSocket) settle('stale');
+        else fail('closed', 'hung up without an answer.');
+      };
+
       const onError = (error: SshError & ChannelError) => {
         const sshProblem = connection.lostBecause(client);
         // Only an SSH server's refusal to open the channel has a reason code.
         if (typeof error.reason === 'number') onChannelRefused(error.reason);
         else if (sshProblem) settle({ kind: 'failed', why: sshProblem });
         else if (error.code !== 'ECONNRESET') failAsNotWeave('what answers there is not an HTTP server');
-        else if (request.reusedSocket) settle('stale');
-        else fail('closed', 'hung up without an answer.');
+        else onHangUp();
       };
 
       const options: Options = { ...to, path, headers, agent, client };

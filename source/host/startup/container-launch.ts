@@ -44,6 +44,13 @@ export const FROM_VARIABLE: Readonly<Record<string, string>> = {
   'status-addr': 'WEAVE_STATUS_ADDR',
 };
 
+/** Whether the router gets this option and value even if `weave launch` is given nothing. */
+const isScriptDefault = ({ option, value }: Option, hostname: string, isFromScript: boolean): boolean => {
+  const scriptDefault = option === 'nickname' ? hostname : BY_SCRIPT[option];
+  const isChosenByScript = isFromScript && scriptDefault === null;
+  return scriptDefault === value || isChosenByScript;
+};
+
 /**
  * Reconstructs what `weave launch` was given from the arguments of the router's container.
  * It fits weave 2.8.1 and 2.9.0.
@@ -60,10 +67,8 @@ export const reconstructLaunch = (
     if (option === null) continue;
     // The host prints `-` for an empty argument.
     const value = written === '-' ? '' : written;
-    const scriptDefault = option === 'nickname' ? hostname : BY_SCRIPT[option];
     const isFromScript = at <= lastOfScript;
-    const isChosenByScript = isFromScript && scriptDefault === null;
-    if (scriptDefault === value || isChosenByScript) continue;
+    if (isScriptDefault({ option, value }, hostname, isFromScript)) continue;
     const name = isFromScript ? FROM_VARIABLE[option] : undefined;
     if (name === undefined) options.push({ option, value });
     else variables[name] = value || '1';

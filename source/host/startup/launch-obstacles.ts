@@ -105,6 +105,34 @@ const isBadSubnet = (text: string | null): boolean => {
   return size < 4 || !text.startsWith(`${formatIpv4(first)}/`);
 };
 
+/** Returns why the router refuses its options for IP address allocation. */
+const whyAllocationFails = (
+  option: OptionLookup,
+  range: string | null,
+  subnet: string,
+  hasVpc: boolean,
+): string | undefined => {
+  const isAllocationOff = range === '';
+  if (isAllocationOff && (hasVpc || subnet || option('ipalloc-init')))
+    return '--awsvpc, --ipalloc-init and --ipalloc-default-subnet need an --ipalloc-range';
+  if (range && isIpv4Range(subnet) && !rangesOverlap(range, subnet))
+    return `--ipalloc-default-subnet is outside the IP range ${range}`;
+  if (isBadSubnet(range) || isBadSubnet(subnet))
+    return 'an IP range must begin with its first address, and be a /30 or larger';
+  return undefined;
+};
+
+/** Returns the reason if an option for the router comes after a peer. */
+const whyOrderFails = (facts: HostFacts, optionsAfterPeers: readonly string[]): string | undefined => {
+  // `optionsAfterPeers` doesn't know the order within the variable with the list of peers, so that is read here.
+  const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
+  const misplaced = [...optionsAfterPeers, ...namesAfterPeers(list)]
+    .filter((name) => !SCRIPT_OPTION.test(name))
+    .map((name) => `--${name}`);
+  if (misplaced.length === 0) return undefined;
+  return `it takes ${listNames(misplaced)} for a peer, because options must come before the peers`;
+};
+
 /** Returns why the router refuses options that are each valid alone. */
 const whyOptionsConflict = (
   facts: HostFacts,
@@ -118,25 +146,13 @@ const whyOptionsConflict = (
 
   if (hasVpc && password?.value) return "--awsvpc doesn't work with a password";
   if (hasVpc && isOn(option('no-masq-local'))) return "--awsvpc doesn't work with --no-masq-local";
-  const isAllocationOff = range === '';
-  if (isAllocationOff && (hasVpc || subnet || option('ipalloc-init')))
-    return '--awsvpc, --ipalloc-init and --ipalloc-default-subnet need an --ipalloc-range';
-  if (range && isIpv4Range(subnet) && !rangesOverlap(range, subnet))
-    return `--ipalloc-default-subnet is outside the IP range ${range}`;
-  if (isBadSubnet(range) || isBadSubnet(subnet))
-    return 'an IP range must begin with its first address, and be a /30 or larger';
+  const whyAllocation = whyAllocationFails(option, range, subnet, hasVpc);
+  if (whyAllocation) return whyAllocation;
   if (areAllOptionsKnown && isOn(option('tlsverify')) && option('tlscacert') === null)
     return '--tlsverify needs --tlscacert';
   if (isOn(option('resume')) && peers?.length) return "--resume doesn't work with a list of peers";
   if (!areAllOptionsKnown) return undefined;
-
-  // `optionsAfterPeers` doesn't know the order within the variable with the list of peers, so that is read here.
-  const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
-  const misplaced = [...optionsAfterPeers, ...namesAfterPeers(list)]
-    .filter((name) => !SCRIPT_OPTION.test(name))
-    .map((name) => `--${name}`);
-  if (misplaced.length === 0) return undefined;
-  return `it takes ${listNames(misplaced)} for a peer, because options must come before the peers`;
+  return whyOrderFails(facts, optionsAfterPeers);
 };
 
 /**

@@ -151,10 +151,21 @@ export const areAllDistinct = (values: readonly (string | null | undefined)[], l
 export const mentions = (text: string, names: readonly string[]): boolean =>
   text.split(/[^\w.-]+/).some((word) => names.some((name) => word === name || word.startsWith(`${name}.`)));
 
+/** Whether a setting is host-specific in any cluster; undefined if its name and value alone don't tell. */
+const isHostSpecificByNature = ({ name, value }: Setting): boolean | undefined => {
+  if (ALWAYS_SHARED.test(name)) return false;
+  // With a placeholder, such as `$IP` or systemd's `%H`, the same text suits all hosts.
+  const isOptionWithPlaceholder = name.startsWith('--') && /[$%]/.test(value);
+  if (isOptionWithPlaceholder) return false;
+  if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
+  // `isHostSpecific` has already caught the listen addresses that only one host has.
+  if (isListenAddressSetting(name)) return false;
+  return undefined;
+};
+
 /**
  * Returns a test of which settings are host-specific in this cluster: those that identify a host by their nature,
- * and those that differ on every host. An option whose value has a placeholder, such as `$IP` or systemd's `%H`,
- * is not host-specific: the same text suits all hosts.
+ * and those that differ on every host.
  */
 export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecificTest => {
   const settingsByHost = hosts.map((facts) => ({
@@ -175,12 +186,8 @@ export const inferHostSpecificTest = (hosts: readonly HostFacts[]): HostSpecific
     return areAllDistinct(values, minHosts);
   };
   const isSpecificToHost: HostSpecificTest = ({ name, value }) => {
-    if (ALWAYS_SHARED.test(name)) return false;
-    const isOptionWithPlaceholder = name.startsWith('--') && /[$%]/.test(value);
-    if (isOptionWithPlaceholder) return false;
-    if (name.startsWith(EXPOSE) || isHostSpecific({ name, value })) return true;
-    // `isHostSpecific` has already caught the listen addresses that only one host has.
-    if (isListenAddressSetting(name)) return false;
+    const byNature = isHostSpecificByNature({ name, value });
+    if (byNature !== undefined) return byNature;
     const usedBy = hosts[0] && findVariableUse(hosts[0], name);
     // `weave expose net:CIDR` names a subnet, which hosts may share, and not one address.
     const exposesSubnet = usedBy === EXPOSE && value.startsWith('net:');

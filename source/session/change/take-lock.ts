@@ -1,6 +1,7 @@
 import { endSentence, upperFirst } from '../../base/text/formatting.ts';
-import type { Clock } from '../../base/time.ts';
+import type { Clock, Millis } from '../../base/time.ts';
 import { consentToSurvivors, whyMajorityRequired } from '../../lock/consent.ts';
+import type { LockRefusal } from '../../lock/state.ts';
 import { mergeVoters, type TooFewDecision } from '../../lock/votes.ts';
 import type { HeldLock } from '../lock/held-lock.ts';
 import type { LockClient, LockRequest, LockStatus } from '../lock/lock-client.ts';
@@ -24,6 +25,28 @@ const describeShortage = ({ have, need, ofMembers }: TooFewDecision, { peers }: 
   if (ofMembers)
     return `${ofMembers.have} of its ${ofMembers.count} current peers can be locked, ${ofMembers.need} are needed`;
   return `${have} of ${mergeVoters(peers).length} can be locked, ${need} are needed`;
+};
+
+const describeRefusal = (why: LockRefusal | null, request: LockRequest): string => {
+  const failed = 'The cluster could not be locked';
+  if (why?.kind === 'too-few') return `${failed}: ${describeShortage(why, request)}.`;
+  const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
+  return isOutdated ? lockChangedMessage : `${failed}.`;
+};
+
+/** Returns the refusal if it is for too few peers, which a person's consent may overcome. */
+const shortageOf = (why: LockRefusal | null): TooFewDecision | undefined =>
+  why?.kind === 'too-few' ? why : undefined;
+
+const isTemporary = (why: LockRefusal | null): boolean => {
+  const isBeingTaken = why?.kind === 'held' && why.by === null;
+  return why?.kind === 'too-soon' || isBeingTaken;
+};
+
+/** Returns the wait before the next try. A random one keeps two consoles from colliding again. */
+const retryDelay = (why: LockRefusal | null, clock: Clock): Millis => {
+  const wait = why?.kind === 'too-soon' ? why.wait : 300 + 700 * clock.random();
+  return Math.min(wait, 2000);
 };
 
 const retryTime = 15_000;
@@ -59,16 +82,9 @@ export const takeLock = async (
     const taken = await lockClient.acquire({ ...wanted, silentFor: clock.now() - started });
     if (taken.ok) return taken;
     const why = taken.result.kind === 'refused' ? taken.result.why : null;
-    const isBeingTaken = why?.kind === 'held' && why.by === null;
-    const isTemporary = why?.kind === 'too-soon' || isBeingTaken;
-    if (!isTemporary || clock.now() > started + retryTime) {
-      const failed = 'The cluster could not be locked';
-      if (why?.kind === 'too-few') return refuseNow(`${failed}: ${describeShortage(why, request)}.`, why);
-      const isOutdated = why?.kind === 'raced' && request.takeover !== undefined;
-      return refuseNow(isOutdated ? lockChangedMessage : `${failed}.`);
-    }
-    // A random wait keeps two consoles from colliding again.
-    const wait = why?.kind === 'too-soon' ? why.wait : 300 + 700 * clock.random();
-    await new Promise<void>((resolve) => clock.after(Math.min(wait, 2000), resolve));
+    if (!isTemporary(why) || clock.now() > started + retryTime)
+      return refuseNow(describeRefusal(why, request), shortageOf(why));
+    const wait = retryDelay(why, clock);
+    await new Promise<void>((resolve) => clock.after(wait, resolve));
   }
 };

@@ -108,6 +108,15 @@ const summarizeSilent = ({ cluster: name, peers }: ClusterView, verdict: Verdict
   return summarizeUnknown(name, verdict, headline, errors.slice(0, 1));
 };
 
+/** Puts the loss of the quorum in front of a headline. */
+const withLostQuorum = (headline: SummaryText, quorum: ReturnType<typeof describeQuorum>): SummaryText => {
+  if (quorum.tone === 'plain') return headline;
+  return {
+    tone: quorum.tone === 'critical' ? 'critical' : headline.tone,
+    text: `${quorum.short ?? quorum.text}; ${headline.text}`,
+  };
+};
+
 /** Returns the headline: the worst finding, or else a problem with the lock, or else the cluster's health. */
 const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryText => {
   const health = describeHealth(view);
@@ -117,12 +126,8 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
     // `health` is made for the console's header, and is just a count of findings if the title is too long for that.
     const title = health.isCount ? worst.title : health.text;
     const text = others.length > 0 ? `${title} (and ${others.length} more)` : title;
-    const mentionsQuorum = verdict === 'no-quorum' && quorum.tone !== 'plain';
-    if (!mentionsQuorum) return { tone: health.tone, text };
-    return {
-      tone: quorum.tone === 'critical' ? 'critical' : health.tone,
-      text: `${quorum.short ?? quorum.text}; ${text}`,
-    };
+    const headline = { tone: health.tone, text };
+    return verdict === 'no-quorum' ? withLostQuorum(headline, quorum) : headline;
   }
   if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished: resume it' };
   if (lock?.kind === 'broken') return { tone: 'critical', text: "the lock can't be read" };

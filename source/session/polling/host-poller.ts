@@ -47,6 +47,13 @@ const explainSilence = (byPort: Unanswered, byCurl: Unanswered): Unanswered['why
   return { ...byCurl.why, layer: 'ssh', text: `${byPort.why.text} ${byCurl.why.text}` };
 };
 
+/** Whether curl need not run again for a while. */
+const mayCacheCurlFailure = (byPort: Unanswered, byCurl: PollAttempt): boolean => {
+  // If both were refused, the port will tell when weave is back.
+  const areBothRefused = byCurl.kind === 'refused' && byPort.kind === 'refused';
+  return byCurl.kind === 'barred' || areBothRefused;
+};
+
 /** An object into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
 export type RawAnswers = { report: string; facts: string };
 
@@ -145,10 +152,9 @@ export const createHostPoller = (
     let byCurl = recentCurlFailure();
     if (byCurl === null) {
       byCurl = await ask(askByCurl);
-      // If both were refused, the port will tell when weave is back.
-      const areBothRefused = byCurl.kind === 'refused' && byPort.kind === 'refused';
-      const mayCache = byCurl.kind === 'barred' || areBothRefused;
-      cachedCurlFailure = mayCache ? { until: clock.now() + curlFailureLifetime, attempt: byCurl } : null;
+      cachedCurlFailure = mayCacheCurlFailure(byPort, byCurl)
+        ? { until: clock.now() + curlFailureLifetime, attempt: byCurl }
+        : null;
     }
     if (hasAnswered(byCurl)) return byCurl;
     return { kind: 'silent', at: clock.now(), why: explainSilence(byPort, byCurl) };

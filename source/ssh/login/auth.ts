@@ -66,6 +66,30 @@ class SingleKeyAgent extends ssh2.BaseAgent<ParsedKey> {
   }
 }
 
+/** Yields a method for each key while the server takes keys. Returns the methods that it accepts after the last. */
+async function* keyMethods(
+  username: string,
+  keys: LoginKeys,
+  note: Parts['note'],
+): AsyncGenerator<AnyAuthMethod, AllowedMethods, AllowedMethods> {
+  let allowed: AllowedMethods = null;
+  for await (const { name, key, sign } of keys.offers) {
+    if (allowed !== null && !allowed.includes('publickey')) break;
+    note(`${name} was offered`);
+    // A key without `sign` is a private key, with which ssh2 signs by itself.
+    if (sign === undefined) allowed = yield { type: 'publickey', username, key };
+    else {
+      yield { type: 'agent', username, agent: new SingleKeyAgent(key, sign) };
+      // ssh2 doesn't pass on what the server answers to an agent's key.
+      allowed = null;
+    }
+  }
+  return allowed;
+}
+
+/** Returns the note above a password prompt. After the first round, it says that the last answer was wrong. */
+const retryNoteFor = (round: number): string => (round > 1 ? notAccepted : '');
+
 /** The reason for falling back to the system's `ssh` when a host offers Kerberos and ssh_config enables it. */
 export const wantsKerberos = 'it wants a Kerberos ticket';
 
@@ -123,36 +147,39 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
     },
   });
 
+  /** Returns the method by which to send a password. If none can be used, it notes why and returns null. */
+  const choosePasswordMethod = (allowed: AllowedMethods) => {
+    const type = (['keyboard-interactive', 'password'] as const).find((method) => allowed?.includes(method));
+    if (type === undefined) {
+      if (!allowed?.includes('publickey')) note(`it accepts only ${allowed?.join(', ')}`);
+      return null;
+    }
+    needsPerson = true;
+    if (isUnattended && passwords.of(where) === null) {
+      note(`it accepts ${type}, which only the console asks for`);
+      return null;
+    }
+    return type;
+  };
+
+  /** Ends a try after which the server still wants a method: the password was wrong, or one of several factors. */
+  const settlePendingPassword = (): void => {
+    if (pendingPassword !== null && !lastMethodSucceeded) {
+      passwords.refused(where, pendingPassword);
+      note('the password was refused');
+    }
+    pendingPassword = null;
+  };
+
   /** Yields the methods to try. Each `yield` returns the methods that the server accepts after that try. */
   async function* methods(): AsyncGenerator<AnyAuthMethod, false, AllowedMethods> {
-    let allowed: AllowedMethods = null;
-    for await (const { name, key, sign } of keys.offers) {
-      if (allowed !== null && !allowed.includes('publickey')) break;
-      note(`${name} was offered`);
-      // A key without `sign` is a private key, with which ssh2 signs by itself.
-      if (sign === undefined) allowed = yield { type: 'publickey', username, key };
-      else {
-        yield { type: 'agent', username, agent: new SingleKeyAgent(key, sign) };
-        // ssh2 doesn't pass on what the server answers to an agent's key.
-        allowed = null;
-      }
-    }
+    let allowed = yield* keyMethods(username, keys, note);
     // No key got us in. The method `none` makes the server list what it accepts, so that passwords can be tried.
     allowed ??= yield { type: 'none', username };
     for (let round = 1; round <= maxPasswordPrompts; round++) {
-      const type = (['keyboard-interactive', 'password'] as const).find((method) =>
-        allowed?.includes(method),
-      );
-      if (type === undefined) {
-        if (!allowed?.includes('publickey')) note(`it accepts only ${allowed?.join(', ')}`);
-        return false;
-      }
-      needsPerson = true;
-      if (isUnattended && passwords.of(where) === null) {
-        note(`it accepts ${type}, which only the console asks for`);
-        return false;
-      }
-      const retryNote = round > 1 ? notAccepted : '';
+      const type = choosePasswordMethod(allowed);
+      if (type === null) return false;
+      const retryNote = retryNoteFor(round);
       if (type === 'keyboard-interactive') allowed = yield keyboardInteractive(retryNote);
       else {
         const [password] = (await answer([{ prompt: 'Password', echo: false }], retryNote)) ?? [];
@@ -162,12 +189,7 @@ export const createAuth = (peer: HostConfig, { where, keys, passwords, ask, end,
         }
         allowed = yield { type, username, password };
       }
-      // The server still wants a method. So the password was wrong, unless it was one of several required factors.
-      if (pendingPassword !== null && !lastMethodSucceeded) {
-        passwords.refused(where, pendingPassword);
-        note('the password was refused');
-      }
-      pendingPassword = null;
+      settlePendingPassword();
     }
     return false;
   }

@@ -95,8 +95,11 @@ export const unknownKeyProblem = (
   return createProblem('host-key', sentences.join(' '));
 };
 
+/** A function that returns a parsed known_hosts file. `errorCode` is set if it could not be read. */
+type KnownHostsReader = (file: string) => KnownHosts & { readonly errorCode?: string };
+
 /** Creates a reader of known_hosts files that parses a file again only when it has changed. */
-const createReader = (): ((file: string) => KnownHosts & { readonly errorCode?: string }) => {
+const createReader = (): KnownHostsReader => {
   const cache = new Map<string, { readonly stamp: string; readonly read: KnownHosts }>();
   return (file) => {
     try {
@@ -111,6 +114,18 @@ const createReader = (): ((file: string) => KnownHosts & { readonly errorCode?: 
       return { ...parseKnownHosts('', file), errorCode: (error as NodeJS.ErrnoException).code };
     }
   };
+};
+
+const linesFor = (read: KnownHostsReader, name: string, { knownHosts }: HostConfig): readonly KnownHost[] =>
+  knownHosts.flatMap((file) => read(file).about(name));
+
+/** Says which parts of a known_hosts file could not be read. A missing key may be there. */
+const describeUnreadable = (read: KnownHostsReader, file: string): readonly string[] => {
+  const { errorCode: code, malformed } = read(file);
+  if (code && code !== 'ENOENT') return [`${file} could not be read (${code})`];
+  return malformed()
+    .slice(0, 3)
+    .map((at) => `${at} is malformed`);
 };
 
 /** Appends a host key to the first known_hosts file, if that can be written. */
@@ -151,26 +166,66 @@ const findFallbackReason = (authorityLine?: KnownHost, unsupportedLine?: KnownHo
   return undefined;
 };
 
+/** Returns why a host's key is not accepted; null if it is. `accepted` has the keys that the user accepted. */
+const checkHostKey = (
+  host: HostConfig,
+  key: Buffer,
+  read: KnownHostsReader,
+  accepted: ReadonlySet<string>,
+): HostKeyProblem | null => {
+  const name = knownHostsName(host);
+  const describeKey = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
+  const lines = linesFor(read, name, host);
+  // As for ssh: a key that is known for port 22 is good on any port.
+  const linesForPort22 = host.port === 22 ? [] : linesFor(read, knownHostsEntryName(host.host, 22), host);
+  const authority = lines.find(({ marker }) => marker === 'cert-authority');
+  // The lines without a marker such as @revoked list the host's trusted keys.
+  const trustedLines = lines.filter(({ marker }) => marker === undefined);
+  const unsupportedLines = trustedLines.filter(({ type }) => !isBuiltInType(type));
+  const fallbackReason = findFallbackReason(authority, unsupportedLines[0]);
+  const problem = (text: string): HostKeyProblem => ({
+    why: createProblem('host-key', text),
+    question: null,
+    fallbackReason,
+  });
+
+  if (isRsaKeyTooShort(key, host))
+    return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
+  const linesWithKey = [...lines, ...linesForPort22].filter((line) => line.key.equals(key));
+  const revoked = linesWithKey.find(({ marker }) => marker === 'revoked');
+  if (revoked)
+    return problem(
+      `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
+        'Do not connect before its owner has explained this.',
+    );
+  if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
+  if (trustedLines.some((line) => linesWithKey.includes(line))) return null;
+  if (unsupportedLines[0] && unsupportedLines.length === trustedLines.length)
+    return problem(
+      `The host key of ${name} could not be verified: ` +
+        `${unsupportedLines[0].at} has a key of the type ${unsupportedLines[0].type}, which only ssh can check. ` +
+        `Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
+    );
+  if (trustedLines.length > 0) return problem(describeChangedKey(name, describeKey(), trustedLines));
+  // No key is listed for this port, but this one may be for port 22.
+  if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
+
+  const notes = host.knownHosts.flatMap((file) => describeUnreadable(read, file));
+  if (authority)
+    notes.push(`${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`);
+  const question = host.ssh?.refusesNewHostKeys ? null : { name, print: describeKey() };
+  return { why: unknownKeyProblem(host, name, describeKey(), notes), question, fallbackReason };
+};
+
 /** Creates the host key verifier that all connections share. */
 export const createHostKeys = (): HostKeys => {
   const read = createReader();
   /** The keys that the user accepted, even if no file could be written. */
   const accepted = new Set<string>();
-  const linesFor = (name: string, { knownHosts }: HostConfig): readonly KnownHost[] =>
-    knownHosts.flatMap((file) => read(file).about(name));
-
-  /** Says which parts of a known_hosts file could not be read. A missing key may be there. */
-  const describeUnreadable = (file: string): readonly string[] => {
-    const { errorCode: code, malformed } = read(file);
-    if (code && code !== 'ENOENT') return [`${file} could not be read (${code})`];
-    return malformed()
-      .slice(0, 3)
-      .map((at) => `${at} is malformed`);
-  };
 
   return {
     algorithms: (host) => {
-      const types = linesFor(knownHostsName(host), host)
+      const types = linesFor(read, knownHostsName(host), host)
         .filter(({ marker }) => marker === undefined)
         .map(({ type }) => type);
       // known_hosts lists an RSA key as `ssh-rsa`, whichever `rsa-sha2-*` algorithm signs with it.
@@ -184,51 +239,6 @@ export const createHostKeys = (): HostKeys => {
       storeKey(host, key);
     },
 
-    check: (host, key) => {
-      const name = knownHostsName(host);
-      const describeKey = () => `${keyTypeOf(key) ?? 'key'} ${fingerprint(key)}`;
-      const lines = linesFor(name, host);
-      // As for ssh: a key that is known for port 22 is good on any port.
-      const linesForPort22 = host.port === 22 ? [] : linesFor(knownHostsEntryName(host.host, 22), host);
-      const authority = lines.find(({ marker }) => marker === 'cert-authority');
-      // The lines without a marker such as @revoked list the host's trusted keys.
-      const trustedLines = lines.filter(({ marker }) => marker === undefined);
-      const unsupportedLines = trustedLines.filter(({ type }) => !isBuiltInType(type));
-      const fallbackReason = findFallbackReason(authority, unsupportedLines[0]);
-      const problem = (text: string): HostKeyProblem => ({
-        why: createProblem('host-key', text),
-        question: null,
-        fallbackReason,
-      });
-
-      if (isRsaKeyTooShort(key, host))
-        return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
-      const linesWithKey = [...lines, ...linesForPort22].filter((line) => line.key.equals(key));
-      const revoked = linesWithKey.find(({ marker }) => marker === 'revoked');
-      if (revoked)
-        return problem(
-          `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
-            'Do not connect before its owner has explained this.',
-        );
-      if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
-      if (trustedLines.some((line) => linesWithKey.includes(line))) return null;
-      if (unsupportedLines[0] && unsupportedLines.length === trustedLines.length)
-        return problem(
-          `The host key of ${name} could not be verified: ` +
-            `${unsupportedLines[0].at} has a key of the type ${unsupportedLines[0].type}, which only ssh can check. ` +
-            `Nothing was sent. To see why ssh fails: ${sshCommandLine(host)}`,
-        );
-      if (trustedLines.length > 0) return problem(describeChangedKey(name, describeKey(), trustedLines));
-      // No key is listed for this port, but this one may be for port 22.
-      if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
-
-      const notes = host.knownHosts.flatMap(describeUnreadable);
-      if (authority)
-        notes.push(
-          `${authority.at} names a certificate authority, and only \`ssh\` can check what it signed`,
-        );
-      const question = host.ssh?.refusesNewHostKeys ? null : { name, print: describeKey() };
-      return { why: unknownKeyProblem(host, name, describeKey(), notes), question, fallbackReason };
-    },
+    check: (host, key) => checkHostKey(host, key, read, accepted),
   };
 };

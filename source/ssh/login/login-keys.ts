@@ -57,6 +57,47 @@ const signAfterUnlocking =
     return signature;
   };
 
+/** The places from which one login gets its keys. */
+type KeySources = {
+  readonly files: readonly { readonly path: string; readonly file: { readonly key: ParsedKey | null } }[];
+  /** The files that yield no private key. `locked` is the text of one that needs a passphrase. */
+  readonly unusableFiles: readonly {
+    readonly path: string;
+    readonly publicKey: Buffer | undefined;
+    readonly locked?: string;
+  }[];
+  readonly fetchAgentKeys: () => Promise<LoginKey[]>;
+  /** Opens a file by asking for its passphrase; undefined if nobody can be asked. */
+  readonly unlockFile: ((path: string, locked: string) => Promise<ParsedKey>) | undefined;
+};
+
+/**
+ * Yields the keys of a login. Servers hang up after a few (MaxAuthTries, 6 by default), so the likely ones come first:
+ * the agent's copies of identity files, the usable files, the agent's other keys, and last the locked files.
+ */
+async function* offerKeys(
+  { files, unusableFiles, fetchAgentKeys, unlockFile }: KeySources,
+  ssh: NonNullable<HostConfig['ssh']>,
+): AsyncGenerator<LoginKey> {
+  /** Whether a key of the agent is that of an identity file which can't be used itself. */
+  const standsInForFile = ({ key }: LoginKey) =>
+    unusableFiles.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
+
+  // The agent is asked as late as possible. `agentKeys` is null if that can wait.
+  const mayHaveStandIns = unusableFiles.some(({ publicKey }) => publicKey);
+  const agentKeys = mayHaveStandIns ? await fetchAgentKeys() : null;
+  if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
+  for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };
+  if (!ssh.identitiesOnly)
+    yield* (agentKeys ?? (await fetchAgentKeys())).filter((key) => !standsInForFile(key));
+  if (unlockFile === undefined) return;
+  for (const { path, locked, publicKey } of unusableFiles) {
+    const key = publicKey && parsePublicKey(publicKey);
+    if (!key || locked === undefined) continue;
+    yield { name: path, key, sign: signAfterUnlocking(() => unlockFile(path, locked)) };
+  }
+}
+
 /**
  * Creates the function that collects the keys for a login, from files and from the agent at this socket.
  * It remembers the keys that a passphrase has opened.
@@ -90,7 +131,7 @@ export const createKeyring = (agent?: string) => {
     });
     // These files yield no private key. Their public key may still be known, and the agent may hold the private one.
     const unusableFiles = files.flatMap(({ path, file }) => (file.key === null ? [{ path, ...file }] : []));
-    // `locked` is the text of a file that needs a passphrase. Such a file is still tried if the user can be asked.
+    // A file that needs a passphrase is still tried if the user can be asked.
     const skipped = unusableFiles.filter(({ locked }) => ask === undefined || locked === undefined);
     for (const text of describeSkipped(skipped)) note(text);
 
@@ -123,29 +164,9 @@ export const createKeyring = (agent?: string) => {
         return [];
       }
     };
-    /** Whether a key of the agent is that of an identity file which can't be used itself. */
-    const standsInForFile = ({ key }: LoginKey) =>
-      unusableFiles.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
-
-    // Servers hang up after a few keys (MaxAuthTries, 6 by default), so the likely ones come first:
-    // the agent's copies of identity files, the usable files, the agent's other keys, and last the locked files.
-    async function* offers(): AsyncGenerator<LoginKey> {
-      // The agent is asked as late as possible. `agentKeys` is null if that can wait.
-      const mayHaveStandIns = unusableFiles.some(({ publicKey }) => publicKey);
-      const agentKeys = mayHaveStandIns ? await fetchAgentKeys() : null;
-      if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
-      for (const { path, file } of files) if (file.key !== null) yield { name: path, key: file.key };
-      if (!ssh.identitiesOnly)
-        yield* (agentKeys ?? (await fetchAgentKeys())).filter((key) => !standsInForFile(key));
-      if (ask === undefined) return;
-      for (const { path, locked, publicKey } of unusableFiles) {
-        const key = publicKey && parsePublicKey(publicKey);
-        if (!key || locked === undefined) continue;
-        yield { name: path, key, sign: signAfterUnlocking(() => unlock(path, locked, where, ask)) };
-      }
-    }
+    const unlockFile = ask && ((path: string, locked: string) => unlock(path, locked, where, ask));
     return {
-      offers: offers(),
+      offers: offerKeys({ files, unusableFiles, fetchAgentKeys, unlockFile }, ssh),
       needsPassphrase: unusableFiles.some(({ locked, publicKey }) => locked && publicKey),
       fallbackReason: () => fallbackReason,
     };

@@ -37,6 +37,51 @@ const isAboutHost = (question: string, peer: HostConfig): boolean => {
   return account === `${peer.user}@${peer.host}`;
 };
 
+/** A prompt of `ssh`. `question` is its raw text; the user sees `text`, below the note `about`. */
+type Prompt = {
+  readonly question: string;
+  readonly text: string;
+  readonly about: string;
+  readonly hostKey: ReturnType<typeof parseHostKeyPrompt>;
+  readonly wantsHostPassword: boolean;
+  /** Whether the answer may be remembered for the same prompt in other logins. */
+  readonly isReusable: boolean;
+  /** The answer to this prompt that `ssh` has just refused. */
+  readonly wrongAnswer: Secret | null;
+};
+
+const parsePrompt = (question: string, peer: HostConfig, wrongAnswer: Secret | null): Prompt => {
+  const hostKey = parseHostKeyPrompt(question);
+  // Without the leading `(user@host) ` and the final colon.
+  const shortText = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
+  const isPassphrase = question.startsWith('Enter passphrase for ');
+  const isForThisHost = isAboutHost(question, peer);
+  const isPasswordPrompt = !hostKey && !isPassphrase && /passw/i.test(shortText);
+  return {
+    question,
+    text: isForThisHost ? shortText : clean(question, 200).replace(/:\s*$/, ''),
+    about: noteFor(question, { wasWrong: wrongAnswer !== null }),
+    hostKey,
+    wantsHostPassword: isForThisHost && isPasswordPrompt,
+    // Remember a passphrase only if this `ssh` marks the prompts of hosts, so that no host can fake the prompt.
+    isReusable: hostKey !== null || (isPassphrase && Boolean(peer.ssh?.marksQuestions)),
+    wrongAnswer,
+  };
+};
+
+/** Returns the question for the user about any prompt but that for the host's password. */
+const questionFor = ({ hostKey, text, about }: Prompt, where: string): Question => {
+  if (hostKey) return { kind: 'host-key', where, ...hostKey };
+  return { kind: 'text', where, text, about, hidden: true, sharable: false };
+};
+
+/** Forgets the answer to this prompt if `ssh` has just refused it. */
+const forgetWrongAnswer = (prompt: Prompt, where: string, passwords: Passwords): void => {
+  if (prompt.wrongAnswer === null) return;
+  if (prompt.wantsHostPassword) passwords.refused(where, prompt.wrongAnswer);
+  else passwords.forSsh.delete(prompt.question);
+};
+
 /**
  * Creates the function that answers the prompts of `ssh` during one login, from memory or by asking the user.
  * It resolves with null if there is no answer. `ssh` never translates its prompts.
@@ -45,32 +90,17 @@ export const createPromptAnswerer = (peer: HostConfig, passwords: Passwords, ask
   const where = formatDestination(peer);
   let last: { readonly question: string; readonly secret: Secret } | null = null;
   return async (question: string): Promise<string | null> => {
-    const hostKey = parseHostKeyPrompt(question);
     // `ssh` repeats a prompt after a wrong answer.
-    const wasWrong = last?.question === question;
-    // Without the leading `(user@host) ` and the final colon.
-    const text = clean(question, 200).replace(/^\(\S+\) |:\s*$/g, '');
-    const about = noteFor(question, { wasWrong });
-    const isPassphrase = question.startsWith('Enter passphrase for ');
-    const isForThisHost = isAboutHost(question, peer);
-    let secret: Secret | null | undefined;
-    const isPasswordPrompt = !hostKey && !isPassphrase && /passw/i.test(text);
-    if (isForThisHost && isPasswordPrompt) {
-      if (last !== null && wasWrong) passwords.refused(where, last.secret);
-      secret = await passwords.askFor({ where, text, about }, ask);
-    } else {
-      if (wasWrong) passwords.forSsh.delete(question);
-      const shownText = isForThisHost ? text : clean(question, 200).replace(/:\s*$/, '');
-      const asked: Question = hostKey
-        ? { kind: 'host-key', where, ...hostKey }
-        : { kind: 'text', where, text: shownText, about, hidden: true, sharable: false };
-      secret = passwords.forSsh.get(question) ?? (await ask?.(asked))?.secret;
-      // Remember a passphrase only if this `ssh` marks the prompts of hosts, so that no host can fake the prompt.
-      const isReusable = hostKey !== null || (isPassphrase && peer.ssh?.marksQuestions);
-      if (secret && isReusable) passwords.forSsh.set(question, secret);
-    }
+    const wrongAnswer = last?.question === question ? last.secret : null;
+    const prompt = parsePrompt(question, peer, wrongAnswer);
+    forgetWrongAnswer(prompt, where, passwords);
+
+    const secret = prompt.wantsHostPassword
+      ? await passwords.askFor({ where, text: prompt.text, about: prompt.about }, ask)
+      : (passwords.forSsh.get(question) ?? (await ask?.(questionFor(prompt, where)))?.secret);
     if (!secret) return null;
+    if (prompt.isReusable) passwords.forSsh.set(question, secret);
     last = { question, secret };
-    return hostKey ? 'yes' : secret.reveal();
+    return prompt.hostKey ? 'yes' : secret.reveal();
   };
 };

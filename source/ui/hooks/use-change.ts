@@ -125,6 +125,11 @@ function createStore(current: Store['current'], set: (state: ChangeUiState) => v
   };
 }
 
+/** Ends a change that only waits for a result, such as that of `weave prime`: it gives way to a new plan. */
+function pauseIfOnlyWatching(change: ActiveChange | null): void {
+  if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
+}
+
 /** Returns the controls that open, edit and discard a plan. */
 function planControls(
   { service, session, questions }: Pick<ChangeSources, 'service' | 'session' | 'questions'>,
@@ -151,8 +156,7 @@ function planControls(
       questions?.allowSudo();
 
       const { change } = current();
-      // A change that only waits for a result, such as that of `weave prime`, gives way to the new plan.
-      if (change !== null && isOnlyWatching(change.snapshot().run)) change.send({ kind: 'pause' });
+      pauseIfOnlyWatching(change);
       // The change before may still be releasing its lock, which would keep the new one from starting.
       if (change !== null && change.snapshot().run.ended !== null) await change.ended;
 

@@ -62,15 +62,22 @@ async function waitForTargets(ui: Ui, request: ChangeRequest): Promise<void> {
   await waitUntil(ui.session, () => (pending().length === 0 ? true : KEEP_WAITING));
 }
 
+/** The hosts that had yet to answer when a plan was tried. */
+type PendingHosts = { readonly unread: readonly string[]; readonly loggingIn: readonly string[] };
+
+/** Leaves the screen of a refused plan, and says why it was refused or which logins it waits for. */
+function showRefusal(ui: Ui, refusal: string, { unread, loggingIn }: PendingHosts): void {
+  if (ui.state().at.screen === 'change') ui.update(goHome);
+  const retry = unread.length === 0 ? '' : ` It is tried again if ${listNames(unread)} can be read.`;
+  const notice = loggingIn.length > 0 ? loggingInNotice(loggingIn) : `Not started: ${refusal}${retry}`;
+  ui.say(notice, { stays: true });
+}
+
 /**
  * Waits after a refused plan. Resolves with true once a login asks or ends, or another host was read; with false if a
  * key dismisses the refusal.
  */
-function waitForRetry(
-  ui: Ui,
-  { questions }: OpeningSources,
-  before: { readonly unread: readonly string[]; readonly loggingIn: readonly string[] },
-) {
+function waitForRetry(ui: Ui, { questions }: OpeningSources, before: PendingHosts) {
   const { notice } = ui.state();
   return waitUntil(ui.session, () => {
     const hasLoginEnded = hostsWhere(ui, isLoggingIn).length < before.loggingIn.length;
@@ -108,10 +115,7 @@ const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeReque
     await maintenance.checkLock();
     if (isLockedOut(maintenance.current().lock.view)) return closePlanForLock(ui);
 
-    if (ui.state().at.screen === 'change') ui.update(goHome);
-    const retry = unread.length === 0 ? '' : ` It is tried again if ${listNames(unread)} can be read.`;
-    const notice = loggingIn.length > 0 ? loggingInNotice(loggingIn) : `Not started: ${refusal}${retry}`;
-    ui.say(notice, { stays: true });
+    showRefusal(ui, refusal, { unread, loggingIn });
     const shouldRetry = await waitForRetry(ui, sources, { unread, loggingIn });
     if (!shouldRetry) return;
   }

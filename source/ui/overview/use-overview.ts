@@ -93,14 +93,8 @@ export function useOverview(controls: OverviewControls, page: number) {
     const isTyping = filter.current().former !== null;
     if (isTyping) filter.set(withTypedText(filter.current(), added));
   };
-  const onKey = (name: KeyName): void => {
-    const edited = filterAfterKey(filter.current(), name);
-    if (edited !== null) {
-      filter.set(edited);
-      setShowsHelp(false);
-      return;
-    }
-
+  /** Handles the keys that move the cursor or act on the selected cluster. */
+  const onListKey = (name: KeyName): void => {
     const rows = matching(all, filter.current());
     const at = indexOrFirst(rows, cursor.current());
     // Any other key moves by 0, which pins the cursor to the selected cluster.
@@ -110,6 +104,16 @@ export function useOverview(controls: OverviewControls, page: number) {
     // Enter must come alone, or the keys behind it would land in the console that it opens.
     if (name === 'enter' && row?.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
     if (name === 'r' && row) overview.checkAgain(row.name);
+  };
+  const onKey = (name: KeyName): void => {
+    const edited = filterAfterKey(filter.current(), name);
+    if (edited !== null) {
+      filter.set(edited);
+      setShowsHelp(false);
+      return;
+    }
+
+    onListKey(name);
     if (name === 'ctrl-l') controls.repair();
     if (name === 'ctrl-z') suspend(controls.suspend);
     setShowsHelp(name === '?' && !showsHelp);
