@@ -202,6 +202,42 @@ const assignmentEdits = (directive: Directive, variable: string): readonly TextE
     : assignments.map((word) => withoutWord(directive, word));
 };
 
+/** The variable that gets the list of peers. `isInUse`: the host takes its list from that variable already. */
+type ListVariable = {
+  readonly variable: string;
+  readonly isInUse: boolean;
+  readonly isListSetInUnit: boolean;
+};
+
+/**
+ * Returns the unit or drop-in, edited to load the environment file, to stop setting the variable itself, and to pass it
+ * to weave; null if the place to edit is not found.
+ */
+const editUnit = (
+  facts: HostFacts,
+  startup: Startup,
+  launch: WeaveCall,
+  { variable, isInUse, isListSetInUnit }: ListVariable,
+) => {
+  const { directives, files, variables } = startup;
+  const { file, setup } = facts;
+  const placeInUnit = variables.get(variable)?.place;
+  const environmentLine = directives.find(
+    ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
+  );
+  // Only the file that has this directive is edited. A new `EnvironmentFile=` line goes in front of the directive.
+  const anchor = isInUse ? (environmentLine ?? launch.directive) : launch.directive;
+  const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
+  if (unit === undefined || (isListSetInUnit && !environmentLine)) return null;
+
+  const edits: TextEdit[] = [];
+  if (!files.includes(file))
+    edits.push(insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`));
+  if (environmentLine?.path === anchor.path) edits.push(...assignmentEdits(environmentLine, variable));
+  if (launch.directive.path === anchor.path) edits.push(...launchEdits(facts, startup, launch, variable));
+  return { name: unit.name, text: applyEdits(unit.text, edits) };
+};
+
 /**
  * Returns the files with which a host takes the peers in `list` from its environment file, or what the user must do by
  * hand. `usualVariable` is the variable that has the list on the other hosts.
@@ -212,12 +248,12 @@ export const planAdoption = (
   usualVariable: string | null,
 ): Adoption | ByHand => {
   const startup = analyzeStartup(facts);
-  const { list: listSource, launch, directives, files, variables, holders: launchVariables } = startup;
-  const { file, setup } = facts;
+  const { list: listSource, launch, files, variables, holders: launchVariables } = startup;
+  const { file } = facts;
   if (listSource.kind === 'no-unit') return adoptFromContainer(facts, list);
   if (listSource.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
 
-  // First the environment file gets the list. A value from the unit is copied there, so that its options are kept.
+  // A value from the unit is copied to the environment file, so that its options are kept.
   const fallbackVariable =
     usualVariable && launchVariables.includes(usualVariable) ? usualVariable : DEFAULT_VARIABLE;
   const variable = listSource.variable ?? fallbackVariable;
@@ -233,24 +269,16 @@ export const planAdoption = (
   const isFileLoaded = files.includes(file);
   if (listSource.kind === 'file' && isFileLoaded) return { environment, unit: null };
 
-  // Then the unit is made to load that file, to stop setting the variable itself, and to pass it to weave.
-  const environmentLine = directives.find(
-    ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
-  );
-  // Only the file that has this directive is edited. A new `EnvironmentFile=` line goes in front of the directive.
-  const anchor = listSource.variable === null ? launch.directive : (environmentLine ?? launch.directive);
-  const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
-  if (unit === undefined || (isListSetInUnit && !environmentLine))
+  const unit = editUnit(facts, startup, launch, {
+    variable,
+    isInUse: listSource.variable !== null,
+    isListSetInUnit,
+  });
+  if (unit === null)
     return {
       byHand:
         `${formatLocation(launch.directive)} must pass $${variable} from an environment file to weave launch. ` +
         'Change that by hand',
     };
-
-  const edits: TextEdit[] = [];
-  if (!isFileLoaded)
-    edits.push(insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`));
-  if (environmentLine?.path === anchor.path) edits.push(...assignmentEdits(environmentLine, variable));
-  if (launch.directive.path === anchor.path) edits.push(...launchEdits(facts, startup, launch, variable));
-  return { environment, unit: { name: unit.name, text: applyEdits(unit.text, edits) } };
+  return { environment, unit };
 };

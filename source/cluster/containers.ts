@@ -40,6 +40,29 @@ export const formatKnownCount = (count: number | null): string => (count === nul
 export type Wait = { readonly container?: Pick<Container, 'id' | 'name'>; readonly subnet: string | null };
 
 /**
+ * Finds the container for which weave's plugin asks, if that is certain.
+ * The plugin doesn't name it, but Docker keeps such a container in the state `created`.
+ */
+const findPluginRequester = (
+  { unattached = [] }: HostContainers,
+  pluginWaitCount: number,
+): Wait['container'] => {
+  const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
+  return created.length === 1 && pluginWaitCount === 1 ? created[0] : undefined;
+};
+
+/** Returns the wait of the container with this id; null unless it has run for some time. */
+const lastingWait = (containers: HostContainers, id: string, subnet: Wait['subnet']): Wait | null => {
+  const { attached, otherIds: runningOffNetworkIds, unattached = [] } = containers;
+  const onNetwork = attached.find((container) => container.id === id);
+  if (onNetwork) return onNetwork.isNew ? null : { container: onNetwork, subnet };
+  // The list of unattached containers has a size limit, so a container may be known only by its id.
+  const offNetwork = unattached.find((container) => container.id === id);
+  const hasRunForSomeTime = offNetwork ? offNetwork.state === 'running' : runningOffNetworkIds.includes(id);
+  return hasRunForSomeTime ? { container: offNetwork, subnet } : null;
+};
+
+/**
  * Returns who waits for an address on a host.
  * Every start waits a moment, so a container that has only just started is left out.
  */
@@ -48,28 +71,16 @@ export const currentWaits = (host: HostState): readonly Wait[] => {
   if (waits.length === 0) return [];
   const listed = currentContainers(host);
   if (!listed.known) return waits.map(({ subnet }) => ({ subnet }));
-  const { attached, otherIds: runningOffNetworkIds, unattached = [] } = listed.value;
-  // Weave's plugin doesn't say for whom it asks. Docker keeps such a container in the state `created`.
-  const created = unattached.filter(({ state, failure }) => state === 'created' && failure === undefined);
-  const isRequesterCertain = created.length === 1 && waits.filter(({ id }) => id === null).length === 1;
-  const pluginRequester = isRequesterCertain ? created[0] : undefined;
+  const pluginWaitCount = waits.filter(({ id }) => id === null).length;
+  const pluginRequester = findPluginRequester(listed.value, pluginWaitCount);
 
   const lasting: Wait[] = [];
   for (const { id, subnet } of waits) {
     const isFromPlugin = id === null;
-    if (isFromPlugin) {
-      lasting.push({ container: pluginRequester, subnet });
-      continue;
-    }
-    const onNetwork = attached.find((container) => container.id === id);
-    if (onNetwork) {
-      if (!onNetwork.isNew) lasting.push({ container: onNetwork, subnet });
-      continue;
-    }
-    // The list of unattached containers has a size limit, so a container may be known only by its id.
-    const offNetwork = unattached.find((container) => container.id === id);
-    const hasRunForSomeTime = offNetwork ? offNetwork.state === 'running' : runningOffNetworkIds.includes(id);
-    if (hasRunForSomeTime) lasting.push({ container: offNetwork, subnet });
+    const wait = isFromPlugin
+      ? { container: pluginRequester, subnet }
+      : lastingWait(listed.value, id, subnet);
+    if (wait !== null) lasting.push(wait);
   }
   return lasting;
 };

@@ -88,7 +88,25 @@ function readLinks(
     const error = retry === null ? info : info.slice(0, info.lastIndexOf(', retry: '));
     if (fault !== null) faults.push({ from, to, address, fault, info: error, retry });
   };
-  // After a broken link is back, its old failure stays listed for a while: the best state counts.
+  const { best, toNonMembers } = matchConnections(connections, from, directory);
+  const states = new Map<HostAddress, LinkState>();
+  for (const to of directory.ids) {
+    const connection = best.get(to);
+    if (connection === undefined) continue;
+    states.set(to, connection.state === 'waiting' ? 'unknown' : connection.state);
+    addFault(to, connection);
+  }
+  for (const connection of toNonMembers) addFault(null, connection);
+  const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
+  const sees = new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]);
+  return { states, established, pending, faults, sees };
+}
+
+/**
+ * Returns the best connection to each other member, and the connections that lead to no member.
+ * The best one counts because an old failure stays listed for a while after a broken link is back.
+ */
+function matchConnections(connections: readonly Connection[], from: HostAddress, directory: PeerDirectory) {
   const best = new Map<HostAddress, Connection>();
   const toNonMembers: Connection[] = [];
   for (const connection of connections) {
@@ -103,17 +121,7 @@ function readLinks(
     const before = best.get(to);
     if (before === undefined || RANK[connection.state] > RANK[before.state]) best.set(to, connection);
   }
-  const states = new Map<HostAddress, LinkState>();
-  for (const to of directory.ids) {
-    const connection = best.get(to);
-    if (connection === undefined) continue;
-    states.set(to, connection.state === 'waiting' ? 'unknown' : connection.state);
-    addFault(to, connection);
-  }
-  for (const connection of toNonMembers) addFault(null, connection);
-  const { established = [], pending = [] } = Object.groupBy(states.keys(), (to) => states.get(to) ?? 'none');
-  const sees = new Set([from, ...peers.map(directory.byRef).filter((id) => id !== null)]);
-  return { states, established, pending, faults, sees };
+  return { best, toNonMembers };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { memoize } from '../base/memoize.ts';
 import { hostPart, rangesOverlap } from '../host/address.ts';
-import type { Container, HostContainers } from '../host/containers.ts';
+import type { Container, HostContainers, HostDns } from '../host/containers.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { areAllHoldersKnown, holdersOf } from './address-holders.ts';
@@ -39,25 +39,33 @@ const containersByServer = memoize(({ attached }: HostContainers) => {
 const isFromProxy = (server: string, { method, nameServers }: Container): boolean =>
   method === 'proxy' && nameServers?.at(-1) === server && /^(?:10|172|192)\..*\.1$/.test(server);
 
+/** Returns why the name server of these containers is missing; null if it is there, or can't be judged. */
+const whyMissing = (
+  view: ClusterView,
+  { localAddresses, listeners, isGivenByProxy }: HostDns,
+  server: string,
+  containers: readonly Container[],
+): MissingNameServer['cause'] | null => {
+  if (server.startsWith('127.')) return null;
+  if (localAddresses.includes(server))
+    return listeners.some((listener) => listener === server || listener === '0.0.0.0') ? null : 'closed';
+  if (containers.some(({ addresses }) => addresses.some((cidr) => rangesOverlap(cidr, server))))
+    return holdersOf(view, server).length === 0 && areAllHoldersKnown(view) ? 'vacant' : null;
+  const wasWeaveDns =
+    server === DEFAULT_BRIDGE ||
+    (isGivenByProxy && containers.some((container) => isFromProxy(server, container)));
+  return wasWeaveDns ? 'moved' : null;
+};
+
 /** Finds the name servers that a host's containers use although nothing answers there. */
 const missingOnHost = (view: ClusterView, { id, host }: PeerView): readonly MissingNameServer[] => {
   const listed = currentContainers(host);
   // While weave is stopped, that is the finding.
   if (!listed.known || listed.value.dns === undefined || !currentHost(host).report?.ready) return [];
-  const { localAddresses, listeners, listenAddress, isGivenByProxy } = listed.value.dns;
-  const causeOf = (server: string, containers: readonly Container[]): MissingNameServer['cause'] | null => {
-    if (server.startsWith('127.')) return null;
-    if (localAddresses.includes(server))
-      return listeners.some((listener) => listener === server || listener === '0.0.0.0') ? null : 'closed';
-    if (containers.some(({ addresses }) => addresses.some((cidr) => rangesOverlap(cidr, server))))
-      return holdersOf(view, server).length === 0 && areAllHoldersKnown(view) ? 'vacant' : null;
-    const wasWeaveDns =
-      server === DEFAULT_BRIDGE ||
-      (isGivenByProxy && containers.some((container) => isFromProxy(server, container)));
-    return wasWeaveDns ? 'moved' : null;
-  };
+  const { dns } = listed.value;
+  const { listenAddress } = dns;
   return containersByServer(listed.value).flatMap(({ server, containers }) => {
-    const cause = causeOf(server, containers);
+    const cause = whyMissing(view, dns, server, containers);
     return cause
       ? { host: id, server, containers, cause, weaveDns: listenAddress && hostPart(listenAddress) }
       : [];

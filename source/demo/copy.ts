@@ -118,25 +118,32 @@ const launchCopy = (machine: Machine, weave: NonNullable<HostBlueprint['weave']>
   world.launch(host.id, launch, nearestRelease(weave.version));
 };
 
+/** Brings weave, its containers and its unit on a copy into the state that they have on the real host. */
+const restoreWeave = (machine: Machine, original: HostBlueprint): void => {
+  const { world, host } = machine;
+  const { weave, state, unit } = original;
+  if (weave !== null) {
+    launchCopy(machine, weave);
+    restorePath(host, original);
+    restoreContainers(machine, original);
+    if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
+    else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };
+  }
+  if (state === 'failed')
+    machine.unit = { active: 'failed', sub: 'failed', result: 'exit-code', mainStatus: 1 };
+};
+
 /** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
 export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
   const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
   for (const [machine, original] of copies) {
-    const { weave, state, unit, cutFrom, isUdpBlocked } = original;
+    const { state, cutFrom, isUdpBlocked } = original;
     const { host } = machine;
     const cutIds = cutFrom.flatMap((address) => ids.get(address) ?? []);
     world.cut([host.id], cutIds);
     host.udpBlocked = isUdpBlocked;
-    if (weave !== null) {
-      launchCopy(machine, weave);
-      restorePath(host, original);
-      restoreContainers(machine, original);
-      if (state === 'stopped' || state === 'failed') world.exit(host.id, state === 'failed' ? 1 : 0);
-      else if (unit?.isActive) machine.unit = { ...machine.unit, active: 'active', sub: 'running' };
-    }
-    if (state === 'failed')
-      machine.unit = { active: 'failed', sub: 'failed', result: 'exit-code', mainStatus: 1 };
+    restoreWeave(machine, original);
     if (state === 'off') world.powerOff(host.id);
   }
   // The peers connect in the first half of the time before the demo starts. Only then do some hang or start an

@@ -75,6 +75,26 @@ export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
 /** The sort order of severities, worst first. */
 export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
+/** Returns, for each reason to suppress a finding, whether it applies to this one. */
+const checkSuppressors = (
+  context: FindingContext,
+  { peers, suggestedChange, culprits = peers }: RawFinding<FindingId>,
+  withCriticalFinding: ReadonlySet<HostAddress>,
+  down: ReadonlySet<HostAddress>,
+): Record<Suppressor, boolean> => {
+  const areAllCulpritsIn = (set: ReadonlySet<HostAddress>) =>
+    culprits.length > 0 && culprits.every((peer) => set.has(peer));
+  const isAboutChangingHosts = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
+  return {
+    critical: areAllCulpritsIn(withCriticalFinding),
+    // The finding about a move must stay, although its host counts as down.
+    down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
+    change: isAboutChangingHosts,
+    'member-change': isAboutChangingHosts && changesMembers(context.change),
+    'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
+  };
+};
+
 /**
  * Returns what these finders report, without what a running change causes, and without the effects of an earlier
  * finding. `table.ts` says for each id what may suppress it. The order of the finders matters: a finding that is kept
@@ -90,19 +110,9 @@ const runFinders = (
   const down = new Set(findMoves(context).map(({ host }) => host));
   const kept: RawFinding<FindingId>[] = [];
   for (const finding of all) {
-    const { id, severity, peers, suggestedChange, culprits = peers } = finding;
+    const { id, severity, peers, culprits = peers } = finding;
     const { suppressedBy, isUnreachable } = traitsOf({ id });
-    const areAllCulpritsIn = (set: ReadonlySet<HostAddress>) =>
-      culprits.length > 0 && culprits.every((peer) => set.has(peer));
-    const isAboutChangingHosts = peers.length > 0 && peers.every((peer) => context.changing.includes(peer));
-    const applies: Record<Suppressor, boolean> = {
-      critical: areAllCulpritsIn(withCriticalFinding),
-      // The finding about a move must stay, although its host counts as down.
-      down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
-      change: isAboutChangingHosts,
-      'member-change': isAboutChangingHosts && changesMembers(context.change),
-      'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
-    };
+    const applies = checkSuppressors(context, finding, withCriticalFinding, down);
     if (suppressedBy?.some((reason) => applies[reason])) continue;
     if (severity === 'critical') for (const peer of culprits) withCriticalFinding.add(peer);
     if (isUnreachable) for (const peer of culprits) down.add(peer);

@@ -13,7 +13,7 @@ import { driftRules } from '../rules/consistency-rules.ts';
 import { isOnlySlow, timedOutReadings } from '../slow-hosts.ts';
 import { groupFailures } from '../traffic/failures.ts';
 import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
-import { isDnsFailure } from '../traffic/traffic-test.ts';
+import { isDnsFailure, type TrafficTest } from '../traffic/traffic-test.ts';
 import { groupStaleLinks } from './fallbacks.ts';
 
 /** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
@@ -122,6 +122,20 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
+/** Returns a short status for each host that failed a traffic test in DNS, or with all other hosts. */
+const troublesInTest = (test: TrafficTest): ReadonlyMap<HostAddress, string> => {
+  const troubles = new Map<HostAddress, string>();
+  for (const { id, dns, faults } of test.hosts)
+    if (isDnsFailure(dns) && faults.length === 0) troubles.set(id, 'no DNS');
+  for (const { hosts, partners, failure } of groupFailures(test)) {
+    const failsOnlyWithSome = Boolean(partners);
+    if (failsOnlyWithSome) continue;
+    const passesNothing = failure === 'none';
+    for (const id of hosts) troubles.set(id, passesNothing ? 'cut off' : 'traffic fails');
+  }
+  return troubles;
+};
+
 /**
  * Returns a short status for each peer whose containers all have a traffic problem.
  * A later status overwrites an earlier one.
@@ -134,17 +148,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
   if (view.traffic) {
     // The last test says nothing about a host that has changed since.
     const changed = new Set(changedSinceTest(view).map(({ id }) => id));
-    const setFromTest = (id: HostAddress, text: string) => {
-      if (!changed.has(id)) troubles.set(id, text);
-    };
-    for (const { id, dns, faults } of view.traffic.hosts)
-      if (isDnsFailure(dns) && faults.length === 0) setFromTest(id, 'no DNS');
-    for (const { hosts, partners, failure } of groupFailures(view.traffic)) {
-      const failsOnlyWithSome = Boolean(partners);
-      if (failsOnlyWithSome) continue;
-      const passesNothing = failure === 'none';
-      for (const id of hosts) setFromTest(id, passesNothing ? 'cut off' : 'traffic fails');
-    }
+    for (const [id, text] of troublesInTest(view.traffic)) if (!changed.has(id)) troubles.set(id, text);
   }
 
   for (const { id } of hostsWithFault(view, 'firewall')) troubles.set(id, 'cut off');

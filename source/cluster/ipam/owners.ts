@@ -102,6 +102,9 @@ type UnknownPeer = PeerRef & {
   readonly share: number;
 };
 
+/** The unknown peers by name, since several reports may show the same one. */
+type UnknownPeers = Map<PeerName, UnknownPeer>;
+
 const connectedNames = memoize((connections: PeerReport['connections']): readonly PeerName[] =>
   connections.flatMap(({ peer }) => peer?.name ?? []),
 );
@@ -117,28 +120,47 @@ export function findUnknownPeers(
     ringEntries(report).every(({ owner }) => knownNames.has(owner));
   if (reports.every(hasOnlyKnownNames)) return [];
 
-  // Several reports may show the same peer. It keeps the first address, the largest share and the last nickname.
-  const found = new Map<PeerName, UnknownPeer>();
-  const addOrUpdate = ({ name, nickname }: PeerRef, details: Partial<UnknownPeer>): void => {
-    const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };
-    found.set(name, { ...before, nickname: nickname || before.nickname, ...details });
-  };
+  const found: UnknownPeers = new Map();
   for (const report of reports) {
-    for (const { peer, fault, address } of report.connections) {
-      if (!peer || fault !== null) continue;
-      if (knownNames.has(peer.name)) continue;
-      const earlierAddress = found.get(peer.name)?.address;
-      if (!earlierAddress) addOrUpdate(peer, { address: hostPart(address) });
-    }
-    for (const { owner: name, nickname, known: isReachable } of ringEntries(report)) {
-      if (!isReachable || knownNames.has(name)) continue;
-      const share = ownedShare(report, name);
-      if (share === null) continue;
-      const earlierShare = found.get(name)?.share ?? 0;
-      addOrUpdate({ name, nickname }, { share: Math.max(share, earlierShare) });
-    }
+    addConnectedPeers(found, report, knownNames);
+    addReachableOwners(found, report, knownNames);
   }
   return [...found.values()];
+}
+
+/** Adds the unknown peers that have a connection without a fault. Each keeps its first address. */
+function addConnectedPeers(
+  found: UnknownPeers,
+  report: PeerReport,
+  knownNames: ReadonlySet<PeerName | null>,
+): void {
+  for (const { peer, fault, address } of report.connections) {
+    if (!peer || fault !== null) continue;
+    if (knownNames.has(peer.name)) continue;
+    const earlierAddress = found.get(peer.name)?.address;
+    if (!earlierAddress) addOrUpdate(found, peer, { address: hostPart(address) });
+  }
+}
+
+/** Adds the unknown peers that are reachable and own addresses. Each keeps its largest share. */
+function addReachableOwners(
+  found: UnknownPeers,
+  report: PeerReport,
+  knownNames: ReadonlySet<PeerName | null>,
+): void {
+  for (const { owner: name, nickname, known: isReachable } of ringEntries(report)) {
+    if (!isReachable || knownNames.has(name)) continue;
+    const share = ownedShare(report, name);
+    if (share === null) continue;
+    const earlierShare = found.get(name)?.share ?? 0;
+    addOrUpdate(found, { name, nickname }, { share: Math.max(share, earlierShare) });
+  }
+}
+
+/** Records details of an unknown peer. It keeps the last nickname that isn't empty. */
+function addOrUpdate(found: UnknownPeers, { name, nickname }: PeerRef, details: Partial<UnknownPeer>): void {
+  const before = found.get(name) ?? { name, nickname: '', address: null, share: 0 };
+  found.set(name, { ...before, nickname: nickname || before.nickname, ...details });
 }
 
 /**

@@ -200,33 +200,38 @@ function newestEntries(rings: readonly RingCopy[]): readonly RingEntry[] {
 /** Returns the key for `trackFirstSeen`. Any update of the entry gives a new key, which restarts the wait. */
 const staleEntryKey = memoize(({ token, owner, version }: RingEntry) => `stuck ${token} ${owner} ${version}`);
 
+/** Returns the ranges in which a ring has lagged behind `ranges`, the newest entries of its group, for too long. */
+function stuckRangesOf(
+  ring: RingCopy,
+  ranges: readonly RingEntry[],
+  group: readonly HostAddress[],
+  { now, trackFirstSeen, lag }: Comparison,
+): RingConflict[] {
+  const stuck: RingConflict[] = [];
+  for (let at = 0; at < ranges.length; at++) {
+    const { token, owner, version } = ranges[at] as RingEntry;
+    // Fast path: usually all rings have the same ranges in the same order.
+    const entry = ring.entries[at]?.token === token ? ring.entries[at] : entriesByToken(ring).get(token);
+    if (entry?.owner === owner && entry.version === version) continue;
+    const firstSeen = trackFirstSeen(entry ? staleEntryKey(entry) : `missing ${token}`);
+    const mayStillCatchUp = now - firstSeen < lag;
+    if (mayStillCatchUp) continue;
+    const peers = ring.observers.filter((id) => group.includes(id));
+    const owners = [entry?.owner ?? '', owner] as const;
+    stuck.push({ token, kind: 'stuck', certain: true, lasts: true, peers, owners });
+  }
+  return stuck;
+}
+
 /**
  * Finds old data that gossip fails to update. It compares only peers that see each other, since a partition may last.
  */
-function findStuckRanges(
-  rings: readonly RingCopy[],
-  { groups, now, trackFirstSeen, lag }: Comparison,
-): RingConflict[] {
-  return groups.flatMap((group) => {
+function findStuckRanges(rings: readonly RingCopy[], comparison: Comparison): RingConflict[] {
+  return comparison.groups.flatMap((group) => {
     const groupRings = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
     if (groupRings.length < 2) return [];
-    const stuck: RingConflict[] = [];
     const ranges = newestEntries(groupRings);
-    for (const ring of groupRings) {
-      for (let at = 0; at < ranges.length; at++) {
-        const { token, owner, version } = ranges[at] as RingEntry;
-        // Fast path: usually all rings have the same ranges in the same order.
-        const entry = ring.entries[at]?.token === token ? ring.entries[at] : entriesByToken(ring).get(token);
-        if (entry?.owner === owner && entry.version === version) continue;
-        const firstSeen = trackFirstSeen(entry ? staleEntryKey(entry) : `missing ${token}`);
-        const mayStillCatchUp = now - firstSeen < lag;
-        if (mayStillCatchUp) continue;
-        const peers = ring.observers.filter((id) => group.includes(id));
-        const owners = [entry?.owner ?? '', owner] as const;
-        stuck.push({ token, kind: 'stuck', certain: true, lasts: true, peers, owners });
-      }
-    }
-    return stuck;
+    return groupRings.flatMap((ring) => stuckRangesOf(ring, ranges, group, comparison));
   });
 }
 

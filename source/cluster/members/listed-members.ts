@@ -15,6 +15,24 @@ export type ListedMembers = {
   readonly resolved: Readonly<Record<string, string>>;
 };
 
+/** Returns the entries of a host's PEERS, or else the addresses that its weave dials, without ports. */
+const listedEntries = ({ lastReport, lastReading }: HostState): readonly string[] => {
+  const configuredList = launchPeers(lastReading?.facts);
+  const entries = configuredList?.length ? configuredList : (lastReport?.report.targets ?? []);
+  return entries.map((entry) => entry.replace(/:\d+$/, ''));
+};
+
+/** Whether a host's weave knows more peers than its list has. The host counts even without an entry (`itself`). */
+const isListTooShort = (
+  { lastReport }: HostState,
+  list: readonly string[],
+  itself: string | null,
+): boolean => {
+  const peersInMesh = lastReport?.report.peers.length ?? 0;
+  const listedWithItself = new Set(list).size + (itself === null ? 1 : 0);
+  return peersInMesh > listedWithItself;
+};
+
 /** The addresses of the peers that a host is linked with, and that none of these entries means. */
 const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly string[]) => {
   const resolved = Object.values(lastReading?.facts.file.resolved ?? {});
@@ -35,21 +53,17 @@ const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly
 export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;
-  const configuredList = launchPeers(lastReading?.facts);
-  const entries = configuredList?.length ? configuredList : (lastReport?.report.targets ?? []);
-  const list = entries.map((entry) => entry.replace(/:\d+$/, ''));
+  const list = listedEntries(host);
   const hostOf = createEntryResolver([host]);
   const itself = list.find((entry) => hostOf(entry) === id) ?? null;
   // A peer may connect from another address than the listed one, so links count only if the list is too short.
-  const peersInMesh = lastReport?.report.peers.length ?? 0;
-  const listedWithItself = new Set(list).size + (itself === null ? 1 : 0);
-  const isShort = peersInMesh > listedWithItself;
-  const members = [...new Set([...list, ...(isShort ? unlistedLinks(host, list) : [])])];
+  const linked = isListTooShort(host, list, itself) ? unlistedLinks(host, list) : [];
+  const members = [...new Set([...list, ...linked])];
   if (members.length === 0) return null;
   const resolved = lastReading?.facts.file.resolved ?? {};
   // A running weave reports a connection to itself if its list names it, so `itself` would have been found.
   const isMissingFromOwnList = itself === null && lastReport !== null;
-  return isMissingFromOwnList
-    ? { members: [...members, id].sort(compareNumerically), itself: id, resolved }
-    : { members: members.sort(compareNumerically), itself, resolved };
+  if (isMissingFromOwnList)
+    return { members: [...members, id].sort(compareNumerically), itself: id, resolved };
+  return { members: members.sort(compareNumerically), itself, resolved };
 };

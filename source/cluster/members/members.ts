@@ -41,25 +41,41 @@ const membersByLists = (
   removed: readonly RemovedPeer[],
 ): ReadonlySet<HostAddress> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
-  const candidates = hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
+  const candidates = withoutRemoved(hosts, removed);
   const lists = collectLists(hosts, candidates);
   const runningLists = lists.filter(({ isRunning }) => isRunning);
-  const areMostRunning = runningLists.length >= majorityOf(lists.length);
-  const named = hostsNamedBy(areMostRunning ? runningLists : lists, hosts, hostOf);
+  const decidingLists = isMajority(runningLists.length, lists.length) ? runningLists : lists;
+  const named = hostsNamedBy(decidingLists, hosts, hostOf);
   if (named === null) return null;
 
   // All named hosts may be down. Then only the hosts that list them can tell who else is a peer.
   const namedOrRunning = new Set([...named, ...runningLists.map(({ id }) => id)]);
-  const mayRelyOnDiscovery = named.size < candidates.length && !haveUniformLists(candidates, hostOf);
-  if (mayRelyOnDiscovery) return withMeshPeers(candidates, hostOf, namedOrRunning);
+  if (mayRelyOnDiscovery(candidates, hostOf, named)) return withMeshPeers(candidates, hostOf, namedOrRunning);
 
-  const hasListsFromMostOf = (hostCount: number) => lists.length >= majorityOf(hostCount);
-  if (hasListsFromMostOf(hosts.length)) return named;
-  // Few lists were read. They are trusted only if they are from most possible members, including the unread hosts
-  // with a link. Otherwise a short list on the only host that answers would make that host the majority.
-  const possibleMembers = new Set([...namedOrRunning, ...unreadLinkedHosts(hosts, hostOf, namedOrRunning)]);
-  return hasListsFromMostOf(possibleMembers.size) ? named : possibleMembers;
+  if (isMajority(lists.length, hosts.length)) return named;
+  // Few lists were read. They are trusted only if they are from most possible members.
+  // Otherwise a short list on the only host that answers would make that host the majority.
+  const possibleMembers = withUnreadLinkedHosts(hosts, hostOf, namedOrRunning);
+  return isMajority(lists.length, possibleMembers.size) ? named : possibleMembers;
 };
+
+const isMajority = (count: number, total: number): boolean => count >= majorityOf(total);
+
+const withoutRemoved = (hosts: readonly HostState[], removed: readonly RemovedPeer[]): readonly HostState[] =>
+  hosts.filter(({ peer }) => !removed.some(({ address }) => address === peer.address));
+
+/** Whether some hosts may have joined by peer discovery: the lists name too few hosts, and are not uniform. */
+const mayRelyOnDiscovery = (
+  candidates: readonly HostState[],
+  hostOf: EntryResolver,
+  named: ReadonlySet<HostAddress>,
+): boolean => named.size < candidates.length && !haveUniformLists(candidates, hostOf);
+
+const withUnreadLinkedHosts = (
+  hosts: readonly HostState[],
+  hostOf: EntryResolver,
+  members: ReadonlySet<HostAddress>,
+): ReadonlySet<HostAddress> => new Set([...members, ...unreadLinkedHosts(hosts, hostOf, members)]);
 
 /**
  * Corrects `members` for the hosts that a running change adds or removes. It edits one file after the other, so the

@@ -188,11 +188,16 @@ function refByNickname(host: HostState, hosts: readonly HostState[]): PeerRef | 
   const { facts } = currentHost(host);
   const nickname = launchOption(facts, 'nickname') ?? facts?.hostname ?? '';
   if (nickname === '') return null;
+  const [name, ...more] = namesWithNickname(nickname, hosts);
+  return name === undefined || more.length > 0 ? null : { name, nickname };
+}
+
+/** Returns the peer names that these hosts report with a nickname, in the mesh or in the ring. */
+function namesWithNickname(nickname: string, hosts: readonly HostState[]): ReadonlySet<PeerName> {
   const names = new Set<PeerName>();
   for (const report of hosts.map(currentReport)) {
     for (const peer of report?.peers ?? []) if (peer.nickname === nickname) names.add(peer.name);
     for (const entry of report?.ipam?.entries ?? []) if (entry.nickname === nickname) names.add(entry.owner);
   }
-  const [name, ...more] = names;
-  return name === undefined || more.length > 0 ? null : { name, nickname };
+  return names;
 }

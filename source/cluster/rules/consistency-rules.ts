@@ -48,6 +48,15 @@ type FileVariable = {
   readonly mayDiffer: boolean;
 };
 
+/** Returns what messages call a variable. */
+const variableLabel = (name: string, isPeerList: boolean, holdsLaunchArguments: boolean): string => {
+  if (isPeerList) return 'launch options';
+  return holdsLaunchArguments ? `launch options in ${name}` : name;
+};
+
+const describeValue = (value: string): string =>
+  value.includes(REDACTED) ? 'another value (hidden)' : clean(value, MAX_SHOWN_LENGTH);
+
 /** Returns the variables in a host's environment files, by their label in messages; null if a file can't be read. */
 const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
   if (facts === null || facts.file.state !== 'there') return null;
@@ -61,12 +70,9 @@ const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
     const shared = holdsLaunchArguments ? sharedOptions(value, isHostSpecific) : value;
     const isSetInUnit = !file;
     if (isSetInUnit || shared === '' || name === PASSWORD) continue;
-    let label = name;
-    if (isPeerList) label = 'launch options';
-    else if (holdsLaunchArguments) label = `launch options in ${name}`;
-    entries.set(label, {
+    entries.set(variableLabel(name, isPeerList, holdsLaunchArguments), {
       compared: `${digest ?? ''} ${shared}`,
-      shown: shared.includes(REDACTED) ? 'another value (hidden)' : clean(shared, MAX_SHOWN_LENGTH),
+      shown: describeValue(shared),
       mayDiffer: !holdsLaunchArguments && isHostSpecific({ name, value }),
     });
   }

@@ -117,8 +117,11 @@ const whyUnchecked = (host: HostState): string | null => {
   if (!reading) return null;
   if (reading.kind === 'none')
     return reading.why.kind === 'no-shell' ? "this account can't run commands" : null;
+  return whyPathIsUnknown(reading.facts);
+};
 
-  const { container, setup, timedOut, path } = reading.facts;
+/** Returns why the facts of a host lack the state of its firewall or bridge; null if they give no reason. */
+const whyPathIsUnknown = ({ container, setup, timedOut, path }: HostFacts): string | null => {
   const { bridge, firewall } = path ?? {};
   const wasFirewallSkipped = firewall === null;
   if (wasFirewallSkipped) {

@@ -127,20 +127,40 @@ const dockerLogs: StandIn = ({ host, world }, args) => {
   return result(0, '', lines(logged.map(({ at, text }) => timestamp(at) + text)));
 };
 
+/** The simulated `docker inspect`. */
+const dockerInspect: StandIn = (machine, args) => {
+  const { host, world } = machine;
+  const running = runningWeaver(host) !== null;
+  const print = weaveInspectFormats[optionValue(args, '-f') ?? ''];
+  if (print === undefined) return inspectContainers(machine, args);
+  return host.weaver === null
+    ? result(1, '\n', 'Error: No such object: weave\n')
+    : result(0, `${print(host.weaver, running, world)}\n`);
+};
+
+/** The simulated `docker update --restart=no weave`. */
+const dockerUpdate: StandIn = ({ host }, args) => {
+  if (host.weaver === null || args[0] !== '--restart=no') return unknownCall('docker update', args);
+  host.weaver.staysDown = true;
+  return result(0, 'weave\n');
+};
+
+/** The simulated `docker rm weave`. */
+const dockerRm: StandIn = ({ host }) => {
+  const running = runningWeaver(host) !== null;
+  if (running || host.weaver === null) return result(1);
+  host.weaver = null;
+  return result(0, 'weave\n');
+};
+
 /** The simulated docker, which knows containers and weave's images. */
 export const docker: StandIn = (machine, [verb, ...args]) => {
-  const { host, files, system, world } = machine;
+  const { files, system } = machine;
   if (verb === '--version') return result(0, `Docker version ${system.docker}, build 297e128\n`);
   if (!machine.dockerRuns) return failure(1, dockerStoppedError);
-  const running = runningWeaver(host) !== null;
   switch (verb) {
-    case 'inspect': {
-      const print = weaveInspectFormats[optionValue(args, '-f') ?? ''];
-      if (print === undefined) return inspectContainers(machine, args);
-      return host.weaver === null
-        ? result(1, '\n', 'Error: No such object: weave\n')
-        : result(0, `${print(host.weaver, running, world)}\n`);
-    }
+    case 'inspect':
+      return dockerInspect(machine, args);
     case 'ps':
       return dockerPs(machine, args);
     case 'network':
@@ -153,13 +173,9 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
     case 'plugin':
       return result(0);
     case 'update':
-      if (host.weaver === null || args[0] !== '--restart=no') return unknownCall('docker update', args);
-      host.weaver.staysDown = true;
-      return result(0, 'weave\n');
+      return dockerUpdate(machine, args);
     case 'rm':
-      if (running || host.weaver === null) return result(1);
-      host.weaver = null;
-      return result(0, 'weave\n');
+      return dockerRm(machine, args);
     case 'logs':
       return dockerLogs(machine, args);
     case 'version':

@@ -82,6 +82,22 @@ const start = async (machine: Machine, name: string): Promise<Result> => {
   );
 };
 
+const unitFile = (name: string): string => `etc/systemd/system/${name}`;
+const linkPath = (name: string): string => `/${wantsLink(name)}`;
+
+/** Links a unit and the targets among `args`, as `systemctl enable` does, and returns the message about it. */
+const enable = (
+  { files, system }: Machine,
+  name: string,
+  args: readonly string[],
+  wasEnabled: boolean,
+): string => {
+  for (const unit of [name, ...args.filter((word) => word.endsWith('.target'))])
+    files.link(wantsLink(unit), files.path(unitFile(unit)));
+  const unitPath = `/${unitFile(name)}`;
+  return wasEnabled ? '' : `${system.linkMade(linkPath(name), unitPath)}\n`;
+};
+
 /** Builds systemctl's error for a unit that doesn't exist. */
 const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   if (verb === 'enable' || verb === 'disable')
@@ -102,9 +118,6 @@ export const systemctl: StandIn = async (machine, args) => {
   if (verb === 'show') return show(machine, args);
   if (!name.endsWith('.service')) return unknownCall('systemctl', args);
   if (name !== machine.unitName || machine.readUnit() === null) return noUnit(machine, verb, name);
-  const unitFile = (unit: string) => `etc/systemd/system/${unit}`;
-  const linkPath = `/${wantsLink(name)}`;
-  const unitPath = `/${unitFile(name)}`;
   switch (verb) {
     case 'start':
       return start(machine, name);
@@ -118,16 +131,14 @@ export const systemctl: StandIn = async (machine, args) => {
       machine.resetFailed();
       return result(0);
     case 'enable': {
-      for (const unit of [name, ...args.filter((word) => word.endsWith('.target'))])
-        files.link(wantsLink(unit), files.path(unitFile(unit)));
-      const linkMessage = wasEnabled ? '' : `${system.linkMade(linkPath, unitPath)}\n`;
+      const linkMessage = enable(machine, name, args, wasEnabled);
       const { code, stderr } = args.includes('--now') ? await start(machine, name) : result(0);
       return result(code, '', linkMessage + stderr);
     }
     case 'disable':
       files.remove(wantsLink(name));
       if (args.includes('--now')) await machine.stop();
-      return result(0, '', wasEnabled ? `${system.linkRemoved(linkPath)}\n` : '');
+      return result(0, '', wasEnabled ? `${system.linkRemoved(linkPath(name))}\n` : '');
     default:
       return unknownCall('systemctl', args);
   }

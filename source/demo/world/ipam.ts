@@ -111,29 +111,32 @@ export const exchangeRings = (world: Network, { dialer, acceptor }: Link): void 
   for (const { owner } of ends) tallyElection(world, owner);
 };
 
+const canReceive = (world: Network, sender: Weaver, { up, owner }: LinkEnd): boolean =>
+  up && !owner.hung && world.reaches(sender.host.id, owner.host.id);
+
 /**
- * Sends a changed ring from neighbour to neighbour.
+ * Sends a ring from neighbour to neighbour.
  * A peer with a conflict drops the connection and doesn't forward it.
  */
-const broadcast = (world: Network, from: Weaver, delay = world.random.between(50, 250)): void => {
-  world.after(delay, () => {
-    if (!from.running || from.hung) return;
-    const reached = new Set([from]);
-    const weaverCount = world.weavers().length;
-    // Breadth first: the loop also visits the weavers that it adds to the set.
-    for (const sender of reached) {
-      if (reached.size === weaverCount) return;
-      for (const end of [...sender.ends]) {
-        if (reached.has(end.peer)) continue;
-        const receivingEnd = otherEnd(end);
-        const canReceive =
-          receivingEnd.up &&
-          !receivingEnd.owner.hung &&
-          world.reaches(sender.host.id, receivingEnd.owner.host.id);
-        if (canReceive && receiveRing(world, receivingEnd)) reached.add(receivingEnd.owner);
-      }
+const floodRing = (world: Network, from: Weaver): void => {
+  if (!from.running || from.hung) return;
+  const reached = new Set([from]);
+  const weaverCount = world.weavers().length;
+  // Breadth first: the loop also visits the weavers that it adds to the set.
+  for (const sender of reached) {
+    if (reached.size === weaverCount) return;
+    for (const end of [...sender.ends]) {
+      if (reached.has(end.peer)) continue;
+      const receivingEnd = otherEnd(end);
+      if (canReceive(world, sender, receivingEnd) && receiveRing(world, receivingEnd))
+        reached.add(receivingEnd.owner);
     }
-  });
+  }
+};
+
+/** Schedules the gossip about a changed ring. */
+const broadcast = (world: Network, from: Weaver, delay = world.random.between(50, 250)): void => {
+  world.after(delay, () => floodRing(world, from));
 };
 
 /**

@@ -50,15 +50,8 @@ const addressesToDial = (world: Network, weaver: Weaver): ReadonlySet<string> =>
   return addresses;
 };
 
-/**
- * Connects a simulated weave router to all its targets whose next attempt is due, and sets a timer for the
- * others (weave's `checkStateAndAttemptConnections`).
- */
-export const dialDueTargets = (world: Network, weaver: Weaver): void => {
-  weaver.cancelCheck();
-  if (!isResponsive(weaver)) return;
-  const wanted = addressesToDial(world, weaver);
-  const direct = new Set(weaver.direct.map((peer) => dialAddress(world, peer)));
+/** Adds a target, due now, for each wanted address that has none. */
+const addNewTargets = (world: Network, weaver: Weaver, wanted: ReadonlySet<string>): void => {
   for (const address of wanted) {
     if (weaver.targets.has(address)) continue;
     weaver.targets.set(address, {
@@ -68,6 +61,18 @@ export const dialDueTargets = (world: Network, weaver: Weaver): void => {
       tryInterval: initialInterval,
     });
   }
+};
+
+/**
+ * Connects a simulated weave router to all its targets whose next attempt is due, and sets a timer for the
+ * others (weave's `checkStateAndAttemptConnections`).
+ */
+export const dialDueTargets = (world: Network, weaver: Weaver): void => {
+  weaver.cancelCheck();
+  if (!isResponsive(weaver)) return;
+  const wanted = addressesToDial(world, weaver);
+  const direct = new Set(weaver.direct.map((peer) => dialAddress(world, peer)));
+  addNewTargets(world, weaver, wanted);
 
   let nextAttemptAt = Number.POSITIVE_INFINITY;
   for (const [address, target] of weaver.targets) {

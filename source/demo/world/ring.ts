@@ -163,26 +163,36 @@ export const mergeRings = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
         `IP allocation was seeded by different peers (received: ${seedList(theirs.seeds)}, ours: ` +
         `${seedList(mine.seeds)})`,
     };
+  return mergeTokens(mine, theirs, self);
+};
+
+/** Returns weave's error if the peer `self` can't accept a received token in place of its own copy; otherwise null. */
+const tokenConflict = (myToken: Token, token: Token, self: PeerName): string | null => {
+  // A peer expects to be the only one that updates its own tokens.
+  if (myToken.version < token.version && myToken.owner === self)
+    return (
+      `Received update for IP range I own at ${formatIpv4(token.start)} v${myToken.version}: ` +
+      `incoming message says owner ${token.owner} v${token.version}`
+    );
+  if (myToken.version === token.version && myToken.owner !== token.owner)
+    return (
+      `Inconsistent entries for ${formatIpv4(token.start)}: ` +
+      `owned by ${myToken.owner} but incoming message says ${token.owner}`
+    );
+  return null;
+};
+
+/** Merges the tokens of two rings that have the same range and seeds. */
+const mergeTokens = (mine: Ring, theirs: Ring, self: PeerName): Merge => {
   const merged = new Map(mine.tokens.map((token) => [token.start, token]));
   let isUnchanged = true;
   for (const token of theirs.tokens) {
     const myToken = merged.get(token.start);
+    const conflict = myToken && tokenConflict(myToken, token, self);
+    if (conflict) return { conflict };
     if (myToken === undefined || myToken.version < token.version) {
-      // A peer expects to be the only one that updates its own tokens.
-      if (myToken?.owner === self)
-        return {
-          conflict:
-            `Received update for IP range I own at ${formatIpv4(token.start)} v${myToken.version}: ` +
-            `incoming message says owner ${token.owner} v${token.version}`,
-        };
       merged.set(token.start, token);
       isUnchanged = false;
-    } else if (myToken.version === token.version && myToken.owner !== token.owner) {
-      return {
-        conflict:
-          `Inconsistent entries for ${formatIpv4(token.start)}: ` +
-          `owned by ${myToken.owner} but incoming message says ${token.owner}`,
-      };
     }
   }
   if (isUnchanged) return { ring: mine };

@@ -1,5 +1,5 @@
 import type { Millis } from '../../base/time.ts';
-import { formatPeer } from './host.ts';
+import { formatPeer, type Weaver } from './host.ts';
 import { tallyElection } from './ipam.ts';
 import { dialDueTargets } from './mesh.ts';
 import type { Network } from './network.ts';
@@ -29,6 +29,33 @@ export const topologyChanged = (world: Network): void => {
   if (!late.has(world)) scheduleRefresh(world, late, lostPeerTimeout + 300);
 };
 
+/** Records the peers that a weaver can reach. Returns whether any is new to it. */
+const learnPeers = (weaver: Weaver, reachable: ReadonlySet<Weaver>): boolean => {
+  let hasChanged = false;
+  for (const other of reachable) {
+    if (other === weaver) continue;
+    if (!weaver.known.has(other)) hasChanged = true;
+    // `known` maps each peer to the time at which it was lost, or to null while it is reachable.
+    weaver.known.set(other, null);
+  }
+  return hasChanged;
+};
+
+/** Marks unreachable peers as lost, and forgets them after the timeout. Returns whether any was forgotten. */
+const forgetLostPeers = (world: Network, weaver: Weaver, reachable: ReadonlySet<Weaver>): boolean => {
+  let hasChanged = false;
+  for (const [other, lostAt] of weaver.known) {
+    if (reachable.has(other)) continue;
+    if (lostAt === null) weaver.known.set(other, world.now);
+    else if (world.now - lostAt >= lostPeerTimeout) {
+      weaver.known.delete(other);
+      hasChanged = true;
+      world.log(weaver, `Removed unreachable peer ${formatPeer(other)}`);
+    }
+  }
+  return hasChanged;
+};
+
 /** Updates what all weavers know of each other. */
 const refresh = (world: Network): void => {
   const weavers = world.weavers();
@@ -36,25 +63,11 @@ const refresh = (world: Network): void => {
   const reach = computeReachability([...new Set([...weavers, ...neighbours])]);
   for (const weaver of weavers) {
     if (weaver.hung) continue;
-    let hasChanged = false;
     const reachable = reach(weaver);
-    for (const other of reachable) {
-      if (other === weaver) continue;
-      if (!weaver.known.has(other)) hasChanged = true;
-      // `known` maps each peer to the time at which it was lost, or to null while it is reachable.
-      weaver.known.set(other, null);
-    }
-    for (const [other, lostAt] of weaver.known) {
-      if (reachable.has(other)) continue;
-      if (lostAt === null) weaver.known.set(other, world.now);
-      else if (world.now - lostAt >= lostPeerTimeout) {
-        weaver.known.delete(other);
-        hasChanged = true;
-        world.log(weaver, `Removed unreachable peer ${formatPeer(other)}`);
-      }
-    }
+    const hasLearned = learnPeers(weaver, reachable);
+    const hasForgotten = forgetLostPeers(world, weaver, reachable);
     if ([...weaver.known.values()].some((lostAt) => lostAt !== null)) topologyChanged(world);
-    if (hasChanged) {
+    if (hasLearned || hasForgotten) {
       dialDueTargets(world, weaver);
       tallyElection(world, weaver);
     }

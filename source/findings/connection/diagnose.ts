@@ -145,10 +145,37 @@ const unexplained = (test: ConnectionTest, suspect: Suspect): Diagnosis => {
   };
 };
 
+/** Diagnoses a failure that no firewall rule explains. `hasTargetAnswered`: the target itself has answered TCP. */
+const diagnoseWithoutRule = (
+  test: ConnectionTest,
+  suspect: Suspect,
+  hasTargetAnswered: boolean,
+): Diagnosis => {
+  const { port } = test.request;
+  const { address, result, answersArp, owner } = suspect;
+  const loss = diagnoseLoss(test);
+  if (loss) return loss;
+  if (answersArp === false)
+    return noPath(
+      test,
+      msg`${address} doesn't even answer ARP. The network between the hosts may lose weave's UDP, which weave notices only after a minute. ${describeSearches(test)}`,
+    );
+  const notListening = result === 'refused' ? diagnoseListeners(test, suspect) : null;
+  if (notListening) return notListening;
+  if (hasTargetAnswered && !owner)
+    return {
+      cause: 'not-listening',
+      title: `${address} refuses connections to port ${port}`,
+      because: msg`It is no container of the cluster, so its ports can't be read. ${describeSearches(test)}`,
+      remedy: 'Start the service there. If it runs, a firewall at that end rejects the connection.',
+    };
+  return unexplained(test, suspect);
+};
+
 /** Diagnoses the address that has failed. It looks at the path first, then at rules, packet loss and listeners. */
 const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspect): Diagnosis => {
   const { port } = test.request;
-  const { address, result, answersArp, owner } = suspect;
+  const { result, answersArp } = suspect;
   const absence = diagnoseAbsence(view, test, suspect);
   if (absence) return absence;
 
@@ -165,23 +192,7 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   // If even ARP fails, a rule against any kind of packet may be the cause. Dropped ARP is recorded as `ping`.
   const rule = answersArp === false ? blameRule(view, test, 'ping', 'tcp', 'link') : (pingRule ?? tcpRule);
   if (rule) return rule;
-  const loss = diagnoseLoss(test);
-  if (loss) return loss;
-  if (answersArp === false)
-    return noPath(
-      test,
-      msg`${address} doesn't even answer ARP. The network between the hosts may lose weave's UDP, which weave notices only after a minute. ${describeSearches(test)}`,
-    );
-  const notListening = result === 'refused' ? diagnoseListeners(test, suspect) : null;
-  if (notListening) return notListening;
-  if (isTcpAnswered && isAnswerFromTarget && !owner)
-    return {
-      cause: 'not-listening',
-      title: `${address} refuses connections to port ${port}`,
-      because: msg`It is no container of the cluster, so its ports can't be read. ${describeSearches(test)}`,
-      remedy: 'Start the service there. If it runs, a firewall at that end rejects the connection.',
-    };
-  return unexplained(test, suspect);
+  return diagnoseWithoutRule(test, suspect, isTcpAnswered && isAnswerFromTarget);
 };
 
 /**

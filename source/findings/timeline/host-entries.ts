@@ -61,29 +61,44 @@ function withoutLoops(events: readonly HostEvent[]): readonly HostEvent[] {
 const isRestart = (stop: HostEvent | undefined, start: HostEvent | undefined): boolean =>
   stop?.kind === 'stopped' && start?.kind === 'started' && start.wall - stop.wall <= RESTART_TIME;
 
+type Description = { readonly what: string; readonly severity: Entry['severity'] };
+
+/** Describes an event that is no part of a restart. `isChanging`: a running change touches the host. */
+function describeEvent(
+  event: HostEvent,
+  previous: HostEvent | undefined,
+  next: HostEvent | undefined,
+  isChanging: boolean,
+): Description {
+  switch (event.kind) {
+    case 'booted':
+      if (previous?.kind === 'started' && previous.isOfUnit)
+        return { what: 'booted after a crash or power cut', severity: 'warning' };
+      return { what: 'booted', severity: 'info' };
+    case 'started':
+      return { what: 'weave started', severity: previous && isFailure(previous) ? 'good' : 'info' };
+    case 'stopped':
+      return { what: 'weave stopped', severity: next || isChanging ? 'info' : 'warning' };
+    default: {
+      const what = event.kind === 'failed' ? 'weave failed' : 'weave could not start';
+      return { what: event.cause === '' ? what : `${what} (${event.cause})`, severity: 'critical' };
+    }
+  }
+}
+
 /** Returns the entries for the boots of a peer's host, and for the starts, stops and failures of its weave. */
 export function hostEntries(view: ClusterView, { id, host: { history } }: PeerView): readonly Entry[] {
   const isChanging = view.change ? isTouchedBy(view.change, id) : false;
   return withoutLoops(hostEvents(history)).flatMap((event, index, all): Entry | [] => {
     const previous = all[index - 1];
     const next = all[index + 1];
-    const entry = (what: string, severity: Entry['severity'] = 'info'): Entry => {
+    const entry = ({ what, severity }: Description): Entry => {
       return { wall: event.wall, severity, peer: id, what, text: `${displayName(view, id)}: ${what}` };
     };
-    switch (event.kind) {
-      case 'booted':
-        return previous?.kind === 'started' && previous.isOfUnit
-          ? entry('booted after a crash or power cut', 'warning')
-          : entry('booted');
-      case 'started':
-        if (isRestart(previous, event)) return { ...entry('weave restarted'), isRestart: true };
-        return entry('weave started', previous && isFailure(previous) ? 'good' : 'info');
-      case 'stopped':
-        return isRestart(event, next) ? [] : entry('weave stopped', next || isChanging ? 'info' : 'warning');
-      default: {
-        const what = event.kind === 'failed' ? 'weave failed' : 'weave could not start';
-        return entry(event.cause === '' ? what : `${what} (${event.cause})`, 'critical');
-      }
-    }
+    // A restart has one entry, at the time of its start.
+    if (isRestart(event, next)) return [];
+    if (isRestart(previous, event))
+      return { ...entry({ what: 'weave restarted', severity: 'info' }), isRestart: true };
+    return entry(describeEvent(event, previous, next, isChanging));
   });
 }

@@ -141,32 +141,35 @@ const isHarmlessOptionValue = (option: string, value: string): boolean => {
   return hasExpectedFormat(option, value) && !looksLikeOption;
 };
 
+/** Whether an option gives a password in one word. With `$` or a backtick, it may be a longer shell expression. */
+const isLiteralPassword = (option: string, value: string): boolean =>
+  /^--?password$/.test(option) && !/[$`]/.test(value);
+
+const uncut = (words: readonly string[]): ShownWords => ({ words, isCut: false });
+
+/** Redacts one peer or option. If the value of the option is the next word, it consumes that word from `rest`. */
+const redactArgument = ({ text, written }: Word, rest: Iterator<Word, undefined>): ShownWords => {
+  // This splits `--mtu=1376` at the equals sign. A word without a leading dash is no option.
+  const [, option, inlineValue] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+  if (option === undefined) return isPeer(text) ? uncut([written]) : cutAfter([]);
+  const takesValue = OPTIONS_WITH_VALUE.has(option.replace(/^--?/, ''));
+  if (!takesValue && !isShownOption(option)) return cutAfter([]);
+  const valueWord = takesValue && inlineValue === undefined ? rest.next().value : undefined;
+  const value = inlineValue ?? valueWord?.text ?? '';
+  if (isHarmlessOptionValue(option, value))
+    return uncut(valueWord ? [written, valueWord.written] : [written]);
+  if (!isLiteralPassword(option, value)) return cutAfter([option]);
+  return uncut([valueWord ? `${option} ${REDACTED}` : `${option}=${REDACTED}`]);
+};
+
 /** Redacts the arguments of `weave launch`. A password is exactly one word, so the words after it are still shown. */
 export const redactArguments = (all: readonly Word[]): ShownWords => {
   const words: string[] = [];
-  // The loop shares this iterator with `rest.next()`, which consumes the value of an option.
   const rest = all.values();
-  for (const { text, written } of rest) {
-    // This splits `--mtu=1376` at the equals sign. A word without a leading dash is no option.
-    const [, option, inlineValue] = /^(-[^=]*)(?:=(.*))?$/s.exec(text) ?? [];
-    if (option === undefined) {
-      if (!isPeer(text)) return cutAfter(words);
-      words.push(written);
-      continue;
-    }
-    const takesValue = OPTIONS_WITH_VALUE.has(option.replace(/^--?/, ''));
-    if (!takesValue && !isShownOption(option)) return cutAfter(words);
-    const valueWord = takesValue && inlineValue === undefined ? rest.next().value : undefined;
-    const value = inlineValue ?? valueWord?.text ?? '';
-    if (isHarmlessOptionValue(option, value)) {
-      words.push(written);
-      if (valueWord) words.push(valueWord.written);
-      continue;
-    }
-    // A password with `$` or a backtick may be a shell expression that goes on in the next words.
-    const isLiteralPassword = /^--?password$/.test(option) && !/[$`]/.test(value);
-    if (!isLiteralPassword) return cutAfter([...words, option]);
-    words.push(valueWord ? `${option} ${REDACTED}` : `${option}=${REDACTED}`);
+  for (const word of rest) {
+    const shown = redactArgument(word, rest);
+    words.push(...shown.words);
+    if (shown.isCut) return { words, isCut: true };
   }
   return { words, isCut: false };
 };
