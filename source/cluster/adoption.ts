@@ -188,8 +188,8 @@ const launchEdits = (
   if (isRestartedByDocker && (mode === 'attached' || becomesAttached))
     edits.push(insertAfter(verb, ' --no-restart'));
   if (!launchVariables.includes(variable)) edits.push(insertAfter(words.at(-1) ?? verb, ` $${variable}`));
-  if (becomesAttached)
-    edits.push(...attachEdits(startup, launch, facts.setup?.dockerPath ?? '/usr/bin/docker'));
+  const docker = pathOnHost(facts.setup?.dockerPath ?? '/usr/bin/docker', facts.setup?.root);
+  if (becomesAttached) edits.push(...attachEdits(startup, launch, docker));
   return edits;
 };
 

@@ -26,6 +26,7 @@ import {
   type PeerView,
 } from '../cluster/cluster-view.ts';
 import type { Severity } from '../cluster/describe/peer-status.ts';
+import { withDetectedSetup } from '../cluster/host-layout.ts';
 import type { RingVersion } from '../cluster/ipam/ring.ts';
 import type { LinkFault } from '../cluster/link-states.ts';
 import type { PeerDirectory } from '../cluster/members/peer-directory.ts';
@@ -212,8 +213,13 @@ export const findMember = ({ peers }: FindingContext, id: HostAddress | null | u
   peers.find((peer) => peer.id === id);
 
 /** Returns the name of weave's unit on a member. */
-export const unitOn = (context: FindingContext, id: HostAddress | undefined): string =>
-  unitName(findMember(context, id)?.host.peer.unit ?? 'weave.service');
+export const unitOn = (context: FindingContext, id: HostAddress | undefined): string => {
+  const member = findMember(context, id);
+  if (!member) return 'weave.service';
+  const { host, facts } = member;
+  const config = facts ? withDetectedSetup(host.peer, facts) : host.peer;
+  return unitName(config.unit);
+};
 
 /** Quotes a text from a host in a sentence: safe to print, and cut to 160 characters. */
 export const excerpt = (text: string): string => `“${clean(text, 160)}”`;

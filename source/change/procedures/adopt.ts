@@ -1,7 +1,5 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { unitTakeOver } from '../../remote/take-over.ts';
-import { unitName } from '../../remote/unit.ts';
 import { isWeaveAddress, weaveConnect } from '../../remote/weave.ts';
 import { sameRing, warnOfUnlistedOwners } from '../checks/addresses/addresses.ts';
 import { type CheckContext, check, combineChecks, onlyInPlan, predictable } from '../checks/check.ts';
@@ -22,30 +20,20 @@ import {
   completePeerList,
   hostAdoptionPlanner,
   hostsAdoptable,
-  pendingTakeOver,
-  unitManagesWeave,
 } from '../checks/membership/adoption.ts';
 import { fileListsPeers, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { noPartition } from '../checks/network/links.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
-import { unitLoaded } from '../checks/service/service.ts';
 import type { Checklist, ProcedureInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { environmentFileEdit } from '../steps/files.ts';
-import {
-  finalCheck,
-  hostAddresses,
-  perPeerFields,
-  preCheck,
-  type Step,
-  step,
-  waitUpTo,
-} from '../steps/step.ts';
-import { nothingToUndo, undoByCommands } from '../steps/undo.ts';
+import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
+import { takeOverStep } from '../steps/take-over.ts';
+import { nothingToUndo } from '../steps/undo.ts';
 import { unitFileEdit } from '../steps/unit.ts';
 
 // Other changes edit the list of peers in each host's environment file. `adopt` prepares a cluster that was set up in
@@ -63,23 +51,27 @@ type AdoptedHost = {
 };
 
 /**
- * Returns the fields that all steps on an adopted host share. A host that was away at the pre-check is skipped without
- * asking. One that can't be read later may be skipped by the operator.
+ * Returns the fields that say when the steps on a host are skipped. A host that was away at the pre-check is skipped
+ * without asking. One that can't be read later may be skipped by the operator.
  */
+const skippedIfAway = (id: HostAddress) => {
+  const away = msg`${hostRef(id)} is away: adopt again when it is back`;
+  return {
+    autoSkipReason: (saved: SavedState) => (changeState.read(saved).absentPeers?.includes(id) ? away : null),
+    optional: (context: CheckContext) => (lookUpHost(context, id).problem === null ? null : away),
+  };
+};
+
+/** Returns the fields that the steps on an adopted host share. */
 const adoptStepFields = (
   name: string,
   { host }: AdoptedHost,
   title: (who: Message) => Message,
   label: string,
-) => {
-  const id = host.address;
-  const away = msg`${hostRef(id)} is away: adopt again when it is back`;
-  return {
-    ...perPeerFields(name, id, title, label),
-    autoSkipReason: (saved: SavedState) => (changeState.read(saved).absentPeers?.includes(id) ? away : null),
-    optional: (context: CheckContext) => (lookUpHost(context, id).problem === null ? null : away),
-  };
-};
+) => ({
+  ...perPeerFields(name, host.address, title, label),
+  ...skippedIfAway(host.address),
+});
 
 /** Returns the step that writes the environment file with the complete peer list. */
 const listFileStep = (adopted: AdoptedHost): Step => {
@@ -133,39 +125,12 @@ const writeUnitStep = (adopted: AdoptedHost): Step => {
   });
 };
 
-/** Returns the step that makes systemd, instead of Docker, responsible for starting the running weave. */
-const takeOverStep = (adopted: AdoptedHost): Step => {
-  const { host, planAdoption } = adopted;
-  const id = host.address;
-  const takeOverNeeds = (context: CheckContext) => {
-    const after = automaticAdoption(planAdoption(context))?.after;
-    return after ? pendingTakeOver(context, id, after) : null;
-  };
-  return step({
-    ...adoptStepFields(
-      'take-over',
-      adopted,
-      (who) => msg`Hand weave over to the unit on ${who}`,
-      'hand weave over',
-    ),
-    why: 'Weave keeps running. From now on systemd starts it at boot, not Docker.',
-    preconditions: [...canRunAsRoot(id), unitLoaded(id), unitMatchesRunningWeave(id)],
-    action: commandAction((context) => {
-      const need = takeOverNeeds(context);
-      return need && unitTakeOver(host, need);
-    }),
-    postconditions: [unitManagesWeave(id, planAdoption)],
-    wait: waitUpTo(20_000, { stableFor: 2_000 }),
-    undo: (context) => {
-      const { unit, container } = lookUpHost(context, id);
-      const commands: string[] = [];
-      if (takeOverNeeds(context)?.endsDockerRestarts)
-        commands.push(`docker update --restart=${container?.restartPolicy} weave`);
-      if (unit?.enabled !== 'enabled') commands.push(`systemctl disable ${unitName(host.unit)}`);
-      return commands.length === 0 ? nothingToUndo() : undoByCommands(id, ...commands);
-    },
+/** Returns the step that hands the running weave over to the adopted unit. */
+const handOverStep = ({ host, planAdoption }: AdoptedHost): Step =>
+  takeOverStep(host, (context) => automaticAdoption(planAdoption(context))?.after ?? null, {
+    ...skippedIfAway(host.address),
+    preconditions: [unitMatchesRunningWeave(host.address)],
   });
-};
 
 /** Returns the entries of the saved peer list that the running weave on `id` doesn't have as connection targets. */
 const missingTargets = (context: CheckContext, id: HostAddress): readonly string[] =>
@@ -232,7 +197,7 @@ const buildChecklist = ({ id: runId, members }: ProcedureInput): Checklist => {
     }),
     ...hosts.map(listFileStep),
     ...hosts.map(writeUnitStep),
-    ...hosts.map(takeOverStep),
+    ...hosts.map(handOverStep),
     ...hosts.map(connectToAllStep),
     finalCheck({
       why: 'Nothing was restarted.',

@@ -11,6 +11,7 @@ import { peerListForTarget } from '../checks/config/config-copy.ts';
 import { sourceHasFiles, sourceListsAllPeers } from '../checks/config/copied-files.ts';
 import { encryptionKept } from '../checks/config/encryption.ts';
 import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts';
+import { copyCanReplaceDocker } from '../checks/config/missed-adoption.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable, warnIfUnreachable } from '../checks/hosts.ts';
@@ -24,14 +25,17 @@ import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
+import { captureUnadoptedPeers, finishAdoptionSteps, guardReturnedPeer } from '../steps/missed-adoption.ts';
 import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 import { captureTargetChanges, updateTargetsSteps } from '../steps/update-targets.ts';
 
-/** Returns the pre-check of a copy from the peer `from` to the `others`. `ids` has all peers. */
-const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly string[]): Step =>
-  preCheck({
+/** Returns the pre-check of a copy from the peer `source` to the `others`. `ids` has all peers. */
+const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: readonly string[]): Step => {
+  const from = source.address;
+  const withoutUnit = others.filter(({ layout }) => layout?.hasUnit === false);
+  return preCheck({
     why: msg`All hosts get the files of ${hostRef(from)}.`,
     preconditions: [
       hostsReachable([from]),
@@ -49,6 +53,7 @@ const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly
           others.map((host) => hasHostSpecificValues(() => from, host, 'all')),
         ),
       ),
+      ...withoutUnit.map((host) => onlyInPlan(copyCanReplaceDocker(source, host))),
       onlyInPlan(encryptionKept(from, ids)),
     ],
     saveState: (context) => {
@@ -56,11 +61,13 @@ const syncPreCheck = (from: string, others: readonly HostConfig[], ids: readonly
       const absentPeers = ids.filter((id) => lookUpHost(context, id).facts === null);
       return Object.assign(
         changeState.write({ absentPeers, peerList }),
+        captureUnadoptedPeers(context, from, hostAddresses(others)),
         // Save which peers each running weave must connect to or forget, to match its new PEERS.
         ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
       );
     },
   });
+};
 
 /** The group in which all copies of environment files are confirmed together. */
 const filesGroup = {
@@ -69,12 +76,61 @@ const filesGroup = {
   label: () => 'copy config file',
 };
 
+/** Returns the steps that copy the environment files and the unit of the source to the `others`. */
+const copySteps = (
+  { id: runId, members, target: source }: TargetedInput,
+  others: readonly HostConfig[],
+  saved: SavedState,
+): readonly Step[] => {
+  const from = source.address;
+  const ids = hostAddresses(members);
+  return [
+    // Copying the source's file onto itself removes its byte order mark, if it has one.
+    copyEnvironmentFileStep(runId, source, {
+      from,
+      title: msg`Remove the byte order mark on ${hostRef(from)}`,
+      label: 'remove mark',
+      why: 'It hides the first variable from systemd. Nothing restarts.',
+      optional: skipNote(source, saved),
+    }),
+    ...others.map((host) =>
+      copyEnvironmentFileStep(runId, host, {
+        from,
+        preconditions: [sourceListsAllPeers(from, ids)],
+        title: msg`Copy the config file to ${hostRef(host.address)}`,
+        label: 'copy config file',
+        list: (context) => peerListForTarget(context, from, host.address),
+        group: filesGroup,
+        optional: skipNote(host, saved),
+      }),
+    ),
+    ...others.flatMap((host) =>
+      copyExtraEnvironmentFileSteps(runId, host, {
+        from,
+        group: filesGroup,
+        optional: skipNote(host, saved),
+      }),
+    ),
+    ...others.flatMap((host) =>
+      copyUnitSteps(runId, host, {
+        from,
+        part: 'all',
+        title: msg`Copy the unit file to ${hostRef(host.address)}`,
+        label: 'copy unit file',
+        why: 'Nothing restarts.',
+        group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
+        optional: skipNote(host, saved),
+      }),
+    ),
+  ];
+};
+
 /**
- * Builds the steps of `sync`: copy the named peer's environment files and unit to the other peers, and enable
- * weave at boot.
+ * Builds the steps of `sync`: copy the named peer's environment files and unit to the other peers, enable
+ * weave at boot, and hand it over to the unit on peers that missed `adopt`.
  */
 const buildChecklist = (input: TargetedInput): Checklist => {
-  const { id: runId, members, target: source } = input;
+  const { members, target: source } = input;
   const from = source.address;
   const ids = hostAddresses(members);
   // The other peers get the same paths as the source.
@@ -82,58 +138,26 @@ const buildChecklist = (input: TargetedInput): Checklist => {
   return {
     title: msg`Sync config from ${hostRef(from)}`,
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
-    steps: (saved) => [
-      syncPreCheck(from, others, ids),
-      // Copying the source's file onto itself removes its byte order mark, if it has one.
-      copyEnvironmentFileStep(runId, source, {
-        from,
-        title: msg`Remove the byte order mark on ${hostRef(from)}`,
-        label: 'remove mark',
-        why: 'It hides the first variable from systemd. Nothing restarts.',
-        optional: skipNote(source, saved),
-      }),
-      ...others.map((host) =>
-        copyEnvironmentFileStep(runId, host, {
-          from,
-          preconditions: [sourceListsAllPeers(from, ids)],
-          title: msg`Copy the config file to ${hostRef(host.address)}`,
-          label: 'copy config file',
-          list: (context) => peerListForTarget(context, from, host.address),
-          group: filesGroup,
-          optional: skipNote(host, saved),
+    steps: (saved) => {
+      const copies = copySteps(input, others, saved);
+      return [
+        syncPreCheck(source, others, ids),
+        ...copies.map((copy) => guardReturnedPeer(copy, saved)),
+        ...members.map((host) => enableUnitStep(host, saved)),
+        ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
+        ...others.flatMap((host) => updateTargetsSteps(host, saved)),
+        finalCheck({
+          why: 'Nothing was restarted: running peers keep their old settings until then.',
+          preconditions: [
+            // A copied password is not in use until a restart. The plan has warned of that, so its rule is left out.
+            ...consistencyRules
+              .filter((rule) => rule !== passwordInUseRule)
+              .map((rule) => checkRule(rule, ids, { level: warn, doubt: warn })),
+            warnOfOutdatedPeerLists(),
+          ],
         }),
-      ),
-      ...others.flatMap((host) =>
-        copyExtraEnvironmentFileSteps(runId, host, {
-          from,
-          group: filesGroup,
-          optional: skipNote(host, saved),
-        }),
-      ),
-      ...others.flatMap((host) =>
-        copyUnitSteps(runId, host, {
-          from,
-          part: 'all',
-          title: msg`Copy the unit file to ${hostRef(host.address)}`,
-          label: 'copy unit file',
-          why: 'Nothing restarts.',
-          group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
-          optional: skipNote(host, saved),
-        }),
-      ),
-      ...members.map((host) => enableUnitStep(host, saved)),
-      ...others.flatMap((host) => updateTargetsSteps(host, saved)),
-      finalCheck({
-        why: 'Nothing was restarted: running peers keep their old settings until then.',
-        preconditions: [
-          // A copied password is not in use until a restart. The plan has warned of that, so its rule is left out.
-          ...consistencyRules
-            .filter((rule) => rule !== passwordInUseRule)
-            .map((rule) => checkRule(rule, ids, { level: warn, doubt: warn })),
-          warnOfOutdatedPeerLists(),
-        ],
-      }),
-    ],
+      ];
+    },
   };
 };
 
@@ -160,7 +184,7 @@ const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
   });
 };
 
-/** Copies the environment file and the unit of one peer to all others. Nothing is started or stopped. */
+/** Copies the environment file and the unit of one peer to all others. Weave is neither started nor stopped. */
 export const syncConfig = defineProcedure({
   kind: 'align',
   command: 'sync',

@@ -1,3 +1,4 @@
+import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, msg } from '../../base/text/message.ts';
@@ -8,6 +9,7 @@ import { isPartialMesh } from '../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
 import { formatLocation } from '../../host/files/unit-directives.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { isRunning } from '../../host/peer-state.ts';
 import { groupObstacles } from '../../host/startup/obstacle.ts';
 import {
@@ -123,9 +125,12 @@ const wasLaunchedByHand = (peer: Member): boolean => {
   return !doesUnitEndAfterLaunch && !hasNoUnit;
 };
 
-const reportLaunchByHand = (context: FindingContext) => {
-  const byHand = membersWhere(context, wasLaunchedByHand);
-  const isDisabled = findMember(context, byHand[0])?.unit?.enabled !== 'enabled';
+const isUnitEnabled = (context: FindingContext, id: HostAddress | undefined): boolean =>
+  findMember(context, id)?.unit?.enabled === 'enabled';
+
+/** Returns the finding for peers that were launched by hand, and whose units have the same name and state at boot. */
+const describeLaunchByHand = (context: FindingContext, byHand: readonly HostAddress[]) => {
+  const isDisabled = !isUnitEnabled(context, byHand[0]);
   return findingAbout(byHand, {
     id: 'launched-by-hand',
     // If no host has the unit, this is on purpose.
@@ -138,6 +143,13 @@ const reportLaunchByHand = (context: FindingContext) => {
     ]),
     suggestedChange: suggestRestart(context.peers.some(hasUnit) ? byHand[0] : undefined),
   });
+};
+
+/** Reports peers where weave was started by hand. Peers share a finding only if its text is true of each. */
+const reportLaunchByHand = (context: FindingContext) => {
+  const byHand = membersWhere(context, wasLaunchedByHand);
+  const groups = groupsBy(byHand, (id) => `${unitOn(context, id)} ${isUnitEnabled(context, id)}`);
+  return groups.flatMap((group) => describeLaunchByHand(context, group));
 };
 
 const reportRestartsByUnit = (context: FindingContext) => {

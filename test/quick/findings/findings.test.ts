@@ -611,6 +611,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
     ),
   ),
   'launched-by-hand: one peer': files({}, unitIs({ active: 'inactive' }), {}),
+  'launched-by-hand: units with different names': view(
+    hosts(3, { 1: unitIs({ active: 'inactive' }), 2: unitIs({ active: 'inactive' }) }).map((host, index) =>
+      index === 2 ? { ...host, peer: { ...host.peer, unit: 'overlay.service' } } : host,
+    ),
+  ),
   'launched-by-hand: no units': files(
     unitIs({ load: 'not-found', active: 'inactive', enabled: '' }),
     unitIs({ load: 'not-found', active: 'inactive', enabled: '' }),

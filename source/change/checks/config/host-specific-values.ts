@@ -46,7 +46,7 @@ import {
 type ComparedPart = 'all' | 'launch';
 
 /** Returns the facts that the target will have once all of its new files are written. */
-const predictFactsAfterCopy = (copy: ConfigCopy, part: ComparedPart): HostFacts => {
+export const predictFactsAfterCopy = (copy: ConfigCopy, part: ComparedPart): HostFacts => {
   const { to, targetFacts } = copy;
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
   let facts = targetFacts;

@@ -45,12 +45,27 @@ const reachableEntry = (context: CheckContext, id: HostAddress, ids: readonly Ho
   return mostCommon(linkAddresses) ?? id;
 };
 
+/** Whether the host `id` is adopted already: it takes its list from a file, and that list names all other `ids`. */
+const hasCompleteListInFile = (
+  context: CheckContext,
+  id: HostAddress,
+  ids: readonly HostAddress[],
+): boolean => {
+  const { facts } = lookUpHost(context, id);
+  if (facts === null || analyzeStartup(facts).list.kind !== 'file') return false;
+  const listed = new Set(resolvePeerList(context, launchPeers(facts) ?? []));
+  return ids.every((other) => other === id || listed.has(other));
+};
+
 /**
  * Returns a sorted PEERS list that names every host once, spelled as in the existing lists. Entries of unknown hosts
- * are kept, and those of removed hosts are dropped.
+ * are kept, and those of removed hosts are dropped. If some hosts are adopted already, only their lists count: a peer
+ * that missed the adoption may have missed a `remove`, too.
  */
 export const completePeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
-  const entries = [...new Set(ids.flatMap((id) => launchPeers(lookUpHost(context, id).lastFacts) ?? []))];
+  const adopted = ids.filter((id) => hasCompleteListInFile(context, id, ids));
+  const sources = adopted.length > 0 ? adopted : ids;
+  const entries = [...new Set(sources.flatMap((id) => launchPeers(lookUpHost(context, id).lastFacts) ?? []))];
   const hosts = resolvePeerList(context, entries);
   const isRemoved = (host: string) =>
     !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
@@ -64,18 +79,19 @@ export const completePeerList = (context: CheckContext, ids: readonly HostAddres
 };
 
 /**
- * Returns the PEERS list that `adopt` gives a host: the host's own list if that names every other peer and none twice,
- * or else the complete list that the pre-check saved.
+ * Returns the PEERS list that `adopt` gives a host: the host's own list if that names every other peer once and
+ * nobody else, or else the complete list that the pre-check saved.
  */
 export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
   const currentList = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
   const completeList = changeState.read(context.saved).peerList ?? [];
   const listedHosts = resolvePeerList(context, currentList);
-  const isComplete = resolvePeerList(context, completeList).every(
-    (host) => host === id || listedHosts.includes(host),
-  );
+  const wantedHosts = resolvePeerList(context, completeList);
+  const isComplete = wantedHosts.every((host) => host === id || listedHosts.includes(host));
+  const namesFormerPeer = wantedHosts.length > 0 && listedHosts.some((host) => !wantedHosts.includes(host));
   const hasDuplicates = new Set(listedHosts).size !== listedHosts.length;
-  return isComplete && currentList.length > 0 && !hasDuplicates ? currentList : completeList;
+  const isRight = isComplete && currentList.length > 0 && !hasDuplicates && !namesFormerPeer;
+  return isRight ? currentList : completeList;
 };
 
 /** Returns the name of the variable that most hosts keep their list of peers in. */
@@ -151,6 +167,13 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   );
 };
 
+/** Returns an issue if rc.local, cron or an init script launches weave on the host, or else null. */
+export const competingStarterIssue = (id: HostAddress, { setup }: HostFacts): Message | null => {
+  const [starter] = setup?.otherStarters ?? [];
+  if (starter === undefined) return null;
+  return msg`${starter} on ${hostRef(id)} launches weave, and would compete with a unit. Delete that line first.`;
+};
+
 /** Returns why a host can't be adopted, or null. An unread host and an unclear setup are left to other checks. */
 const whyNotAdoptable = (
   context: CheckContext,
@@ -161,9 +184,8 @@ const whyNotAdoptable = (
   const adoption = planner(context);
   if (facts === null || adoption === null || analyzeStartup(facts).list.kind === 'unclear') return null;
   if ('byHand' in adoption) return msg`On ${hostRef(id)}, ${adoption.byHand}.`;
-  const [starter] = facts.setup?.otherStarters ?? [];
-  if (starter !== undefined)
-    return msg`${starter} on ${hostRef(id)} launches weave, and would compete with a unit. Delete that line first.`;
+  const competitor = competingStarterIssue(id, facts);
+  if (competitor !== null) return competitor;
   if (analyzeStartup(facts).list.kind === 'no-unit') {
     if (facts.scriptVersion.known) return null;
     const advice = 'Set "weave" in the config to its path.';
@@ -238,13 +260,16 @@ export const pendingTakeOver = (
   return { endsDockerRestarts, start };
 };
 
+/** Returns the facts that a host will have with its new files; null if they can't be planned. */
+export type PlannedFacts = (context: CheckContext) => HostFacts | null;
+
 /** Checks that after an adoption the unit runs weave on the host and starts it at boot. */
-export const unitManagesWeave = (id: HostAddress, planner: AdoptionPlanner): Check => {
+export const unitManagesWeave = (id: HostAddress, plannedFacts: PlannedFacts): Check => {
   const title = msg`The unit runs weave on ${hostRef(id)} and starts it at boot`;
   return withReads(
     readsOn([id], 'launch'),
     hostCheck(id, 'unit-in-charge', title, (facts, context) => {
-      const factsAfter = automaticAdoption(planner(context))?.after ?? facts;
+      const factsAfter = plannedFacts(context) ?? facts;
       if (pendingTakeOver(context, id, factsAfter) === null) return null;
       return msg`The unit does not control weave on ${hostRef(id)} yet.`;
     }),
