@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { parseWeaverOptions } from '../../source/demo/machine/launch.ts';
-import { runningWeaver } from '../../source/demo/world/host.ts';
-import { sampleEvery } from '../support/runner/depth.ts';
-import { guide, type Setup } from '../support/setups/generate.ts';
-import { type Change, h1, h2, h3, h4, siteWith } from '../support/setups/site.ts';
+import { parseWeaverOptions } from '../../../source/demo/machine/launch.ts';
+import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { guide, type Setup } from '../../support/setups/generate.ts';
+import { type Change, h1, h2, h3, h4, siteWith } from '../../support/setups/site.ts';
 
 const adopt: Change = { kind: 'adopt', target: null };
 const sync: Change = { kind: 'align', target: h1 };
@@ -42,17 +41,14 @@ describe('a peer that missed adopt', () => {
     ['the list in a drop-in, by sync', { ...guide, type: 'drop-in', list: 'launch-line' }, sync],
     ['only the first host in the list, by adopt', { ...guide, form: 'first' }, adopt],
   ];
-  it.each(sampleEvery(3, cases))(
-    'becomes like the others without a restart: %s',
-    async (_, setup, change) => {
-      const { complete, findings, machine } = await adoptedWithoutH3(setup);
-      const startedAt = runningWeaver(machine(h3).host)?.startedAt;
-      await complete(change);
-      expect(await findings()).toEqual([]);
-      expect(machine(h3).unit.active).toBe('active');
-      expect(runningWeaver(machine(h3).host)?.startedAt).toBe(startedAt);
-    },
-  );
+  it.each(cases)('becomes like the others without a restart: %s', async (_, setup, change) => {
+    const { complete, findings, machine } = await adoptedWithoutH3(setup);
+    const startedAt = runningWeaver(machine(h3).host)?.startedAt;
+    await complete(change);
+    expect(await findings()).toEqual([]);
+    expect(machine(h3).unit.active).toBe('active');
+    expect(runningWeaver(machine(h3).host)?.startedAt).toBe(startedAt);
+  });
 
   it('brings no former peer back into the lists', async () => {
     const { complete, relaunchH3, machine } = await adoptedWithoutH3(noUnit);
