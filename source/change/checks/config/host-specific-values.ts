@@ -63,39 +63,30 @@ export const predictFactsAfterCopy = (copy: ConfigCopy, part: ComparedPart): Hos
   return facts;
 };
 
-/** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
-const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => {
-  const { from, to, sourceFacts } = copy;
-  const { variables, options } = analyzeStartup(sourceFacts);
-  const content = variables.get(setting.name)?.file?.content?.reveal();
-  const name = clean(redactSettingName(setting.name, passedVariables(sourceFacts), content), 80);
-  // An option may stand inside a variable, as in OPTIONS="--nickname h1".
-  const containingVariable = options.find(({ option }) => `--${option}` === setting.name)?.holder;
-  const file = variables.get(containingVariable ?? setting.name)?.file;
-  const unitDirective = settingsInUnit(sourceFacts).find((inUnit) => inUnit.name === setting.name)?.directive;
-  // The target can do without a name, an address or a `weave expose` of its own, unless the unit refers to it as a
-  // variable. It needs any other setting, which is host-specific only because each member has a different value.
+/** Returns the name of a setting as it may be shown. It is redacted if it could be part of a secret. */
+const shownName = (facts: HostFacts, setting: Setting): string => {
+  const content = analyzeStartup(facts).variables.get(setting.name)?.file?.content?.reveal();
+  return clean(redactSettingName(setting.name, passedVariables(facts), content), 80);
+};
+
+/**
+ * Whether the target needs its own value. It can do without a name, an address or a `weave expose`, unless the unit
+ * refers to it as a variable. It needs any other setting, which is host-specific because each member's value differs.
+ */
+const needsOwnValue = (sourceFacts: HostFacts, setting: Setting): boolean => {
   const isReferenced = findVariableUse(sourceFacts, setting.name) !== undefined;
-  const isNameOrAddress = isHostSpecific(setting) || name.startsWith(EXPOSE);
-  const isNeeded = isReferenced || !isNameOrAddress;
-  const id = to.address;
+  const isNameOrAddress = isHostSpecific(setting) || shownName(sourceFacts, setting).startsWith(EXPOSE);
+  return isReferenced || !isNameOrAddress;
+};
 
-  // The source has the setting in an environment file.
-  if (file) {
-    // `keepsOwnIdentity` warns of the settings that are not needed.
-    if (!isNeeded) return null;
-    const path = file === sourceFacts.file ? to.environmentFile : correspondingPath(file.name, from, to);
-    const example = containingVariable ? `${clean(containingVariable, 80)}="${name} VALUE"` : `${name}=VALUE`;
-    const isNameRedacted = name !== setting.name;
-    const line = isNameRedacted ? msg`that line of ${hostRef(from.address)}` : example;
-    const advice = msg`Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
-    return msg`${name} differs on every host, and ${hostRef(id)} has none. ${advice}`;
-  }
-
-  // Otherwise the source has it in its unit.
+/** Returns the issue for a setting that the source has in its unit, and not in an environment file. */
+const missingUnitSettingIssue = ({ from, to, sourceFacts }: ConfigCopy, setting: Setting): CheckIssue => {
+  const unitDirective = settingsInUnit(sourceFacts).find((inUnit) => inUnit.name === setting.name)?.directive;
   if (!unitDirective) return null;
+  const id = to.address;
+  const name = shownName(sourceFacts, setting);
   const where = msg`${name} in ${formatLocation(unitDirective)} on ${hostRef(from.address)}`;
-  if (isNeeded) {
+  if (needsOwnValue(sourceFacts, setting)) {
     const advice = msg`Copy that file to ${hostRef(id)} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
     return msg`${where} differs on every host, and ${hostRef(id)} has none. ${advice}`;
   }
@@ -106,6 +97,27 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
     );
   }
   return null;
+};
+
+/** Returns the issue for a host-specific setting that the source has and the target lacks. Null if that is harmless. */
+const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => {
+  const { from, to, sourceFacts } = copy;
+  const { variables, options } = analyzeStartup(sourceFacts);
+  // An option may stand inside a variable, as in OPTIONS="--nickname h1".
+  const containingVariable = options.find(({ option }) => `--${option}` === setting.name)?.holder;
+  const file = variables.get(containingVariable ?? setting.name)?.file;
+  if (!file) return missingUnitSettingIssue(copy, setting);
+  // `keepsOwnIdentity` warns of the settings that are not needed.
+  if (!needsOwnValue(sourceFacts, setting)) return null;
+
+  const id = to.address;
+  const name = shownName(sourceFacts, setting);
+  const path = file === sourceFacts.file ? to.environmentFile : correspondingPath(file.name, from, to);
+  const example = containingVariable ? `${clean(containingVariable, 80)}="${name} VALUE"` : `${name}=VALUE`;
+  const isNameRedacted = name !== setting.name;
+  const line = isNameRedacted ? msg`that line of ${hostRef(from.address)}` : example;
+  const advice = msg`Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
+  return msg`${name} differs on every host, and ${hostRef(id)} has none. ${advice}`;
 };
 
 /**
