@@ -28,9 +28,9 @@ import {
   formatCommandLine,
 } from './options.ts';
 
-// The lock lets one change run at a time, and needs a majority of the peers. On each, it has a lock file (`record`),
-// which outlasts the console, and a `lease`, which is busy only while the console's session lives. A file without a
-// session is `left-behind`: its change is unfinished.
+// The commands `lock` and `unlock`. The cluster's lock lets one change run at a time, and must be held on a majority of
+// the peers. Each locked peer has a lock file (`record`), which stays if the console dies, and a `lease`, which is busy
+// only while the console's session lives. A lock file without a session is `left-behind`: its change is unfinished.
 
 type LockOptions = CommonOptions & { readonly target?: string };
 type UnlockOptions = LockOptions & { readonly id: string; readonly reason: string };
@@ -65,7 +65,7 @@ export const readLock = async (
   view: ClusterView,
   read: Connections['read'],
 ): Promise<LockView> => {
-  /** Whether a host that answers was too slow. */
+  /** Whether a read timed out on a host that is reachable, but slow. */
   let hasTimedOut = false;
   const noteProblem = ({ kind, answered }: ConnectionProblem) => {
     hasTimedOut ||= kind === 'timeout' && answered === true;
@@ -85,7 +85,7 @@ export const readLock = async (
   };
   const members = lockMembers(view);
   const { who, host } = localIdentity();
-  const lock = buildLockView(await readLockStatus(members, members, readPeer), {
+  const lock = buildLockView(await readLockStatus(/* peers to ask */ members, members, readPeer), {
     who: `${who}@${host}`,
     session: null,
   });

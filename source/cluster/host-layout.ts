@@ -72,7 +72,10 @@ const detectLayout = memoize((facts: HostFacts): HostLayout => {
   };
 });
 
-/** Returns the config of a host with the values that were `found`, for those settings that it leaves to detection. */
+/**
+ * Fills the `found` values into the config of a host, but only for the settings that the user left open (`detect`). A
+ * setting for which nothing was found keeps its value.
+ */
 const withDetected = (peer: HostConfig, found: Partial<Record<StartSetting, string | null>>): HostConfig => {
   const config = { ...peer };
   for (const setting of peer.detect ?? []) config[setting] = found[setting] || peer[setting];
@@ -134,8 +137,8 @@ export const correspondingPath = (path: string, from: HostConfig, to: HostConfig
 };
 
 /**
- * Returns the config of a host with the paths that it has once it starts weave as the host `source` does.
- * If the host has a unit already, that unit keeps its name.
+ * Returns the config that `peer` will have after the unit and files of `source` are copied to it.
+ * If `peer` has a unit already, that unit keeps its name.
  */
 export const withLayoutOf = (peer: HostConfig, source: HostConfig | undefined): HostConfig => {
   const peerLayout = peer.layout;

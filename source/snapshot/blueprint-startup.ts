@@ -3,8 +3,9 @@ import type { HostFacts } from '../host/host-facts.ts';
 import { analyzeStartup } from '../host/startup/startup.ts';
 import type { Argument, Variable } from '../host/startup/startup-model.ts';
 
-// Generates the unit and the environment file of a simulated copy of a host. Scripts on this machine read them, so
-// they have only plain words and serial numbers. All environment files of the host are merged into one.
+// Generates the systemd unit and the environment file for a simulated copy of a real host. The simulation's scripts
+// read these files on the user's machine, so only shell-safe words are copied. Passwords and unknown variables get
+// numbered stand-ins, such as `value-3`. All environment files of the host are merged into one.
 
 /** Whether a word from a host is safe to write into the files of a simulated host. */
 export const isSafeWord = (word: string | null | undefined): word is string =>
@@ -18,9 +19,7 @@ export const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d
 export const safeEntries = (entries: readonly string[]): readonly string[] =>
   entries.map(withoutPort).filter(isSafeWord);
 
-/**
- * Matches the variables that are copied as they are. Any other, such as PATH, could steer a program of this machine.
- */
+/** Matches the variables that are copied unchanged. Others, such as PATH, could affect programs that run locally. */
 const HARMLESS =
   /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
 
@@ -48,7 +47,7 @@ export const noStartup: StartupBlueprint = {
 };
 
 type Substitutes = {
-  /** Returns a harmless stand-in for a value. Equal values get the same one. */
+  /** Returns a numbered stand-in for a value, such as `value-3`. Equal values get the same number. */
   readonly serial: (value: string) => string;
   /** A number that is the same for hosts with the same unit, so that the copies differ where the originals do. */
   readonly variant: number;
@@ -79,7 +78,7 @@ const listVariable = ({ file }: HostFacts): string =>
 /** Formats a variable as a line for the copy. A value that is not known to be harmless gets a substitute. */
 const copyVariable = (name: string, { value, digest }: Variable, serial: Substitutes['serial']): string => {
   if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
-  // Under another name the variable steers nothing, but still shows where hosts differ.
+  // With the prefix COPY_OF_ the variable has no effect, but still shows where hosts differ.
   const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
   const standIn = value === '' ? '' : serial(digest ?? value);
   return `${copiedName}=${standIn}\n`;
@@ -92,7 +91,7 @@ const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
   for (const [name, variable] of variables) {
     if (!/^\w+$/.test(name)) continue;
     const listsPeers = name === facts.file.variable && list.kind === 'file';
-    // The options of all other variables move to the list of peers, or into the unit.
+    // The copy keeps launch options only in the peer list or in the unit, so other variables with options are dropped.
     if (!listsPeers && argumentVariables.includes(name)) continue;
 
     if (listsPeers) {

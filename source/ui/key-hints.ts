@@ -8,8 +8,13 @@ import { isChangeOpen } from './screen-context.ts';
 import { type Line, span } from './text/spans.ts';
 import type { ScreenName } from './ui-state.ts';
 
+// Chooses the hints for the key bar, such as `m links`, and fits them into the width of the terminal.
+
+/** The keys whose hints are dropped last from a narrow bar. `keyBindings` defines what each key does. */
 const essentialKeys: readonly KeyName[] = ['y', 'enter', 'esc', '?', ':', 'l', 'P'];
 const essentialOnDashboard: readonly KeyName[] = ['q', 't', '/', 'C', 'p'];
+const showChangeKey: KeyName = 'w';
+const showLinksKey: KeyName = 'm';
 
 /** Returns the keys that work now and have a label. `target` is the peer that the keys act on. */
 export function keyHints(context: ScreenContext, target: HostAddress | null = null): readonly KeyHint[] {
@@ -17,9 +22,9 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
   const lacksLinks = context.model.view.missingLinks.length > 0;
   const isEssential = (key: KeyName): boolean => {
     if (essentialKeys.includes(key)) return true;
-    if (key === 'w') return isChangeOpen(context.change);
+    if (key === showChangeKey) return isChangeOpen(context.change);
     if (on !== 'dashboard') return false;
-    return essentialOnDashboard.includes(key) || (key === 'm' && lacksLinks);
+    return essentialOnDashboard.includes(key) || (key === showLinksKey && lacksLinks);
   };
   const hints = new Map<string, KeyHint>();
   for (const binding of keyBindings) {
@@ -28,6 +33,7 @@ export function keyHints(context: ScreenContext, target: HostAddress | null = nu
     const key = binding.keys.map(keyLabel).join(' ');
     const belongsOnBar = typeof label === 'string' && label !== '';
     if (!belongsOnBar || hints.has(key)) continue;
+    // A label may name a host. `nameless` is the same label without that name, for a narrow bar.
     const nameless = bindingLabel(binding, { context, on, target, isNameless: true });
     const hasHostName = typeof nameless === 'string' && nameless !== label;
     hints.set(key, {
@@ -49,7 +55,7 @@ const roomForName = 3;
 const barWidth = (hints: readonly KeyHint[], labelWidth = ({ label }: KeyHint) => width(label)): number =>
   hints.reduce((sum, hint) => sum + width(hint.key) + 1 + labelWidth(hint) + hintGap, -hintGap);
 
-/** Takes the names out of the labels, from the last one on, until the hints fit. */
+/** Removes the host names from the labels, from right to left, until the hints fit. */
 function withFewerNames(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
   const at = hints.findLastIndex(({ label, nameless = label }) => nameless !== label);
   const hint = hints[at];
@@ -57,6 +63,7 @@ function withFewerNames(hints: readonly KeyHint[], columns: number): readonly Ke
   return withFewerNames(hints.with(at, { ...hint, label: hint.nameless }), columns);
 }
 
+/** Picks the hint to drop next, from the right: optional hints first, then essential ones, help and quit last. */
 function indexToDrop(hints: readonly KeyHint[]): number {
   const lastOptional = hints.findLastIndex(({ isEssential }) => !isEssential);
   if (lastOptional >= 0) return lastOptional;
@@ -66,18 +73,18 @@ function indexToDrop(hints: readonly KeyHint[]): number {
 }
 
 /**
- * Returns the hints that fit into `columns`. They are dropped from the end: the essential ones later, and
- * help and quit last.
+ * Returns the hints that fit into `columns`. Hints are dropped until the rest would fit with short host names. If the
+ * real names are too long, they are then removed from the labels.
  */
 export function fittingHints(hints: readonly KeyHint[], columns: number): readonly KeyHint[] {
-  const needed = barWidth(hints, ({ label, nameless = label }) =>
+  const widthWithShortNames = barWidth(hints, ({ label, nameless = label }) =>
     Math.min(width(label), width(nameless) + roomForName),
   );
-  if (needed <= columns || hints.length <= 1) return withFewerNames(hints, columns);
+  if (widthWithShortNames <= columns || hints.length <= 1) return withFewerNames(hints, columns);
   return fittingHints(hints.toSpliced(indexToDrop(hints), 1), columns);
 }
 
-/** Draws one line for each key that has an `offer` and works now, for the pane of a screen. */
+/** Draws the keys that a screen lists inside its pane: one line for each working key with an `offer` text. */
 export const offeredKeys = (context: ScreenContext, on: ScreenName): readonly Line[] =>
   keyBindings
     .filter((binding) => binding.offer !== undefined && worksOn(binding, { context, on, target: null }))

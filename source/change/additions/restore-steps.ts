@@ -62,17 +62,16 @@ const noteHostsToRestore = (steps: readonly Step[], context: CheckContext): Save
 };
 
 /**
- * Returns the hosts whose additions a stop saves: those that stop for the first time, or have restore steps already.
- * If a second stop were the first to save any, a restore step would appear after the host's first start, among the
- * steps that are done.
+ * Returns the hosts whose additions the step `stop` saves. It skips a host that this change has stopped before and that
+ * has no restore planned. Saving additions plans a restore after every start of the host, so it would insert a new step
+ * after the first start, among the steps that are already done.
  */
 const hostsToCapture = (stop: Step, stoppedBefore: ReadonlySet<HostAddress>, saved: SavedState) =>
   stepHosts(stop).filter((id) => !stoppedBefore.has(id) || restoresAdditions(saved, id));
 
 /**
- * Returns the step that starts weave, and `restore` after it. A person confirms the steps of a group at once, so
- * `restore` joins the group of `start`, and a restart without a group gets one. A plain start gets none, because a
- * reboot may make it unnecessary.
+ * Returns `start` and `restore`, if possible in one group, so that the user confirms both at once. If `start` has no
+ * group, one is created only for a restart. A plain start stays separate, because a reboot may make it unnecessary.
  */
 const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
   let group = start.group;

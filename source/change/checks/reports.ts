@@ -86,8 +86,10 @@ export const checkAllReports = (
 };
 
 /**
- * Checks that a rule of `cluster/rules` holds on the hosts. It skips hosts that can't be asked, which other checks
- * report. `level` makes the result for a violation, and `doubt` the one for a value that is unknown.
+ * Checks that a rule of `cluster/rules` holds on the hosts. `rule.from` names the source of its data: weave's report
+ * (`weave`), or the facts read from the host (`host`). Hosts that can't be asked are skipped: other checks report them.
+ * `level` makes the result for a violation, and `doubt` the result for an unknown value. For a rule about reports,
+ * unknown values count only if no peer has a known one.
  */
 export const checkRule = (
   rule: Rule,

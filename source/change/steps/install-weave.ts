@@ -38,8 +38,8 @@ import { hostAddresses, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 import { copyImagesStep, donorReads, pullImagesStep, scriptFromDonor } from './upgrade-supply.ts';
 
-// Installs weave on new hosts: the `weave` shell script, and the Docker images that it launches. The pre-check finds
-// what each host lacks and saves that. The steps are built from what it saved.
+// Installs weave on new hosts: the `weave` shell script, and the Docker images that it launches. The pre-check, which
+// is the first step of a change, saves what each host lacks (`Needs`). The later steps are built from these needs.
 
 /** Which hosts need weave, and where it comes from. `run` is the id of the run. */
 type InstallOptions = {
@@ -194,6 +194,7 @@ const installSteps = (needs: Needs, options: InstallOptions): readonly Step[] =>
   const { release, needScript, needImages } = needs;
   const { hosts, peers } = options;
   const hostsAmong = (ids: readonly HostAddress[]) => hosts.filter(({ address }) => ids.includes(address));
+  /** Returns the images that a host still lacks, and the hosts (`donors`) from which they may be copied. */
   const imageSupplyFor = ({ address }: HostConfig) => {
     const images = imagesFor(address, needs);
     const missing: ImageSet['names'] = (upgradeFacts) =>
@@ -239,9 +240,10 @@ const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] 
 };
 
 /**
- * Returns the parts of a change that give new hosts weave's script and images. Put the steps before those that copy the
- * config files: a change that is resumed with such a copy ahead repeats its pre-check. The script to install is then
- * chosen anew, and not taken on trust from the saved state.
+ * Returns the checks, saved state, steps and plan text with which a change installs weave on new hosts.
+ *
+ * Put these steps before the steps that copy the config files. A resumed change repeats its pre-check if the files are
+ * yet to be copied, so the script to install is then chosen again instead of being trusted from the saved state.
  */
 export const installWeave = (options: InstallOptions) => {
   const { hosts, peers } = options;
@@ -269,8 +271,8 @@ export const installWeave = (options: InstallOptions) => {
   });
   return {
     /**
-     * Returns the checks of the pre-check as they apply once the script is installed, and those of the
-     * installation.
+     * Makes `checks` judge the hosts as if the script were installed already, and adds the check that the missing
+     * images can be installed.
      */
     preconditions: (checks: readonly Check[]): readonly Check[] => [
       ...checks.map(

@@ -33,9 +33,14 @@ type ReadableCluster = {
  * Turns the typed arguments of a change into its parameters; undefined if this kind of change has none. It may read
  * from the hosts, but changes nothing. Throws UsageProblem if the arguments are wrong.
  */
-export const resolveParams: typeof resolveArguments = (kind, args, cluster) =>
+export const resolveParams = (
+  kind: ChangeKind,
+  args: Arguments | undefined,
+  cluster: ReadableCluster,
+): Promise<StoredParams | undefined> =>
   resolveArguments(kind, args, cluster).catch((error: unknown) => {
     if (!(error instanceof UsageProblem)) throw error;
+    // Commands that the message suggests get the options that select this cluster, such as `--cluster prod`.
     throw new UsageProblem(render(error.text, { clusterOptions: cluster.view.naming }));
   });
 
@@ -50,9 +55,10 @@ const resolveArguments = async (
     scripts: scriptReader,
     passwords: passwordSource,
     findHost: (word) => resolveHost(word, inventory, view),
+    // `copy` is set if the hosts are not the real ones. No further host may be contacted then.
     reachHost: inventory.copy ? undefined : reachHost,
     readHost: (host, options) =>
-      readHostAsRoot(read(host.address), host, readHostCommand(host, '', options), systemClock),
+      readHostAsRoot(read(host.address), host, readHostCommand(host, /* salt */ '', options), systemClock),
     fetchScript: async (host, command) => {
       let bytes = Buffer.alloc(0);
       const problem = await receiveBytes(read(host), command, (more) => {

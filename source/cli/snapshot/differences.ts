@@ -58,15 +58,12 @@ export const describeDifferences = (before: ClusterView, after: ClusterView): re
   ].map((line) => `  ${line}`);
 };
 
-/**
- * The pauses between the comparisons of a new rehearsal cluster, in ms. Its peers need some seconds to notice what was
- * broken.
- */
+/** The pauses between the attempts of `compareUntilSettled`, in ms. */
 const SETTLE_DELAYS = [2_000, 3_000, 4_000];
 
 /**
- * Calls `compare` until it finds no differences, at most four times and with 2 to 4 s between the calls. Returns the
- * last differences. The peers of a new rehearsal cluster need that time to notice the copied faults.
+ * Calls `compare` until it finds no differences, at most four times, and returns the last result. It serves to compare
+ * a real cluster with a simulated copy that has just started, whose peers need some seconds to show the same faults.
  */
 export const compareUntilSettled = async (
   compare: () => Promise<readonly string[]>,

@@ -3,7 +3,8 @@ import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { EntryResolver } from './entry-resolver.ts';
 
-// Finds peers by what the running weaves report. `hostOf` maps an address or a name to a host of the config, or to null.
+// Finds further peers of a cluster in the reports of its `members`, the hosts that are already known to be peers.
+// `hostOf` maps an address or a name to a host of the config, or to null.
 // A host's `lastReport` is the status that its weave last gave, and `lastReading` what SSH last read of its setup.
 
 /**
@@ -52,13 +53,14 @@ export const withMeshPeers = (
   const reports = hosts
     .filter(({ peer }) => members.has(peer.address))
     .flatMap((host) => currentReport(host) ?? []);
-  const names = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
+  const peerNames = new Set(reports.flatMap(({ peers }) => peers.map(({ name }) => name)));
   const ownerNicknames = new Set(
     reports.flatMap(({ ipam }) => ipam?.entries.map(({ nickname }) => nickname) ?? []),
   );
+  // A host is recognised by the best evidence at hand: its own report, else its host name, else the config.
   const isPeer = ({ peer, lastReport, lastReading }: HostState) => {
     if (lastReport)
-      return names.has(lastReport.report.name) || ownerNicknames.has(lastReport.report.nickname);
+      return peerNames.has(lastReport.report.name) || ownerNicknames.has(lastReport.report.nickname);
     // A nickname is the host name by default. Weave's data volume shows that weave did run on this host.
     if (lastReading)
       return lastReading.facts.leftovers.volume === true && ownerNicknames.has(lastReading.facts.hostname);

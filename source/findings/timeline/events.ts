@@ -44,8 +44,9 @@ const problemEvents = (previous: ClusterView, next: ClusterView): readonly ViewC
 ];
 
 /**
- * Returns the events of links and findings, but none while only some reports show that a peer came or went.
- * `memory.settled` is set only meanwhile. It keeps the view from before, which is compared once the reports agree.
+ * Returns the events of links and findings, once the peers agree about their links. Peers are polled at different
+ * times, so their reports disagree briefly after a peer comes or goes. During that time `memory.settled` holds the last
+ * view from before, and there are no events. Afterwards the new view is compared with the held one.
  */
 function settledProblemEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   if (next.memory.settled) return [];
@@ -53,8 +54,8 @@ function settledProblemEvents(previous: ClusterView, next: ClusterView): readonl
 }
 
 /**
- * Returns the events between two views. While a change runs, what it may have caused is held back. When it ends, the
- * cluster is compared with that before the change, so that only what has lasted makes an event.
+ * Returns the events between two views. While a maintenance procedure runs, the events that it may have caused are
+ * suppressed. When it ends, the new view is compared with the view from before its start, to report lasting effects.
  */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
   const events = [
@@ -102,22 +103,22 @@ function clusterEvents({ quorum: before }: ClusterView, next: ClusterView): read
  * guess.
  */
 function memberEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const before = previous.memory.members;
-  const now = next.memory.members;
-  if (!before || !now || next.change !== null || !previous.peers.every(wasRead)) return [];
-  // A move takes the old address out of the config before it is out of PEERS.
+  const oldMembers = previous.memory.members;
+  const newMembers = next.memory.members;
+  if (!oldMembers || !newMembers || next.change !== null || !previous.peers.every(wasRead)) return [];
+  // When a peer moves to a new address, the old one leaves the config while it is still in PEERS: no event for that.
   const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
-  const eventsForPeersNotIn = (view: ClusterView, other: ReadonlySet<HostAddress>, words: string) =>
+  const eventsForPeersNotIn = (view: ClusterView, members: ReadonlySet<HostAddress>, words: string) =>
     view.peers
-      .filter(({ id }) => !other.has(id) && !isMoving(id))
+      .filter(({ id }) => !members.has(id) && !isMoving(id))
       .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
   return [
-    ...eventsForPeersNotIn(previous, now, 'is no longer in PEERS'),
-    ...eventsForPeersNotIn(next, before, 'is in PEERS now'),
+    ...eventsForPeersNotIn(previous, newMembers, 'is no longer in PEERS'),
+    ...eventsForPeersNotIn(next, oldMembers, 'is in PEERS now'),
   ];
 }
 
-/** Marks an event as a peer's going or coming back, so that it can be matched with the history that its host tells. */
+/** The kind of outage (or return) that each new state means, for matching events with a host's own logs. */
 const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kind']>>> = {
   stopped: 'stopped',
   down: 'down',
@@ -131,7 +132,7 @@ const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kin
 function describeNewState(view: ClusterView, old: PeerView, now: PeerView): StyledText {
   const isStarting = stateIgnoringLinks(now, view) === 'ready' && peerStatus(now, view) === 'degraded';
   if (isStarting) {
-    // The reports of the other peers may still be from before its start.
+    // Don't say "degraded": the other peers may not have been polled since this one started.
     const isLinked = now.links.established >= now.links.expected;
     return isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' };
   }

@@ -24,7 +24,10 @@ const NAME = String.raw`[^ \t\r\n#;][^=\r\n]*`;
 /** The pattern of plain text up to the end of the line. A backslash continues the line. */
 const UNQUOTED = String.raw`(?:\\[\s\S]|[^\\\r\n])*\\?`;
 
-/** A comment, or `NAME=` with quoted texts and then plain text. Other lines have only a name. */
+/**
+ * Matches a comment, an assignment, or a line without `=`. It captures the name, the quoted start of the value, and the
+ * unquoted rest: `A="x" "y" z` gives `A`, `"x" "y"` and `z`.
+ */
 const ITEM = new RegExp(
   String.raw`${COMMENT}|(${NAME})(?:=((?:[ \t]*(?:${QUOTED}))*)[ \t]*(${UNQUOTED}))?`,
   'g',
@@ -68,6 +71,7 @@ export const parseEnvironmentFile = (text: string): EnvironmentFile => {
     const firstLine = line + lineEnds(text.slice(offset, index));
     line = firstLine + lineEnds(item);
     offset = index + item.length;
+    // Skip comments and lines without `=`. In an assignment without quotes, `quoted` is empty, not undefined.
     if (name === undefined || quoted === undefined) continue;
     const value = unquote(quoted) + withoutEscapes(plain);
     entries.push({ name: name.replace(/[ \t]+$/, ''), value, firstLine, lastLine: line });

@@ -25,16 +25,22 @@ const specifiers = (unit: string, hostname: string): Readonly<Record<string, str
   };
 };
 
-type ReadFile = { readonly path: string; readonly optional: boolean };
+/** The path of one `EnvironmentFile=`. It is `optional` if a `-` precedes it: the file may then be missing. */
+type EnvironmentPath = { readonly path: string; readonly optional: boolean };
 
 /**
  * Returns the paths that a unit names in `EnvironmentFile=`, with specifiers such as `%H` expanded.
  * As in systemd, an empty value clears the list, and a path in quotes or outside of [Service] is ignored.
  */
-export const parseEnvironmentPaths = (text: string, unit: string, hostname: string): readonly ReadFile[] => {
+export const parseEnvironmentPaths = (
+  text: string,
+  unit: string,
+  hostname: string,
+): readonly EnvironmentPath[] => {
   const meaning = specifiers(unit, hostname);
-  let files: ReadFile[] = [];
+  let files: EnvironmentPath[] = [];
   let section = '';
+  // `redactUnit` serves only to split the unit into logical lines. `part.text` is the original, unredacted text.
   for (const part of redactUnit(text)) {
     section = /^\s*\[(.*)\]\s*$/.exec(part.text)?.[1] ?? section;
     if (section !== 'Service' || part.sets !== 'EnvironmentFile') continue;
@@ -66,6 +72,9 @@ export const matchesFilePattern = (pattern: string, path: string): boolean => {
   return new RegExp(`${pieces.join('')}$`).test(path);
 };
 
-/** Returns the path of the backup that the change `run` keeps of a file. No wildcard matches a hidden one. */
+/**
+ * Returns the path for the backup of a file, such as `/etc/weave.weave-console-RUN`. `run` is the id of the change. A
+ * hidden backup is `/etc/.old.weave.weave-console-RUN`, so that a wildcard in `EnvironmentFile=` doesn't load it.
+ */
 export const backupPath = (path: string, run: string, isHidden = false): string =>
   `${isHidden ? path.replace(/[^/]*$/, '.old.$&') : path}.weave-console-${run}`;

@@ -13,10 +13,13 @@ import {
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Exchange } from './exchange.ts';
 
+// Interprets the raw results (`Exchange`) of a traffic test, which sends packets between endpoints on the hosts.
+// If weave has no address to spare, an endpoint gets a link-local one and is called a stand-in. Its packets are not
+// those of a real container, so they neither prove a failure nor disprove a firewall fault.
+
 /**
- * Combines the raw results of a traffic test with the faults that the hosts' facts show in `view`. Packets that got
- * through overrule a fault that was only inferred from firewall rules. A stand-in is an endpoint with a link-local
- * address instead of one from weave's range: its packets neither fail a host nor overrule such a fault.
+ * Returns the verdict for each pair of hosts, and then for each host. A host's faults are those that its setup shows in
+ * `view`, except those that the test disproved, as when packets passed a firewall that seemed to block them.
  */
 export const judgeExchange = (
   view: ClusterView,
@@ -25,6 +28,7 @@ export const judgeExchange = (
   const endpoints = new Map(exchange.hosts.map((host) => [host.id, host]));
   const hasStandIn = ({ from, to }: Pick<TestedPair, 'from' | 'to'>) =>
     [from, to].some((id) => endpoints.get(id)?.isStandIn);
+  // `search.drops` lists the firewall rules that were seen to drop the test's packets on a host.
   const dropsPings = (id: HostAddress) =>
     endpoints.get(id)?.search?.drops.some(({ packets }) => packets === 'ping');
   const pairs = exchange.pairs.map(({ isPingOnly, ...pair }): TestedPair => {
@@ -40,24 +44,26 @@ export const judgeExchange = (
     return pair;
   });
 
+  // The previous test is removed from the view, so that its results don't affect this verdict.
   const viewWithoutTest = { ...view, traffic: undefined };
   const hosts = exchange.hosts.map(({ id, notTested, dns, isStandIn, search }): TestedHost => {
     const hostPairs = pairs.filter(({ from, to }) => from === id || to === id);
     const hasResult = (...results: readonly TestedPair['result'][]) =>
       hostPairs.some(({ result }) => results.includes(result));
-    const isOverruled: Partial<Record<PathFault, boolean>> = {
+    const isDisproved: Partial<Record<PathFault, boolean>> = {
       firewall: hostPairs.some(
         (pair) => !hasStandIn(pair) && pair.result !== 'none' && pair.result !== 'unknown',
       ),
       lookups: dns === 'ok' || dns === 'wrong',
     };
-    // A rule that drops packets is reported only if the test has missed packets of that kind.
+    // A rule that drops packets is reported only if the test lost packets of that kind.
     const hasSymptom: Record<Drop['packets'], boolean> = {
       ping: hasResult('none', 'lossy', 'no-large') || hostPairs.some(({ isPingBlocked }) => isPingBlocked),
       tcp: hasResult('none', 'no-tcp'),
       lookup: dns === 'silent',
       link: hasResult('none', 'lossy', 'no-large'),
     };
+    // Whether a failure of this host became `unknown` above, because one end was a stand-in.
     const hasDiscardedFailure = exchange.pairs.some((raw, index) => {
       const wasDiscarded = raw.result !== 'unknown' && pairs[index]?.result === 'unknown';
       return wasDiscarded && [raw.from, raw.to].includes(id);
@@ -69,7 +75,7 @@ export const judgeExchange = (
       dns,
       faults: pathFaults.filter(
         (fault) =>
-          !isOverruled[fault] && hostsWithFault(viewWithoutTest, fault).some((path) => path.id === id),
+          !isDisproved[fault] && hostsWithFault(viewWithoutTest, fault).some((path) => path.id === id),
       ),
       ...(isStandIn && { isStandIn }),
       ...(rules !== undefined && { rulesDigest: rules }),

@@ -11,7 +11,10 @@ import type { Model } from '../model.ts';
 const openingTime: Millis = 5000;
 const maxEvents = 500;
 
-/** Creates the store of a session's model, which tells its listeners of each update. */
+/**
+ * Creates the store of a session's model: the latest view of the cluster, with its events, logs and traffic test.
+ * `publish` and `publishView` change the model and notify the subscribers.
+ */
 export const createModelStore = (inventory: Inventory, firstView: ClusterView, clock: Clock) => {
   const openedAt = clock.now();
   const listeners = new Set<() => void>();
@@ -36,7 +39,7 @@ export const createModelStore = (inventory: Inventory, firstView: ClusterView, c
     for (const listener of listeners) listener();
   };
 
-  /** Returns the events with those that have led to this view, newest first. */
+  /** Returns the list of events, newest first, extended by the differences between the current view and `view`. */
   const eventsUpTo = (view: ClusterView, at: Millis): Model['events'] => {
     const changes = isOpening ? [] : viewChanges(model.view, view);
     if (changes.length === 0) return model.events;
@@ -54,7 +57,7 @@ export const createModelStore = (inventory: Inventory, firstView: ClusterView, c
     /** Changes the model without telling the listeners, who see it with the next view. */
     update,
     publish,
-    /** Publishes a view that was built at the time `at`, with what follows from its difference to the last one. */
+    /** Publishes a view built at the time `at`, and updates the events and the start times of findings and primes. */
     publishView: (view: ClusterView, at: Millis): void => {
       const events = eventsUpTo(view, at);
       if (at - openedAt >= openingTime || view.peers.every((peer) => peer.host.poll !== null))

@@ -36,12 +36,12 @@ export type MenuItem = {
 const joinDistinct = (...parts: readonly string[]): string => [...new Set(parts)].join('  ');
 
 /**
- * Returns the items of the menu that adds hosts. Hosts that are gone come last, so that Enter never means one
- * of them.
+ * Returns the items of the menu that adds hosts: first the spare hosts, then an item for typing addresses. Hosts that
+ * are silent or were removed as dead come last, so that a quick Enter never picks one.
  */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   // `outside` has the known hosts that are no peers. A tombstone is the record that a peer was removed as dead.
-  const ids = view.outside.map(({ peer }) => peer.address);
+  const candidates = view.outside.map(({ peer }) => peer.address);
   const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
   const wasRemovedAsDead = (id: HostAddress) => tombstone(id) !== undefined;
   // A dead peer that owned no addresses leaves no tombstone, so hosts that don't answer count as gone, too.
@@ -49,7 +49,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     .filter((host) => currentReading(host)?.kind === 'none' && polledLiveness(host, []).state === 'dead')
     .map((host) => host.peer.address)
     .filter((id) => !wasRemovedAsDead(id));
-  const spares = ids.filter((id) => !wasRemovedAsDead(id) && !silent.includes(id));
+  const spares = candidates.filter((id) => !wasRemovedAsDead(id) && !silent.includes(id));
   const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
     label: joinDistinct(tombstone(id)?.nickname || hostDisplayName(view, id), id, ...notes),
     run: (ui) => openPlanToAdd(ui, [id]),
@@ -63,7 +63,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     ...(spares.length > 1 ? [all] : []),
     { label: 'other hosts: type one address or several', run: askAddressToAdd },
     ...silent.map((id) => item(id, "doesn't answer")),
-    ...ids.filter(wasRemovedAsDead).map((id) => item(id, 'removed as dead')),
+    ...candidates.filter(wasRemovedAsDead).map((id) => item(id, 'removed as dead')),
   ];
 };
 

@@ -8,11 +8,14 @@ import { nextVersion } from '../../../host/startup/next-version.ts';
 import { possibleObstacle } from '../../../host/startup/obstacle.ts';
 import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
-import { findImageHolder, findMissingImages, type ImageSet, upgradeObstacleCheck } from './upgrade.ts';
+import { findImageHolder, type ImageSet, imagesMissingOnHost, upgradeObstacleCheck } from './upgrade.ts';
 
 // Checks for the installation of weave's script and images on a new host.
 
-/** Returns a function that lists the scripts of those peers whose script would start the version that they run. */
+/**
+ * Returns a function that lists the weave scripts installed on `members`. It skips a peer that doesn't answer, or that
+ * would come back with another weave version after a restart.
+ */
 export const scriptsInUse = (members: readonly HostAddress[]) =>
   memoize((context: CheckContext): readonly Release[] =>
     members.flatMap((id) => {
@@ -23,10 +26,11 @@ export const scriptsInUse = (members: readonly HostAddress[]) =>
   );
 
 /**
- * Returns where the script belongs on a new host: where its own unit has it, or else where the unit that it
- * gets will look.
+ * Returns the path at which to install the weave script on a new host. A path set in the config wins. Next comes the
+ * path that the host's existing systemd unit calls, and last `host.weave`, which a copied unit will call.
  */
 export const scriptDestination = (host: HostConfig, { setup }: HostFacts): string => {
+  // `detect` lists the settings that the config leaves open. `setup.root` is empty except on simulated hosts.
   if (!setup || !host.detect?.includes('weave')) return host.weave;
   if (host.layout?.hasUnit && setup.script) return setup.script;
   return setup.root + pathOnHost(host.weave, setup.root);
@@ -62,7 +66,7 @@ export const warnOfPullOnly = (
   peers: readonly HostConfig[],
 ): Check =>
   upgradeObstacleCheck('image-source', 'Another host has the images', [id], (upgradeFacts) => {
-    const missing = findMissingImages(upgradeFacts, upgradeFacts, images.names(upgradeFacts));
+    const missing = imagesMissingOnHost(upgradeFacts, images);
     if (findImageHolder(context, peers, upgradeFacts, missing)) return null;
     return possibleObstacle(
       (on) =>

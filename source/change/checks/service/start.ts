@@ -190,7 +190,10 @@ export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
-/** Returns the checks without those that judge the present settings, for a change that judges its new ones instead. */
+/**
+ * Removes the checks of the hosts' current settings. A change that replaces the settings checks the new ones instead,
+ * since it may be the repair for settings with which weave can't start.
+ */
 export const exceptPresentSettings = (checks: readonly Check[]): readonly Check[] =>
   checks.filter(({ id }) => !['settings-valid', 'ports-free', 'last-start'].includes(id));
 

@@ -9,7 +9,8 @@
 #                                                  The list begins with `-`, so that it is never empty.
 #
 # From bridge.awk come `proc`, the path of /proc; `plugin_networks`, the set of Docker's networks that use weave's
-# plugin; `known["networks"]`, whether that set is complete; and first_line. Parameters after two blanks are local.
+# plugin; `known["networks"]`, whether that set is complete; and the function first_line.
+# Awk has no local variables, so functions declare them as extra parameters, after two blanks.
 
 # Whether a container is part of weave: the router, or one of its data containers.
 function is_weaves_own(name) { return name == router || name == router "db" || index(name, router "volumes-") == 1 }
@@ -41,7 +42,7 @@ function read_stopped(name,  is_created, uses_plugin) {
   stopped_state[$1] = is_created && uses_plugin ? "created" : "stopped"
   # Note up to 50 containers on weave whose start may have failed. Weave's proxy puts /w/w before the command.
   if (!uses_plugin && $3 !~ /^"\/w\/w/) return
-  # After a failed start, it is still `Created`, or its exit code is 126 to 128, or still 255.
+  # After a failed start, a container is either still `Created`, or has the exit code 126, 127, 128 or 255.
   if (!is_created && $0 !~ /" Exited \((12[678]|255)\)/) return
   if (++maybe_failed_count <= 50) maybe_failed = maybe_failed " " $1
 }
