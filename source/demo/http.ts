@@ -14,7 +14,11 @@ const renderersByFormat = new Map([
   [SUMMARY_TEMPLATE, renderSummary],
 ]);
 
-/** Returns the answer to `DNS_NAMES_TEMPLATE`. A removed name has the time of its removal. */
+/**
+ * Returns the output of `DNS_NAMES_TEMPLATE`. It has a line `CONTAINER_ID REMOVED_AT NAME ADDRESS` for each DNS name,
+ * where REMOVED_AT is 0 for a name in use. Then comes a line `uses-sleeve` for each link that has fallen back from the
+ * fast datapath (fastdp) to sleeve, weave's slower transport.
+ */
 const listNames = (world: World, { containers, path, weaver }: Host): string => {
   const removedAt = Math.floor(world.epoch / 1000);
   let answer = '';
@@ -31,7 +35,7 @@ const listNames = (world: World, { containers, path, weaver }: Host): string => 
 
 /**
  * Returns the answer to `/ip`: the addresses that weave keeps for containers.
- * Those of the plugin are not under their id.
+ * Containers attached by the Docker plugin are left out, since weave doesn't store their addresses by container id.
  */
 const listAllocations = ({ containers }: Host): string => {
   const owned = containers
@@ -64,7 +68,7 @@ const asSocket = (channel: Duplex): Duplex => {
 };
 
 /**
- * Creates the status port of a simulated host, served on channels.
+ * Creates the status port of a simulated host, served on SSH channels.
  * `tick` brings simulated time up to date before each answer.
  */
 export const createStatusPort = (world: World, host: Host, tick: () => void) => {

@@ -1,12 +1,16 @@
 import type { ChildProcess } from 'node:child_process';
 import type { Faults } from '../ports.ts';
 
+// The demo's menu of faults lets the user break or repair parts of the simulated cluster. That cluster runs in a child
+// process, so the console lists and runs the faults over IPC.
+
 type Items = ReturnType<Faults['items']>;
 /**
  * A message to the demo's process: run the fault `run`, as call number `call`.
  * Without `run` it only asks for the menu's items.
  */
 type Request = { readonly run?: string; readonly call?: number };
+/** The demo's answer, always with the current menu. For a `call` it also has the `result`, or the error in `failed`. */
 type Reply = Request & { readonly items: Items; readonly result?: string; readonly failed?: string };
 
 /** The IPC channel to the console: `process`, or a fake in tests. `send` is missing if the process has no channel. */

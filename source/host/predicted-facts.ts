@@ -8,8 +8,9 @@ import { environmentFiles } from './startup/effective-unit.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
 import { launchVariable } from './startup/startup.ts';
 
-// Predicts the facts of a host (its systemd unit, environment files and so on) as a change, a maintenance procedure,
-// would leave them. The checks of the change can then judge the result before anything is written.
+// Predicts what a host's facts (its systemd unit, environment files and so on) will be after a maintenance procedure,
+// so that the procedure's checks can judge the result before anything is written.
+// The input must have the `content` of the files, which is read only for a procedure, not by routine monitoring.
 // The results have secrets in plain text, so only checks may read them.
 
 /** Stands in for the digest of a predicted file, which exists only in memory. */
@@ -19,7 +20,7 @@ const isDropIn = ({ name }: FileState): boolean => name.endsWith('.conf');
 
 /**
  * Returns the unredacted texts of the unit and its drop-ins, in the order in which systemd reads them.
- * Files whose content was not read are left out, so the facts must have been read for a change.
+ * Files whose content was not read are left out.
  */
 export const unitTexts = ({ unitFile, setup }: HostFacts) => {
   const baseName = ({ name }: FileState) => name.replace(/.*\//, '');
@@ -29,10 +30,13 @@ export const unitTexts = ({ unitFile, setup }: HostFacts) => {
   return files.flatMap(({ name, content }) => (content ? { name, text: content.reveal() } : []));
 };
 
-/** Returns a file with all its variables in `settings`, including the list of peers. */
+/**
+ * Parses an environment file again, and puts all its variables into `settings`. That includes the list of peers, which
+ * is normally kept apart in `peers`, with its variable's name in `variable`.
+ */
 const reparseFile = (file: FileState): FileState => {
   if (!file.content) return mergeListIntoSettings(file);
-  // The content has the real values, so the digests that stood in for secrets are dropped.
+  // The content has the real values, so the digests of secrets (`hidden`, `passwordDigest`) are dropped.
   const settings = parseVariables(file.content.reveal());
   return { ...file, variable: '', peers: null, hidden: {}, passwordDigest: null, settings };
 };
@@ -61,7 +65,7 @@ const reparseFiles = (facts: HostFacts, files: readonly FileState[]): HostFacts 
 
 /**
  * Returns the facts with every value as it is in the files, secrets included.
- * It needs facts that were read for a change.
+ * A file whose content was not read keeps its redacted values.
  */
 export const withSecretsRevealed = memoize(
   (facts: HostFacts): HostFacts => reparseFiles(facts, environmentFiles(facts)),
@@ -90,7 +94,7 @@ export const withEnvironmentFile = (facts: HostFacts, name: string, text: string
   const before = launchVariable(withSecretsRevealed(facts), 'WEAVE_DOCKER_ARGS');
   const after = launchVariable(next, 'WEAVE_DOCKER_ARGS');
   if (before === after) return next;
-  // The host derived this fact from the old value of the variable, so it must follow the new one.
+  // `isApiPassed` was derived on the host from the old WEAVE_DOCKER_ARGS, so it is derived again from the new value.
   const isApiPassed = after?.includes('DOCKER_API_VERSION') === true;
   return { ...next, start: { ...next.start, isApiPassed } };
 };

@@ -37,18 +37,24 @@ export const paneHeight = ({ frame, lines }: PaneContent): number =>
 /** The terminal width from which panes stand side by side. */
 export const wideColumns = 120;
 
-/** Returns the width of the pane that asks or tells something, in a terminal of this width. */
-export const mainPaneWidth = (columns: number): number =>
-  columns < wideColumns ? usableWidth(columns) : Math.min(92, usableWidth(columns) - 42);
+const maxMainPaneWidth = 92;
+const minSidePaneWidth = 42;
+const maxSidePaneWidth = 64;
 
-/** Returns the width of the text in that pane. */
+/** Returns the width of the main pane, which has a screen's question or message. A wide terminal adds a side pane. */
+export const mainPaneWidth = (columns: number): number =>
+  columns < wideColumns
+    ? usableWidth(columns)
+    : Math.min(maxMainPaneWidth, usableWidth(columns) - minSidePaneWidth);
+
+/** Returns the width of the text in the main pane. */
 export const mainTextWidth = (columns: number): number => textWidth(mainPaneWidth(columns));
 
-/** Returns the width of the pane beside it. */
+/** Returns the width of the pane beside the main pane. */
 export const sidePaneWidth = (columns: number): number =>
-  Math.min(64, usableWidth(columns) - mainPaneWidth(columns));
+  Math.min(maxSidePaneWidth, usableWidth(columns) - mainPaneWidth(columns));
 
-/** Creates the pane that asks or tells something. */
+/** Creates the main pane of a screen, with a heavy frame. */
 export const mainPane = (
   columns: number,
   title: string,

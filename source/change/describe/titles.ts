@@ -12,6 +12,9 @@ import { currentStep } from '../engine/run-update.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
 import { changeState, removalState } from '../saved-state.ts';
 
+// Builds the titles and host names in the texts about a change, a maintenance procedure such as adding a peer.
+// A `Run` is the state of one change. Screens show a host by its label, a shortened form of its full name.
+
 /**
  * Returns the full name of a host of a change, or its address if no name is known. A host that is not a peer yet
  * goes by the host name that was read from it.
@@ -22,8 +25,9 @@ const fullHostName = ({ context, procedure, saved }: Run, id: HostAddress): stri
   if (nameInView !== id) return nameInView;
   const reading = context.readings.get(id);
   if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
-  // Once a dead peer is removed, only the saved state has its name.
   if (id !== procedure.target) return id;
+  // The target may be a dead peer that is already removed. Its name then survives only in the change's saved state:
+  // as its nickname, or as `confirmWord`, the name that the user types to confirm the change.
   const { confirmWord } = changeState.read(saved);
   if (!confirmWord || confirmWord === id) return id;
   return removalState.read(saved).nickname || confirmWord;
@@ -32,7 +36,7 @@ const fullHostName = ({ context, procedure, saved }: Run, id: HostAddress): stri
 /** A run whose texts use the full names of hosts if `hasFullNames` is set, and otherwise their short labels. */
 type NamedRun = Run & { readonly hasFullNames?: true };
 
-/** Returns the run for texts that are stored, or that a person must not mistake. They have the full names of hosts. */
+/** Marks a run so that its texts use full host names. Use it for texts that are stored or must be unambiguous. */
 export const withFullNames = memoize(
   (run: Run): NamedRun => (run.context?.view.labels ? { ...run, hasFullNames: true } : run),
 );
@@ -40,8 +44,9 @@ export const withFullNames = memoize(
 /** Returns the name to show for a host of a change: its label, or else its full name. */
 export const hostName = (run: NamedRun, id: HostAddress): string => {
   const naming = run.hasFullNames ? undefined : run.context?.view.labels?.get(id);
-  const hasLabel = naming !== undefined && (naming.name !== id || naming.label !== id);
-  return hasLabel ? naming.label : fullHostName(run, id);
+  if (naming === undefined) return fullHostName(run, id);
+  const viewKnowsOnlyAddress = naming.name === id && naming.label === id;
+  return viewKnowsOnlyAddress ? fullHostName(run, id) : naming.label;
 };
 
 /** Returns `[address, full name]` for each host of a change that has a name. */
@@ -50,7 +55,10 @@ export const hostNamePairs = (run: Run): readonly (readonly [HostAddress, string
     .map(({ address }) => [address, fullHostName(run, address)] as const)
     .filter(([address, name]) => name !== address);
 
-/** Returns how the messages of a change are written: its own hosts by name, and any other by address. */
+/**
+ * Returns the formatters with which `render` writes hosts, paths and command arguments in the messages of a change.
+ * Hosts that take part in the change appear by name, and all others by address.
+ */
 export const runNames = memoize((run: NamedRun): Names => {
   const names = new Map(hostNamePairs(run));
   const cluster = run.context && viewNames(run.context.view);
@@ -77,8 +85,9 @@ export const titleOfChange = (run: Run): Message => {
   const { title, titleWithout, rollback } = run.procedure;
   if (rollback && isRollingBack(run)) return rollback.title;
   if (titleWithout === undefined || run.context === null) return title;
-  const hasWork = buildStages(run).some(({ steps }) => steps.some(({ id }) => id === titleWithout.step));
-  return hasWork ? title : titleWithout.title;
+  // `titleWithout` is the title for when a certain step is not needed, as in the restart of a stopped peer.
+  const isStepNeeded = buildStages(run).some(({ steps }) => steps.some(({ id }) => id === titleWithout.step));
+  return isStepNeeded ? title : titleWithout.title;
 };
 
 /** Returns the title of a change with the name and the address of each host that it is about: `Add h6 (10.0.0.16)`. */

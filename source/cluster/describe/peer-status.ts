@@ -30,7 +30,7 @@ const nicknameOrHostname = ({ nickname, host }: PeerView): string | null =>
   nickname || host.lastReading?.facts.hostname || null;
 
 /** Maps the address of each peer to its nickname, or to `nickname (address)` if several peers have that nickname. */
-const displayNames = memoize((peers: readonly PeerView[]) => {
+const unambiguousNames = memoize((peers: readonly PeerView[]) => {
   const peersByName = Map.groupBy(peers, nicknameOrHostname);
   return new Map(
     peers.map((peer) => {
@@ -42,16 +42,17 @@ const displayNames = memoize((peers: readonly PeerView[]) => {
 });
 
 /**
- * Returns the name to show for a peer: its label, which is its name shortened for screens. A view for JSON has no
- * labels, and gives the nickname, or else the address. For a host that may be no peer, use `hostDisplayName`.
+ * Returns the name to show for a peer. `labels` has the names shortened for screens. Without `labels`, as in JSON
+ * output, the result is the whole nickname, or else the address. For a host that may be no peer, use `hostDisplayName`.
  */
 export const displayName = (
   { peers, labels }: Pick<ClusterView, 'peers' | 'labels'>,
   id: HostAddress,
-): string => labels?.get(id)?.label ?? displayNames(peers).get(id) ?? id;
+): string => labels?.get(id)?.label ?? unambiguousNames(peers).get(id) ?? id;
 
 /**
- * Returns the full name of any host: the nickname of a peer, otherwise its host name unless a peer has the same one.
+ * Returns the unshortened name of any host. A peer goes by its nickname. A host outside the cluster goes by its host
+ * name, or by its address if the host name is unknown or is also the name of a peer.
  */
 export const fullName = (
   { peers, outside }: Pick<ClusterView, 'peers' | 'outside'>,
@@ -60,7 +61,7 @@ export const fullName = (
   const nonMember = outside.find(({ peer }) => peer.address === id);
   const hostname = nonMember?.lastReading?.facts.hostname;
   if (hostname && !peers.some((peer) => nicknameOrHostname(peer) === hostname)) return hostname;
-  return displayName({ peers }, id);
+  return unambiguousNames(peers).get(id) ?? id;
 };
 
 /** Returns the name to show for any host: its label, or its full name in a view without labels. */
@@ -122,7 +123,7 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
-/** Returns a short status for each host that failed a traffic test in DNS, or with all other hosts. */
+/** Returns a short status for each host whose DNS lookup failed in a test, or whose traffic failed with all others. */
 const troublesInTest = (test: TrafficTest): ReadonlyMap<HostAddress, string> => {
   const troubles = new Map<HostAddress, string>();
   for (const { id, dns, faults } of test.hosts)
@@ -130,8 +131,8 @@ const troublesInTest = (test: TrafficTest): ReadonlyMap<HostAddress, string> => 
   for (const { hosts, partners, failure } of groupFailures(test)) {
     const failsOnlyWithSome = Boolean(partners);
     if (failsOnlyWithSome) continue;
-    const passesNothing = failure === 'none';
-    for (const id of hosts) troubles.set(id, passesNothing ? 'cut off' : 'traffic fails');
+    const noPacketArrives = failure === 'none';
+    for (const id of hosts) troubles.set(id, noPacketArrives ? 'cut off' : 'traffic fails');
   }
   return troubles;
 };
@@ -158,7 +159,7 @@ const trafficTroubles = memoize((view: ClusterView): ReadonlyMap<HostAddress, st
 
 /**
  * Returns the status of a peer in a word or two, with its severity.
- * A ready peer whose containers are cut off is shown as that.
+ * If weave is ready but its containers have a traffic problem, the problem is shown instead, such as `cut off`.
  */
 export const describePeer = (peer: PeerView, view: ClusterView): StyledText => {
   const status = peerStatus(peer, view);

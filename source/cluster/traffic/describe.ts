@@ -53,7 +53,8 @@ export const summarizeTraffic = ({ pairs, hosts, isSample, withTcp, tookMs }: Tr
   const faults = new Set(hosts.flatMap((host) => host.faults));
 
   let text = `${working} of ${plural(pairs.length, 'direction')} between ${testedHosts} work`;
-  // These faults hit only running containers or names, so the sentence limits what it says works.
+  // The test's packets can pass although running containers are cut off or DNS is broken. The sentence then claims
+  // less: "... work for new containers", or "... work by address".
   if (faults.has('flows') || faults.has('containers')) text += ' for new containers';
   if (faults.has('names') || hosts.some(({ dns }) => isDnsFailure(dns))) text += ' by address';
   if (failed > 0) text += `, ${failed} fail`;

@@ -15,21 +15,21 @@ export type TestScript = {
   readonly answer: (line: string) => Promise<readonly string[]>;
 };
 
-/** One end of a traffic test, with the number of that test. It has an address once it has joined. */
+/** A running endpoint. `test` is the number of its traffic test. The console's `join` request sets `address`. */
 type TestEndpoint = TestScript & { readonly test: number; address?: string };
 
-/** How long the three pings to a silent end take, and a test that passes, in ms. */
+/** How long a `test` request takes, in ms. A failing one waits for three unanswered pings. */
 const FAILED_TEST_DURATION = 3000;
 const PASSED_TEST_DURATION = 100;
 const BASE_ROUND_TRIP_MS = 0.412;
 
 const endpointsByWeaver = new WeakMap<Weaver, readonly TestEndpoint[]>();
 
-/** Returns the ends of traffic tests that run on a host. */
+/** Returns the endpoints of traffic tests that run on a host. */
 export const endpointsOn = ({ weaver }: Host): readonly TestEndpoint[] =>
   (weaver && endpointsByWeaver.get(weaver))?.filter(({ isThere }) => isThere()) ?? [];
 
-/** For each simulation, the hosts by the address with which their endpoint has joined. */
+/** For each simulation, the hosts by the address of their endpoint. */
 const hostsByAddress = new WeakMap<Machine['world'], Map<string, Host>>();
 
 // These two build the end of a trace's `drop` line: TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE.

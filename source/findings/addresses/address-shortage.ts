@@ -8,14 +8,18 @@ import { type FindingContext, findingAbout, type Member, type RawFinding } from 
 /** The share of the range from which it counts as nearly full. */
 const NEARLY_FULL = 0.9;
 
-const FREE_SOME =
+const FULL_RANGE_REMEDY =
   'Remove containers that are no longer needed. A larger --ipalloc-range needs a reset of all peers.';
 
-/** Says who waits, and why. `fullRange` is the sentence that the whole range is used up, if it is. */
-const explainWaits = (context: FindingContext, waiting: readonly Member[], fullRange: string | null) => {
+/**
+ * Says which containers wait for an address, why, and what to do. `rangeUsage` is a sentence about how many addresses
+ * are in use; null unless the whole range is full or nearly full.
+ */
+const explainWaits = (context: FindingContext, waiting: readonly Member[], rangeUsage: string | null) => {
   const waits = waiting.flatMap(({ host }) => currentWaits(host));
   const sentences = describeWaits(context, waits);
-  if (fullRange !== null) return { because: [...sentences, fullRange].join(' '), remedy: FREE_SOME };
+  if (rangeUsage !== null)
+    return { because: [...sentences, rangeUsage].join(' '), remedy: FULL_RANGE_REMEDY };
   if (waits.some(({ subnet }) => isSubnetFull(context, subnet)))
     return { because: sentences.join(' '), remedy: FREE_SUBNET };
   const noneFree = 'Weave has no free address there, and no other peer has given it one yet.';
@@ -34,6 +38,7 @@ export const reportAddressShortage = (
   context: FindingContext,
 ): readonly RawFinding<'address-wait' | 'range-full'>[] => {
   const { space } = context;
+  // A container that is just starting waits briefly (`isWaitPassing`), which is no shortage.
   const waiting = context.peers.filter(
     ({ ipam, host }) => ipam.phase === 'waiting-for-space' && !isWaitPassing(host),
   );
@@ -49,6 +54,13 @@ export const reportAddressShortage = (
   if (!isNearlyFull) return [];
   const title = `The address range is ${used < usable ? 'nearly ' : ''}full`;
   return [
-    { id: 'range-full', severity: 'warning', peers: [], title, because: usageSentence, remedy: FREE_SOME },
+    {
+      id: 'range-full',
+      severity: 'warning',
+      peers: [],
+      title,
+      because: usageSentence,
+      remedy: FULL_RANGE_REMEDY,
+    },
   ];
 };

@@ -61,14 +61,18 @@ type Alarm = {
   readonly suggestedChange?: Fix['kind'];
 };
 
-/** Returns the severity of an old list in a running peer. It matters only if the next start doesn't fix it. */
+/**
+ * Returns the severity for a weave that runs with an outdated list of peers. It is only `info` if the hosts' files
+ * agree, because weave then gets the right list at its next start.
+ */
 const activeListSeverity = ({ results, quorum }: FindingContext): Severity => {
   const files = results.get(peerListRule.id) ?? [];
   const isAnyFileKnown = files.some(({ state }) => state !== 'unknown');
   const doFilesAgree = isAnyFileKnown && failedResults(files).length === 0;
   if (doFilesAgree) return 'info';
   if (isAnyFileKnown) return 'warning';
-  // No file could be read. Until the peers have divided the addresses, the list in use sets the quorum for that.
+  // No file could be read. The list in use matters only until the peers have divided the address range (`ready`),
+  // because it sets how many of them must agree on the division.
   return quorum.ipam.phase === 'ready' ? 'info' : 'warning';
 };
 

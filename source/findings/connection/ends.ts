@@ -7,16 +7,22 @@ import { describeWaits, FREE_SUBNET, isSubnetFull } from '../../cluster/ipam/add
 import { describeDuplicate } from '../network/container-addresses.ts';
 import type { Diagnosis } from './diagnosis.ts';
 
-/** Diagnoses an end of the connection that waits for its address, or has failed to start. */
+// Explains the result of a connection test, in which a source container tries to reach a target such as `db:5432`.
+// Each `diagnose` function looks for one cause, and returns null if it doesn't apply.
+
+/** Diagnoses a source or target container that still waits for its address, or has failed to start. */
 export const diagnoseUnstarted = (
   view: ClusterView,
-  { request: { from, named }, lookup }: ConnectionTest,
+  { request: { from: source, named: targets }, lookup }: ConnectionTest,
 ): Diagnosis | null => {
-  const hasNoOtherTarget = lookup?.result !== 'found' && named.every(({ container }) => container.unstarted);
-  const end = [from, ...(hasNoOtherTarget ? named : [])].find(({ container }) => container.unstarted);
-  const unstarted = end?.container.unstarted;
-  if (end === undefined || unstarted === undefined) return null;
-  const { host, container } = end;
+  // A name can stand for several containers. They are to blame only if none has started and DNS found no address.
+  const isEveryTargetUnstarted =
+    lookup?.result !== 'found' && targets.every(({ container }) => container.unstarted);
+  const suspects = isEveryTargetUnstarted ? [source, ...targets] : [source];
+  const culprit = suspects.find(({ container }) => container.unstarted);
+  const unstarted = culprit?.container.unstarted;
+  if (culprit === undefined || unstarted === undefined) return null;
+  const { host, container } = culprit;
   const title = msg`${container.name} on ${hostRef(host)} is not on the network`;
   if (unstarted.state === 'failed')
     return {
@@ -41,9 +47,10 @@ export const diagnoseUnstarted = (
  * An answer then proves nothing, since the wrong container may have given it.
  */
 export const diagnoseDuplicate = (view: ClusterView, { attempts = [] }: ConnectionTest): Diagnosis | null => {
-  for (const ip of attempts.flatMap(({ address, source }) =>
+  const addresses = attempts.flatMap(({ address, source }) =>
     source === null ? [address] : [address, source],
-  )) {
+  );
+  for (const ip of addresses) {
     const holders = duplicateAddresses(view).get(ip);
     if (holders) return { cause: 'unreliable', ...describeDuplicate(ip, holders) };
   }
@@ -58,7 +65,10 @@ export const describeLoss = ({ address, pings, connections }: Loss): string => {
     : `${lost}.`;
 };
 
-/** Diagnoses packet loss. One lost ping is chance, and a firewall may limit pings alone. */
+/**
+ * Diagnoses packet loss. A single lost ping is ignored as chance. Lost pings are also ignored if TCP was tested and
+ * lost nothing, because a firewall may limit only pings.
+ */
 export const diagnoseLoss = ({ request, losses = [] }: ConnectionTest): Diagnosis | null => {
   const loss = losses.find(({ pings, connections }) => pings.lost > 1 && connections?.lost !== 0);
   if (loss === undefined) return null;

@@ -18,7 +18,8 @@ import type { Session } from '../model.ts';
 import type { LockView } from './lock-view.ts';
 
 // The types through which screens and commands run a change: a maintenance procedure, such as adding a peer. A change
-// holds the cluster's lock, which needs a majority of the peers. Its plan only runs its checks, and takes no lock.
+// holds the cluster's lock, which needs a majority of the peers. A plan is the preview of a change: it runs the checks,
+// but locks and changes nothing.
 
 /** The events that a person can send to a change. */
 export type HumanEvent = Extract<
@@ -135,11 +136,12 @@ export type ChangeServiceParts = {
   readonly movedHost?: (change: AddressChange) => Promise<HostConfig>;
   readonly resolveParams: ChangeService['resolveParams'];
   readonly openJournal: (run: string) => Journal;
-  /** The local user's name. `host` is the name of this machine. */
+  /** The local user's name. */
   readonly who: string;
+  /** The name of the machine on which the console runs. */
   readonly host: string;
   readonly version: string;
-  /** The command that resumes a change of this cluster, if it needs options. */
+  /** The command line that the log gives for resuming a change. The default is `weave-console resume`. */
   readonly resume?: string;
   /** Called with the result of each test of the whole cluster's traffic. */
   readonly onTrafficTested?: (test: TrafficTest) => void;

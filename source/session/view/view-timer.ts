@@ -4,14 +4,15 @@ import { differsOnlyInUsage } from '../../weave/report-summary.ts';
 import type { Model } from '../model.ts';
 import type { HostStates } from './host-states.ts';
 
-/** The time within which answers are collected into one new view. */
-const groupTime: Millis = 50;
-/**
- * How long the view waits after a host's first answer, since the other logins need the processor. A tick ends the wait.
- */
-const loginPause: Millis = 150;
+// Each host sends two kinds of answers: a poll brings weave's report, and a reading brings the host's own facts, such
+// as its files. The view of the cluster is rebuilt from them on every tick, and sooner if an answer may have news.
+
 /** How often a view is built in any case, since some rules depend on how long something lasts. */
 const tick: Millis = 1000;
+/** The time within which answers are collected into one new view. */
+const groupTime: Millis = 50;
+/** How long a rebuild is put off after a host's first answer, to leave the processor to the other SSH logins. */
+const loginPause: Millis = 150;
 /** The pause before the next view, as a multiple of the time that the last one took. Keys are handled in between. */
 const restFactor = 3;
 
@@ -20,6 +21,7 @@ type Answer = Exclude<HostEvent, { kind: 'polling' }>;
 type ViewTimerParts = {
   readonly clock: Clock;
   readonly hosts: HostStates;
+  /** The time between two scheduled readings of a host. */
   readonly readInterval: Millis;
   readonly model: () => Model;
   /** Whether the first polls are still under way. */
@@ -27,19 +29,24 @@ type ViewTimerParts = {
   readonly rebuild: () => void;
 };
 
-/** Whether an answer is a reading that was due anyway, or the same report apart from the usage of addresses. */
+/**
+ * Whether an answer can wait for the next tick. A poll can if its report changed at most in the usage of addresses.
+ * A reading can if it came on schedule, not early, and succeeded or failed just as the previous one did.
+ */
 const isRoutine = ({ poll, reading }: HostState, answer: Answer, readInterval: Millis): boolean => {
   if (poll?.kind !== 'report') return false;
   if (answer.kind === 'polled')
     return answer.result.kind === 'report' && differsOnlyInUsage(answer.result.report, poll.report);
-  return reading?.kind === answer.reading.kind && answer.reading.at - reading.at > readInterval * 0.8;
+  if (!reading || reading.kind !== answer.reading.kind) return false;
+  const sincePreviousReading = answer.reading.at - reading.at;
+  return sincePreviousReading > readInterval * 0.8;
 };
 
 /** Decides when a session builds its next view, which is costly in a large cluster. */
 export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, rebuild }: ViewTimerParts) => {
   let cancelRebuild: (() => void) | null = null;
-  let restsUntil: Millis = 0;
-  let askedAt = Number.NEGATIVE_INFINITY;
+  let noRebuildBefore: Millis = 0;
+  let answersRequestedAt = Number.NEGATIVE_INFINITY;
 
   const rebuildNow = (): void => {
     cancelRebuild?.();
@@ -47,12 +54,12 @@ export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, r
     const started = clock.now();
     rebuild();
     const ended = clock.now();
-    restsUntil = ended + Math.min(restFactor * (ended - started), tick);
+    noRebuildBefore = ended + Math.min(restFactor * (ended - started), tick);
   };
 
   const rebuildIn = (delay: Millis): void => {
     cancelRebuild?.();
-    cancelRebuild = clock.after(Math.max(delay, restsUntil - clock.now()), rebuildNow);
+    cancelRebuild = clock.after(Math.max(delay, noRebuildBefore - clock.now()), rebuildNow);
   };
 
   const rebuildSoon = (): void => {
@@ -71,7 +78,7 @@ export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, r
     // `status --watch --json` prints a line for each polling interval, also one that doesn't end on a tick.
     const pollsBetweenTicks = inventory.interval % tick !== 0;
     if (pollsBetweenTicks) return true;
-    return view.change !== null || clock.now() - askedAt < tick;
+    return view.change !== null || clock.now() - answersRequestedAt < tick;
   };
 
   return {
@@ -79,14 +86,14 @@ export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, r
     rebuildSoon,
     /** Notes that somebody has asked for the next answers, so that even routine ones are shown at once. */
     expectAnswers: (): void => {
-      askedAt = clock.now();
+      answersRequestedAt = clock.now();
     },
     /** Schedules the view that shows an answer. `before` is the state of its host without it. */
     onAnswer: (before: HostState, answer: Answer): void => {
       if (!isAnyoneWaiting() && isRoutine(before, answer, readInterval)) return;
       const isLastOfRound = answer.kind === 'polled' && !hosts.isAnyBeingPolled();
       const isLogin = answer.kind === 'polled' && isOpening() && before.poll === null;
-      if (isLastOfRound && isOpening()) restsUntil = 0;
+      if (isLastOfRound && isOpening()) noRebuildBefore = 0;
       if (isLastOfRound) rebuildIn(0);
       else if (isLogin) rebuildIn(loginPause);
       else rebuildSoon();

@@ -49,8 +49,8 @@ function matchesFilter(view: ClusterView, peer: PeerView, filter: string): boole
 }
 
 /**
- * Returns the peer on which the cursor is until a key is pressed: that with the worst problem and, of
- * several, the fewest links.
+ * Chooses which of the listed peers `ids` is selected until the user presses a key. In order of preference: a peer of
+ * the worst finding (the one with the fewest links), a peer that sends no report, the target of the current change.
  */
 function defaultCursor(
   { model: { view }, change }: ScreenContext,

@@ -38,8 +38,8 @@ export const worksOn = (binding: KeyBinding, where: KeyContext): boolean =>
   binding.on.includes(where.on) && typeof bindingLabel(binding, where) === 'string';
 
 /**
- * Returns the key bindings to run for the keys of one input event. For several keys it returns none, unless all of them
- * are movement keys or all are Esc.
+ * Returns the key bindings to run for one input event. An event can have several keys, as when text is pasted or a key
+ * is held down. These are ignored, unless all of them are movement keys or all are Esc.
  */
 export function findBindings(keys: readonly KeyName[], where: KeyContext): readonly KeyBinding[] {
   const onThisScreen = keyBindings.filter(({ on }) => on.includes(where.on));
@@ -85,7 +85,7 @@ export function findFixKey(
     return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
   if (fix.kind === primePeer.kind)
     return { key: keyLabel(key), does: 'see whether prime can finish, then run it', target: null };
-  // A reset finds its host by itself, and an old peer name belongs to no host.
+  // No peer is selected for a reset, which finds its host itself, or for a weave peer name that no host has any more.
   const needsNoSelection = fix.kind === resetPeer.kind || targetsOldName(fix.kind, fix.target);
   return { key: keyLabel(key), does: `${label}${caveat}`, target: needsNoSelection ? null : fix.target };
 }
@@ -94,7 +94,7 @@ export function findFixKey(
 export function findReplaceKey(context: ScreenContext, finding: Finding): ReturnType<typeof findFixKey> {
   const removal = finding.fix?.kind === removeDeadPeer.kind ? findFixKey(context, finding) : null;
   const key = replacePeer.key?.name;
-  // An old peer name has no host to replace.
+  // The removal has no target if only a weave peer name is left of the dead peer. Then there is no host to replace.
   if (!removal?.target || key === undefined) return null;
   return { key: keyLabel(key), does: 'replace it with another host', target: removal.target };
 }

@@ -52,7 +52,8 @@ const showLastChange = ({ maintenance, update }: Ui) => {
 /**
  * The key bindings that change nothing in the cluster by themselves: open a screen, test traffic, poll, copy,
  * filter, open a shell.
- * A label `{ no }` refuses its key with that message.
+ * `label` gives the text on the key bar. With `NOT_ON_BAR` the key works but isn't listed, with `DISABLED` it does
+ * nothing, and with `{ no }` it is refused with that message.
  */
 export const pageKeys: readonly KeyBinding[] = [
   {
@@ -180,6 +181,7 @@ export const dashboardKeys: readonly KeyBinding[] = [
     help: 'details of the peer',
     label: ({ context, target, isNameless }) => {
       if (target === null) return DISABLED;
+      // The key bar sets `isNameless` if it has no room for the peer's name.
       return isNameless ? 'details' : `${displayName(context.model.view, target)} details`;
     },
     run: withPeer(({ update }, id) => {

@@ -59,9 +59,10 @@ const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
 const lockText = ({ lock, isReadOnly }: OverviewRow, textIfUnknown = '?'): string =>
   `${lock?.text ?? textIfUnknown}${isReadOnly ? ', read-only' : ''}`;
 
+/** The usual blank space to the left and right of a column. */
 const padding = [0, 2] as const;
 
-/** Returns the columns of a table of this width. STATE gets what the others leave. A `padding` is `[left, right]`. */
+/** Returns the columns of a table of this width. STATE gets what the others leave. */
 const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly Column<OverviewRow>[] => {
   const maxWidth = Math.max(7, Math.floor(width / 4));
   const leadingColumns: readonly Column<OverviewRow>[] = [
@@ -86,7 +87,7 @@ const clusterColumns = (rows: readonly OverviewRow[], width: number): readonly C
   ];
 };
 
-/** Returns how many clusters the table shows at once, on a screen of this height. */
+/** Returns how many clusters the table shows at once, so that it takes at most about 60% of the screen's height. */
 export const pageSize = (height: number): number => Math.max(1, Math.floor(height * 0.6) - frameHeight - 2);
 
 const tablePane = (
@@ -178,7 +179,8 @@ const keysFor = (row: OverviewRow | undefined, filter = noFilter, columns = 200)
   const filtering = filter.text === '' ? hint('/', 'filter') : hint('Esc', 'clear filter');
   const generalHints = [hint('Up Down', 'select'), filtering, hint('?', 'help'), essential('q', 'quit')];
   if (!row?.canOpen) return generalHints;
-  const name = truncate(printableName(row), Math.max(4, columns - 21));
+  const essentialHintsWidth = 21;
+  const name = truncate(printableName(row), Math.max(4, columns - essentialHintsWidth));
   return [essential('Enter', `open ${name}`), hint('r', 'check again'), ...generalHints];
 };
 

@@ -3,13 +3,16 @@ import type { Arguments, ParamsSpec, PasswordSource, StoredParams } from '../../
 import { defineState, textField } from '../../saved-state.ts';
 import { chosenPassword, passwordQuestion } from './password-input.ts';
 
-/** A new password, as a change gets it. The password itself is never saved. */
+/**
+ * The new weave password that a change (a maintenance procedure) writes to the hosts. The password is never saved, so
+ * a change that is interrupted and later resumed no longer knows it.
+ */
 export type NewPassword = {
   /** Whether a person chose it, or else the console generated it. */
   readonly isChosen: boolean;
-  /** The password. A resumed change lacks it, and takes it from the first host that got it. */
+  /** The password. Undefined after a resume: the change then reads it from the first host that it was written to. */
   readonly secret: Secret | undefined;
-  /** A generated password for a resumed change whose own password has reached no host. */
+  /** A password generated on resume, in case the original one was not yet written to any host. */
   readonly substitute: Secret | undefined;
 };
 
@@ -42,13 +45,16 @@ export const passwordParams = {
   },
   usage:
     'The password is never an argument, because other users could see it. Use --password-file or --ask-password.',
+  // A surplus argument may be the password, so the error message must not repeat it.
   hidesWords: true,
+  // Valid arguments for tests: none are required.
   example: {},
+  // `chosenPassword` throws if the file can't be read or the password is unusable.
   validate: (args, _, passwords) => void chosenPassword(args, passwords),
   resolve: (args, { passwords }) => resolvePassword(args, passwords),
   restore: restorePassword,
   toArguments: (saved) => ({ askPassword: passwordState.read(saved).source === 'chosen' }),
   openQuestion: passwordQuestion,
-  // A resumed change resolves these arguments to get its `substitute`. No arguments means a generated password.
+  // On resume, `resolve` is called with these empty arguments, and so generates the `substitute` password.
   substituteFrom: {},
 } satisfies ParamsSpec<NewPassword>;

@@ -1,11 +1,14 @@
 # Part of probe.sh: parses an environment file like systemd (src/basic/env-file.c), and removes everything that may be
 # secret:
 # - the text of comments and of lines that can't be parsed,
-# - the names of variables, except common ones and those in `used`,
-# - their values, except the plain ones of weave's own variables and of those in `values`,
-# - in PEERS and the variables in `lists`: all but peers and harmless options.
+# - the names of variables, except common ones and those that weave's commands use,
+# - the values of variables, except plain values of weave's own variables and of harmless options,
+# - in PEERS and other lists of weave's arguments: all but peers and harmless options.
 #
-# Needs:  redact.awk, and the variables `used`, `values` and `lists`, which unit.awk has found.
+# Needs:  redact.awk, and three lists of variable names, which unit.awk has found in the systemd unit:
+#           used    the variables that `weave launch` or `weave expose` uses
+#           values  the variables that hold the value of a harmless option
+#           lists   the variables that hold arguments of weave
 # Input:  the file.
 # Output: `peers LIST`
 #         `flaw KIND LINE NAME` where systemd may not read what the author meant. KIND is byte-order-mark,
