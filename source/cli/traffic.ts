@@ -80,6 +80,7 @@ const runTraffic = async (given: Options): Promise<number> => {
     given,
     'To test from a container, also name the target: traffic FROM TO',
   );
+  // `weave-console NAME` opens the cluster NAME. That also holds for a cluster that happens to be called "traffic".
   const meansClusterNamedTraffic = !options.json && !options.allPairs && isClusterName('traffic', options);
   if (meansClusterNamedTraffic) return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);

@@ -13,6 +13,8 @@ import {
 import type { HostReport } from './ipam/owners.ts';
 import type { PeerDirectory } from './members/peer-directory.ts';
 
+// Derives from the peers' status reports which links work, and whether the cluster is partitioned.
+
 /**
  * The state of a link between two peers, as one of its ends reports it. `pending`: it is connected, but waits for UDP.
  * `none`: that end lists no such link.
@@ -125,8 +127,8 @@ function matchConnections(connections: readonly Connection[], from: HostAddress,
 }
 
 /**
- * Returns the member at the other end of a connection; null if it is none. The peer name goes first, but for a failed
- * connection the address does. Only outbound addresses count, because inbound ones have ephemeral ports.
+ * Returns the cluster member at the other end of a connection, or null. A working connection is matched by its peer
+ * name first, and a failed one by its address first. Inbound addresses are ignored, because their ports are ephemeral.
  */
 function otherEnd(connection: Connection, directory: PeerDirectory): HostAddress | null {
   const memberByName = connection.peer && directory.byRef(connection.peer);
@@ -134,7 +136,8 @@ function otherEnd(connection: Connection, directory: PeerDirectory): HostAddress
   if (connection.fault) return memberByAddress ?? memberByName;
   if (memberByName !== null) return memberByName;
   if (memberByAddress === null || !connection.peer) return memberByAddress;
-  // The name in the connection matches no member. The address decides, unless its member has another, unique name.
+  // The address belongs to a member, but the peer name matches none. If that member is known by a unique name of its
+  // own, some other peer has answered at its address.
   const memberName = directory.refs.get(memberByAddress)?.name;
   const hasUniqueName = memberName !== undefined && !directory.shared.has(memberName);
   return hasUniqueName ? null : memberByAddress;

@@ -31,7 +31,7 @@ export type Container = {
   readonly addresses: readonly string[];
   /** Its names in weaveDNS; null if weave didn't tell, as when it is stopped. */
   readonly dnsNames: readonly string[] | null;
-  /** The names that it had. weaveDNS remembers them for half an hour. */
+  /** Its names that were removed from weaveDNS, which remembers them for half an hour. */
   readonly removedDnsNames: readonly string[];
   /** The IPv4 name servers that it was started with. Missing if it has Docker's default, or if Docker didn't tell. */
   readonly nameServers?: readonly string[];
@@ -46,7 +46,7 @@ export type Container = {
 /** A name in weaveDNS. `owner` is a container's id, or a word such as `weave:extern` for an outside service. */
 export type DnsEntry = { readonly owner: string; readonly address: string; readonly name: string };
 
-/** A name in weaveDNS for an address that is not on the host that has added it. */
+/** A name that a host has added to weaveDNS for an address elsewhere, such as that of an outside service. */
 export type ForeignName = DnsEntry;
 
 /** What a host offers to containers that look up names. */
@@ -56,8 +56,9 @@ export type HostDns = {
   readonly domain: string;
   /** Whether weave's proxy makes weaveDNS the name server of its containers. */
   readonly isGivenByProxy: boolean;
-  /** All addresses of the host, and those at which UDP port 53 is open. 0.0.0.0 stands for all. */
+  /** All addresses of the host. */
   readonly localAddresses: readonly string[];
+  /** The addresses at which UDP port 53 is open. 0.0.0.0 stands for all. */
   readonly listeners: readonly string[];
 };
 
@@ -94,7 +95,7 @@ export type HostContainers = {
   readonly bridgeAddresses?: readonly string[];
   /** The other containers, up to 200 in each state. */
   readonly unattached?: readonly UnattachedContainer[];
-  /** Both are read only while weave runs. */
+  /** `dns` and `dockerFaults` are read only while weave runs. */
   readonly dns?: HostDns;
   readonly dockerFaults?: DockerFaults;
 };

@@ -47,8 +47,9 @@ export interface Connection {
   /** Returns why the system's `ssh` holds the connection; undefined if it doesn't. */
   bySystemSsh(): string | undefined;
   /**
-   * Calls `late` after `timeout`, unless cancelled by the returned function. `isAlive`: the server still answers,
-   * so only the service behind it is late. A server that is silent twice in a row is disconnected.
+   * Starts a timer for a request, and returns the function that cancels it. After `timeout` it calls `late`, with
+   * `isAlive` true if the SSH server still responds and only the request is slow.
+   * A server that fails to respond twice in a row is disconnected.
    */
   expectAnswer(
     client: SshClient,
@@ -67,9 +68,9 @@ export interface Connection {
 
 /** Returns the time limits in ms for each phase of a login. A host that has accepted the connection gets more time. */
 export const loginTimeouts = (peer: HostConfig, { ssh } = peer) => ({
-  // Two packets in a row may get lost.
+  // The default is long enough for TCP to resend two lost packets.
   connect: (ssh?.connectTimeout ?? 4_000) * limitFactor(peer),
   handshake: (ssh?.connectTimeout ?? 20_000) * limitFactor(peer),
-  // `ssh` waits until sshd gives up: LoginGraceTime.
+  // Like `ssh`, wait until the server gives up. The default LoginGraceTime of sshd is 120 s.
   login: Math.max(ssh?.connectTimeout ?? 0, 120_000),
 });

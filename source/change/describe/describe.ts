@@ -51,9 +51,9 @@ const currentStepPanel = (
   }
   const stage = currentStage(run);
   const isGroupConfirmed = run.confirmedGroup !== null;
-  const checking = (): DraftPanel => {
-    // Steps that were confirmed together run without a question in between. Their progress stays on the screen during
-    // the checks between two hosts, without an elapsed time.
+  const checkingPanel = (): DraftPanel => {
+    // Steps that were confirmed together run host after host without a question. During the checks between two hosts,
+    // keep showing their progress. No command runs then, so the elapsed time is null.
     if (isGroupConfirmed && stage && run.at > stage.first && hostCount(stage.steps) > 1)
       return runningPanel(run, step, stage, null);
     return panel('busy', 'checking', [checkingText(run, step)], [leave]);
@@ -62,7 +62,7 @@ const currentStepPanel = (
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked':
-      return currentUnresolvedChecks(run).length === 0 ? checking() : blockedPanel(run, step, options);
+      return currentUnresolvedChecks(run).length === 0 ? checkingPanel() : blockedPanel(run, step, options);
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
@@ -74,7 +74,7 @@ const currentStepPanel = (
     case 'failed':
       return failedPanel(run, step, phase);
     default:
-      return checking();
+      return checkingPanel();
   }
 };
 

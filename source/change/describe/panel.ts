@@ -12,7 +12,7 @@ import { runNames } from './titles.ts';
 // The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are
 // messages that hold hosts and commands as data. `renderPanel` then turns these into strings.
 
-/** One line of a panel. It has a message while the panel is built, and text once `renderPanelLines` has written it. */
+/** One line of a panel. `Text` is `Message` in a draft, and `string` after `renderPanelLines`. */
 export type PanelLine<Text = string> = {
   readonly tone: StyledText['tone'];
   readonly text: Text;
@@ -170,8 +170,8 @@ export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =
   return [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')];
 };
 /**
- * Returns the action that opens a plan again with the choice that it offers; empty if it offers none, or has
- * started.
+ * Returns the action that plans the same change again with the alternative arguments that its procedure offers
+ * (`choice`). The list is empty if there is no alternative, or if the change has started.
  */
 export const choiceAction = ({ procedure: { choice }, lock }: Run): readonly PanelAction[] =>
   choice && lock.kind === 'none' ? [panelAction('choice', choice.does, choice.label)] : [];
@@ -190,9 +190,9 @@ export const skipAction = (run: Run, step: Step, coversSeveralHosts = false): re
 };
 
 /**
- * Returns a hint for `advice` that suggests another change, which can't start while this one holds the lock. With
- * `canGoOn` it says to finish this change, and otherwise by which keys to leave it. The hint is no part of the check's
- * text, because a warning whose text changes must be accepted again.
+ * If the `advice` of a check suggests another change, returns a hint that the current change must free the lock first:
+ * by finishing (with `canGoOn`), or else by being left. The hint is kept out of the check's own text, because the
+ * operator must accept a warning again whenever its text changes.
  */
 export const lockHintLines = (
   run: Run,

@@ -44,8 +44,8 @@ const answerLabel = (run: Run, step: Step, asked: readonly Step[]): Message => {
 };
 
 /**
- * Builds the log's record of a confirmation: the question and the effects that were confirmed. `covered` has
- * the ids of the steps that the answer covers, or is null if it covers only the first.
+ * Builds the log's record of a confirmation: the question and the effects that were confirmed.
+ * The keys of `covered` are the ids of the confirmed steps. It is null if the operator confirmed only `step`.
  */
 export const buildConfirmation = (
   originalRun: Run,
@@ -63,6 +63,7 @@ export const buildConfirmation = (
     question: renderForRun(run, msg`${questionTitle(run, step, asked)}${rest}?`),
     shown: effectsForLog(run, confirmed),
     ...(step.confirmWord !== undefined && { typed: step.confirmWord }),
+    // The question was about several hosts, but the operator answered it for the first one only.
     ...(!covered && isHostByHost(asked) && { only: step.on ?? '' }),
   };
 };

@@ -24,7 +24,10 @@ import { wholeUndo } from './outcome.ts';
 
 // Builds the entries of a change's log. An entry has each message twice: as text, and as structured data in `parts`.
 
-/** An effect that has an entry in the log. */
+/**
+ * An effect is an action that the engine of a change asks for. These four are logged: recording the current step in the
+ * cluster's lock, writing a journal entry, running a command, and closing the change.
+ */
 export type LoggedEffect = EffectOf<'record' | 'journal' | 'run' | 'close'>;
 
 /** What a new log entry needs: the log so far, the time as ISO, and the command that resumes the change. */
@@ -37,7 +40,7 @@ const loggedText = (run: Run, message: Message | null | undefined): string | und
   return renderLines(message, { path, clusterOptions }).map(formatLine).join('\n');
 };
 
-/** Returns what the final check has left to a person; undefined if containers can talk, and all are back. */
+/** Returns the traffic faults, lost containers and untested traffic that the final check found; undefined if none. */
 const remainingProblems = ({ saved }: Run) => {
   const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(saved);
   const lines = [...trafficFaults, ...untested, ...lostContainers];

@@ -22,6 +22,9 @@ import { changeState } from '../saved-state.ts';
 import { addressesAllocated, primeStep } from '../steps/prime.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
+// `weave prime` makes the peers of a new cluster agree on the "ring", which divides the IP range among them. Weave
+// derives the quorum for this from PEERS, its list of peers, so a wrong list can lead to two separate rings.
+
 /** Builds the steps of `prime`: check that it can't form a second cluster, run it, and verify the addresses. */
 const buildChecklist = ({ members, target, others }: TargetedInput): Checklist => {
   const id = target.address;
@@ -45,7 +48,8 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
         ],
         saveState: (context) => changeState.write({ absentPeers: findSilentPeers(context, ids) }),
       }),
-      // Weave may have been restarted since, with another list.
+      // Check again, since weave may have been restarted with another PEERS list after the pre-check.
+      // A quorum that only causes a warning was dealt with in the pre-check, so it passes here.
       primeStep(target, ids, {
         preconditions: [...ready, peersKnowOwnAddress([id]), warningsAs('pass', quorumIsMajority(id, ids))],
       }),

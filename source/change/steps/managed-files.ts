@@ -11,8 +11,8 @@ import { defineState, listField, type SavedState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
 import { commandOf } from './step.ts';
 
-// Handles files that a tool such as Ansible or Puppet writes. Its next run undoes a change, unless the tool
-// gets it, too.
+// If a tool such as Ansible or Puppet manages a file that a change edits, the tool's next run undoes the edit. So the
+// plan warns of it, and the record of the finished change lists the lines to copy into the tool.
 
 /** The saved state: the tool's name, then one host, then the managed paths on that host. */
 const managedState = defineState({ managed: listField('managed') });
@@ -45,8 +45,8 @@ export const warnOfManagedFiles = (planned: StepPlanner): Check =>
   );
 
 /**
- * Returns the saved state that names the tools, the last host with an edited managed file, and the managed
- * paths there.
+ * Returns the state to save for `managedLines`. The record shows the files of only one host as an example: the last
+ * host on which a managed file is edited.
  */
 export const captureManagedFiles = (planned: StepPlanner, context: CheckContext): SavedState => {
   const edits = managedEdits(planned, context);

@@ -31,8 +31,7 @@ import { hostAddresses } from './step.ts';
 
 /**
  * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, or may come back with
- * another version. They also read the host's packages, because a reboot may
- * update Docker.
+ * another version. They also read the host's packages, because a reboot may update Docker.
  */
 export const restartWarnings = (id: HostAddress): readonly Check[] => [
   enabledAtBoot(id),
@@ -55,8 +54,12 @@ export const rollingRestart = (
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
   const stepsOfTurn = (turn: Restart, saved: SavedState) => {
     const skipAdvice = pauseForReboot ? '; skip its other steps, too' : '';
-    const optional = msg`${hostRef(turn.peer.address)} is not restarted${skipAdvice}`;
-    return restartSteps(turn, saved, { optional, preconditions: clusterIsHealthy, pauseForReboot });
+    const ifSkipped = msg`${hostRef(turn.peer.address)} is not restarted${skipAdvice}`;
+    return restartSteps(turn, saved, {
+      optional: ifSkipped,
+      preconditions: clusterIsHealthy,
+      pauseForReboot,
+    });
   };
   return {
     /** The checks for the procedure's `preCheck`. */
@@ -70,6 +73,7 @@ export const rollingRestart = (
         'Every peer can be stopped, and comes back as it is',
         turns.flatMap((turn) => [
           ...stopChecks(turn),
+          // `password: false` omits the checks of the password and the port, which this list adds itself.
           ...comeBackChecks(turn, { password: false }),
           dialsPortOfOthers(turn.peer.address, turn.others),
         ]),

@@ -63,7 +63,7 @@ const portsOf = (host: HostState): readonly string[] => {
  * Returns a function that records the value of a key, and says whether it differs from the previous one.
  * Most hosts report the same, so skipping repeats saves work.
  */
-const createRepeatFilter = () => {
+const createChangeTracker = () => {
   const last = new Map<string, string>();
   return (key: string, value: string): boolean => {
     const hasChanged = last.get(key) !== value;
@@ -75,11 +75,12 @@ const createRepeatFilter = () => {
 /** Indexes the hosts by the addresses at which other peers reach them. */
 const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
   const byPeerName = indexBy(hosts, ({ lastReport }) => [lastReport?.report.name]);
-  const recordIfChanged = createRepeatFilter();
+  const recordIfChanged = createChangeTracker();
   const dialled: [address: string, id?: HostAddress | null][] = [];
   for (const { lastReport } of hosts)
     for (const { outbound, address, peer, fault } of lastReport?.report.connections ?? []) {
       if (!outbound || !peer || fault) continue;
+      // The keys of an index are normalised by `hostPart`, so the peer name must be, too.
       if (recordIfChanged(address, peer.name)) dialled.push([address, byPeerName.get(hostPart(peer.name))]);
     }
   return buildIndex(dialled);
@@ -88,10 +89,13 @@ const indexByDialledAddress = memoize((hosts: readonly HostState[]): Index => {
 /** The address to which an entry of PEERS resolves on the host `resolvedOn`. */
 type Resolution = { readonly entry: string; readonly ip: string; readonly resolvedOn: HostAddress };
 
-/** Collects the lookups of all hosts. Repeats are skipped, except for loopback, which means another host each time. */
+/**
+ * Collects how each host resolves the entries of PEERS, and skips repeated results. A loopback result is always kept,
+ * because 127.0.0.1 is a different machine on each host.
+ */
 const collectResolutions = (hosts: readonly HostState[]): readonly Resolution[] => {
   const resolutions: Resolution[] = [];
-  const recordIfChanged = createRepeatFilter();
+  const recordIfChanged = createChangeTracker();
   for (const { peer, lastReading } of hosts)
     for (const [entry, ip] of Object.entries(lastReading?.facts.file.resolved ?? {})) {
       const isNew = recordIfChanged(entry, ip);
@@ -138,7 +142,7 @@ const buildIndexes = memoize((hosts: readonly HostState[]) => {
     byResolvedIp: buildIndex(
       resolutions.map(({ entry, ip }) => [ip, LOOPBACK.includes(ip) ? null : byAddress(hostPart(entry))]),
     ),
-    // The names that resolve to no host of the config. Such a `db1.other.example` must not match our db1.
+    // The names that resolve to no host of the config. If `db1.other.example` is one, it must not match our db1.
     foreignNames: new Set(resolutions.filter(({ ip }) => !byAddress(ip)).map(({ entry }) => hostPart(entry))),
     names: indexBy(hosts, namesOf),
     shortNames: indexBy(hosts, (host) => namesOf(host).map(shortName)),

@@ -5,6 +5,8 @@ import { hasStaleFlows } from '../world/transport.ts';
 import { lines, result, type StandIn } from './command.ts';
 import { weaveIsNotRunning } from './docker-containers.ts';
 
+// The demo's replacement for `connection/inside.sh`, the script that tests DNS and connections from inside a container.
+
 /**
  * Where the demo's services listen, in the notation of /proc/net/tcp: ports 80, 5432, 6379 and 5672, and
  * 127.0.0.1:8080.
@@ -24,7 +26,7 @@ const linkedContainers = (hosts: Iterable<Host>) =>
     host.containers.filter(({ link }) => link !== null).map((container) => ({ host, container })),
   );
 
-/** Simulates a container's DNS lookup, and returns the line that `connection/inside.sh` would print. */
+/** Simulates a container's DNS lookup. Returns the line `lookup RESULT SERVER SOURCE ADDRESS...`. */
 const lookUp = ({ world, host }: Machine, name: string): string => {
   if (lookUpName(host) !== 'ok') return 'lookup silent 172.17.0.1 172.17.0.2';
   const fullName = name.includes('.') ? name.replace(/\.$/, '') : `${name}.weave.local`;
@@ -42,11 +44,16 @@ const lookUp = ({ world, host }: Machine, name: string): string => {
     : 'lookup missing 172.17.0.1 172.17.0.2';
 };
 
-/** Returns `RESULT ARP` for an attempt to reach an address, in the words of `inside.sh`. The port `-` means a ping. */
+/**
+ * Simulates a TCP connection to an address, or a ping if `port` is `-`. Returns two words, such as `refused yes`:
+ * the result (pinged, open, refused, lost, or no-large if only small packets pass), and whether the address answered
+ * ARP (yes, no, or `-` for not known).
+ */
 const reach = ({ world, host }: Machine, from: Container, address: string, port: string): string => {
   const to = linkedContainers(world.hosts.values()).find(({ container }) => addressOf(container) === address);
   if (to?.container.link !== 'ok' || from.link !== 'ok') return 'lost no';
   const packets = sendPackets(world, host, to.host);
+  // After a link has fallen back from fast datapath, the kernel's old flows still send packets the broken way.
   const isStale = [...(host.weaver?.ends ?? [])].some(
     (end) => end.peer.host === to.host && hasStaleFlows(world, end),
   );
@@ -54,7 +61,7 @@ const reach = ({ world, host }: Machine, from: Container, address: string, port:
   const answered = (word: string) => `${packets === 'no-large' ? packets : word} -`;
   if (port === '-') return answered('pinged');
   if (packets === 'no-tcp') return 'lost yes';
-  // Only a service on all addresses can be reached. For any other, this is NaN or 0.
+  // `00000000:0050` (0.0.0.0:80) becomes 0x0050. A loopback listener gives NaN, and no listener 0: both are refused.
   const openPort = Number(listenerOf(to.container).replace('00000000:', '0x'));
   return Number(port) === openPort ? answered('open') : 'refused yes';
 };

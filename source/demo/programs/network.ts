@@ -113,7 +113,7 @@ const WEAVE_RULES = [
   '-A FORWARD -o weave -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT',
 ];
 
-/** The limit for the length of a chain, whose rules a rehearsal makes up from a number in a snapshot. */
+/** Limits the filler rules in `listRules`: a blocking rule's position may come from a snapshot file, and be huge. */
 const MAX_RULES = 10_000;
 
 /** Returns the rules of the filter table of a host. */
@@ -142,7 +142,7 @@ export const iptablesSave: StandIn = ({ host, proc }, args) => {
   );
 };
 
-/** The simulated nft, which lists the table of firewalld. `stand-in.sh` answers for a host without one. */
+/** The simulated nft, which lists the table of firewalld. It is called only on hosts that have that table. */
 export const nft: StandIn = ({ host: { path } }, args) => {
   const chain = ['chain filter_FORWARD {', 'type filter hook forward priority filter + 10; policy accept;'];
   const listsRules = !args.includes('chains');

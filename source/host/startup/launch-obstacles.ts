@@ -93,8 +93,8 @@ const whyPortsCollide = (all: readonly Listener[]): string | undefined => {
 };
 
 /**
- * Whether weave refuses to allocate from this IP range: it has fewer than 4 addresses, or doesn't begin with its
- * first one.
+ * Whether weave refuses to allocate from this IP range: it has fewer than 4 addresses, or is not written with
+ * its first address, as in `10.32.0.1/12`.
  */
 const isBadSubnet = (text: string | null): boolean => {
   if (!text?.includes('/')) return false;
@@ -124,7 +124,7 @@ const whyAllocationFails = (
 
 /** Returns the reason if an option for the router comes after a peer. */
 const whyOrderFails = (facts: HostFacts, optionsAfterPeers: readonly string[]): string | undefined => {
-  // `optionsAfterPeers` doesn't know the order within the variable with the list of peers, so that is read here.
+  // `optionsAfterPeers` misses options inside the peer list, as in `PEERS="h1 --no-dns"`, so parse that list, too.
   const list = parseLaunchArguments(listValue(facts.file.content?.reveal() ?? '', facts.file.variable));
   const misplaced = [...optionsAfterPeers, ...namesAfterPeers(list)]
     .filter((name) => !SCRIPT_OPTION.test(name))

@@ -11,12 +11,14 @@ import {
 } from './launch-obstacles.ts';
 import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
 
+// Finds two obstacles, or reasons why weave would not start: a port in use, and an error at its last start.
+
 /** Returns the ports that weave will open at its next start, and doesn't hold itself now. */
 const portsToOpen = (facts: HostFacts): readonly Listener[] => {
   if (!facts.container.known) return [];
   const holdsPorts = ['running', 'paused'].includes(facts.container.value.status);
   const held = holdsPorts ? listeners(runningOptions(facts)).map(({ port }) => port) : [];
-  // The kernel keeps the port of fast datapath for weave while that is stopped.
+  // The kernel holds the port of fast datapath even while weave is stopped, so finding it in use is no conflict.
   return listeners(nextOptions(facts)).filter(
     ({ port, use }) => use !== FAST_DATAPATH && !held.includes(port),
   );
@@ -24,7 +26,7 @@ const portsToOpen = (facts: HostFacts): readonly Listener[] => {
 
 /**
  * Returns an obstacle if another program has a port that weave needs.
- * One on another address, as systemd-resolved, is harmless.
+ * The same port on another address is harmless, such as systemd-resolved on 127.0.0.53:53.
  */
 export const portObstacle = (facts: HostFacts): Obstacle | null => {
   const { inUse, unit } = facts;
@@ -52,14 +54,12 @@ export const portObstacle = (facts: HostFacts): Obstacle | null => {
 const CHECKED_ERRORS =
   /address already in use|overlaps with existing route| lookup |client version|environment files/;
 
-/**
- * Returns a doubt if the last start of weave failed with an error, and nothing tells whether its cause is still there.
- */
+/** Returns a possible obstacle if weave's last start failed with an error that no other check covers. */
 export const lastFailureObstacle = ({ unit, lastLine }: HostFacts): Obstacle | null => {
   const hasFailed = unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
   const isFatal = lastLine !== null && /^(?:FATA|ERROR:|docker: |unable to )|Aborting/.test(lastLine);
   if (!hasFailed || !isFatal || CHECKED_ERRORS.test(lastLine)) return null;
-  // The time of the line would make it a new warning at each try.
+  // Remove the timestamp, or each failed start would count as a new warning.
   const error = lastLine.replace(/^FATA: [\d/]+ [\d:.]+ /, '');
   return possibleObstacle(
     (on) => msg`Weave on ${on} last failed with “${error}”.`,

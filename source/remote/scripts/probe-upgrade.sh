@@ -1,4 +1,5 @@
-# probe.sh with two more extras, which are too rarely needed to send them with every probe:
+# Extends probe.sh, which reads the facts of a host, by two topics that its ninth argument can ask for. They are rarely
+# needed, so their code is not sent with every probe:
 #
 #   upgrade   the weave scripts and images of the host
 #   packages  the Docker that an update would install
@@ -10,6 +11,7 @@
 # shellcheck disable=SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
 
 # emit_script PLACE PATH: prints version, sha256 and image owner of a weave script, if there is one.
+# PLACE is installed, new or old. hash_file sets $digest.
 emit_script() {
   $sudo test -f "$2" || return
   hash_file "$2"

@@ -82,7 +82,8 @@ export const buildLockView = (
     return record?.who === me.who ? 'you' : 'other';
   };
   switch (decision.kind) {
-    // The decision answers whether we could take the lock now. `too-soon` means that a takeover must still wait.
+    // `decision` says whether this console could take the lock now.
+    // `too-soon` means that the lock was left behind, but may not be taken over yet.
     case 'take':
       return { kind: 'free' };
     case 'held':
@@ -213,14 +214,18 @@ type LockAdvice = { readonly see: Message; readonly resume: Message };
 /** The commands to see the lock, and to resume its change. */
 export const lockCommands: LockAdvice = { see: consoleCommand('lock'), resume: consoleCommand('resume') };
 
-/** Whether a finding is about a host of the change or, in a change of the whole cluster, about its current peer. */
+/**
+ * Whether a finding is about a host that the change works on.
+ * `aliases` has the names and addresses of the finding's hosts if the config lacks them.
+ */
 const isAboutChangedHost = (
   record: LockRecord,
   { peers, aliases = peers, suggestedChange }: Finding,
 ): boolean => {
   const { target, step } = record;
   if (target !== null) return aliases.some((name) => changedHosts(record).includes(name));
-  // In a change of the whole cluster, only the advice to restart the peer of the current step counts.
+  // A change without a target covers all peers. A finding then counts only if it suggests restarting the peer that
+  // the current step works on.
   if (step === null || suggestedChange?.kind !== restartPeer.kind) return false;
   return peers.some((peer) => isPerPeerStepId(step.id, peer));
 };

@@ -18,7 +18,10 @@ export type TrafficPorts = {
   readonly clock: Clock;
 };
 
-/** How the start of a script went. `taken`: another test there has its number. `because` is a clause for people. */
+/**
+ * The result of starting a script. Each test has a number, and `taken` means that another test on the host already uses
+ * the same one. `because` is shown to the user, such as "it needs root, and sudo wants a password".
+ */
 export type ChannelStart =
   | { readonly kind: 'up'; readonly lines: readonly string[] }
   | { readonly kind: 'taken' }
@@ -67,8 +70,8 @@ const describeEarlyEnd = (outcome: Outcome, lines: readonly string[]): ChannelSt
 export const startTimeout = (hosts: number): Millis => 10_000 + hosts * 100;
 
 /**
- * Starts a script by `command`. If it isn't up within `startLimit`, it counts as failed. All limits grow with the
- * command's slowness.
+ * Starts a script by `command`. If it isn't up within `startLimit`, it counts as failed. All time limits are
+ * multiplied by `command.slowness`, the factor for a slow host.
  */
 export const openChannel = (
   shell: ChangingShell,

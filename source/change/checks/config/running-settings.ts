@@ -10,14 +10,17 @@ import { type Check, type CheckContext, type CheckIssue, check, mergeIssues, war
 import { factsOfHosts, lookUpHost } from '../host-lookup.ts';
 import type { CopySourceLookup } from '../service/start.ts';
 
-/** Whether the files of a host certainly leave the MTU to weave. */
+// A new host gets a copy of the weave settings of an existing peer, the `source`. If the source's files were edited
+// after its weave started, the new host would run with other settings than the rest of the cluster.
+
+/** Whether a host's next launch is fully known, and has no `--mtu` option. */
 const setsNoMtu = (facts: HostFacts): boolean => {
   const next = nextLaunch(facts);
   if (!next?.hasAllOptions || !next.hasAllVariables) return false;
   return next.options.every(({ option }) => option !== 'mtu');
 };
 
-/** Returns an issue if a bridge that is made from the files of `source` would get another MTU than most peers have. */
+/** Returns an issue if the files of `source` would give a new host another MTU than most peers have. */
 const mtuIssue = (
   context: CheckContext,
   source: HostAddress,
@@ -40,11 +43,12 @@ const mtuIssue = (
   return msg`The files of ${hostRef(source)} set the MTU ${wanted}, ${risk} ${advice}`;
 };
 
-/** Returns a warning if the files of `source` have other settings that its weave doesn't run with yet. */
+/** Returns a warning if the files of `source` have settings, besides the MTU, that its weave doesn't use yet. */
 const pendingIssue = (context: CheckContext, source: HostAddress): CheckIssue => {
   const { facts, report } = lookUpHost(context, source);
   if (facts === null || report === null) return null;
-  // Without WEAVE_VERSION the script decides, and a new host gets one of the version that runs.
+  // A pending version counts only if the files pin it: its `name` is then its `key`, WEAVE_VERSION. Otherwise the
+  // version comes from the weave script, and a new host gets the script of the running version.
   const pinned = pendingVersion(facts, report.version).filter(({ key, name }) => key === name);
   const differences = [...pendingSettings(facts).filter(({ key }) => key !== 'mtu'), ...pinned].map(
     ({ name, running, next }) => `${name} (${running} now, ${next} in the files)`,

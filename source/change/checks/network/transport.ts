@@ -9,12 +9,15 @@ import { type Check, type CheckContext, check, mergeIssues, pass, warn } from '.
 import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import type { PeerEntries } from './network.ts';
 
-/** The links that had fallen back from fast datapath to the slower sleeve before the change, as host pairs. */
+// Weave carries traffic by "fast datapath" (fastdp: VXLAN on the UDP port after weave's own). A link on which that
+// fails falls back to the slower "sleeve". These checks warn if a change causes fallbacks, or is likely to.
+
+/** The links that had already fallen back before the change, as host pairs. */
 const transportState = defineState({ fallbacks: listField('fallbacks') });
 
 const pairOf = ({ from, to }: LinkEnd): string => [from, to].sort().join(' ');
 
-/** Returns the links that have fallen back as saved state. */
+/** Returns the current fallbacks as state to save, so that `warnOfNewFallbacks` can ignore them later. */
 export const captureFallbacks = ({ view }: CheckContext): SavedState => {
   const pairs = [...new Set(fallbacks(view).map(pairOf))];
   return transportState.write({ fallbacks: pairs.length > 0 ? pairs : undefined });
@@ -38,31 +41,32 @@ export const warnOfNewFallbacks: Check = check(
 );
 
 /**
- * Warns unless the UDP port of fast datapath on each new host is seen to be open. Nothing listens there yet,
- * so the host refuses a packet that gets through. `portsOpen` has the hosts read.
+ * Warns unless the members can reach the UDP port of fast datapath on each new host. Nothing listens there yet, so an
+ * ICMP refusal proves that a packet got through. Use it together with the check `portsOpen`, which requests the probes.
  */
 export const warnOfClosedVxlanPort = (
-  hosts: readonly HostAddress[],
+  newHosts: readonly HostAddress[],
   members: readonly HostAddress[],
-  { chosen }: PeerEntries,
+  { chosen: entryInPeerList }: PeerEntries,
 ): Check =>
   check('vxlan-port', 'The UDP port of fast datapath is open', (context) => {
-    const fast = context.view.peers.filter((peer) => members.includes(peer.id) && hasFastdp(peer));
-    if (fast.length === 0) return pass('The peers do not use fast datapath.');
-    const port = portAfterCopy(context.view, hosts, members) + 1;
-    const fastIds = fast.map(({ id }) => id);
+    const fastdpPeers = context.view.peers.filter((peer) => members.includes(peer.id) && hasFastdp(peer));
+    if (fastdpPeers.length === 0) return pass('The peers do not use fast datapath.');
+    const port = portAfterCopy(context.view, newHosts, members) + 1;
+    const fastdpIds = fastdpPeers.map(({ id }) => id);
     return mergeIssues(
-      hosts.map((to) => {
-        const entry = chosen(context, to);
-        const unheard = readableHosts(context, fastIds).filter((on) => {
+      newHosts.map((to) => {
+        const entry = entryInPeerList(context, to);
+        const unanswered = readableHosts(context, fastdpIds).filter((on) => {
           const { facts } = lookUpHost(context, on);
+          // UDP is probed only if weave's TCP port was refused: the host is reachable, but runs no weave yet.
           return facts?.reaches.get(entry) === 'refused' && facts.udpReaches?.get(entry) !== true;
         });
-        if (unheard.length === 0) return null;
+        if (unanswered.length === 0) return null;
         const advice =
           'If it is blocked, these links fall back to the slower sleeve. A network that drops ICMP looks the same.';
         return warn(
-          msg`UDP port ${port} of ${listHosts([to])} gave no sign of being open to ${listHosts(unheard)}. ${advice}`,
+          msg`UDP port ${port} of ${listHosts([to])} gave no sign of being open to ${listHosts(unanswered)}. ${advice}`,
         );
       }),
     );

@@ -46,14 +46,17 @@ const restoreMove = ({ saved }: StoredParams): MoveParams | undefined => {
   return isValid ? { from, to, host, name } : undefined;
 };
 
-/** A move as it was typed: the word that names the peer, and its new address or the network of that address. */
-type MoveRequest = { readonly word: string } & ({ readonly address: string } | { readonly network: string });
+/** A move as it was typed: the peer's name or old address, and its new address or the network of that address. */
+type MoveRequest = { readonly typedHost: string } & (
+  | { readonly address: string }
+  | { readonly network: string }
+);
 
 const readArguments = (args: Arguments): MoveRequest => {
   const { host, address } = args;
   const network = parseNetwork(args);
   if (typeof host === 'string' && address === undefined && network !== undefined)
-    return { word: host, network };
+    return { typedHost: host, network };
   if (typeof host !== 'string' || typeof address !== 'string')
     throw new UsageProblem('Name the host and its new address, as in: move h5 10.0.0.18');
   if (!isHostIp(address))
@@ -65,34 +68,40 @@ const readArguments = (args: Arguments): MoveRequest => {
     throw new UsageProblem(
       `${address} is not in ${network}. Give either the new address for PEERS, or its network.`,
     );
-  return { word: host, address };
+  return { typedHost: host, address };
 };
 
 /**
- * Returns the only one of a host's addresses `found` in a network. Throws UsageProblem if there is none, or
- * several.
+ * Returns the single address in `found`, which lists a host's new addresses in `network`.
+ * Throws UsageProblem if there is none, or several.
  */
-const requireOneAddress = (word: string, network: string, found: readonly string[]): string => {
+const requireOneAddress = (typedHost: string, network: string, found: readonly string[]): string => {
   const [only, other] = found;
   if (only !== undefined && other === undefined) return only;
   const problem =
     only === undefined
-      ? `No new address of ${word} in ${network} is known`
-      : `${word} has several addresses in ${network}: ${listNames(found)}`;
+      ? `No new address of ${typedHost} in ${network} is known`
+      : `${typedHost} has several addresses in ${network}: ${listNames(found)}`;
   throw new UsageProblem(`${problem}. Nothing was changed. Name the address in place of --network.`);
 };
 
-/** Returns the old address of the host that `word` names, which is its entry in PEERS. Throws UsageProblem. */
-const findOldAddress = (word: string, view: ClusterView, findHost: (word: string) => HostAddress): string => {
+/** Returns the old address of the host that `typedHost` names, which is its entry in PEERS. Throws UsageProblem. */
+const findOldAddress = (
+  typedHost: string,
+  view: ClusterView,
+  findHost: (typedHost: string) => HostAddress,
+): string => {
   const isUsedByPeers = view.peers.some(({ host }) => {
     const listed = listedAddresses(host);
     const dialled = (currentReport(host)?.targets ?? []).map(hostPart);
-    return [...listed, ...dialled].includes(word);
+    return [...listed, ...dialled].includes(typedHost);
   });
-  const entry = isUsedByPeers && isIp(word) ? word : hostPart(listEntryFor(view, findHost(word)));
+  const entry =
+    isUsedByPeers && isIp(typedHost) ? typedHost : hostPart(listEntryFor(view, findHost(typedHost)));
   if (isHostIp(entry)) return entry;
   throw new UsageProblem(
-    `PEERS has ${word} as ${entry}, which is no IPv4 address. If that is a name, correct it in DNS or /etc/hosts instead.`,
+    `PEERS has ${typedHost} as ${entry}, which is no IPv4 address. ` +
+      'If that is a name, correct it in DNS or /etc/hosts instead.',
   );
 };
 
@@ -115,7 +124,7 @@ function requireConfigEntry(view: ClusterView, host: HostAddress, { from, to }: 
  * address belongs to another peer.
  */
 function identifyPeer(
-  word: string,
+  typedHost: string,
   view: ClusterView,
   { from, to }: AddressChange,
   detectedMove: Move | undefined,
@@ -125,14 +134,16 @@ function identifyPeer(
   const hostAtNew = hostOf(to);
   const peerNameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;
   // An unsure detection is trusted only if the person named the peer itself, and not just its old address.
-  const trustsDetection = detectedMove && (detectedMove.isSure || word !== from);
+  const trustsDetection = detectedMove && (detectedMove.isSure || typedHost !== from);
   const name = trustsDetection ? detectedMove.name : peerNameOf(hostAtOld);
   const isSamePeer = hostAtNew === hostAtOld || (name !== null && peerNameOf(hostAtNew) === name);
   // If one PEERS has both addresses, they belong to two peers, unless both are known to lead to the same one.
   const areBothListed = isListed(view, from, to);
   if (areBothListed && !isSamePeer) {
     const which = hostAtNew === null ? '' : `, ${hostDisplayName(view, hostAtNew)}`;
-    throw new UsageProblem(`${to} is the address of another peer${which}. Check the new address of ${word}.`);
+    throw new UsageProblem(
+      `${to} is the address of another peer${which}. Check the new address of ${typedHost}.`,
+    );
   }
   return { hostAtOld, name };
 }
@@ -141,20 +152,20 @@ function identifyPeer(
 const resolveMove = (
   args: Arguments,
   view: ClusterView,
-  findHost: (word: string) => HostAddress,
+  findHost: (typedHost: string) => HostAddress,
 ): StoredParams => {
   const request = readArguments(args);
-  const { word } = request;
+  const { typedHost } = request;
   // The console may have noticed the move by itself.
   const detectedMove = findMoves(view).find(({ from, host, nickname, name }) =>
-    [from, host, nickname, name].includes(word),
+    [from, host, nickname, name].includes(typedHost),
   );
-  const from = detectedMove?.from ?? findOldAddress(word, view, findHost);
+  const from = detectedMove?.from ?? findOldAddress(typedHost, view, findHost);
   const addressIn = (network: string): string => {
     if (detectedMove && rangesOverlap(detectedMove.to, network)) return detectedMove.to;
-    const addresses = ownAddressesOf(view, detectedMove?.host ?? findHost(word)) ?? [];
+    const addresses = ownAddressesOf(view, detectedMove?.host ?? findHost(typedHost)) ?? [];
     return requireOneAddress(
-      word,
+      typedHost,
       network,
       addressesWithin(addresses, network).filter((ip) => ip !== from),
     );
@@ -162,10 +173,10 @@ const resolveMove = (
   const to = 'address' in request ? request.address : addressIn(request.network);
   if (from === to)
     throw new UsageProblem(
-      `${word} is known at ${to} already. If a peer still has its old address, name that.`,
+      `${typedHost} is known at ${to} already. If a peer still has its old address, name that.`,
     );
 
-  const { hostAtOld, name } = identifyPeer(word, view, { from, to }, detectedMove);
+  const { hostAtOld, name } = identifyPeer(typedHost, view, { from, to }, detectedMove);
   // A host that the config knows by a name keeps that entry.
   const host = hostAtOld !== null && hostAtOld !== from ? hostAtOld : to;
   requireConfigEntry(view, host, { from, to });
@@ -181,8 +192,8 @@ export const moveParams: ParamsSpec<MoveParams> = {
   },
   example: { host: '127.77.0.15', address: '127.78.0.15' },
   validate: readArguments,
-  resolve: (args, { view, findHost }) => resolveMove(args, view, (word) => findHost(word).address),
-  resolveFromView: (args, view) => resolveMove(args, view, (word) => word),
+  resolve: (args, { view, findHost }) => resolveMove(args, view, (typedHost) => findHost(typedHost).address),
+  resolveFromView: (args, view) => resolveMove(args, view, (typedHost) => typedHost),
   restore: restoreMove,
   addressChange: (stored) => {
     const move = restoreMove(stored);

@@ -1,14 +1,14 @@
-# Part of probe.sh: says what a reading of the host's rules can tell. It follows a new connection between two containers
-# through iptables' chain FORWARD, and a lookup and a new link of weave through INPUT. It names a drop only if that hits
-# every such packet.
+# Part of probe.sh: predicts from the host's firewall rules whether weave's traffic is dropped. It sends nothing, but
+# simulates iptables for connections between containers (chain FORWARD), and for DNS lookups of containers and
+# connections from other peers (chain INPUT). It reports a drop only if all packets of one kind are dropped.
 #
 # Variables: proc, the path of /proc; range, weave's address range; port, weave's port;
-#            dns, the ADDRESS:PORT of weaveDNS, which containers reach over the link docker_bridge.
+#            dns, the ADDRESS:PORT of weaveDNS, which containers reach over the interface docker_bridge.
 # Input:     the output of probe/rules.sh.
 # Output:    firewall VERDICT                        on connections between containers
 #            firewall-drops-dns LINK PORT VERDICT    if INPUT drops lookups
 #            firewall-dns-address ADDRESS            where the dropped lookups were going
-#            firewall-drops-link tcp|udp VERDICT     if INPUT drops weave's links
+#            firewall-drops-link tcp|udp VERDICT     if INPUT drops connections from other peers
 #            firewall-unjudged KIND [FAMILY TABLE]   for each filter that may drop packets of containers
 #            firewall-unjudged unread PROGRAM        if the program has failed to list its rules
 #            firewall-other TOOL [weave]             if the host has tables of both kinds of iptables; with `weave` if
@@ -20,9 +20,10 @@
 # VERDICT is `accepts`, `depends` (on the port, say), `policy` (no rule accepts, and the policy is DROP),
 # or `rule CHAIN NUMBER TARGET`.
 
-# `judge` describes the packets to follow in globals, where "" means any: link (the network interface), source,
-# destination, protocol and to_port. `state` is their conntrack state. `walk` then goes through
-# rules[CHAIN, 1..size[CHAIN]].
+# Start reading at `judge`, which calls `walk` for each chain, which calls `rule_share` for each rule. They share:
+#   link (the network interface), source, destination, protocol, to_port   the simulated packets; "" means any
+#   state                                                                  the conntrack state of those packets
+#   rules[CHAIN, 1..size[CHAIN]]                                           the rules, as iptables-save prints them
 # lib/rules.awk defines is_unfinished and without_texts.
 
 # A share says for how many of these packets a condition or a rule holds. Shares are ordered, and `ALL - share` is the
@@ -144,8 +145,8 @@ function walk(chain, arriving, depth,  at, matched, verdict, jump, leaves) {
   return ""
 }
 
-# Returns the verdict of a built-in chain on the packets on a link from one network to another; with a protocol, on
-# those to a port.
+# Returns the verdict of a built-in chain for packets on the interface `on_link`, from the network `from` to the network
+# `to`. `by_protocol` and `port_number` are optional, and narrow the packets to one destination port.
 function judge(chain, on_link, from, to, by_protocol, port_number,  verdict) {
   link = on_link
   source = from
@@ -170,7 +171,8 @@ BEGIN { state = "NEW"; filter = "iptables"; digest = "echo = firewall-digest $(c
 unfinished != "" { $0 = unfinished " " $0; unfinished = "" }
 is_unfinished($0) { unfinished = $0; next }
 
-# The `@` lines of rules.sh say whose rules follow, or which program has failed.
+# rules.sh prints `@ known` after a complete iptables-save, `@ failed PROGRAM` after an error, and a heading such as
+# `@ iptables-legacy` or `@ nftables inet firewalld` before the rules of each further firewall.
 # `other` is the kind of iptables, legacy or nft, that is not the host's default.
 $0 == "@ known" { is_whole = 1; next }
 $1 == "@" && $2 == "failed" { unjudged["unread " $3] = 1; next }
@@ -187,10 +189,11 @@ table == "nat" && filter ~ /^ip/ { next }
 /^(:|-A )WEAVE-IPSEC-/ { next }
 /^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }
 
-# Add the rules to the checksum, without the packet counters of the chains.
+# The checksum covers iptables' rules (except jumps to WEAVE-IPSEC), its DROP policies, and all lines of nftables.
+# The packet counters in a line such as `:FORWARD DROP [12:720]` are removed first.
 /^:/ { $3 = "" }
 /^-A|^:.* DROP/ && !/^-A (IN|OUT)PUT -j WEAVE-IPSEC-/ || filter !~ /^ip/ { print | digest }
-# A comment must not pass for a part of its rule. Only that of weave's own rule is needed below.
+# Remove comments, whose words could be mistaken for options. Keep the one that identifies weave's own rule below.
 /^-A/ && !/Weave Net control port/ { $0 = without_texts($0) }
 
 # Note the signs of weave's rules in the other iptables, of firewalld, and of untracked connections.
