@@ -26,7 +26,7 @@ function lockPart(context: ScreenContext): Part {
   const { lock, can, change, model } = context;
   const run = change?.run;
   if (run?.ended === null) {
-    // An open change without a lock is still a plan, which only runs checks.
+    // This console has a change that has not ended. Without a lock it is still a plan, which only runs checks.
     if (run.lock.kind === 'none') return { tone: 'strong', texts: ['PLAN'] };
     if (run.lock.kind !== 'held') return { tone: 'critical', texts: [`LOCK ${run.lock.kind.toUpperCase()}`] };
     return { tone: 'strong', texts: ['CHANGE IN PROGRESS · you hold the lock', 'CHANGE IN PROGRESS'] };
@@ -94,8 +94,8 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
 }
 
 /**
- * Returns the health. Right after a change, a warning may come from files that were read before it, so it
- * waits for new readings.
+ * Returns the health of the cluster. Right after a change has finished, a warning is replaced by "checking", because
+ * it may be based on files that were read before the change.
  */
 function currentHealth({ model: { view }, change, lock }: ScreenContext): StatusText {
   const health = describeHealth(view);

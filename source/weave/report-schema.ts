@@ -1,27 +1,28 @@
 import * as z from 'zod';
 import { MAX_GOSSIP_ROWS, MAX_PEER_ROWS, MAX_RING_ROWS } from '../base/limits.ts';
 
-/** The most flows of fast datapath that are read of one peer. */
+/** The most flows that are read from one report. A flow is a forwarding rule that weave caches in the kernel. */
 export const MOST_FLOWS = 2000;
 
-/**
- * Every field is optional: Go writes `null` for an empty list, and old versions lack some.
- * Only a wrong type is an error.
- */
+// The schema of the JSON status report of weave's router. Every field is optional: Go writes `null` for an empty
+// list, and old versions of weave lack some fields.
+
 const text = z.string().nullish();
 const flag = z.boolean().nullish();
 const number = z.number().nullish();
-const rows = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
+
+const countRows = (value: unknown): number => (Array.isArray(value) ? value.length : 0);
 
 /** Limits the number of rows before they are parsed: millions of rows would block the program. */
-const atMost = (most: number, count = rows) =>
+const atMost = (most: number, count = countRows) =>
   z.unknown().refine((value) => count(value) <= most, `more than ${most} rows`);
 
 const list = <Item extends z.ZodType>(item: Item, most = MAX_PEER_ROWS) =>
   atMost(most).pipe(z.array(item).nullish()).optional();
 
-const gossipRows = (peers: unknown): number =>
-  Array.isArray(peers) ? peers.reduce((sum, one) => sum + rows(one?.Connections), 0) : 0;
+/** Counts the connections of all peers in an unparsed `Router.Peers`, which the router learns by gossip. */
+const countGossipLinks = (peers: unknown): number =>
+  Array.isArray(peers) ? peers.reduce((sum, peer) => sum + countRows(peer?.Connections), 0) : 0;
 
 /**
  * Creates the schema of the parts of GET /report that this program uses. It is made on demand, to keep startup fast.
@@ -59,7 +60,7 @@ export const createReportSchema = () => {
     OverlayDiagnostics: z.object({ fastdp: z.object({ Flows: flows.optional() }).nullish() }).nullish(),
     Targets: list(z.string()),
     Connections: list(connection),
-    Peers: atMost(MAX_GOSSIP_ROWS, gossipRows).pipe(list(peer)).optional(),
+    Peers: atMost(MAX_GOSSIP_ROWS, countGossipLinks).pipe(list(peer)).optional(),
   });
   const entry = z.object({
     Token: text,

@@ -1,8 +1,12 @@
 import { isPlainAscii, truncate } from './width.ts';
 
 /**
- * A terminal sequence: CSI; OSC, DCS, SOS, PM and APC with terminator; two-byte ESC. A body stops at the next ESC or C1
- * byte, so unterminated sequences can't cause quadratic time.
+ * Matches a terminal escape sequence. The four alternatives are:
+ * - a control sequence (CSI), such as `ESC [ 31 m` for red
+ * - a string with a terminator (OSC, DCS, SOS, PM, APC), such as `ESC ] 0;title BEL`
+ * - ESC with intermediate bytes, such as `ESC ( B`
+ * - ESC with one character, such as `ESC c`
+ * A string can't extend past the start of the next sequence, so unterminated strings can't cause quadratic time.
  */
 const SEQUENCE =
   /(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b[\]PX^_]|[\x9d\x90\x98\x9e\x9f])[^\x07\x1b\x80-\x9f]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]+[0-~]|\x1b[0-OQ-WYZ\\`-~]/g;
@@ -28,8 +32,11 @@ export function clean(raw: string, max = Number.POSITIVE_INFINITY): string {
   const text = toPrintable(cutEarly ? raw.slice(0, readLimit) : raw);
   if (text.length > max) return cutToLength(text, max);
   if (!cutEarly) return text;
-  // The text fits, but is not whole. Two more characters make `cutToLength` end it with an ellipsis.
-  return cutToLength(`${text}${ELLIPSIS}${ELLIPSIS}`, Math.min(max, text.length + 1));
+  // The text fits, but the rest of `raw` was not read, so it must end in an ellipsis. `cutToLength` expects a text
+  // that is too long, so pad it beyond the limit.
+  const lengthWithEllipsis = Math.min(max, text.length + 1);
+  const padded = `${text}${ELLIPSIS}${ELLIPSIS}`;
+  return cutToLength(padded, lengthWithEllipsis);
 }
 
 /**
@@ -39,9 +46,12 @@ export function clean(raw: string, max = Number.POSITIVE_INFINITY): string {
 export function cleanLines(raw: string, maxLines: number, maxColumns: number): string[] {
   const lines = raw.split(/\r\n|\r|\n/);
   if (lines.at(-1) === '') lines.pop();
-  const shown = lines.slice(-maxLines).map((line) => truncate(clean(line, maxColumns * 4 + 64), maxColumns));
+  // A column may take several UTF-16 units. So `clean` gets a generous limit, and `truncate` makes the exact cut.
+  const maxUnits = maxColumns * 4 + 64;
+  const shown = lines.slice(-maxLines).map((line) => truncate(clean(line, maxUnits), maxColumns));
   const hidden = lines.length - shown.length;
   if (hidden === 0) return shown;
+  // The notice takes the place of the first line, and so hides one more.
   return [truncate(`… ${hidden + 1} earlier lines not shown`, maxColumns), ...shown.slice(1)];
 }
 

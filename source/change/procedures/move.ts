@@ -85,10 +85,12 @@ const buildChecklist = ({
   params,
 }: ProcedureInput<MoveParams>): Checklist => {
   const { from, to, host: id } = params;
-  // `id` is the host's entry in the config after the move: the new address, unless the config knows it by a name.
+  // `from` and `to` are the old and the new IP address. `id` is what the console's config calls the host after the
+  // move: either `to`, or a host name, which needs no update.
   const changesConfig = id === to;
   const otherHosts = members.filter(({ address }) => address !== id && address !== from);
-  // The console also runs the pre-check to decide whether to suggest a move. It then has only the old address.
+  // This checklist is also built to decide whether to suggest a move. In that case `knownHosts` has the host only
+  // under its old address.
   const host =
     knownHosts.find(({ address }) => address === id) ?? withNewAddress(requireHost(knownHosts, from), params);
   const hosts = [...otherHosts, host];
@@ -141,6 +143,7 @@ export const movePeer = defineProcedure({
   key: { name: 'M', isOffered: (view) => findMoves(view).length > 0 },
   // Work with all linked hosts, since no PEERS names the moved host at its new address yet.
   members: 'linked',
+  // If a cluster is named "move", `weave-console move` still opens that cluster.
   yieldsToCluster: true,
   params: moveParams,
   build: buildChecklist,

@@ -20,61 +20,71 @@ import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '
 import { hostAddresses, type Step } from './step.ts';
 import { disableUnitStep } from './unit.ts';
 
-const onlyIfGone = 'only if the host will be deleted or reinstalled';
+/** Tells the operator when the steps that disable weave at boot may be skipped. */
+const whenToSkipDisabling = 'only if the host will be deleted or reinstalled';
 
 /**
- * Returns the parts of a change in which the other peers take over the addresses of the dead target.
- * `isReinstalled`: a new installation has its address now.
+ * Returns the checks and steps for removing a dead peer, `target`, from which a procedure builds its checklist. The
+ * remaining peers take over its container addresses with `weave rmpeer`.
+ * `isReinstalled`: a new installation now runs at the dead host's address.
  */
 export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isReinstalled = false) => {
   const id = target.address;
-  const ids = hostAddresses(others);
+  const remaining = hostAddresses(others);
   const removal = { run, id, others, isReinstalled };
   return {
-    /** The checks that it is dead, and that the others agree on its addresses. */
+    /** The checks that the target is dead, and that the remaining peers agree on which addresses it owns. */
     preconditions: [
-      notLastPeer(id, ids),
-      ...safeToRunRmpeer(id, ids, run),
+      notLastPeer(id, remaining),
+      ...safeToRunRmpeer(id, remaining, run),
       warnIfSshRefused(id),
-      fullMesh(ids),
-      peerNamesUnique(ids),
-      ...sameNetworkSettings(ids),
-      peersComeFromFile(ids),
-      peerListsComplete(ids, { leaving: id }),
+      fullMesh(remaining),
+      peerNamesUnique(remaining),
+      ...sameNetworkSettings(remaining),
+      peersComeFromFile(remaining),
+      peerListsComplete(remaining, { leaving: id }),
     ],
-    /** Returns what the pre-check saves. */
+    /** Returns the facts about the target that the first step saves for the later ones. */
     saveState: (context: CheckContext): SavedState => ({
-      ...captureDeadPeer(context, ids, id),
+      ...captureDeadPeer(context, remaining, id),
       ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
-      ...captureConnectTargets(context, id, ids),
+      ...captureConnectTargets(context, id, remaining),
     }),
-    /** Returns the steps that confirm its death, write tombstones and run rmpeer. See `rmpeerStep` for `laterNeeds`. */
+    /**
+     * Returns the steps that confirm that the target is dead, mark it as removed on each peer, and run rmpeer.
+     * `laterNeeds` are preconditions of the caller's later steps. They are checked before rmpeer, which can't be
+     * undone.
+     */
     steps: (saved: SavedState, laterNeeds: readonly Check[] = []): readonly Step[] => [
       confirmDeadStep(removal, saved),
       disableUnitStep(target, {
         why: 'Otherwise a reboot would bring it back, and it would take its old addresses.',
-        optional: onlyIfGone,
+        optional: whenToSkipDisabling,
+        // The step also counts as done if SSH can't reach the host.
         orAway: true,
       }),
       ...others.map((peer) => addTombstoneStep(removal, peer, saved)),
-      rmpeerStep(removal, saved, [...(isReinstalled ? [] : [allPeerListsEditable(ids)]), ...laterNeeds]),
+      rmpeerStep(removal, saved, [
+        ...(isReinstalled ? [] : [allPeerListsEditable(remaining)]),
+        ...laterNeeds,
+      ]),
     ],
-    /** The last step before the final check. It has work only if the host came back meanwhile. */
+    /** The step that disables weave at boot if the dead host came back meanwhile. It goes before the final check. */
     disableAgain: disableUnitStep(target, {
       id: 'disable-again',
       title: msg`Disable weave at boot on ${hostRef(id)}: it is back`,
       label: 'disable weave',
       why: msg`${hostRef(id)} came back during this change, and still has its old data.`,
-      optional: onlyIfGone,
+      optional: whenToSkipDisabling,
       preconditions: [lockHeldOn(id)],
       orAway: true,
     }),
-    /** Returns the checks that its peer name is gone from the addresses and the mesh of these peers. */
+    /** Returns the checks that `peers` have taken over the target's addresses, and no longer see the target. */
     nameIsGone: (peers: readonly HostConfig[]) => [
       addressesTakenOver(id, hostAddresses(peers)),
       noPeerSeesDeadHost(id, hostAddresses(peers)),
     ],
-    /** The checks that weave neither runs on its host, nor starts there at boot. */
+    /** The checks that weave neither runs on the dead host, nor starts there at boot. */
     hostStaysOut: [deadHostNotBack(id), unitDisabled(id, { orAway: true })],
     /** What a person must remember afterwards. */
     reminder: msg`Reset ${hostRef(id)} before weave ever starts there again: it still has its old data.`,

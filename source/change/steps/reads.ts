@@ -5,6 +5,12 @@ import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { Check, HostRead } from '../checks/check.ts';
 import { commandOf, type Step } from './step.ts';
 
+// Works out what to fetch from the hosts before a step's checks run. Steps and checks declare their needs as
+// `HostRead`s. Each names a host, whose usual facts are then fetched by the probe script, and may add:
+// - `extraFacts`: facts that are fetched only on request, because they are slow to read or reveal secrets
+// - `entries`: entries of weave's peer list that the host must try to connect to, each with its port
+// - `mayBeOld`: the facts from the last probe will do, so this need causes no new probe
+
 /** Returns the host reads that these checks declare. */
 const checkReads = (checks: readonly Check[]): readonly HostRead[] =>
   checks.flatMap(({ reads = [] }) => reads);
@@ -27,26 +33,33 @@ export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
   ),
 ]);
 
-/** Whether the step needs more of a host than every reading has. */
+/** Whether the step needs more than the usual facts of any host. */
 export const readsExtraFacts = (step: Step): boolean => stepReads(step).some(isExtraRead);
 
-/** The reads of each host, with the index of the step and whether that step uses a reading from before its turn. */
-const readsByHost = memoize((steps: readonly Step[]) =>
+/**
+ * Groups the extra reads of all steps by host. `isUsedEarly` marks those that must already be fetched during earlier
+ * steps.
+ */
+const extraReadsByHost = memoize((steps: readonly Step[]) =>
   Map.groupBy(
     steps.flatMap((step, index) => {
-      // Postconditions run early, to show which steps have nothing to do.
-      const early = new Set(checkReads(step.postconditions));
+      // Postconditions are also checked before their step's turn, to show which steps have nothing to do.
+      const postconditionReads = new Set(checkReads(step.postconditions));
       return stepReads(step)
         .filter(isExtraRead)
-        .map((read) => ({ ...read, index, isUsedEarly: read.mayBeOld === true || early.has(read) }));
+        .map((read) => ({
+          ...read,
+          index,
+          isUsedEarly: read.mayBeOld === true || postconditionReads.has(read),
+        }));
     }),
     ({ host }) => host,
   ),
 );
 
 /**
- * Returns what to ask a host at the step `at`, besides its usual facts: what that step reads, and what later steps use
- * before they read the host again. The pre-check asks for everything, because it also tries the later steps.
+ * Returns the extras to fetch from a host at the step with the index `at`: those of that step, and those that later
+ * steps need early. The first step, the pre-check, fetches all extras, because it also tries the later steps.
  */
 export const probeOptionsFor = (
   steps: readonly Step[],
@@ -55,12 +68,17 @@ export const probeOptionsFor = (
   view?: ClusterView,
 ): ProbeOptions => {
   const isPreCheck = at === 0;
-  const reads = (readsByHost(steps).get(host) ?? []).filter(
+  const reads = (extraReadsByHost(steps).get(host) ?? []).filter(
     ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && isUsedEarly),
   );
-  const ports = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
+  const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
+  const factNames = reads.flatMap(({ extraFacts = [] }) => extraFacts);
   return {
-    ...Object.fromEntries(reads.flatMap(({ extraFacts = [] }) => extraFacts.map((name) => [name, true]))),
-    ...(ports.size > 0 && { ask: [...ports.keys()], ports: true, portOf: (entry) => ports.get(entry) ?? 0 }),
+    ...Object.fromEntries(factNames.map((name) => [name, true])),
+    ...(portByEntry.size > 0 && {
+      ask: [...portByEntry.keys()],
+      ports: true,
+      portOf: (entry) => portByEntry.get(entry) ?? 0,
+    }),
   };
 };

@@ -15,8 +15,8 @@ import { addCommonOptions, type CommonOptions } from '../options.ts';
 export const noEvidence: ChangeEvidence = { lock: null };
 
 /**
- * Loads the cluster that a log's command-line options select; null if they no longer select any. `config` overrides
- * the config file in those options.
+ * Loads the cluster in which a past change was made, from the command-line options that the change's log recorded.
+ * Returns null if they no longer select a cluster. `config` overrides the recorded config file.
  */
 const loadLoggedCluster = async ({ cluster, clusterOptions = '' }: OpenedEntry, config?: string) => {
   const parser = addCommonOptions(new Command())
@@ -33,10 +33,13 @@ const loadLoggedCluster = async ({ cluster, clusterOptions = '' }: OpenedEntry, 
   }
 };
 
-/** Reads the lock and the audit logs of the cluster in which a change was made. It changes nothing. */
+/**
+ * Finds out what has happened since a past change, by reading the lock and the audit logs on the peers. `opened` is
+ * the entry that begins the change's local log.
+ */
 export const askPeers = async (opened: OpenedEntry, config?: string): Promise<ChangeEvidence> => {
   const cluster = await loadLoggedCluster(opened, config);
-  // The name may stand for another cluster by now.
+  // The logged cluster name may mean another cluster by now, so at least one host must still be the same.
   if (!cluster?.inventory.hosts.some(({ address }) => opened.members.includes(address))) return noEvidence;
   const cancelNotice = systemClock.after(2_000, () =>
     printWaitNotice('Asking the peers what has happened since. To do without, add --local.'),

@@ -25,15 +25,15 @@ export const standInAddress = (testNumber: number, index: number): string => {
 type Span = readonly [first: number, last: number];
 
 /**
- * How many free addresses a test skips at least. It reserves no address, so that it can leave none behind. Weave and
- * Docker give out the lowest free one, so the margin keeps the test clear of new containers.
+ * How many of the lowest free addresses are left for containers that start during a test: weave and Docker give out
+ * the lowest first. A test doesn't reserve its addresses, because a reservation could be left behind.
  */
-const MARGIN = 16;
+const LEFT_FOR_CONTAINERS = 16;
 /**
- * After how many free addresses the search ends, if it has a match. The address thus stays near those of the
- * containers, so that firewall rules for them still apply to the test.
+ * How many free addresses are searched, unless none of them suits. The limit keeps the test's address near those of
+ * the containers, so that their firewall rules apply to the test, too.
  */
-const REACH = 128;
+const SEARCH_LIMIT = 128;
 
 /**
  * Returns a free address of these ascending spans for the test with this number, and adds it to `used`; null if too
@@ -44,12 +44,12 @@ const takeAddress = (spans: readonly Span[], used: Set<string>, testNumber: numb
   let found = null as string | null;
   for (const [first, last] of spans)
     for (let at = first; at <= last; at += 1) {
-      if (found !== null && freeCount >= REACH) break;
+      if (found !== null && freeCount >= SEARCH_LIMIT) break;
       if (used.has(formatIpv4(at))) continue;
       freeCount += 1;
-      // Each test number has its own residue, so concurrent tests never collide. The last match wins,
-      // which is the farthest from the addresses that new containers get.
-      if (freeCount > MARGIN && at % MOST_TESTS === testNumber) found = formatIpv4(at);
+      // Concurrent tests never collide: test 0 may use .0, .8, .16 and so on, and test 1 may use .1, .9, .17.
+      // The search goes on after a match, because a higher address is farther from those that new containers get.
+      if (freeCount > LEFT_FOR_CONTAINERS && at % MOST_TESTS === testNumber) found = formatIpv4(at);
     }
   if (found !== null) used.add(found);
   return found;

@@ -100,9 +100,9 @@ const foreignBackend = ({ peers }: Tested, { id, otherIptables }: TrafficPath) =
   if (!otherIptables) return undefined;
   const host = peers.find((peer) => peer.id === id)?.host;
   const version = (host && currentReport(host))?.version ?? '';
-  // RHEL 8 has no program that lists the legacy tables, so only weave's version tells there.
-  const writesThere = isVersion(version) && iptablesBackend(version) === otherIptables.backend;
-  return writesThere || otherIptables.hasWeaveRules ? otherIptables.backend : undefined;
+  // RHEL 8 can't list the legacy tables to find weave's rules, so the backend is also inferred from weave's version.
+  const versionUsesOther = isVersion(version) && iptablesBackend(version) === otherIptables.backend;
+  return versionUsesOther || otherIptables.hasWeaveRules ? otherIptables.backend : undefined;
 };
 
 /** What to say if weave's rules are in this kind of iptables, and Docker's in the other. */
@@ -158,7 +158,7 @@ export const diagnoseFirewall = (view: Tested, path: TrafficPath): Diagnosis => 
   };
 };
 
-/** Diagnoses a host whose firewall drops the lookups of containers. */
+/** Diagnoses a host whose firewall drops the DNS lookups of containers. */
 export const diagnoseLookups = (view: Tested, path: TrafficPath): Diagnosis => {
   const seen = seenDrops(view, path, 'lookup');
   const verdict = path.droppedLookups?.verdict;

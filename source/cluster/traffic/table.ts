@@ -119,12 +119,13 @@ const compactMatrix = (test: TrafficTest, sources: readonly Source[]): TrafficTa
     });
     return [{ tone: worstTone(source.pairs), text: signs.join('') }];
   };
-  const labels = columnLabels(sources.map(({ name }) => name));
-  const upperHeadings = labels.slice(0, -1).map((label) => ['', label, ''].map(plain));
+  // The targets' names are written vertically, over several lines. Only the last line also has FROM and DNS.
+  const headingLines = columnLabels(sources.map(({ name }) => name));
+  const upperHeadings = headingLines.slice(0, -1).map((label) => ['', label, ''].map(plain));
   const meanings = usedResults(test).map((result) => `${CELLS[result].sign} ${CELLS[result].meaning}`);
   return {
-    rows: [...upperHeadings, ...buildRows(sources, labels.slice(-1), cellsOf)],
-    headings: labels.length,
+    rows: [...upperHeadings, ...buildRows(sources, headingLines.slice(-1), cellsOf)],
+    headings: headingLines.length,
     legend: `Each character is a target, in the order of the rows; - is the host itself. ${meanings.join(', ')}`,
   };
 };

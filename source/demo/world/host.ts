@@ -97,8 +97,8 @@ export type Host = {
   /** MAC of the bridge `weave`. While the bridge exists, this is the peer's name. */
   bridge: PeerName | null;
   /**
-   * The MTU of a new bridge without WEAVE_MTU, if this host copies a real one of which it is known. `SLEEVE_MTU` means
-   * a kernel without fast datapath.
+   * The MTU that a new bridge gets if WEAVE_MTU is not set, as copied from a real host; null for weave's default.
+   * `SLEEVE_MTU` means that the kernel has no fast datapath.
    */
   defaultMtu: number | null;
   path: Path;

@@ -5,12 +5,13 @@ import { dialDueTargets } from './mesh.ts';
 import type { Network } from './network.ts';
 import { computeReachability } from './reach.ts';
 
-/** How long an unreachable peer stays in Peers, as seen on a real cluster. */
+/** How long a router (`Weaver`) still lists a peer that has become unreachable, in ms, as on a real cluster. */
 const lostPeerTimeout = 2000;
 
-/** The networks for which the early and the late refresh are scheduled. */
-const early = new WeakSet<Network>();
-const late = new WeakSet<Network>();
+/** The networks with a pending early refresh, in which routers notice new and lost peers. */
+const awaitingEarlyRefresh = new WeakSet<Network>();
+/** The networks with a pending late refresh, in which routers forget the lost peers that have timed out. */
+const awaitingLateRefresh = new WeakSet<Network>();
 
 const scheduleRefresh = (world: Network, scheduled: WeakSet<Network>, delay: Millis): void => {
   scheduled.add(world);
@@ -25,8 +26,9 @@ const scheduleRefresh = (world: Network, scheduled: WeakSet<Network>, delay: Mil
  * learn of new peers within about 250 ms, and forget lost ones after 2 s.
  */
 export const topologyChanged = (world: Network): void => {
-  if (!early.has(world)) scheduleRefresh(world, early, world.random.between(120, 250) + world.latency);
-  if (!late.has(world)) scheduleRefresh(world, late, lostPeerTimeout + 300);
+  if (!awaitingEarlyRefresh.has(world))
+    scheduleRefresh(world, awaitingEarlyRefresh, world.random.between(120, 250) + world.latency);
+  if (!awaitingLateRefresh.has(world)) scheduleRefresh(world, awaitingLateRefresh, lostPeerTimeout + 300);
 };
 
 /** Records the peers that a weaver can reach. Returns whether any is new to it. */
@@ -66,6 +68,7 @@ const refresh = (world: Network): void => {
     const reachable = reach(weaver);
     const hasLearned = learnPeers(weaver, reachable);
     const hasForgotten = forgetLostPeers(world, weaver, reachable);
+    // Keep refreshing until every lost peer is forgotten or back.
     if ([...weaver.known.values()].some((lostAt) => lostAt !== null)) topologyChanged(world);
     if (hasLearned || hasForgotten) {
       dialDueTargets(world, weaver);

@@ -13,20 +13,26 @@ import {
   type RawFinding,
 } from '../finding.ts';
 
-/** Finds the peer names that several hosts have, by their own reports or by a refused link. */
+/** Finds the peer names (weave's ids, such as `12:e0:96:5c:ff:26`) that several hosts have, each with its hosts. */
 const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly HostAddress[]> => {
   const { directory, faults, brokenLinks } = context;
+
+  // 1. Several hosts report the same name as their own.
   const found = new Map<PeerName, (HostAddress | null)[]>(
     [...directory.shared].map(([name, ids]) => [name, [...ids]]),
   );
   const add = (name: PeerName, ...ids: (HostAddress | null)[]) =>
     found.set(name, [...(found.get(name) ?? []), ...ids]);
+
+  // 2. A link to the host `to` fails, because weave already has a link to a peer of the same name.
   for (const { to, info } of brokenLinks) {
-    // At the start this happens once with the peer itself, if both ends connect at the same time.
     const [, name, nickname] = /Multiple connections to ([^\s(]+)\(([^)]*)\)/.exec(info) ?? [];
-    const other = name && nickname !== undefined ? directory.byRef({ name, nickname }) : null;
-    if (name && other !== null && other !== to) add(name, other, to);
+    const namedHost = name && nickname !== undefined ? directory.byRef({ name, nickname }) : null;
+    // An error that names `to` itself is harmless: it occurs when two peers dial each other at the same time.
+    if (name && namedHost !== null && namedHost !== to) add(name, namedHost, to);
   }
+
+  // 3. Weave refuses a link, because both ends have the same name.
   const refused = new Set<PeerName>();
   for (const { fault, from, to } of faults) {
     const name = directory.refs.get(from)?.name;
@@ -34,6 +40,7 @@ const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly
     add(name, from, to);
     refused.add(name);
   }
+
   return new Map(
     [...found]
       .map(([name, ids]) => [name, inConfigOrder(context, ids)] as const)

@@ -10,42 +10,55 @@ import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PeerState, stateFromReport } from '../../host/peer-state.ts';
 
-/** What an event says about the absence of peers, which their hosts may tell, too. */
+/**
+ * The outage or return of peers that an event reports. The hosts' own logs may record the same outage, and the
+ * timeline uses this to avoid showing it twice.
+ */
 export type Absence = {
   /** `silent`: SSH fails. `hung`: weave doesn't answer, as during its start. `link`: links were lost, or came back. */
   readonly kind: 'stopped' | 'down' | 'silent' | 'hung' | 'back' | 'link';
-  /** The hosts explain the event if one peer of each group was away. A link has a group with both its ends. */
+  /**
+   * The peers concerned. The event is a duplicate if the logs show the outage for at least one peer of every group.
+   * For the lost links h1-h2 and h1-h3 this is `[[h1, h2], [h1, h3]]`, so an outage of h1 explains both.
+   */
   readonly groups: readonly (readonly HostAddress[])[];
 };
 
-/** A difference between two views of the cluster, as the console saw it. */
+/**
+ * An event of the timeline: a difference that the console saw between two successive views of the cluster. In
+ * contrast, a `RunningChange` is maintenance in progress, such as a restart.
+ */
 export type ViewChange = {
-  /** Set if it is about one host. */
+  /** The host that the event is about; null unless it is about a single host. */
   readonly peer: HostAddress | null;
   readonly severity: Severity | 'good';
   readonly text: string;
-  /** The peers of its finding or its links. */
+  /** The peers involved, if the event is about links or about a finding (a diagnosed problem). */
   readonly peers?: readonly HostAddress[];
   /** The text without the name of its peer in front, so that the same event of several peers can share a line. */
   readonly what?: string;
   /** The key of the finding that it announces. */
   readonly findingKey?: string;
   readonly absence?: Absence;
-  /** `urgent`: no change explains it. `minor`: any change may cause it for a while, whichever peers it is about. */
+  /**
+   * Whether running maintenance can explain the event: never if `urgent`, always if `minor`. If unset, that depends
+   * on which peers the maintenance touches.
+   */
   readonly weight?: 'urgent' | 'minor';
 };
 
-/** Whether a change may stop or edit this peer. */
+/** Whether the maintenance may stop or edit this peer. Without a `target`, it covers the whole cluster. */
 export const isTouchedBy = (change: RunningChange, id: HostAddress): boolean =>
   change.target === null ||
   change.effect === 'restarts-all' ||
   change.kind === healSplit.kind ||
   changedHosts(change).includes(id);
 
-/** Whether an event may be only a passing state of this change. No change powers off a host that it doesn't name. */
+/** Whether an event may be just a temporary side effect of the running maintenance. */
 export function mayBeEffectOf(change: RunningChange, event: ViewChange): boolean {
   const { peer, peers = peer === null ? [] : [peer], absence, weight } = event;
   if (weight !== undefined) return weight === 'minor';
+  // Even maintenance of the whole cluster powers off only the hosts that it names.
   if (absence?.kind === 'down' && peer !== null) return changedHosts(change).includes(peer);
   return peers.length === 0 || peers.some((id) => isTouchedBy(change, id));
 }
@@ -58,10 +71,12 @@ export const toViewChange = (peer: HostAddress | null, { tone, text }: StyledTex
 });
 
 /**
- * Returns the state of a peer regardless of its links: one peer that dies degrades all others, until each was polled.
+ * Returns the state that a peer would have if all its links worked. Otherwise one peer that dies would make all
+ * others look degraded, until each has been polled again.
  */
 export function stateIgnoringLinks(peer: PeerView, view: ClusterView): PeerState | 'down' {
   const report = currentReport(peer.host);
-  if (report !== null) return stateFromReport(report, true);
+  const isLinked = true;
+  if (report !== null) return stateFromReport(report, isLinked);
   return appearsDown(peer, view) ? 'down' : peer.state;
 }

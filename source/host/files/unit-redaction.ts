@@ -192,8 +192,8 @@ const unitPart = (lines: readonly string[], passed: PassedVariables): FilePart =
 const findPassedVariables = (text: string): PassedVariables => {
   const directives = parseDirectives(text, '');
   const all = findWeaveCalls(directives, 'launch').flatMap(({ words }) => parseArguments(words));
-  const holders = [...USUAL_VARIABLES.holders];
-  const values: string[] = [];
+  const argumentVariables = [...USUAL_VARIABLES.holders];
+  const optionValueVariables: string[] = [];
   for (const [at, { option, value }] of all.entries()) {
     const name = referencedVariable(value);
     if (!name || namesSecret(name)) continue;
@@ -203,12 +203,12 @@ const findPassedVariables = (text: string): PassedVariables => {
       previous?.option && previous.value === '' && !isShownOption(`--${previous.option}`);
     if (followsUnknownOption) continue;
     // A variable holds either whole arguments, as `$PEERS` does, or the value of an option, as in `--mtu $MTU`.
-    if (option === null) holders.push(name);
-    if (isShownOption(`--${option}`)) values.push(name);
+    if (option === null) argumentVariables.push(name);
+    if (isShownOption(`--${option}`)) optionValueVariables.push(name);
   }
   return {
-    holders,
-    values,
+    holders: argumentVariables,
+    values: optionValueVariables,
     names: referencedVariables(directives),
   };
 };

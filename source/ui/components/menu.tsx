@@ -12,14 +12,14 @@ type MenuProps = {
   /** How many items fit. */
   readonly room: number;
   readonly width: number;
-  /** Tells a lone key from a burst: `whenAlone` calls its first callback for the former, and its second otherwise. */
+  /**
+   * Detects a burst: several keys that arrive at once, as over a slow link. `whenAlone(onAlone, onBurst)` waits until
+   * the current input is handled, and then calls one of the two.
+   */
   readonly singleKey: SingleKey;
   /** Called with the index of the item on which Enter was pressed. */
   readonly onSelect: (index: number) => void;
-  /**
-   * Called if Enter came together with other keys. The cursor may not have been seen where it is, so nothing
-   * is chosen.
-   */
+  /** Called instead of `onSelect` if Enter came in a burst: the user may not have seen where the cursor was. */
   readonly onRefused: () => void;
 };
 
@@ -47,11 +47,12 @@ function useListenFromFirstFrame(mountKey: string): void {
 }
 
 /**
- * A list from which a person chooses one item. `SelectInput` moves the cursor and chooses. This adds Home,
- * End and pages, and the moves that a slow link delivers at once, of which `SelectInput` follows only one.
+ * A list from which the user chooses one item. The library's `SelectInput` handles Enter and single arrow keys. It
+ * ignores Home, End and the page keys, and moves only one step for a burst of arrows. For those keys, this component
+ * computes the position itself and makes the cursor "jump" there.
  */
 export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: MenuProps) {
-  // `SelectInput` takes a cursor position only when it mounts, so each jump remounts it with a new key.
+  // `SelectInput` takes a cursor position only when it mounts, so each jump remounts it with a new React key.
   const [jumpCount, setJumpCount] = useState(0);
   const selectKey = `${jumpCount} ${room}`;
   useListenFromFirstFrame(selectKey);
@@ -81,6 +82,7 @@ export function Menu({ labels, room, width, singleKey, onSelect, onRefused }: Me
       cursor.current = highlighted.current;
     };
     const isSingleArrow = keyNames.join() in arrowMoves;
+    // Ink may hand out a burst key by key, so only `singleKey` knows whether this arrow really came alone.
     if (isSingleArrow) singleKey.whenAlone(adoptHighlighted, jump);
     else jump();
   });

@@ -13,6 +13,9 @@ import { blank, type Line, line, span, wrapWithLabel } from '../text/spans.ts';
 import { type Column, columnWidth, drawRows } from '../text/table.ts';
 import { drawPage } from './page.ts';
 
+/** The width kept free for the percentage, the number of owned addresses, the word "unreachable" and padding. */
+const reservedWidth = 35;
+
 const ownerName = ({ nickname, name }: OwnerShare): string => nickname || name;
 
 /** Draws one line for each owner of addresses: its name, a bar, its share, and how many it owns, uses and has free. */
@@ -26,16 +29,17 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
   });
   const counts = [countColumn('used'), countColumn('free')];
   const countsWidth = counts.reduce((sum, column) => sum + columnWidth(column, shares) + 2, 0);
-  const name: Column<OwnerShare> = {
+  const nameColumn: Column<OwnerShare> = {
     cell: (owner) => labels.get(owner.name) ?? labelOfName(view, ownerName(owner)),
     minWidth: 4,
     maxWidth: 24,
     padding: [3, 2],
   };
-  const barWidth = Math.max(4, Math.min(40, columns - columnWidth(name, shares) - countsWidth - 35));
+  const roomForBar = columns - columnWidth(nameColumn, shares) - countsWidth - reservedWidth;
+  const barWidth = Math.max(4, Math.min(40, roomForBar));
   return drawRows<OwnerShare>(
     [
-      name,
+      nameColumn,
       {
         cell: ({ share, known: isReachable }) => ({
           text: shareBar(share, barWidth),
@@ -53,7 +57,10 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
   );
 };
 
-/** Draws the screen that shows which peer owns how many addresses, once for each version of the ring. */
+/**
+ * Draws the screen that shows which peer owns how many addresses. Each peer has a copy of this table, the "ring". If
+ * the copies differ, each version is drawn below the names of the peers that report it.
+ */
 export function addressesScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;

@@ -33,6 +33,9 @@ import { type Line, line, lineWidth, type Span, span, withRight, wrapWithLabel }
 import { drawRows } from '../text/table.ts';
 import { windowTop } from '../ui-state.ts';
 
+// Draws the progress of a change as a checklist of stages. A stage is one step, or several that the operator sees as
+// one, such as the same work on each host.
+
 const phaseSigns: Readonly<Record<Stage['phase'], Span>> = {
   waiting: span('· ', 'dim'),
   checking: span('▸ ', 'key'),
@@ -47,7 +50,7 @@ const phaseSigns: Readonly<Record<Stage['phase'], Span>> = {
 };
 
 /** Draws a stage with its sign, its number and its note. A long title is wrapped. */
-function stageLines(
+function checklistItemLines(
   run: Run,
   stages: readonly Stage[],
   stage: Stage,
@@ -90,7 +93,13 @@ function checklistPane(
   const stages = buildStages(run);
   const currentStageIndex = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
   const linesByStage = stages.map((stage, index) =>
-    stageLines(run, stages, stage, index === currentStageIndex ? 'strong' : 'plain', textWidth(width)),
+    checklistItemLines(
+      run,
+      stages,
+      stage,
+      index === currentStageIndex ? 'strong' : 'plain',
+      textWidth(width),
+    ),
   );
   const page = Math.max(1, height - frameHeight);
   const lines = linesByStage.flat();
@@ -98,7 +107,8 @@ function checklistPane(
   const currentLine = areAllDone ? lines.length - 1 : linesByStage.slice(0, currentStageIndex).flat().length;
   const linesAbove = Math.min(2, Math.floor(page / 4));
   const top = windowTop(currentLine - linesAbove, currentLine, page, lines.length);
-  // Half of a wrapped title may lack its host. So a stage that doesn't fit is left out, unless it is the current one.
+  // Cutting a wrapped title could hide which host it is about. So a stage that doesn't fit whole is left out, unless
+  // it is the current one.
   const endOfWholeStages = countLinesOfWholeStages(linesByStage, top + page);
   const bottom = endOfWholeStages > currentLine ? endOfWholeStages : top + page;
   return {

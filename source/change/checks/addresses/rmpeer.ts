@@ -54,22 +54,18 @@ export const savedAddressCount = ({ saved }: Pick<CheckContext, 'saved'>): numbe
 };
 
 /**
- * Returns the peer that runs rmpeer: the saved one, or else the first that answers and is linked with another peer, or
- * the only one that answers. Null if there is none.
+ * Returns the executor; null if no peer qualifies. A choice in the saved state is final. Until one is saved, it is
+ * the first answering peer that is linked with another. If only one peer answers, it needs no link.
  */
 export const chosenExecutor = (context: CheckContext, others: readonly HostAddress[]): HostAddress | null => {
   const reports = answeringPeerReports(context, others);
-  const candidate = reports.find(
-    (peer) =>
-      reports.length === 1 || reports.some((other) => other !== peer && areLinked(peer.report, other.report)),
-  );
+  const isLinkedWithAnother = (peer: (typeof reports)[number]) =>
+    reports.some((other) => other !== peer && areLinked(peer.report, other.report));
+  const candidate = reports.length === 1 ? reports[0] : reports.find(isLinkedWithAnother);
   return removalState.read(context.saved).executor ?? candidate?.id ?? null;
 };
 
-/**
- * Checks that the chosen peer answers, is linked, and agrees with the others on the ring. No other peer may
- * replace it.
- */
+/** Checks that the executor answers, is linked, and agrees with the other peers on the ring. */
 const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('executor', 'One remaining peer can run rmpeer', (context) => {
     const executor = chosenExecutor(context, others);

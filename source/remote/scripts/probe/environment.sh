@@ -40,8 +40,7 @@ read_file() {
   2) emit_unknown environment unreadable; return 1 ;;
   esac
 
-  # The dot keeps the shell from dropping line ends at the end. One byte more than 64 KiB shows that a file is too
-  # long.
+  # The dot stops the shell from stripping trailing newlines. Reading one byte beyond 64 KiB reveals a too long file.
   content=$($sudo test -f "$real" && $sudo head -c 65537 -- "$real" && printf .)
   if is_for_change; then emit_file_content; fi
   return 0
@@ -62,8 +61,8 @@ emit_file_content() {
 # emit_env_file PATH: prints an environment file without its secrets.
 emit_env_file() {
   read_file environment "$1" || return
-  # Its settings count if the unit lists it as `EnvironmentFiles=PATH (...)` or has a wildcard,
-  # or if the config names a file.
+  # Add the file to $env_text if weave may be started with it: the unit lists it as `EnvironmentFiles=PATH (...)`, or
+  # the unit has a wildcard, or the console's config names an environment file explicitly.
   case $nl$unit_state in
   *"=$1 ("* | *'*'*) env_text=$env_text${content%.}$nl ;;
   *) [ -n "$find_file" ] || env_text=$env_text${content%.}$nl ;;
@@ -118,7 +117,8 @@ emit_env_files() {
     case $seen in *"$nl$file$nl"*) continue ;; esac
     seen=$seen$file$nl
     emit_env_file "$file"
-    # A backup has no say in how weave starts, so it is read as it is, like a file of systemd.
+    # Print the file's backup, if requested. Its settings are not in effect, so it is read with the kind `unit` and is
+    # not parsed.
     [ -n "$backups_of" ] || continue
     # The backup is DIR/.old.FILE.weave-console-ID, or else DIR/FILE.weave-console-ID.
     backup=${real%/*}/.old.${real##*/}.weave-console-$backups_of
