@@ -45,15 +45,19 @@ export function buildView(
   const memory = previous?.memory;
   const target = change?.target ?? null;
 
+  // `members` are the peers of this cluster, and `outside` all other hosts of the config.
+  // `elsewhere` are the hosts that belong to another cluster, and `ours` all that don't.
   const classified = classifyHosts(hosts, previous, change);
   const { ours, members, outside, elsewhere, removed, duplicates, knownMembers } = classified;
 
+  // The links: who is connected to whom, according to the status report of each member's weave.
   const directory = buildPeerDirectory(members, memory?.directory);
   const reports = reuseIfUnchanged(currentReports(members), previous?.reports);
-  const reported = linksByPeer(reports, directory, memory?.links);
-  const groups = findConnectedGroups(directory.ids, reported, stoppedHosts(members));
-  const faults = ownLinkFaults(reported, classified);
+  const linksOfPeers = linksByPeer(reports, directory, memory?.links);
+  const groups = findConnectedGroups(directory.ids, linksOfPeers, stoppedHosts(members));
+  const faults = ownLinkFaults(linksOfPeers, classified);
 
+  // The container addresses: whether the peers agree on the ring, weave's table of which peer owns which addresses.
   const space = readAddressSpace(reports);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = isSeededApart(clusters, faults);
@@ -63,13 +67,20 @@ export function buildView(
     memory?.differences,
   );
 
+  // The configuration: rules such as that each host lists all peers.
   const { results, missingInConfig } = checkRules(classified, directory, reports, previous, change);
 
-  const indirect = findIndirectPeers(members, reported, directory);
-  const missingLinks = findMissingLinks(reports, reported, target, indirect);
-  const peers = buildPeerViews(members, directory, reported, indirect, { results, clusters, missingLinks });
+  // The state of each peer. Two peers are `indirect` if neither dials the other, so they need no direct link.
+  const indirect = findIndirectPeers(members, linksOfPeers, directory);
+  const missingLinks = findMissingLinks(reports, linksOfPeers, target, indirect);
+  const peers = buildPeerViews(members, directory, linksOfPeers, indirect, {
+    results,
+    clusters,
+    missingLinks,
+  });
   const steadyHosts = withoutUnsteadyTarget(ours, target, reports);
-  const settled = viewBeforeDisagreement(previous, peers, reported, now);
+  // Just after a peer came or went, the reports disagree. The last view on which they agreed is kept meanwhile.
+  const settled = viewBeforeDisagreement(previous, peers, linksOfPeers, now);
   return {
     cluster: name,
     naming,
@@ -99,8 +110,8 @@ export function buildView(
     memory: {
       members: knownMembers,
       directory,
-      links: reported,
-      pending: trackPendingLinks(members, reported, memory?.pending),
+      links: linksOfPeers,
+      pending: trackPendingLinks(members, linksOfPeers, memory?.pending),
       linkedAt: trackNewLinks(peers, previous, now),
       differences,
       settled,
@@ -116,17 +127,17 @@ function stoppedHosts(hosts: readonly HostState[]): ReadonlySet<HostAddress> {
 
 /** Returns the failed links, except those to hosts of another cluster. `to` is null if the other end is no member. */
 function ownLinkFaults(
-  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  linksOfPeers: ReadonlyMap<HostAddress, ReportedLinks>,
   { elsewhere, hostOf }: ClassifiedHosts,
 ): ClusterView['faults'] {
   const isInOtherCluster = (address: string) => elsewhere.has(hostOf(address) ?? '');
-  return [...reported.values()]
+  return [...linksOfPeers.values()]
     .flatMap((links) => links.faults)
     .filter((fault) => fault.to !== null || !isInOtherCluster(fault.address));
 }
 
 /**
- * Whether peers got their first rings (weave's tables of which peer owns which addresses) from different elections.
+ * Whether peers got their first rings from different elections.
  * Such peers form separate clusters, which never merge.
  */
 function isSeededApart(clusters: ClusterView['clusters'], faults: ClusterView['faults']): boolean {

@@ -143,6 +143,36 @@ const groupLinksByCause = ({ changing, missingLinks }: FindingContext, causes: r
   );
 };
 
+/** Returns the peers among `ids` that no warning or critical finding names. */
+const withoutReportedPeers = (
+  ids: readonly HostAddress[],
+  findings: readonly Found[],
+): readonly HostAddress[] => {
+  const problems = findings.filter(({ severity }) => severity !== 'info');
+  const reportedPeers = new Set(problems.flatMap(({ peers }) => peers));
+  return ids.filter((id) => !reportedPeers.has(id));
+};
+
+/** Adds peers to a finding. Its `subject`, which identifies it, defaults to the original peers and stays the same. */
+const withMorePeers = (finding: Found, more: readonly HostAddress[]): Found => ({
+  subject: finding.peers,
+  ...finding,
+  peers: [...finding.peers, ...more],
+});
+
+/** Reports the peers among `ids` on which a change is running. */
+const reportBeingChanged = ({ changing }: FindingContext, ids: readonly HostAddress[]): readonly Found[] => {
+  const beingChanged = ids.filter((id) => changing.includes(id));
+  return findingAbout(beingChanged, {
+    id: 'being-changed',
+    severity: 'info',
+    subject: changing,
+    title: msg`A change is under way on ${allHostRefs(changing)}`,
+    because: 'The peer is not ready meanwhile.',
+    remedy: 'Wait until the change is finished.',
+  });
+};
+
 /**
  * Completes the findings, so that each peer that isn't ready is named by one.
  * A peer is added to the finding that explains its state.
@@ -155,14 +185,15 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
     (peer) => peer.state !== 'ready' && (changing.includes(peer.id) || !isTooEarly(peer, context.at)),
   );
   if (unready.length === 0) return found;
+
+  // First report the symptoms: missing links without a known cause, and each weave that says it isn't ready.
   const causes = found.filter(explainsLinks);
   const linksByCause = groupLinksByCause(context, causes);
   const unexplainedLinks = linksByCause.get(undefined) ?? [];
   const all = [...found, ...reportUnexplainedLinks(context, unexplainedLinks), ...reportNotReady(context)];
 
-  const problems = all.filter(({ severity }) => severity !== 'info');
-  const reportedPeers = new Set(problems.flatMap(({ peers }) => peers));
-  const unreportedPeers = unready.filter((id) => !reportedPeers.has(id));
+  // Then look for a finding that explains each peer that is still unmentioned.
+  const unreportedPeers = withoutReportedPeers(unready, all);
   // Peers are `idle` or `waiting` until an election has divided the addresses, so a finding about it explains both.
   const election = all.find((finding) => traitsOf(finding).isElection);
   const explanationOf = (id: HostAddress): Found | undefined => {
@@ -172,22 +203,9 @@ export const withSymptoms = (context: FindingContext, found: readonly Found[]): 
   };
   const peersByExplanation = Map.groupBy(unreportedPeers, explanationOf);
   const unexplainedPeers = peersByExplanation.get(undefined) ?? [];
-  const beingChanged = unexplainedPeers.filter((id) => changing.includes(id));
   return [
-    // The subject defaults to the original peers, so that adding peers doesn't change the identity of a finding.
-    ...all.map((finding) => ({
-      subject: finding.peers,
-      ...finding,
-      peers: [...finding.peers, ...(peersByExplanation.get(finding) ?? [])],
-    })),
+    ...all.map((finding) => withMorePeers(finding, peersByExplanation.get(finding) ?? [])),
     ...reportByState(context, unexplainedPeers),
-    ...findingAbout(beingChanged, {
-      id: 'being-changed',
-      severity: 'info',
-      subject: changing,
-      title: msg`A change is under way on ${allHostRefs(changing)}`,
-      because: 'The peer is not ready meanwhile.',
-      remedy: 'Wait until the change is finished.',
-    }),
+    ...reportBeingChanged(context, unexplainedPeers),
   ];
 };

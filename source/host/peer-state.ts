@@ -75,13 +75,13 @@ export function stateWithoutReport(host: HostState): PeerState | null {
 
 /**
  * Returns the state of a peer that gave a report. `isLinked` is false if it is at fault for a missing link.
- * `isWaitPassing` says that only containers that are just starting wait for an address, which is no fault.
+ * `isWaitTemporary` is true if all containers that wait for an address have only just started, which is no fault.
  */
-export function stateFromReport(report: PeerReport, isLinked: boolean, isWaitPassing = false): PeerState {
+export function stateFromReport(report: PeerReport, isLinked: boolean, isWaitTemporary = false): PeerState {
   const phase = ipamPhase(report);
   if (phase === 'idle') return 'idle';
   if (phase === 'awaiting-consensus' || phase === 'priming') return 'waiting';
-  const allocates = phase === 'ready' || (phase === 'waiting-for-space' && isWaitPassing);
+  const allocates = phase === 'ready' || (phase === 'waiting-for-space' && isWaitTemporary);
   return report.ready && allocates && isLinked ? 'ready' : 'degraded';
 }
 
@@ -97,8 +97,8 @@ function runsWithoutAnswering(state: HostState): boolean {
   // A reading from before weave's last report, or before the refusals began, can't show what has happened since.
   const isReadingOutdated = (reading?.at ?? 0) < Math.max(refusedSince, lastReport?.at ?? 0);
   // The evidence, best first: the state of the container, that of the unit, and whether the port refuses.
-  const isContainerStateStale = isReadingOutdated && isPortClosed;
-  if (host.container && !isContainerStateStale) return isRunning(host);
+  const mayHaveStoppedSinceReading = isReadingOutdated && isPortClosed;
+  if (host.container && !mayHaveStoppedSinceReading) return isRunning(host);
   if (host.unit?.load === 'loaded' && !isReadingOutdated)
     return host.unit.active === 'active' && !isPortClosed;
   return !isPortClosed;

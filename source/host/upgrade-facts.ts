@@ -21,9 +21,9 @@ export type UpgradeFacts = {
   readonly architecture: string | null;
   /** The architecture of each image of weave, by its `shortImageName`. */
   readonly images: ReadonlyMap<string, string> | null;
-  /** DOCKERHUB_USER of the unit. */
+  /** The Docker Hub account that weave's images come from, if the systemd unit sets DOCKERHUB_USER. */
   readonly owner: string | null;
-  /** The script that the unit launches, if the config names another. */
+  /** The path of the weave script that the systemd unit launches. Set only if it isn't the configured script. */
   readonly otherScript: string | null;
 };
 
@@ -40,6 +40,7 @@ const readScripts = (fields: ProbeFields): UpgradeFacts['scripts'] => {
 export const readUpgradeFacts = (fields: ProbeFields): UpgradeFacts | undefined => {
   if (fields.first('upgrade') === undefined) return undefined;
   const text = (name: string) => clean(fields.first(name) ?? '', 200) || null;
+  // A `setting` line is `NAME=VALUE`, and an `image-for` line is `ARCHITECTURE IMAGE...`.
   const settings = new Map(fields.all('setting').map((line) => splitFirstWord(line.replace('=', ' '))));
   const owner = settings.get('DOCKERHUB_USER') ?? '';
   const images = fields.all('image-for').flatMap((line) => {

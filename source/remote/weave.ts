@@ -5,6 +5,9 @@ import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
 import { unitName, unitStart, unitStop } from './unit.ts';
 
+// Builds the commands that run the weave script on a host. `changes(name, script, arguments, timeout)` builds a command
+// that modifies the host, and `says` is the command as a person would type it.
+
 /**
  * A host name or an address, with or without a port.
  * The weave script doesn't quote its arguments (`peer=$p`), so allow only these.
@@ -89,7 +92,10 @@ export const EXIT_WEAVE_MAY_RUN = 76;
 export const weaveWipe = (peer: HostConfig): Command<'changes'> =>
   weaveCommand(peer, 'weave-wipe', scripts.weaveWipe, ['reset', '--force'], 120_000);
 
-/** The exit codes of `weavePrime` after which priming didn't start. From 125 on they are Docker's. */
+/**
+ * The exit codes of `weavePrime` that mean that priming didn't start. 7 comes from the weave script, 70 means that no
+ * temporary folder could be made, and 125 to 127 come from Docker.
+ */
 export const primeNotStartedCodes: readonly number[] = [7, 70, 125, 126, 127];
 
 /**

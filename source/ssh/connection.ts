@@ -116,8 +116,9 @@ const createWatchdog = (
 
   return (client, timeout, onLate, limits) => {
     let cancel = () => {};
-    // The wait is split into rounds. The server is pinged in the middle of each, and must send something by its end. On
-    // a slow host, `factor` stretches the whole wait, and the smaller `silenceFactor` stretches one round.
+    // The wait is split into rounds. The server is pinged in the middle of each, and must send something by its end.
+    // Usually there is one round. A slow host gets more: with a `timeout` of 10 s, a `factor` of 9 and a
+    // `silenceFactor` of 3, the request may take 90 s, in three rounds of 30 s.
     const startRound = (waited: Millis): void => {
       const roundTime = timeout * (limits?.silenceFactor() ?? 1);
       cancel = clock.after(roundTime / 2, () => {
@@ -202,7 +203,7 @@ export const createConnection = (peer: HostConfig, parts: ConnectionParts): Conn
 
   /** Counts a failed login, and returns how long to wait before the next one. */
   const countFailure = (why: ConnectionProblem): Millis => {
-    // The backoff doesn't grow while the login only waits for something.
+    // The backoff doesn't grow while nothing has failed, and the login only waits for ssh_config, host or user.
     failures = why.waitsFor ? 1 : failures + 1;
     // `unasked`: the host itself was never reached. A jump host that refuses the login has its own backoff.
     const isRefusedByJump = why.unasked && why.kind === 'auth';

@@ -5,14 +5,20 @@ import { NOTES_LIMIT } from '../../lock/record.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
 import { type AddedName, type Additions, countAdditions } from './additions.ts';
 
-/** What a change saves about each host's additions: its names of `weave dns-add` and addresses of `weave expose`. */
+// A host's "additions" are its names from `weave dns-add` and its addresses from `weave expose`. A restart can lose
+// them, so a change saves them first. Saved state is kept in the record of the cluster's lock, which has little room.
+
+/** What a change saves about the additions of each host. */
 export const additionsState = defineState({
   /**
    * How many additions the host had when weave stopped. It is `NOT_CAPTURED_YET` before the stop, and missing for
    * a host that needs no restore step.
    */
   count: numberField('added'),
-  /** Lines of `HOLDER OWNER ADDRESS NAME...`. */
+  /**
+   * Lines of `HOLDER OWNER ADDRESS NAME...`. HOLDER had the address, and OWNER is whom the names were registered for.
+   * Both are usually container ids.
+   */
   names: listField('added-names'),
   exposed: listField('exposed'),
   /** Set if some names had to wait for their containers. */

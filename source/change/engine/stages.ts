@@ -49,8 +49,8 @@ export const isHostByHost = (steps: readonly Step[]): boolean =>
   hostCount(steps.filter(({ on }) => on !== null)) > 1;
 
 /**
- * Whether these steps go by their group's title. They keep their own if the group has only one step, if they cover one
- * of its several hosts, or if they begin with restoring what a restart has lost (`isRestore`).
+ * Whether to show these steps under their group's title, such as "Update PEERS on 3 peers", instead of the title of
+ * the first step. A step that restores DNS names and addresses after a restart (`isRestore`) keeps its own title.
  */
 export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
   if (steps[0]?.isRestore) return false;
@@ -87,7 +87,9 @@ const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string
 /** Returns the hosts on which a step changes what runs. Writing a file or fetching an image does not. */
 const hostsAffectedBy = (step: Step): readonly HostAddress[] => {
   const action = commandOf(step);
-  const onlyPrepares = Boolean(action?.file) || step.abandon?.safe === 'always';
+  const writesFile = Boolean(action?.file);
+  const isAlwaysSafeToAbandon = step.abandon?.safe === 'always';
+  const onlyPrepares = writesFile || isAlwaysSafeToAbandon;
   const hosts: HostAddress[] = [];
   if (step.on !== null && !onlyPrepares) hosts.push(step.on);
   // A step that restarts several hosts at once has no single host `on`.
@@ -105,8 +107,8 @@ const wasSentInBatch = ({ sent }: Run, step: Step): boolean =>
 const isPending = ({ phase }: StepPhase): boolean => phase === 'waiting' || phase === 'checking';
 
 /**
- * Whether the result of a pending step holds already. That proves nothing on the `affectedHosts`, which earlier steps
- * change: "start weave" looks needless only until "stop weave" has run.
+ * Whether a pending step is needless because its result is already in place. On the `affectedHosts`, which earlier
+ * steps change, it is too early to tell: "start weave" looks needless only until "stop weave" has run.
  */
 function isProvenNeedless({ context }: Run, step: Step, affectedHosts: ReadonlySet<HostAddress>): boolean {
   if (step.on === null || context === null) return false;
@@ -120,30 +122,33 @@ function hasWork(
   run: Run,
   step: Step,
   phase: StepPhase,
-  currentContext: Run['context'],
+  contextWithLatestSaved: Run['context'],
   affectedHosts: ReadonlySet<HostAddress>,
 ): boolean {
   if (phase.phase === 'done') return !phase.already;
   if (phase.phase === 'skipped') return !phase.isLeftOut && !isAutoSkipped(run, step);
   if (!isPending(phase)) return true;
-  const isHostAway = currentContext !== null && isLeftOut(step, currentContext);
+  const isHostAway = contextWithLatestSaved !== null && isLeftOut(step, contextWithLatestSaved);
   if (isHostAway) return false;
   // It had work, even if its result holds by now.
   if (wasSentInBatch(run, step)) return true;
   return !isAutoSkipped(run, step) && !isProvenNeedless(run, step, affectedHosts);
 }
 
+/** Returns the steps of a run that had something to do, or will have. */
 const stepsWithWork = (run: Run): readonly Step[] => {
   const { procedure, phases, saved, context } = run;
-  // The context lags behind the saved state until the next poll.
-  const currentContext = context === null || context.saved === saved ? context : { ...context, saved };
+  // `context` is what checks see: the hosts' state and a copy of `saved`. That copy lags behind until the next poll.
+  const contextWithLatestSaved =
+    context === null || context.saved === saved ? context : { ...context, saved };
   const affectedHosts = new Set<HostAddress>();
   const withWork: Step[] = [];
   for (const [index, step] of procedure.steps(saved).entries()) {
     const phase = phases[index] ?? { phase: 'waiting' };
-    if (!hasWork(run, step, phase, currentContext, affectedHosts)) continue;
+    if (!hasWork(run, step, phase, contextWithLatestSaved, affectedHosts)) continue;
     withWork.push(step);
-    if (isPending(phase) && wasSentInBatch(run, step)) continue;
+    const wasSentAheadOfItsTurn = isPending(phase) && wasSentInBatch(run, step);
+    if (wasSentAheadOfItsTurn) continue;
     for (const host of hostsAffectedBy(step)) affectedHosts.add(host);
   }
   return withWork;

@@ -7,7 +7,9 @@ import type { Run, RunEffect } from './run.ts';
 import { allSteps } from './run-update.ts';
 import { restOfGroup } from './step-groups.ts';
 
-// Decides when the hosts of a step are read, and how long a reading is good. The check context holds the latest ones.
+// Decides when the hosts of a step are read, and for how long a reading (the facts fetched from one host) is valid.
+// The check context holds the latest readings. An `inspect` effect asks for new ones, and for the traffic test of the
+// step `testsFor`. With `renews`, a reading or test that is already in progress is enough.
 
 /** The maximum age of the check context with which a step may start, in ms. */
 export const maxContextAge: Millis = 10_000;
@@ -90,6 +92,7 @@ export const canReuseReadings = (run: Run, step: Step, context: CheckContext, si
   const areTooOld = context.now - since > maxContextAge;
   if (areTooOld || !areHostsReadSince(step, context, since)) return false;
   const hasAllReadings = hostsToRead(step).length > 0 && unreadGroupHosts(run, step).length === 0;
+  // A step that restores DNS names and addresses after a restart always gets new readings.
   if (!hasAllReadings || step.isRestore) return false;
   if (isAlreadyDone(step, { ...context, saved: run.saved })) return true;
   const writesFile = commandOf(step)?.file?.diff !== undefined;

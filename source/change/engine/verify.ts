@@ -32,6 +32,8 @@ import {
 } from './step-readings.ts';
 
 // What happens to a step after its command was sent: its outcome is judged, and then its postconditions are watched.
+// Each function returns the next state of the run, with effects for the caller to perform, such as reading hosts.
+// A `context` is the latest state of the hosts, against which checks run.
 // The fence is a wrapper on the host that runs a command only while the cluster's lock there is ours.
 
 /**
@@ -176,33 +178,34 @@ const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Mi
 };
 
 /**
- * Returns the effect that begins the traffic test of a new peer, so that it runs while that peer's start is
- * watched.
+ * Saves time if `step` starts weave on a host whose traffic a later step will test. Returns the effect that begins the
+ * test now, while the start is still being verified, provided that the later step accepts an earlier result.
  */
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
-  const testsFor = allSteps(run).slice(run.at).find(trafficOf);
-  const traffic = testsFor && trafficOf(testsFor);
+  const nextTestStep = allSteps(run).slice(run.at).find(trafficOf);
+  const test = nextTestStep && trafficOf(nextTestStep);
   const startsWeave = commandOf(step)?.weave === 'starts';
-  const isReusableTestOfHost = traffic?.mayReuse && traffic.only === step.on;
+  const isReusableTestOfHost = test?.mayReuse && test.only === step.on;
   if (!startsWeave || !isReusableTestOfHost) return [];
-  return [{ kind: 'inspect', hosts: [], testsFor, renews: true }];
+  // `renews` avoids a second test if one is in progress.
+  return [{ kind: 'inspect', hosts: [], testsFor: nextTestStep, renews: true }];
 };
 
 /**
  * Marks a step whose postconditions pass as done, if they have passed for long enough and the lock is held. Otherwise
- * it keeps watching. `gap` is the time since the context before this one.
+ * it keeps watching.
  */
 function finishOnceStable(
   run: Run,
   step: Step,
   context: CheckContext,
   phase: PhaseOf<'verifying'>,
-  gap: Millis,
+  timeSinceLastContext: Millis,
   readEffects: readonly RunEffect[],
 ): RunUpdate {
   const { now } = context;
-  // `heldSince` is since when the checks pass. After a long gap nobody knows whether they did, so it starts again.
-  const passingSinceEarlier = gap > maxContextAge ? null : phase.heldSince;
+  // `heldSince` is when the checks began to pass. They may have failed unseen during a long gap, so a gap resets it.
+  const passingSinceEarlier = timeSinceLastContext > maxContextAge ? null : phase.heldSince;
   const heldSince = passingSinceEarlier ?? now;
   const remaining = heldSince + stableTime(step, context) - now;
   const isStable = remaining <= 0;
@@ -227,8 +230,7 @@ export const verifyStep = (
   step: Step,
   context: CheckContext,
   phase: PhaseOf<'verifying'>,
-  /** The time since the context before this one. */
-  gap: Millis,
+  timeSinceLastContext: Millis,
 ): RunUpdate => {
   const { now } = context;
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying);
@@ -240,7 +242,7 @@ export const verifyStep = (
 
   const checks = runChecks(step.postconditions, context);
   if (isRead && allPass(checks))
-    return finishOnceStable(run, step, context, { ...phase, checks }, gap, readEffects);
+    return finishOnceStable(run, step, context, { ...phase, checks }, timeSinceLastContext, readEffects);
 
   const failFastReason = step.wait.failFastReason?.(context, phase.since);
   if (failFastReason)

@@ -65,6 +65,7 @@ import { rollbackParams, upgradeParams } from './params/upgrade.ts';
 // Weave is installed as one shell script, `weave`, which launches the Docker images of its release. An upgrade puts
 // the new script beside it as `weave.new`. Then each peer has its "turn": stop weave, swap the scripts, start weave.
 // The replaced script stays as `weave.old`, which a rollback swaps back in.
+// The `target` release is the one to end up on. Its `place` is `new` for an upgrade, and `old` for a rollback.
 
 /**
  * The first upgraded peer is a trial, which the operator judges before the others follow. `wasTried` skips that
@@ -127,6 +128,7 @@ const turnSteps = (
         ...stopChecks(turn),
       ];
   const stop = stopStep(turn, {
+    // Until the stop is sent, the operator can give up the upgrade and leave nothing half done.
     abandon: { safe: 'before' },
     preconditions: [
       ...safeToStop,

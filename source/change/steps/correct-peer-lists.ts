@@ -15,7 +15,7 @@ import { perPeerFields, type Step, step } from './step.ts';
 /** Returns the entries that a list should have. A list that is correct must come back unchanged. */
 type Correction = (context: CheckContext, list: readonly string[]) => readonly string[];
 
-/** Returns the `autoSkipReason` of a step on a peer whose absence a person may have accepted. */
+/** Returns an `autoSkipReason` that skips a step if the operator has agreed to go on without the peer `on`. */
 const skipIfAbsent =
   (on: HostAddress) =>
   (saved: SavedState): Message | null =>
@@ -23,13 +23,13 @@ const skipIfAbsent =
 
 /** Returns the step that corrects PEERS on one peer. It has nothing to do if the list is correct. */
 const correctPeerListStep = (
-  run: string,
+  runId: string,
   peer: HostConfig,
   correct: Correction,
-  given: Partial<Step>,
+  overrides: Partial<Step>,
 ): Step => {
   const on = peer.address;
-  const { action, undo } = environmentFileEdit(run, peer, {
+  const { action, undo } = environmentFileEdit(runId, peer, {
     text: (context) => {
       const file = lookUpHost(context, on).facts?.file;
       const text = file?.content?.reveal();
@@ -56,19 +56,19 @@ const correctPeerListStep = (
     action,
     postconditions: [predictable(isCorrect)],
     undo,
-    ...given,
+    ...overrides,
   });
 };
 
 /**
- * Returns the step that adds to PEERS on one peer those of `members` that it lacks. `optional` says what a
- * skip means.
+ * Returns the step that adds the missing `members` to PEERS on one peer. If `skipReason` is given, the operator may
+ * skip the step.
  */
 export const completePeerListStep = (
-  run: string,
+  runId: string,
   peer: HostConfig,
   members: readonly HostAddress[],
-  optional?: string,
+  skipReason?: string,
 ): Step => {
   const complete: Correction = (context, list) => {
     const listed = resolvePeerList(context, list);
@@ -77,18 +77,21 @@ export const completePeerListStep = (
     if (missing.every((id) => id === peer.address)) return list;
     return [...list, ...missing.map((id) => listEntryFor(context.view, id))];
   };
-  return correctPeerListStep(run, peer, complete, { optional, autoSkipReason: skipIfAbsent(peer.address) });
+  return correctPeerListStep(runId, peer, complete, {
+    optional: skipReason,
+    autoSkipReason: skipIfAbsent(peer.address),
+  });
 };
 
 /** Returns the step that replaces a host's old address in PEERS on one peer. The entry keeps its place and its port. */
-export const replaceInPeerListStep = (run: string, peer: HostConfig, { from, to }: AddressChange): Step => {
+export const replaceInPeerListStep = (runId: string, peer: HostConfig, { from, to }: AddressChange): Step => {
   const isOld = (entry: string) => hostPart(entry) === from;
   const replace: Correction = (_, list) => {
     if (!list.some(isOld)) return list;
     const replaced = list.map((entry) => (isOld(entry) ? to + portSuffix(entry) : entry));
     return [...new Set(replaced)];
   };
-  return correctPeerListStep(run, peer, replace, {
+  return correctPeerListStep(runId, peer, replace, {
     optional: (context) =>
       lookUpHost(context, peer.address).problem &&
       msg`${hostRef(peer.address)} is away. When it is back, correct PEERS there: ${consoleCommand('move', from, to)}`,

@@ -59,7 +59,7 @@ const updatePeerListStep = (
 ): Step => {
   const on = peer.address;
   const { remove } = change;
-  // A new peer is not added to its own list: whether that names it was settled when its file was written.
+  // Never add a new peer to its own list. The step that wrote its file has decided whether it lists itself.
   const add = (change.add ?? []).filter((id) => id !== on);
   const { peerList: plannedList, absentPeers = [] } = changeState.read(saved);
   /** Translates the change from hosts to entries. A list may have a host by address, by name, or more than once. */
@@ -137,8 +137,8 @@ export const updatePeerLists = (
   );
 
 /**
- * Returns the `IP:PORT` endpoints of the peer `id`: its own IPv4 address with the default port and the site's,
- * and those in the outbound connections of `others`. Once the peer is gone, these connections no longer name it.
+ * Returns each `IP:PORT` at which the `others` may dial the peer `id`: its IPv4 address with the default and the
+ * configured port, and the addresses of their outbound connections to it. Those are known only while it is connected.
  */
 const peerEndpoints = (
   context: CheckContext,

@@ -51,8 +51,8 @@ export type WatchedCluster = OverviewSource & {
 };
 
 /**
- * Wraps the pollers of a cluster of which one host was named. As soon as that host answers, `onDiscovered` gets its
- * whole cluster.
+ * Wraps `pollerOf` for the case that the user has named only one host. The first time that SSH reaches the `named`
+ * host, its peers are discovered, and `onDiscovered` gets the inventory of the whole cluster.
  */
 const withDiscovery = (
   named: HostConfig | undefined,
@@ -97,7 +97,10 @@ const copyToClipboard = (text: string): string => {
 };
 
 /** Opens a session whose inventory is completed later: by discovered peers, and by hosts whose ssh_config is slow. */
-function openGrowingSession({ inventory, discover, late }: Cluster, parts: Connections['parts']): Session {
+function openGrowingSession(
+  { inventory, discover, late: hostsAwaitingSshConfig }: Cluster,
+  parts: Connections['parts'],
+): Session {
   // Before discovery, the inventory has only the named host, followed by any hosts that a change is to add.
   const [named, ...hostsToAdd] = inventory.hosts;
   const onDiscovered = (found: Inventory) =>
@@ -110,7 +113,7 @@ function openGrowingSession({ inventory, discover, late }: Cluster, parts: Conne
     const hosts = current.hosts.map((host) => (host.address === resolved.address ? resolved : host));
     session.setInventory({ ...current, hosts });
   };
-  for (const pending of late) void pending.then(replaceHost);
+  for (const pending of hostsAwaitingSshConfig) void pending.then(replaceHost);
   return session;
 }
 
@@ -192,10 +195,9 @@ export const watchCluster = async (
     },
     exitSummary: () => {
       if (changes === null) return { lines: [], code: exitCode.done };
-      return buildExitSummary(
-        { ...changes.left(), audits: auditLogs(session.snapshot().view) },
-        clusterOptions,
-      );
+      const lastChangeAndLock = changes.left();
+      const audits = auditLogs(session.snapshot().view);
+      return buildExitSummary({ ...lastChangeAndLock, audits }, clusterOptions);
     },
   };
 };

@@ -85,7 +85,7 @@ const isSshDown = ({ state }: PeerView): boolean => state === 'silent';
 const hasLeftAddress = (member: PeerView, from: string, reports: readonly HostReport[]): boolean => {
   const hasReport = member.reported !== null;
   const isConfiguredAtOldAddress = member.id === from;
-  // Its weave runs, and the config reaches it by something other than the old address.
+  // If its weave answers the console under another name or address, while nothing answers at `from`, it has moved.
   if (!isConfiguredAtOldAddress) return hasReport;
   if (isSshDown(member)) return true;
   // SSH still works, but it may take another way to the host. So the error that the peers get decides: an address

@@ -14,7 +14,7 @@ import { findingSchema } from './status-schema.ts';
 
 /**
  * Returns the findings that bear on the traffic of containers, given this test.
- * Missing links do if packets were lost there.
+ * Findings about links are included only if two hosts that lost all test packets also have no weave link.
  */
 export const trafficFindings = (view: ClusterView, traffic: TrafficTest): readonly Finding[] =>
   collectFindings(view.traffic === traffic ? view : { ...view, traffic }).filter((finding) => {

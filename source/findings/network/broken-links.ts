@@ -106,8 +106,8 @@ export const describeMissingLinks = (context: FindingContext, links: readonly Mi
 };
 
 /**
- * Returns a title that names all missing links of the peers at fault: weave has an error for only some of them at a
- * time.
+ * Returns a title for broken links. It also names the other missing links of the peers at fault, because at any moment
+ * weave reports an error for only some of a peer's missing links.
  */
 const describeBrokenLinks = (context: FindingContext, links: readonly BrokenLink[]): Message => {
   const culprits = peersAtFault(context, links);
@@ -209,11 +209,11 @@ const sharesEndWithFault = ({ brokenLinks }: FindingContext, faults: readonly st
 
 /** Reports links that fail for another reason than the network, such as weave's connection limit. */
 export const reportRefusedLinks = (context: FindingContext) => {
-  const isExplained = sharesEndWithFault(context, MISMATCH_FAULTS);
-  const others = Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
+  const hasEndWithMismatch = sharesEndWithFault(context, MISMATCH_FAULTS);
+  const findingsPerFault = Object.entries(REMEDIES).flatMap(([fault, remedy]) => {
     // An unrecognized error on a peer with a mismatch is taken for an effect of that mismatch.
     const links = context.brokenLinks.filter(
-      (link) => link.fault === fault && !(fault === 'other' && isExplained(link)),
+      (link) => link.fault === fault && !(fault === 'other' && hasEndWithMismatch(link)),
     );
     const [example] = links;
     if (example === undefined) return [];
@@ -229,18 +229,18 @@ export const reportRefusedLinks = (context: FindingContext) => {
       remedy: remedy(example),
     });
   });
-  return [...reportConnectionLimit(context), ...others];
+  return [...reportConnectionLimit(context), ...findingsPerFault];
 };
 
 /** Reports links whose TCP connection fails: it is refused, times out, or has no route. */
 export const reportTcpFailures = (context: FindingContext) => {
   const { peers, brokenLinks } = context;
-  const isExplained = sharesEndWithFault(context, [...MISMATCH_FAULTS, ...Object.keys(REMEDIES)]);
+  const hasEndWithRefusal = sharesEndWithFault(context, [...MISMATCH_FAULTS, ...Object.keys(REMEDIES)]);
   const hasEndAtLimit = ({ from, to }: BrokenLink) =>
     [from, to].some((id) => peersAtLimit(context).includes(id));
   const hasOtherCause = (link: BrokenLink): boolean => {
     // When weave turns a link down, the other end sees a reset connection, although the network is fine.
-    const isResetByWeave = link.fault === 'reset' && (isExplained(link) || hasEndAtLimit(link));
+    const isResetByWeave = link.fault === 'reset' && (hasEndWithRefusal(link) || hasEndAtLimit(link));
     if (isResetByWeave) return true;
     // A stopped weave has a finding of its own.
     return findMember(context, suspectEnd(context, link))?.state === 'stopped';

@@ -83,6 +83,7 @@ const readFile = (fields: ProbeFields, name: string, kind = 'environment'): File
   const isReadForChange = resolvedPath !== undefined;
   // For a change, a file whose exact bytes are not known counts as unreadable.
   const lacksExactContent = isReadForChange && content === null;
+  // The `environment` field has the file's lines without secrets. If it has none, `fields.why` gives the reason.
   const lines = lacksExactContent ? [] : fields.all('environment');
   const isThere = kind === 'unit' ? content !== null : lines.length > 0;
   const stateIfNotThere = fields.why('environment') === 'missing' ? 'missing' : 'unreadable';
@@ -177,6 +178,7 @@ export const readSetup = (
     containerArguments: clean(fields.first('container-arguments') ?? '', MOST_CHARACTERS) || undefined,
     isDebugging: parseYesNo(fields.first('container-debug')) ?? undefined,
     unitFiles: filesOfKind('unit'),
+    // `yes NAME` or `no NAME` tells whether a path or unit that the change asked about exists.
     has: new Map(
       texts('has')
         .map(splitFirstWord)

@@ -45,8 +45,9 @@ const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
   `${tool} ${table} ${chain} ${rule}`;
 
 /**
- * Whether a drop has hit a packet that nobody needs: one of the copies of an ARP request that a bridge gives to each
- * port and to its host, or the answer that a host sends in the name of a container when a rule rejects a packet.
+ * Whether a drop is irrelevant, because the test doesn't depend on the dropped packet. There are two cases:
+ * - A bridge copies an ARP request to each port and to its host, but only the copy for the target matters.
+ * - When a rule rejects a packet, the host sends an error reply in the container's name, which may be dropped, too.
  */
 const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean => {
   // The packets of the link between two weave routers always matter.
@@ -66,6 +67,24 @@ const exceedsNoise = (counted: CountedDrop, noise: readonly CountedDrop[]): bool
   return counted.count >= noiseMargin + noiseFactor * baseline;
 };
 
+/** Picks the rules whose counters best explain the loss of our packets. */
+const dropsShownByCounters = (
+  counted: readonly CountedDrop[],
+  noise: readonly CountedDrop[],
+  isOfSentKind: (counter: CountedDrop) => boolean,
+) => {
+  const significant = counted.filter((counter) => exceedsNoise(counter, noise));
+  // Prefer drops of our packets. Any others beside them are the replies of a rule that rejects ours.
+  const direct = significant.filter(isOfSentKind);
+  if (direct.length > 0) return direct.map(({ drop }) => drop);
+  if (significant.length > 0) return significant.map(({ drop }) => drop);
+
+  // A rule that drops the packets of all containers hides ours in its noise. Name it if it is the only candidate.
+  const [candidate, ...others] = counted.filter(isOfSentKind).filter(({ count }) => count >= packetsPerTrial);
+  if (candidate === undefined || others.length > 0) return [];
+  return [{ ...candidate.drop, seenBy: 'busy-counter' as const }];
+};
+
 /** Returns the drops of a report that are due to our packets. `noise` is a report from a time without them. */
 const causedDrops = (
   report: readonly CountedDrop[],
@@ -83,17 +102,7 @@ const causedDrops = (
   }
   // The kernel's trace is proof, while a counter is only evidence.
   if (traced.length > 0) return traced.map(({ drop }) => drop);
-
-  const significant = counted.filter((counter) => exceedsNoise(counter, noise));
-  // Prefer drops of our packets. Any others beside them are the replies of a rule that rejects ours.
-  const direct = significant.filter(isOfSentKind);
-  if (direct.length > 0) return direct.map(({ drop }) => drop);
-  if (significant.length > 0) return significant.map(({ drop }) => drop);
-
-  // A rule that drops the packets of all containers hides ours in its noise. Name it if it is the only candidate.
-  const [candidate, ...others] = counted.filter(isOfSentKind).filter(({ count }) => count >= packetsPerTrial);
-  if (candidate === undefined || others.length > 0) return [];
-  return [{ ...candidate.drop, seenBy: 'busy-counter' as const }];
+  return dropsShownByCounters(counted, noise, isOfSentKind);
 };
 
 const describeFailure = (start: ChannelStart): string | undefined => {

@@ -50,8 +50,8 @@ const VERSION_CHECK_ID = 'weave-version';
 const VERSION_CHECK_TITLE = 'The same version of weave is installed';
 
 /**
- * Checks that the new hosts will have a weave version that the members run. It fails only if no member can
- * supply the script.
+ * Checks that the new hosts will have a weave version that the members run. The caller runs it on the hosts as
+ * they will be after the weave script was copied to them, so it fails only if no member has a script to copy.
  */
 const hasVersionOfPeers = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkEachHost(hosts, VERSION_CHECK_ID, VERSION_CHECK_TITLE, (context, id) => {
@@ -218,6 +218,7 @@ export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
 /**
  * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
  * `copySource` returns the host whose files are copied, and `entries` says how PEERS will name each host.
+ * A `mandatory` check can't be overridden. An `onlyInPlan` check needs facts that routine polling doesn't read.
  */
 export const readyForWeave = (
   hosts: readonly HostAddress[],

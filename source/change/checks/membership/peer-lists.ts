@@ -47,6 +47,7 @@ import {
 } from '../host-lookup.ts';
 
 // Checks of PEERS, the list in each host's environment file of the peers that weave connects to when it starts.
+// A check returns null if it passes. A plan can run a `predictable` check on the predicted result of earlier steps.
 
 /**
  * Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is
@@ -140,7 +141,7 @@ function incompleteListIssue(
 
   const currentMembers = leaving ? [...members, leaving] : members;
   if (hasNoFullList(toRuleContext(context), currentMembers)) {
-    // For changes of all lists, `peersComeFromFile` reports this.
+    // No host lists all peers. A change that edits every list learns this from the check `peersComeFromFile` instead.
     if (only === undefined) return null;
     return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
   }
@@ -150,8 +151,9 @@ function incompleteListIssue(
   if (unknown.length > 0) return inconclusive(msg`PEERS on ${listHosts(unknown)} is not known.`);
 
   const unconfigured = findUnconfiguredPeers(cluster, members);
-  // No host's file has a list to compare with. That is fine, because a single peer needs none.
-  if (unconfigured.by !== 'files') return null;
+  const hasListInAnyFile = unconfigured.by === 'files';
+  // Having no list at all is fine, because a single peer needs none.
+  if (!hasListInAnyFile) return null;
   if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts, members);
   return unlistedMembersIssue(context, members, checkedHosts, leaving);
 }

@@ -46,9 +46,9 @@ const findClosedPorts = (context: CheckContext, members: readonly HostAddress[],
 type ClosedPorts = ReturnType<typeof findClosedPorts>;
 
 /**
- * Says what a restart does to a closed peer. Weave connects from both ends, so a link stays down only if both are
- * closed. For TCP that is certain. A UDP flow may outlast a short stop, as the kernel remembers it for two or three
- * minutes. `all` has every member, closed or not.
+ * Says what a restart does to a closed peer. The text follows "HOST refuses new connections". `all` has every member.
+ * Weave connects from both ends, so a link is lost only if both are closed. If both refuse TCP, it "will" be lost. If
+ * both refuse UDP, it "may" be: the kernel remembers a UDP flow for two or three minutes, which outlasts a short stop.
  */
 const describeEffect = ({ id, protocols }: ClosedPorts, all: readonly ClosedPorts[]): Message => {
   const othersAlsoClosedTo = (protocol: string) =>

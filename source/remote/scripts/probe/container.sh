@@ -2,11 +2,13 @@
 #
 # Uses, besides common.sh and the arguments of probe.sh:
 #   $unit_text, $env_text  the text of the unit and of its environment files (unit.sh, environment.sh)
-#   $parsed                the output of unit.awk (unit.sh)
+#   $parsed                the directives of the unit and the programs that it runs, as unit.awk prints them (unit.sh)
 #   $launcher              the weave script that the unit launches; empty if there is none (unit.sh)
+#   $CONTAINER_FORMAT      the template for `docker inspect` (read-host.ts)
+#   $salt                  the salt with which `hash_text TEXT` sets $digest; empty if no digests are wanted
 #
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
+# be empty, and $root is empty except in the demo.
 
 # Sets $settings (words for `env`), $container (its name) and $docker (the command), so that Docker and weave are
 # called as the unit calls them. $plain_docker is that command without sudo and a time limit.
@@ -81,13 +83,15 @@ emit_running_password() {
   emit running-password-digest "$digest"
 }
 
-# Prints the arguments of the container in one line, without secrets. `container-arguments` is compared with the
-# files while weave runs. `running-arguments` tells the peers where no unit launches weave.
+# Prints the container's arguments in one line, without secrets, as one or both of these fields:
+#   container-arguments  if weave runs. The console compares them with the host's files.
+#   running-arguments    if the unit doesn't show the list of peers. The arguments are then also added to $peers,
+#                        whose host names probe.sh resolves later.
 emit_running_arguments() {
   case $config in *"$nl- "*) ;; *) return ;; esac
 
-  # The unit doesn't show the peers if a script or a `$(...)` supplies them, or if it doesn't launch weave.
-  # $tells_peers then says that they must be taken from the container.
+  # $tells_peers is set if only the container can tell the list of peers. That is so if the unit runs a wrapper (a
+  # `Script` or `program` line in $parsed), uses a `$(...)`, or doesn't launch weave at all.
   case $launcher$parsed in *Script* | *\$\(* | *'program '*) tells_peers=yes ;; *) tells_peers= ;; esac
   if [ -z "$launcher" ]; then tells_peers=yes; fi
   if [ -z "$tells_peers" ] && ! is_running; then return; fi
@@ -95,7 +99,7 @@ emit_running_arguments() {
   line=$(printf '%s\n' "$config" | awk -v salt="$salt" "$redact_awk"'
     /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
     END { print "arguments " redact_list(all) }')
-  # A line with the password may come first.
+  # Keep only the last line: if redact_list finds a password, it first prints it on a line of its own.
   line=${line##*"$nl"}
   case $line in 'arguments '*) line=${line#* } ;; *) return ;; esac
   if is_running; then
