@@ -4,6 +4,10 @@ import { formatStepPosition, type LockRecord, stepPosition } from './record.ts';
 import { isOwnRecord, type LockState } from './state.ts';
 import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 
+// The cluster lock is normally taken on a majority of the peers. Each keeps a lease, which is busy while a console
+// holds it, and a record of the change. If the operator agreed to go on without a majority (`options.survivors`), a
+// peer that was down may come back with the record of a change that somebody else left unfinished.
+
 /** Returns the last known lock of each peer, with our own record where we wrote it since. */
 const currentPeerLocks = ({ voters, record }: LockState): PeerLocks => {
   const ownRecord = { kind: 'record', record, sum: null, age: null } as const;
@@ -17,9 +21,8 @@ const currentPeerLocks = ({ voters, record }: LockState): PeerLocks => {
 };
 
 /**
- * Returns the record of another session's unfinished change on this peer if nobody consented to take it over,
- * `unreadable` for a broken record, or null. Always null unless we run without a majority (`survivors`): only then can
- * the missing peers have hidden such a change when we took the lock.
+ * Returns the record of another session's unfinished change in a peer's lock, or `unreadable` if the record is broken.
+ * Returns null if there is none, if the operator agreed to take it over, or if we took the lock with a majority.
  */
 export const findUnfinishedChange = (state: LockState, seen: PeerLock): LockRecord | 'unreadable' | null => {
   const { survivors, takeover, members } = state.options;
@@ -40,7 +43,8 @@ export const findUnfinishedChange = (state: LockState, seen: PeerLock): LockReco
  */
 export const describeUnfinished = (state: LockState): string | null => {
   for (const [peer, { peerLock, lease, writtenRevision }] of state.voters) {
-    if (peerLock === null || lease.kind === 'live' || writtenRevision !== null) continue;
+    const isHeldByUs = lease.kind === 'live' || writtenRevision !== null;
+    if (peerLock === null || isHeldByUs) continue;
     const found = findUnfinishedChange(state, peerLock);
     if (found === 'unreadable') return `${peer} came back with an unreadable lock file`;
     if (found === null) continue;

@@ -15,14 +15,15 @@ import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
 /**
- * Builds the command that asks a question in the network namespace of a container: see `scripts/connection/inside.sh`.
+ * Builds the command that runs a network test from inside a container. `request` is `lookup`, `reach`, `loss` or the
+ * like, with its arguments: see `scripts/connection/inside.sh`. The functions below parse the output.
  */
 export const connectionCommand = (
   peer: HostConfig,
-  id: string,
+  containerId: string,
   request: readonly string[],
 ): Command<'reads'> =>
-  reads('connection', scripts.connection, [...weaveSetupArguments(peer), id, ...request], 40_000);
+  reads('connection', scripts.connection, [...weaveSetupArguments(peer), containerId, ...request], 40_000);
 
 /** Returns the words of the lines that begin with `kind`. Other text, such as the banner of a login, is left out. */
 export const answerLines = (output: string, kind: string): readonly (readonly string[])[] =>
@@ -34,7 +35,7 @@ export const answerLines = (output: string, kind: string): readonly (readonly st
 
 const addressOrNull = (word = ''): string | null => (isPlainAddress(word) ? word : null);
 
-/** Parses the answer to `lookup`; undefined if there is none. */
+/** Parses the answer to a DNS lookup, `lookup RESULT SERVER SOURCE ADDRESS...`; undefined if there is none. */
 export const parseLookup = (output: string): Lookup | undefined => {
   const [word, server = '', source, ...found] = answerLines(output, 'lookup')[0] ?? [];
   const result = lookupResults.find((candidate) => candidate === word);
@@ -48,7 +49,7 @@ export const parseLookup = (output: string): Lookup | undefined => {
   };
 };
 
-/** Parses the answer to `reach` for one address. */
+/** Parses the answer to `reach` for one address: `to ADDRESS RESULT ARP SOURCE`. */
 export const parseAttempt = (output: string, address: string): Attempt => {
   const [, word, arp, source] = answerLines(output, 'to').find(([to]) => to === address) ?? [];
   const result = attemptResults.find((candidate) => candidate === word) ?? 'unknown';

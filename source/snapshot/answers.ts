@@ -7,6 +7,10 @@ import { LOCK_WORD } from '../remote/lock/files.ts';
 import { readReport } from '../weave/read-report.ts';
 import type { SnapshotHost } from './format.ts';
 
+// A snapshot is a file from which a cluster can be viewed without SSH. It stores three answers of each host: weave's
+// status report (a poll), the output of the probe script (a reading), and the state of the lock. This file converts
+// them in both directions. Restored answers have `at: 0`, because the clock stands still at 0 during a replay.
+
 const LOCK_BEGIN = `${LOCK_WORD} 1`;
 const LOCK_END = `${LOCK_WORD} end`;
 const RECORD_FOLLOWS = 'record follows';

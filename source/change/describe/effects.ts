@@ -41,9 +41,7 @@ const isCollapsedFile = (run: Run, step: Step, diff: readonly string[]): boolean
   diff.length > MAX_UNCOLLAPSED_LINES &&
   diff.every((text) => text.startsWith('+'));
 
-/**
- * Returns a name that says more than the lines of the step's file, such as `the standard unit`; null if it has none.
- */
+/** Returns the familiar name of the file that a step writes, such as `the standard unit`; null if it has none. */
 const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
   if (context === null) return null;
   return commandOf(step)?.file?.knownAs?.(context) ?? null;
@@ -78,12 +76,13 @@ export const effectsForLog = (run: Run, steps: readonly Step[]): Confirmation['s
     hosts: [step, ...same].flatMap((member) => receivingHosts(member, run.context)),
     ...(commandOf(step)?.file && { file: shownPath(run, step) }),
     lines: renderPanelLines(run, stepEffectLines(run, step)).map(({ text }) => text),
+    // If the operator saw only a line count, the log also keeps the lines that were counted.
     ...(isCollapsedFile(run, step, stepDiffLines(run, step)) && { counted: stepDiffLines(run, step) }),
   }));
 
 /**
- * Returns the lines that say where a group of steps has its effect. A single command on the only host of
- * `all` needs none.
+ * Returns the heading above the effect of `group`, such as `on h1 h2, at the same time:`. A single command gets no
+ * heading if `all`, the steps that are shown together, involve only one host.
  */
 function effectHeading(run: Run, group: Group<Step>, all: readonly Step[]): readonly DraftLine[] {
   const [first] = group;
@@ -105,10 +104,11 @@ export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLin
     const [first] = same;
     const effect = stepEffectLines(run, first);
     const heading = effectHeading(run, same, steps);
-    // A host whose command isn't known yet is still named.
-    const isCommandKnown = () => run.context !== null && stepCommand(first, run.context) !== null;
-    const needsNoHeading = heading.length === 0 || isCommandKnown();
-    return effect.length === 0 && needsNoHeading ? [] : [...heading, ...effect, line('')];
+    if (heading.length === 0) return effect.length === 0 ? [] : [...effect, line('')];
+    // A heading with nothing below it is shown only while the command isn't known, so that its hosts are still named.
+    const isCommandKnown = run.context !== null && stepCommand(first, run.context) !== null;
+    if (effect.length === 0 && isCommandKnown) return [];
+    return [...heading, ...effect, line('')];
   });
 
 /** Returns the full content of the new files for which the question shows only a line count. */

@@ -90,6 +90,7 @@ export const runningPanel = (
   const done = hostMarks.filter(({ mark }) => mark === MARKS.done).length;
   const title = hostMarks.length > 0 ? msg`${stage?.title}: ${done} of ${hostMarks.length} done` : step.title;
   const haveLaterStepsBegun = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
+  // A pause takes effect after the current host if the hosts are handled one by one, otherwise after the whole step.
   const pausePoint =
     hostMarks.length > 0 && !haveLaterStepsBegun && step.on !== null ? hostName(run, step.on) : 'this step';
   const took = elapsed === null ? '' : formatDuration(elapsed);
@@ -170,7 +171,7 @@ function verifyingActions(
   const affectsWeave = Boolean(commandOf(step)?.weave);
   if (affectsWeave && canRestore(run)) actions.push(...rollbackAction(run, step));
   if (peerToStart !== undefined) actions.push(startAction(peerToStart));
-  // While no action is needed, the way out is only on the key bar.
+  // While the operator has nothing to do, an empty `does` hides the action from the panel. The key bar still has it.
   actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));
   return actions;
 }

@@ -34,8 +34,9 @@ export const groupWarnings = (checks: readonly CheckRecord[]): readonly Warning[
     checks.filter(({ level }) => level === 'warn'),
     (result) => resultKey(result),
   );
-  // A variant is a set's text with one host blanked out: "h1 can't reach h3" has the patterns "_ can't reach h3" and
-  // "h1 can't reach _". Sets that share a pattern differ only in that host.
+  // Each set of identical results gets one variant per host in its text. The variant's pattern is the text with that
+  // host blanked out: "h1 can't reach h3" gives "_ can't reach h3" and "h1 can't reach _". The set "h2 can't reach h3"
+  // shares the first pattern, so both can be shown as one warning.
   const variants = identicalSets.flatMap((results) => {
     const hosts = new Set(resultTexts(results[0]).flatMap(hostsIn));
     return [...hosts].map((host) => ({ results, host, pattern: resultKey(results[0], host) }));

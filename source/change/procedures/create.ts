@@ -88,8 +88,9 @@ const chosenScript = ({ weave }: CreateChoice): ScriptSource | undefined => {
 };
 
 /**
- * Returns the host whose environment file all hosts get, given the one that the pre-check saved. Null if no host had
- * a file. `UNKNOWN_HOST` if none is saved yet, or if it has left the config since.
+ * Returns the host whose environment file is copied to all hosts. The pre-check chooses it, and saves it as
+ * `savedSource`: null if no host had a file. Returns the placeholder `UNKNOWN_HOST` before the pre-check has run, or
+ * if the saved host has left the config since.
  */
 function resolveCopySource(
   savedSource: HostAddress | null | undefined,
@@ -136,7 +137,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
     },
     steps: (saved) => {
       // The steps are built again once the pre-check has saved these values. Until then, the defaults apply.
-      const { absentPeers: away = [], peerList: list = ids, copySource } = changeState.read(saved);
+      const { absentPeers: away = [], peerList = ids, copySource } = changeState.read(saved);
       const present = ids.filter((id) => !away.includes(id));
       const from = resolveCopySource(copySource, ids);
       const hostToPrime = present[0] ?? ids[0];
@@ -167,7 +168,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
         ...members.map((host) =>
           copyEnvironmentFileStep(run, host, {
             from,
-            list: () => list,
+            list: () => peerList,
             edit: network.edit,
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },

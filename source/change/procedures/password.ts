@@ -59,7 +59,8 @@ function passwordLookup(runId: string, firstHost: string, password: NewPassword 
     if (password === null) return null;
     if (password.secret) return password.secret;
 
-    // The change was resumed. It uses the password on the first host, or a generated one if that has not got it yet.
+    // The change was resumed, so the password is no longer in memory. Read it back from the first host.
+    // If it was never written there, use `substitute`, a password that was generated on resume.
     const onFirstHost = nextPassword(lookUpHost(context, firstHost).facts);
     if (onFirstHost === null) return undefined;
     if (!hasReachedFirstHost(context)) return password.substitute;
@@ -156,7 +157,7 @@ const buildChecklist = (
               ({ value }) => value === passwordToWrite(context)?.reveal(),
             ),
           preconditions: [warnOfSubstitute(password, hasReachedFirstHost)],
-          // The first host may have several files. All are written once a step of another host has ended.
+          // The first host may take several steps, one per file. So the flag is set only by the steps of later hosts.
           saveState: () => (peer.address === firstHost ? {} : passwordState.write({ isOnFirstHost: true })),
         }),
       }),

@@ -51,7 +51,7 @@ type Supply = {
 /** The images that a host needs, and the hosts that may have them. */
 type ImageSupply = { readonly images: ImageSet; readonly donors: readonly HostConfig[] };
 
-/** Whether the last reading of a donor is good enough (`mayBeOld`), or it must be read again. */
+/** `{ mayBeOld: true }` lets a check reuse the last reading of each donor. With `{}` the donors are read again. */
 type ReadingAge = Pick<HostRead, 'mayBeOld'>;
 
 /** Names the host or the local file that the script of an upgrade comes from. */
@@ -73,7 +73,7 @@ const supplyStepFields = (id: string, title: string, label: string, { address }:
     abandon: { safe: 'always' },
   }) as const;
 
-/** Returns the reads of the donors' scripts and images. */
+/** Returns the requests by which a check finds out which scripts and images the donors have. */
 export const donorReads = (donors: readonly HostConfig[], age: ReadingAge): readonly HostRead[] =>
   readsOn(hostAddresses(donors), 'upgrade').map((read) => ({ ...read, ...age }));
 
@@ -145,10 +145,7 @@ export const pullImagesStep = (
     undo: undoImages,
   });
 
-/**
- * Returns the step that copies missing images from a donor to a peer through SSH. `age` is that of the
- * donors' readings.
- */
+/** Returns the step that copies missing images from a donor to a peer through SSH. */
 export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply, age: ReadingAge): Step => {
   const id = peer.address;
   const command = (context: CheckContext) => {

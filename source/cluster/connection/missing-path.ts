@@ -15,7 +15,8 @@ export const whyHostsAreApart = (
   const ends = view.peers.filter(({ id }) => id === from.host || id === to.host);
   const stopped = ends.find(({ state }) => state === 'stopped');
   if (stopped) return msg`Weave is stopped on ${hostRef(stopped.id)}.`;
-  // Weave routes around a missing link, so one counts only if it was an end's last, or the ends don't see each other.
+  // Weave routes through other peers, so a missing direct link is no problem. The hosts are apart only if one of them
+  // reports that it has no link at all, or that it doesn't see the other one.
   const isApart = ends.some(
     ({ reported }) =>
       reported && (reported.established.length === 0 || !ends.every(({ id }) => reported.sees.has(id))),
@@ -23,6 +24,19 @@ export const whyHostsAreApart = (
   if (!isApart) return null;
   return msg`Weave has no link between ${hostRef(from.host)} and ${hostRef(to.host)}, not even through other peers.`;
 };
+
+/**
+ * Finds a host that sends the packets of one of these containers to the other's host by a stale flow: a forwarding
+ * rule in the kernel that still uses VXLAN, although the link has fallen back to sleeve, weave's slower transport.
+ */
+const findHostWithStaleFlow = (view: ClusterView, ends: readonly ContainerMatch[]) =>
+  staleFlows(view).find(({ id: sendingHost, to: receivingHosts, containers }) => {
+    const isReceiver = ({ host }: ContainerMatch) => receivingHosts.includes(host);
+    // If the affected containers are not known (null), any container on the host may be one.
+    const isSender = ({ host, container }: ContainerMatch) =>
+      host === sendingHost && (containers === null || containers.includes(container.name));
+    return ends.some(isReceiver) && ends.some(isSender);
+  });
 
 /**
  * Returns why no packet gets from a container to an address of the weave network, as far as the hosts show it;
@@ -48,14 +62,7 @@ export const whyNoPath = (
   const brokenHost = hostsWithFault(view, 'bridge').find(({ id }) => ends.some(({ host }) => host === id));
   if (brokenHost)
     return msg`The bridge "weave" on ${hostRef(brokenHost.id)}, or its link to the router, is broken.`;
-  // Looks for an old kernel flow from one end to the other. If its containers are not known, it may affect any.
-  const staleHost = staleFlows(view).find(
-    ({ id, to: targets, containers }) =>
-      ends.some(({ host }) => targets.includes(host)) &&
-      ends.some(
-        ({ host, container }) => host === id && (containers === null || containers.includes(container.name)),
-      ),
-  );
+  const staleHost = findHostWithStaleFlow(view, ends);
   if (staleHost)
     return msg`The link between the hosts has fallen back to sleeve, and an old flow on ${hostRef(staleHost.id)} still sends these packets through VXLAN.`;
   return to ? whyHostsAreApart(view, from, to) : null;

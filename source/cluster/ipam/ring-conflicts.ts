@@ -104,19 +104,19 @@ export function findRingConflicts(
  * That happens if both sides of a partition took over the ranges of one peer with `weave rmpeer`.
  */
 function findDoubleOwners(rings: readonly RingCopy[], { directory }: Comparison): RingConflict[] {
-  const first = new Map<string, { readonly ring: RingCopy; readonly owner: PeerName }>();
+  const firstByEntry = new Map<string, { readonly ring: RingCopy; readonly owner: PeerName }>();
   const found = new Map<string, RingConflict>();
   for (const ring of rings)
     for (const { token, owner, version } of ring.entries) {
       const key = `${token} ${version}`;
-      const other = first.get(key);
+      const other = firstByEntry.get(key);
       if (other === undefined) {
-        first.set(key, { ring, owner });
+        firstByEntry.set(key, { ring, owner });
         continue;
       }
       if (other.owner === owner || found.has(token)) continue;
       const owners = [other.owner, owner] as const;
-      // The nickname only tells apart hosts that share a peer name, so without it such an owner finds no host.
+      // Look the owners up by peer name alone. A name that no host has, or that several share, gives no host.
       const ownerHosts = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
       const peers = ownerHosts.length > 0 ? ownerHosts : [...other.ring.observers, ...ring.observers];
       found.set(token, { token, kind: 'two-owners', certain: true, lasts: true, peers, owners });
@@ -149,7 +149,7 @@ function checkClaim(
   const conflict: RingConflict = {
     token,
     kind: 'claimed',
-    // If the owner still claims the range in a poll begun after the conflict was seen, its report isn't just older.
+    // A report from before the conflict was seen may simply be out of date. One from a later poll proves the conflict.
     certain: pollStart > firstSeen,
     lasts: now - firstSeen >= lag,
     peers: newOwner === null ? [host] : [host, newOwner],

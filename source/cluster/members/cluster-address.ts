@@ -3,18 +3,20 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import { type HostAddress, type HostConfig, loginName } from '../../host/inventory.ts';
 import { addressesWithin, type OwnAddress } from '../../host/own-addresses.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
-import { addressesOnPeerNetwork, findPeerNetwork } from './peer-network.ts';
+import { addressesOnPeerNetwork, findPeerNetwork, type PeerNetwork } from './peer-network.ts';
 
 // A host has an address to log in to, and an address in the cluster, which goes into PEERS. This file finds the second.
 
 /** The address that a new host gets in the cluster, or why it has none. */
 export type ClusterAddress =
-  /** The host is listed as it was named, because its own addresses say nothing against that. */
+  /** PEERS gets the name or address that the user gave, unchanged. */
   | { readonly kind: 'as-named' }
   | { readonly kind: 'found'; readonly ip: string }
-  /** The host has not listed its addresses, and there is more than one network. */
+  /** The host's IP addresses could not be read, and the one that SSH uses may be on the wrong network. */
   | { readonly kind: 'unknown' }
+  /** The host has no address in any of these networks. */
   | { readonly kind: 'none'; readonly networks: readonly string[] }
+  /** More than one address of the host would fit. */
   | { readonly kind: 'several'; readonly ips: readonly string[] };
 
 /** Returns the addresses that a host had at its last reading; undefined if they are not known. */
@@ -37,7 +39,7 @@ export const findAddressIn = (network: string, view: ClusterView, id: HostAddres
 
 /**
  * Finds the address of a new host where PEERS is empty, as on a single peer.
- * Nothing then says which shared network is meant.
+ * If the host shares several subnets with that peer, nothing tells which one weave should use.
  */
 const findAddressWithoutList = (view: ClusterView, id: HostAddress): ClusterAddress => {
   const { otherSubnets } = findPeerNetwork(view);
@@ -45,6 +47,15 @@ const findAddressWithoutList = (view: ClusterView, id: HostAddress): ClusterAddr
   const hasChoice = view.peers.length === 1 && new Set(shared.map(({ subnet }) => subnet)).size > 1;
   return hasChoice ? { kind: 'several', ips: shared.map(({ ip }) => ip) } : { kind: 'as-named' };
 };
+
+/**
+ * Whether SSH may reach some peer over another network than weave does: its SSH address is not listed in PEERS.
+ * A host name can't be compared with that list, so it counts if the peers have any subnet that weave doesn't use.
+ */
+const hasSeparateSshNetwork = (view: ClusterView, network: PeerNetwork): boolean =>
+  view.peers.some(({ host: { peer } }) =>
+    isIpv4(peer.host) ? !network.listed.includes(peer.host) : network.otherSubnets.length > 0,
+  );
 
 /**
  * Finds the address of a new host on the peers' network.
@@ -56,18 +67,18 @@ export const findClusterAddress = (
   members: readonly HostFacts[] = [],
 ): ClusterAddress => {
   const network = findPeerNetwork(view);
-  const isConfigured = isIp(host.address) && loginName(host) !== host.address;
+  const hasExplicitClusterIp = isIp(host.address) && loginName(host) !== host.address;
   const isReinstalled = view.peers.some(({ id }) => id === host.address);
-  if (isConfigured || isReinstalled) return { kind: 'as-named' };
+  if (hasExplicitClusterIp || isReinstalled) return { kind: 'as-named' };
   if (network.listed.length === 0) return findAddressWithoutList(view, host.address);
+  // No peer has a listed address on an interface, as behind a NAT, so there is no subnet to search.
   if (network.subnets.length === 0) return { kind: 'as-named' };
 
-  const usesSeparateSshNetwork = view.peers.some(({ host: { peer } }) =>
-    isIpv4(peer.host) ? !network.listed.includes(peer.host) : network.otherSubnets.length > 0,
-  );
+  const usesSeparateSshNetwork = hasSeparateSshNetwork(view, network);
   const hostAddresses = ownAddressesOf(view, host.address);
   if (hostAddresses === undefined) return { kind: usesSeparateSshNetwork ? 'unknown' : 'as-named' };
 
+  // Of the host's suitable addresses, prefer the one that the user gave, unless it may be meant only for SSH.
   const ips = addressesOnPeerNetwork(network, hostAddresses);
   const givenAddresses = [host.address, host.host].flatMap((word) => [
     hostPart(word),
@@ -78,7 +89,8 @@ export const findClusterAddress = (
     (ip) => givenAddresses.includes(ip) && (isInPeerSubnet(ip) || !usesSeparateSshNetwork),
   );
   if (preferred !== undefined) return { kind: 'found', ip: preferred };
-  // Peers with only one network reach a host behind a NAT where people reach it.
+
+  // A host without a suitable address may be behind a NAT. With only one network, the peers reach it as SSH does.
   const hasOneNetwork = !usesSeparateSshNetwork && network.otherSubnets.length === 0;
   if (ips.length === 0 && hasOneNetwork) return { kind: 'as-named' };
   return onlyOneOf(ips, network.subnets);

@@ -53,7 +53,7 @@ const membersByLists = (
   if (mayRelyOnDiscovery(candidates, hostOf, named)) return withMeshPeers(candidates, hostOf, namedOrRunning);
 
   if (isMajority(lists.length, hosts.length)) return named;
-  // Few lists were read. They are trusted only if they are from most possible members.
+  // At most half of the hosts gave a list. Trust the lists only if they come from a majority of the possible members.
   // Otherwise a short list on the only host that answers would make that host the majority.
   const possibleMembers = withUnreadLinkedHosts(hosts, hostOf, namedOrRunning);
   return isMajority(lists.length, possibleMembers.size) ? named : possibleMembers;
@@ -78,9 +78,9 @@ const withUnreadLinkedHosts = (
 ): ReadonlySet<HostAddress> => new Set([...members, ...unreadLinkedHosts(hosts, hostOf, members)]);
 
 /**
- * Corrects `members` for the hosts that a running change adds or removes. It edits one file after the other, so the
- * lists don't decide about them. Until it has verified its result (and set `isPeer`), its target stays what it was
- * `before`, and its new hosts stay outside.
+ * Corrects `members` for the hosts that a running change adds or removes. The lists are unreliable for these hosts,
+ * because the change edits them one by one. Until the change has verified its result and set `isPeer`, its `target`
+ * keeps the membership that it had `before`, and its other `newHosts` are not members.
  */
 function overrideChangedHosts(
   members: Set<HostAddress>,

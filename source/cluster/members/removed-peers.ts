@@ -53,7 +53,7 @@ const tombstonesIn = (reading: HostState['reading']): readonly Tombstone[] | nul
  * counts as added if most hosts have no tombstone for it, and have it in their list of peers.
  */
 const wasAddedAgain = (hosts: readonly HostState[], address: HostAddress, hostOf: EntryResolver): boolean => {
-  // A host whose list could not be read counts, too. Only one with an empty list does not.
+  // The majority is taken of all hosts, including unreadable ones, except those known to have an empty list of peers.
   const voters = hosts.filter(({ lastReading }) => launchPeers(lastReading?.facts)?.length !== 0);
   const accepting = hosts.filter(
     ({ peer, lastReading }) =>

@@ -19,13 +19,15 @@ const addressLines = (cidr: string): string => {
   );
 };
 
+/** Returns all that `/proc/PID` tells about a container, in one text: its cgroup, then its routes and addresses. */
 const processText = ({ id, link, addresses }: Container): string =>
   `0::/system.slice/docker-${id}.scope\n${link === null ? '' : addresses.map(addressLines).join('')}`;
 
-/** The files below a simulated host's `/proc` that the probe reads. Only what has changed is written. */
+/** Fakes `/proc` on a simulated host for the probe, the script that inspects hosts. Writes only what has changed. */
 export class ProcFiles {
   readonly #files: HostFiles;
-  readonly #settings = new Map<string, string>();
+  readonly #writtenValues = new Map<string, string>();
+  /** The text that was last written for each pid. */
   #processes = new Map<number, string>();
 
   constructor(files: HostFiles) {
@@ -33,15 +35,15 @@ export class ProcFiles {
   }
 
   /** Brings the files up to date. Call it before a program tells the probe what to look up there. */
-  update({ path, containers }: Host): void {
+  update({ path: packetPath, containers }: Host): void {
     this.#set('1/cgroup', '0::/init.scope');
     // No real host has this file. It spares the demo a call of nft at every reading.
-    this.#set('net/nftables', path.firewalld ? 'firewalld' : '');
+    this.#set('net/nftables', packetPath.firewalld ? 'firewalld' : '');
     // Of the ports in use, only that of sshd is listed.
     this.#set('net/tcp', '0: 00000000:0016 00000000:0000 0A');
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
-    this.#set('sys/net/netfilter/nf_conntrack_count', String(path.conntrack.count));
-    this.#set('sys/net/netfilter/nf_conntrack_max', String(path.conntrack.max));
+    this.#set('sys/net/netfilter/nf_conntrack_count', String(packetPath.conntrack.count));
+    this.#set('sys/net/netfilter/nf_conntrack_max', String(packetPath.conntrack.max));
     // Docker itself tells the addresses of the plugin's containers.
     const processes = new Map<number, string>();
     for (const container of containers)
@@ -53,8 +55,8 @@ export class ProcFiles {
   }
 
   #set(place: string, value: string): void {
-    if (this.#settings.get(place) !== value) this.#files.write(`proc/${place}`, `${value}\n`);
-    this.#settings.set(place, value);
+    if (this.#writtenValues.get(place) !== value) this.#files.write(`proc/${place}`, `${value}\n`);
+    this.#writtenValues.set(place, value);
   }
 
   /**

@@ -37,7 +37,7 @@ const addressesToDial = (world: Network, weaver: Weaver): ReadonlySet<string> =>
   for (const peer of weaver.direct) {
     const address = dialAddress(world, peer);
     const hasDialledIn = inboundHosts.has(address.slice(0, address.lastIndexOf(':')));
-    // An inbound connection doesn't show the port on which its sender listens, so it can't stand for such an entry.
+    // An entry like `h3:7000` is dialled even if h3 has dialled in, since that doesn't show on which port h3 listens.
     const hasExplicitPort = peer.includes(':');
     if (!hasDialledIn || hasExplicitPort) addresses.add(address);
   }

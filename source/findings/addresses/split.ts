@@ -15,7 +15,10 @@ import {
   suggestChange,
 } from '../finding.ts';
 
-/** One of the clusters that were seeded apart. `text` names its peers, also those that the config lacks. */
+/**
+ * One side of a split: peers that divided ("seeded") the IP range among themselves, and so form a separate cluster.
+ * `text` names the side in a message, even if none of its peers is in the config.
+ */
 type NamedSide = { readonly peers: readonly HostAddress[]; readonly text: Message };
 
 /**
@@ -35,19 +38,24 @@ export function readSeeds(info: string): readonly PeerRef[] | null {
 const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
   const { directory, faults } = context;
   const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
-  const from = refusals[0]?.from;
-  if (from === undefined) return [];
-  const refusalsOfPeer = refusals.filter((refusal) => refusal.from === from);
-  const seeds = refusalsOfPeer.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
-  const others = [...seeds.map(directory.byRef), ...refusalsOfPeer.map(({ to }) => to)];
-  const peers = inConfigOrder(context, others).filter((id) => id !== from);
-  const linked = context.quorum.mesh.cliques.find((group) => group.includes(from)) ?? [from];
-  const side = linked.filter((id) => !peers.includes(id));
-  const text =
-    peers.length > 0 ? listHosts(peers) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
+  const reporter = refusals[0]?.from;
+  if (reporter === undefined) return [];
+  const ownRefusals = refusals.filter(({ from }) => from === reporter);
+
+  // The far side has the peers that weave's error names, and those at the other end of the refused links.
+  const seeds = ownRefusals.map(({ info }) => readSeeds(info)).find((found) => found !== null) ?? [];
+  const namedOrRefused = [...seeds.map(directory.byRef), ...ownRefusals.map(({ to }) => to)];
+  const farSide = inConfigOrder(context, namedOrRefused).filter((id) => id !== reporter);
+
+  // The near side has the reporter and the peers that it sees.
+  const linked = context.quorum.mesh.cliques.find((group) => group.includes(reporter)) ?? [reporter];
+  const nearSide = linked.filter((id) => !farSide.includes(id));
+
+  const farText =
+    farSide.length > 0 ? listHosts(farSide) : seeds.map(({ name, nickname }) => nickname || name).join(' ');
   return [
-    { peers: side, text: listHosts(side) },
-    { peers, text },
+    { peers: nearSide, text: listHosts(nearSide) },
+    { peers: farSide, text: farText },
   ];
 };
 

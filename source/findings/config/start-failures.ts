@@ -37,7 +37,7 @@ const ifFatal = (obstacle: Obstacle | null): Obstacle | null =>
 /** The most obstacles that one finding explains. */
 const MAX_EXPLAINED = 3;
 
-/** The advice for the obstacle that comes without any: the host has Podman in place of Docker. */
+/** The fallback advice. Only one obstacle has no remedy of its own: that the host has Podman in place of Docker. */
 const INSTALL_DOCKER = 'Install Docker there.';
 
 /** The title of each finding about obstacles, given the hosts that have them. */

@@ -160,6 +160,7 @@ const mayBeMember = (context: FindingContext, { nickname, address }: UnknownPeer
   return hasNamelessMember(context) || context.peers.some((peer) => peer.nickname === nickname);
 };
 
+/** Whether the peer has the address, peer name or host name of a spare. `outside` has the raw state of each spare. */
 const isKnownSpare = (
   { outside: spares }: FindingContext,
   { name, nickname, address }: UnknownPeer,
@@ -175,7 +176,7 @@ const isKnownSpare = (
 const findUnexplainedPeers = (context: FindingContext) => {
   const { removed, outside: spares, peers, missingInConfig, change } = context;
   const onlyInPeers = missingInConfig.hosts;
-  // A host that has not answered yet has not told its names, so it is matched as an entry of PEERS would be.
+  // The peer name of a host that hasn't answered yet is unknown. These two look it up by address or host name instead.
   const findUnreadSpare = createEntryResolver(spares.filter(({ lastReading }) => lastReading === null));
   const findUnpolledMember = createEntryResolver(
     peers.map(({ host }) => host).filter(({ poll }) => poll === null),
@@ -202,24 +203,26 @@ const findUnexplainedPeers = (context: FindingContext) => {
   return findUnknownPeers(reports, expectedNames).filter((unknown) => !isExplained(unknown));
 };
 
-/** Reports live peers in the mesh that the config of this console doesn't have. */
-export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
-  const { peers, missingInConfig } = context;
-  const found = findUnexplainedPeers(context);
-  if (found.length === 0) return [];
-  // `missingInConfig` has the hosts that most lists of peers name and the config lacks. That majority may be hosts
-  // that have not joined yet, so the lists of the peers that have joined, and so have a ring, are checked too.
-  const listedByJoinedPeers = new Set(
+/** Whether each of `found` is in the PEERS of a member that has joined, and so has a ring (weave's address table). */
+const areListedByJoinedPeers = ({ peers }: FindingContext, found: readonly UnknownPeer[]): boolean => {
+  const entries = new Set(
     peers.flatMap(({ facts, report }) => {
       if (!report || !hasRing(report)) return [];
       return launchPeers(facts) ?? [];
     }),
   );
-  const areAllListed = found.every(
-    ({ address, nickname }) => listedByJoinedPeers.has(address ?? '') || listedByJoinedPeers.has(nickname),
-  );
-  const doFilesListOnlyConfiguredHosts = missingInConfig.by === 'files' && missingInConfig.hosts.length === 0;
-  const isSurelyUnlisted = doFilesListOnlyConfiguredHosts && !hasNamelessMember(context) && !areAllListed;
+  return found.every(({ address, nickname }) => entries.has(address ?? '') || entries.has(nickname));
+};
+
+/** Reports live peers in the mesh that this console's config lacks. That is critical if PEERS surely lacks them too. */
+export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
+  const { missingInConfig } = context;
+  const found = findUnexplainedPeers(context);
+  if (found.length === 0) return [];
+  // `missingInConfig` goes by the PEERS of most hosts. Those hosts may not have joined yet, so ask the joined ones too.
+  const areAllListed = areListedByJoinedPeers(context, found);
+  const configCoversPeerLists = missingInConfig.by === 'files' && missingInConfig.hosts.length === 0;
+  const isSurelyUnlisted = configCoversPeerLists && !hasNamelessMember(context) && !areAllListed;
   return {
     id: 'not-in-config',
     severity: isSurelyUnlisted ? 'critical' : 'warning',

@@ -60,14 +60,17 @@ function weightOf(finding: Finding, isAboutAbsence: boolean): ViewChange['weight
   return undefined;
 }
 
+/** Builds the event for a finding. If it is about absent peers, the tone `good` means that they are back. */
 function toEvent(finding: Finding, tone: StyledText['tone'], text: string): ViewChange {
   const { peers } = finding;
-  const kind = peers.length > 0 ? traitsOf(finding).absence : undefined;
+  const absenceKind = peers.length > 0 ? traitsOf(finding).absence : undefined;
   return {
     ...toViewChange(peers.length === 1 ? (peers[0] ?? null) : null, { tone, text }),
     peers,
-    ...(kind && { absence: { kind: tone === 'good' ? 'back' : kind, groups: peers.map((id) => [id]) } }),
-    weight: weightOf(finding, kind !== undefined),
+    ...(absenceKind && {
+      absence: { kind: tone === 'good' ? 'back' : absenceKind, groups: peers.map((id) => [id]) },
+    }),
+    weight: weightOf(finding, absenceKind !== undefined),
   };
 }
 

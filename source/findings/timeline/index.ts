@@ -8,6 +8,10 @@ import { findOutages, hostEntries, type Outage } from './host-entries.ts';
 import { provenOnset } from './onset.ts';
 import type { Absence, ViewChange } from './view-change.ts';
 
+// Up to three sources report that a peer was gone: its own host logs an `Outage` of weave, other peers log a `Loss` of
+// contact, and this console sees an `Absence`. Outages and losses last `from` a time `to` another, which is null if
+// they have not ended. Peers may need up to `NOTICE_TIME` to notice, since each waits for its own timeouts.
+
 /** What the timeline is made of. The histories of the hosts are in the view. All times are wall-clock times. */
 export type TimelineSources = ChangeSources & {
   readonly wall: number;
@@ -21,18 +25,17 @@ const MAX_LINES = 500;
 /** How much earlier or later than its host the console may date the same event. */
 const SLACK: Millis = 15_000;
 
-/**
- * Whether the stop of a peer's weave explains what was noticed at `wall`.
- * It doesn't if the host went down much later.
- */
+/** Whether an outage of weave explains the absence of this `kind` that was noticed at the time `wall`. */
 function outageExplains({ from, to }: Outage, kind: Absence['kind'], wall: number): boolean {
   if (wall < from - SLACK) return false;
-  if (to !== null) return wall <= to + (kind === 'back' || kind === 'link' ? NOTICE_TIME : SLACK);
-  return kind === 'stopped' || kind === 'link';
+  // While weave stays stopped, it is still news if the whole host goes down, or if SSH fails.
+  if (to === null) return kind === 'stopped' || kind === 'link';
+  const allowedDelay = kind === 'back' || kind === 'link' ? NOTICE_TIME : SLACK;
+  return wall <= to + allowedDelay;
 }
 
-/** Whether the console noticed at `wall` what another peer has logged as this loss. */
-const isNoticeOf = ({ from, to, readAt }: Loss, kind: Absence['kind'], wall: number): boolean => {
+/** Whether a loss of contact explains the absence noticed at `wall`. `readAt` is when the peer's log was read. */
+const lossExplains = ({ from, to, readAt }: Loss, kind: Absence['kind'], wall: number): boolean => {
   if (kind === 'stopped' || kind === 'hung') return false;
   if (kind === 'back') return to !== null && Math.abs(wall - to) <= NOTICE_TIME;
   return wall >= from - NOTICE_TIME && wall <= (to ?? readAt) + SLACK;
@@ -44,6 +47,7 @@ type Seen = TimelineSources['seen'][number];
 function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
   const { peer, absence, wall } = event;
   if (peer === null || (absence?.kind !== 'silent' && absence?.kind !== 'down')) return false;
+  // Find the peer's next change of state: those events have a `what`. `seen` is newest first, hence `findLast`.
   const nextState = seen.findLast(
     (other) => other !== event && other.peer === peer && other.what !== undefined && other.wall >= wall,
   );
@@ -51,7 +55,8 @@ function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
 }
 
 /**
- * Returns the current findings that nothing else tells of: they were there before the console, and no host dates them.
+ * Returns entries for the current findings (diagnosed problems) whose start is unknown: the console saw no event for
+ * them, and no host's history dates them. Each is placed at the time when the console first saw it.
  */
 const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly Entry[] =>
   collectFindings(view.memory.beforeChange ?? view).flatMap((finding): Entry | [] => {
@@ -77,12 +82,13 @@ export function buildTimeline(sources: TimelineSources): readonly EventLine[] {
     ({ peer, from }) => !outages.get(peer)?.some((outage) => outageExplains(outage, 'stopped', from)),
   );
   const lossesOf = Map.groupBy(losses, ({ peer }) => peer);
+  // One peer of each group is enough: the lost link h1-h2 has the group [h1, h2], and an outage of either explains it.
   const isLoggedByHosts = ({ kind, groups }: Absence, wall: number): boolean =>
     groups.every((group) =>
       group.some(
         (id) =>
           outages.get(id)?.some((outage) => outageExplains(outage, kind, wall)) ||
-          lossesOf.get(id)?.some((loss) => isNoticeOf(loss, kind, wall)),
+          lossesOf.get(id)?.some((loss) => lossExplains(loss, kind, wall)),
       ),
     );
   const unlogged = seen.filter((event) => {

@@ -7,12 +7,12 @@ import type { Session } from '../model.ts';
 /** The part of a session through which a change sees the cluster. */
 export type PolledSession = Pick<Session, 'snapshot' | 'subscribe' | 'pollNow'>;
 
-/** The time between two checks of a changed view, unless a step's own poll is answered. */
+/** How long updates of the view are collected before `onNewView`. The wait is cut short once a poll is complete. */
 const viewInterval: Millis = 500;
 /** Answers that arrive within this time are checked together. */
 export const groupTime: Millis = 20;
-/** How often all peers are polled if the polls are only periodic refreshes. */
-const renewalInterval: Millis = 5_000;
+/** A periodic refresh is skipped if the last poll began less than this long ago. */
+const minRefreshInterval: Millis = 5_000;
 
 /** Whether a host has answered a poll that began at `since` or later. */
 export const isPolledSince = ({ poll }: HostState, since: Millis): boolean =>
@@ -26,7 +26,10 @@ const hostsOfChange = ({ peers, outside, change }: ClusterView): readonly HostSt
 
 const hasRefusedLogin = ({ poll }: HostState): boolean => poll?.kind === 'silent' && isRefusedLogin(poll.why);
 
-/** Polls the cluster when a change asks for it, and calls `onNewView` at a pace at which the checks can follow. */
+/**
+ * Polls the cluster on behalf of a running change, and calls `onNewView` so that the change runs its checks again.
+ * The calls are throttled, because the view changes with the answer of every single host.
+ */
 export const startChangePolls = (session: PolledSession, clock: Clock, onNewView: () => void) => {
   let polledAt: Millis = Number.NEGATIVE_INFINITY;
   /** Whether a step still waits for the answers to the poll at `polledAt`. */
@@ -54,11 +57,11 @@ export const startChangePolls = (session: PolledSession, clock: Clock, onNewView
 
   return {
     /**
-     * Polls the hosts. `renews`: it is only a periodic refresh, which is skipped if the last poll is recent. Polling
-     * logs in again, so hosts that refused the login are left out unless a person retries.
+     * Polls the hosts. Set `renews` for a periodic refresh, and `isRetry` if the operator asked to try again.
+     * A host that refused the SSH login is polled only on a retry, because each poll attempts another login.
      */
     poll: ({ renews = false, isRetry = false } = {}): void => {
-      if (renews && clock.now() - polledAt < renewalInterval) return;
+      if (renews && clock.now() - polledAt < minRefreshInterval) return;
       polledAt = clock.now();
       awaitsPoll = true;
       const hosts = allHosts(session.snapshot().view);

@@ -30,7 +30,7 @@ type ChangingParts = HostAccess &
 
 type EffectRunnerParts = InspectorParts & {
   readonly reason: string;
-  /** Null for a plan. */
+  /** Write access to the hosts. Null for a plan, which is a dry run. */
   readonly changing: ChangingParts | null;
   /** Called after the lock was released or kept. */
   readonly onEnded: () => void;
@@ -112,8 +112,8 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     const outcome = await sendStep(effect, { access: changing, log, announcer, clock, onProgress });
     if (step && !leavesTrafficAlone(step)) inspector.invalidateTraffic();
     dispatch(outcome);
-    // If the engine doesn't count the step as sent now, its command certainly did not run. The lock records then say
-    // that only `earlier` commands were sent, for whoever resumes.
+    // `dispatch` has updated `run`. If the step is not in `run.sent` now, its command certainly did not run. Note that
+    // in the lock records, so that whoever resumes knows that only the commands of earlier steps were sent.
     if (run.ended === null && !run.sent.has(effect.step)) announcer.announceLater(effect.step, 'earlier');
   };
 

@@ -44,7 +44,7 @@ export function useFrame(
   const subscribe = useCallback(
     (listener: () => void) => {
       let pending: NodeJS.Immediate | undefined;
-      // A key that came while the model was built is read first, and then one frame shows both.
+      // Defer the redraw until Node has handled waiting key presses, so that one frame shows the update and the keys.
       const afterInput = () => {
         clearImmediate(pending);
         pending = setImmediate(listener);

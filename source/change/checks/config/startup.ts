@@ -54,6 +54,7 @@ export const peersComeFromFile = (
   ids: readonly HostAddress[],
   { isComplete: needsFullList = true } = {},
 ): Check => ({
+  // If this fails, later steps are not checked in advance: they would fail for the same cause.
   precedesLookAhead: true,
   reads: readsOn(ids),
   ...check('list-in-file', 'Weave gets all its peers from an environment file', (context) => {
@@ -152,8 +153,8 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
   );
 
 /**
- * Checks that the host `id` has the programs, files and units that the unit of `from` uses, because no change installs
- * them. The paths for which `isReplaced` returns true are not required.
+ * Checks that the host `id` has the programs, files and units that a copied unit needs, since no change installs them.
+ * `from` returns the host whose unit is copied. The paths for which `isReplaced` returns true are not required.
  */
 export const hasUnitDependencies = (
   from: (context: CheckContext) => HostAddress | null,

@@ -9,11 +9,11 @@ import { launchOption, launchPeers } from '../../../host/startup/startup.ts';
 import { type Check, predictable } from '../check.ts';
 import { factsOfHosts, hostCheck } from '../host-lookup.ts';
 
-// Checks of the settings without which a peer that starts doesn't join the running ones.
+// Checks that a starting peer will join the running ones: it needs the same port and no conflicting seed.
 
 /**
- * Checks that the host `id` will dial the port on which the `others` run. Weave dials its own, unless PEERS
- * names one.
+ * Checks that the host `id` will dial the port on which the `others` run. Weave dials each entry of PEERS (its list of
+ * peers) on the port that it listens on itself, unless the entry has a port, as in `10.0.0.2:7000`.
  */
 export const dialsPortOfOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(
@@ -42,8 +42,8 @@ const seedOf = (facts: HostFacts): string | undefined =>
   /^seed=(.+)/.exec(launchOption(facts, 'ipalloc-init') ?? '')?.[1]?.toLowerCase();
 
 /**
- * Checks that the host `id` will take the address data of the `others` when it starts without any. With a
- * seed it makes its own at once, and refuses data from another seed.
+ * Checks that the host `id` will take the address data of the `others` when it starts without any. A peer with
+ * a seed divides the IP range by itself at once, and then refuses the data of peers that had a different seed.
  */
 export const takesDataOfOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(

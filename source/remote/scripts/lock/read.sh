@@ -1,11 +1,11 @@
 # Reads the lock of a peer: the lease, its last heartbeat, a fenced command that still runs, and the record. Changes
 # nothing.
 #
-# Arguments: runtime folder, state folder, the lease files of other releases.
+# Arguments: runtime folder, state folder, the lease files that other releases of the console use.
 # Input:     our token on one line, or an empty line.
 # Output:    `weave-console-lock 1`, lines `FIELD VALUE`, the record after `record follows`, and
 #            `weave-console-lock end`.
-#            Without permission the field is `cannot`, never `lease free`.
+#            If the lock can't be checked, as without permission, it prints `cannot REASON` and no `lease` line.
 # Exit code: 0.
 
 # The lease is a file that a live console keeps flocked. Its first line is that console's token, and the others are

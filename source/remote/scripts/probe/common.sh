@@ -50,20 +50,21 @@ done
 load= processors=0
 read -r load _ </proc/loadavg
 while read -r word _; do case $word in cpu) ;; cpu*) processors=$((processors + 1)) ;; *) break ;; esac; done </proc/stat
-# This line leaves at once, so that the console can give a slow host more time. host/slowness.ts reads it.
+# Print the pace right away, so that the console can give a slow host more time. host/slowness.ts reads it.
 printf '\n= pace %s %s %s\n' "$pace" "$load" "$processors"
 
-# The factor for all time limits, and the prefixes for commands that could hang.
+# $slowness multiplies all time limits. The console may have set it already.
 : "${slowness:=1}"
 
 # On a slow host, raise the factor to $pace, but not beyond 10.
 if [ "$pace" -ge 3 ] && [ "$pace" -gt "$slowness" ] && [ "$slowness" -lt 10 ]; then
   slowness=$((pace < 10 ? pace : 10))
 fi
+# The prefixes for commands that could hang. They are empty if `timeout` is not installed.
 timeout= long_timeout=
 if has timeout; then timeout="timeout $((4 * slowness))" long_timeout="timeout $((20 * slowness))"; fi
 
-# timed NAME COMMAND...: runs a command that has a time limit, and tells if it ran out.
+# timed NAME COMMAND...: runs a command that has a time limit, and emits `timed-out NAME` if it ran out.
 # Descriptor 3 is the output of the probe.
 timed() {
   timed_name=$1
@@ -115,8 +116,8 @@ emit_secret() {
   emit "$1" "$name $digest"
 }
 
-# can_access r|w PATH: asks the shell's own `test`. sudo would run the program, and that of uutils looks only at the
-# mode, even for root.
+# can_access r|w PATH: whether the path is readable or writable. It uses the shell's builtin `test` even with sudo:
+# `sudo test` would run the external program, whose uutils version looks only at the file mode, even for root.
 # shellcheck disable=SC2016 # The inner shell expands these.
 can_access() { if [ -z "$sudo" ]; then test "-$1" "$2"; else $sudo sh -c 'test "-$1" "$2"' may "$1" "$2"; fi; }
 

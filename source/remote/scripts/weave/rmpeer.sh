@@ -50,6 +50,6 @@ save
 
 "$weave" rmpeer "$name"
 code=$?
-# From here on, no exit code may say that rmpeer didn't run. 73 is that of lock/fence.sh.
+# The console takes 78 (this script) and 73 (lock/fence.sh) to mean "rmpeer didn't run". It has run, so report 1.
 case $code in 73 | 78) exit 1 ;; esac
 exit "$code"
