@@ -47,7 +47,7 @@ type Seen = TimelineSources['seen'][number];
 function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
   const { peer, absence, wall } = event;
   if (peer === null || (absence?.kind !== 'silent' && absence?.kind !== 'down')) return false;
-  // Find the peer's next change of state: those events have a `what`. `seen` is newest first, hence `findLast`.
+  // Find the next event of the peer itself: only those have a `what`. `seen` is newest first, hence `findLast`.
   const nextState = seen.findLast(
     (other) => other !== event && other.peer === peer && other.what !== undefined && other.wall >= wall,
   );
