@@ -5,7 +5,7 @@ import { EXIT_FENCED } from './lock/files.ts';
 import { scripts } from './scripts.ts';
 import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArguments } from './weave.ts';
 
-/** The exit codes after which the tombstones are unchanged. */
+/** The exit codes of a script that left the tombstones unchanged, because it refused or could not write the file. */
 export const tombstonesUnchangedCodes: readonly number[] = [78];
 
 /**
@@ -50,6 +50,7 @@ export const thenRemoveTombstones = (
   names: readonly string[],
 ): Command<'changes'> => ({
   ...command,
+  // `shift` drops the arguments of the edit, so that the second script finds its own from $1 on.
   script: `${command.script}shift ${command.args.length}\n${scripts.tombstoneRemove}`,
   args: [...command.args, peer.stateDir, ...checkedNames(names)],
 });

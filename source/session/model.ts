@@ -54,7 +54,10 @@ export interface Session {
    * itself.
    */
   postponeReadings(): () => void;
-  /** Polls these hosts as often as members, and all without summaries, until the returned function is called. */
+  /**
+   * Polls these hosts as often as members, until the returned function is called. Meanwhile every poll fetches weave's
+   * report, instead of a summary that only confirms the last one.
+   */
   pollForChange(ids: readonly HostAddress[]): () => void;
   /** Reads these hosts now. Resolves when the view has their answers, or after 10 s. */
   readAgain(ids: readonly HostAddress[]): Promise<void>;

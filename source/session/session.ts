@@ -90,7 +90,7 @@ const areFilesRead = ({ peers, outside }: ClusterView, hostCount: number, since:
 export const openSession = (parts: SessionParts): Session => {
   const { clock, inventory, readInterval = defaultReadInterval(inventory) } = parts;
   let traffic = parts.lastTraffic ?? undefined;
-  /** The state of the lock as it was last read, and how often it has changed since the first time. */
+  /** The lock's last known state, and how often it has changed. Each time, the hosts' audit logs are read again. */
   const lock = { state: null as string | null, changes: 0 };
   const pollers = new Map<HostAddress, HostPoller>();
   const hosts = createHostStates(inventory.hosts);

@@ -16,6 +16,7 @@ export const neededAttention = ({ panel, change, state, model: { view } }: Scree
     if (view.quorum.ipam.phase === 'awaiting-consensus') return 'wait';
     return view.space.rings.length > 0 ? 'prime: done' : 'prime: not done';
   }
+  // The panel is the box in which a change shows its question, its result, or what it waits for.
   if (panel === null) return null;
   // A person who has paused the change is at the terminal already.
   const isPaused = change?.run.ended?.how === 'paused' && !change.run.pausing;
@@ -43,11 +44,12 @@ export const createAttentionSignal = (write: (text: string) => void, now: () => 
   let waitsSince: Millis | null = null;
   let hasTitle = false;
   return (need: Attention): void => {
+    const hadTitle = hasTitle;
     // A terminal that can't restore a title gets an empty one.
-    if (hasTitle) write(`${setTitle('')}${restoreTitle}`);
+    if (hadTitle) write(`${setTitle('')}${restoreTitle}`);
     const hasWaitedLong = waitsSince !== null && now() - waitsSince > longWait;
     const needsPerson = need !== 'wait' && need !== null;
-    hasTitle = needsPerson && (hasWaitedLong || hasTitle);
+    hasTitle = needsPerson && (hasWaitedLong || hadTitle);
     if (hasTitle) {
       const title = setTitle(`weave-console: ${need}`);
       const sound = bell && hasWaitedLong ? ringBell : '';

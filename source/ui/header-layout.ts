@@ -12,7 +12,7 @@ export type Part = {
   readonly isQuorum?: true;
 };
 
-/** The level at which the quorum has its shortest text. */
+/** The `level` of the shortest text that is still visible in the part that shows the quorum. */
 export const shortestLevel = 2;
 /** The last level, which hides the quorum if it may be hidden. */
 const hiddenLevel = 3;

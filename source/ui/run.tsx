@@ -33,6 +33,10 @@ export type TerminalProps = {
 /** The most frames a second for updates from the cluster. Keys and resizes are drawn at once. */
 const maxFps = 30;
 
+/** The escape code that begins synchronized output. Ink itself ends it. */
+const beginFrame = '\u001B[?2026h';
+const emptyScreen = '\u001B[2J\u001B[H';
+
 /** What a screen may ask of the terminal. */
 export type Display = Pick<AppProps, 'suspend' | 'repair' | 'onQuit'> & {
   /** Replaces what is shown. */
@@ -184,10 +188,6 @@ export async function runInTerminal(
     ink.cleanup();
   }
 }
-
-/** The escape code that begins synchronized output. Ink itself ends it. */
-const beginFrame = '\u001B[?2026h';
-const emptyScreen = '\u001B[2J\u001B[H';
 
 /** Empties the screen after Ink has switched to the alternate one, and before its first frame. */
 function EmptyScreen(): null {

@@ -20,6 +20,7 @@ const EFFECTS: Readonly<Record<string, readonly string[]>> = {
 
 /** Returns only the root causes. Once a check blocks, unknown results are dropped: most follow from that failure. */
 const withoutEffects = (results: readonly CheckRecord[]): readonly CheckRecord[] => {
+  // If the change is not meant for this situation at all, every other failure follows from that.
   const wrongChange = results.filter(({ isWrongChange }) => isWrongChange);
   if (wrongChange.length > 0) return wrongChange;
   const failed = results.filter(({ level }) => level === 'block');
@@ -38,6 +39,7 @@ export const distinctReasons = (
   const seenKeys = new Set<string>();
   const reasons: CheckRecord[] = [];
   for (const result of withoutEffects(results)) {
+    // A result that was merged from several has one sentence for each of them.
     const sentences = result.merged ?? [result.because];
     const unseen: Message[] = [];
     for (const sentence of sentences) {

@@ -70,9 +70,9 @@ export const setMtuStep = (
 };
 
 /**
- * Returns the `restart` that follows a `setMtuStep`, plus a repair if one is needed. Until that restart, weave's
- * container has the former MTU, and gives it to any bridge that it makes. So the restart saves which hosts have missed
- * the new MTU. The steps are then built again from `saved`, and repeat both steps on those hosts.
+ * Returns the `restart` step that follows a `setMtuStep`, plus repair steps for hosts that still have another MTU.
+ * This can happen because weave uses the old MTU for any bridge that it creates before the restart. The restart records
+ * these hosts in the saved state. When the steps are rebuilt from `saved`, the hosts get the MTU and a restart again.
  */
 export const withMtuRepair = (
   restart: Step,

@@ -71,6 +71,7 @@ const neededPrimeHelp = ({ view }: CheckContext, id: HostAddress): Progress['hel
   const cannotSucceed = election.split || !election.answers || election.phase === 'absent';
   if (cannotSucceed) return FIX_LISTED_PROBLEMS;
 
+  // `peersByRing` groups the peers that answer: `agree` have the most common ring, the rest another one or none.
   const ringExists = peersByRing.agree.length > 0;
   if (ringExists) {
     // No quorum is needed any more. The ring only has to spread, which a missing link can prevent.

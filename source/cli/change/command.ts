@@ -34,6 +34,7 @@ import {
   kindsOfCommand,
   parseChange,
   splitClusterFromChange,
+  type TypedChange,
   typedWords,
 } from './arguments.ts';
 import { primeWithoutTerminal } from './prime.ts';
@@ -47,11 +48,12 @@ function addPositionalArguments(command: Command, verb: ChangeKind): void {
   const spec = procedures[verb];
   const createsCluster = spec.members === 'new';
   const addsHosts = spec.scope === 'spare';
+  const replacesPeer = takesNewHosts(spec, 1);
   if (createsCluster) {
     command.argument('[HOSTS...]', 'each as [USER@]HOST; by default all hosts of the config');
   } else if (addsHosts) {
     command.argument('[ADDRESS...]', 'each as you log in to it: [USER@]HOST');
-  } else if (takesNewHosts(spec, 1)) {
+  } else if (replacesPeer) {
     command.argument('[OLD]', 'the peer: address or name').argument('[NEW]', 'the host that takes its place');
   } else if (spec.scope !== 'cluster') {
     command.argument('[PEER]', 'address or name');
@@ -113,12 +115,23 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   if (meansCluster) return openCluster({ ...options, cluster: command });
 
   const typed = parseChange(verb, changeWords, options);
-  const { kind, hosts, args } = typed;
-  if (kind === primePeer.kind && hosts.length > 1)
-    throw new UsageProblem(`prime: one host at a time. Leave out ${hosts.slice(1).join(' ')}.`);
-  if (kind === primePeer.kind && !detectTerminal(process, options).interactive)
-    return primeWithoutTerminal(options, hosts[0] ?? null);
+  if (typed.kind === primePeer.kind) {
+    const [host = null, ...extraHosts] = typed.hosts;
+    if (extraHosts.length > 0)
+      throw new UsageProblem(`prime: one host at a time. Leave out ${extraHosts.join(' ')}.`);
+    if (!detectTerminal(process, options).interactive) return primeWithoutTerminal(options, host);
+  }
+  return openConsoleForChange(command, typed, reason, options);
+};
 
+/** Loads the cluster and opens the console at the screen on which this change begins. Returns the exit code. */
+const openConsoleForChange = async (
+  command: string,
+  typed: TypedChange,
+  reason: string,
+  options: CommonOptions,
+): Promise<number> => {
+  const { kind, hosts, args } = typed;
   const planCommand = formatCommandLine(['plan', ...typedWords(typed)], options);
   const terminal = requireTerminal(options, command, `To print the plan: ${planCommand}`);
   const selection = optionsForChange(kind, hosts, options);
@@ -129,7 +142,7 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
     return openConsole(cluster, terminal, { opening, clusterOptions: resumeOptions(selection) });
   };
 
-  // Without a host, `prime` only shows what a prime waits for.
+  // Without a host, or on a read-only cluster, `prime` only shows what a prime waits for.
   if (kind === primePeer.kind && (hosts.length === 0 || inventory.readOnly))
     return open({
       screen: 'prime',
@@ -140,8 +153,11 @@ const runChangeCommand = async (given: ChangeOptions): Promise<number> => {
   const words = choosesSyncSource ? [] : hostWords(typed, inventory);
   refuseReadOnly(cluster, options);
   if (choosesSyncSource) return open({ screen: 'config' });
+
+  // Reject unknown hosts before the console opens: first in the change's own arguments, then among its targets.
   const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
+  // A half-done change can make this one look impossible, so a locked cluster opens anyway and shows its lock.
   const named = await findHostsForConsole(kind, words, inventory, async (view, read) =>
     isLocked(await readLock(inventory, view, read)),
   );

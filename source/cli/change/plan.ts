@@ -64,6 +64,13 @@ type Options = CommonOptions & {
   readonly out?: string;
 };
 
+/** A planned change: its `procedure`, the `context` for its checks, and the state of the cluster's lock. */
+type PlanWithLock = Awaited<ReturnType<typeof preparePlan>> & {
+  readonly lock: LockView;
+  /** The command line of the change, with addresses for the hosts: `['restart', '10.0.0.12']`. */
+  readonly request: string[];
+};
+
 /** Adds the `plan` command, which prints what a change would do and changes nothing. */
 export const planCommand = ({ program, start }: CommandLine): void => {
   const change = new Argument('<CHANGE>', 'which change');
@@ -86,9 +93,9 @@ export const planCommand = ({ program, start }: CommandLine): void => {
     );
 };
 
-/** Throws UsageProblem for an option that belongs to another change than `verb`. */
-const refuseForeignOptions = (verb: ChangeKind, options: object): void => {
-  const allowed = declaredOptions(kindsOfCommand(verb));
+/** Throws UsageProblem for an option that belongs to another change than `commandKind`. */
+const refuseForeignOptions = (commandKind: ChangeKind, options: object): void => {
+  const allowed = declaredOptions(kindsOfCommand(commandKind));
   for (const kind of changeKinds) {
     // Earlier releases ignored `--all` in the plan of any other change, so it is still accepted.
     if (kind === restartAllPeers.kind) continue;
@@ -105,21 +112,23 @@ type PlanOptions = Options & { readonly word: string; readonly hosts: readonly s
 
 /**
  * Parses the words after `plan`, where a cluster may stand before or after the change: `prod restart h2`, or
- * `restart prod h2`. Both give the `word` restart, its kind as `verb`, the `words` [h2], and `options` for prod.
+ * `restart prod h2`. Both give the `commandName` restart, the remaining `words` [h2], and `options` that select prod.
  */
 const readPlanWords = (given: PlanOptions) => {
   const allWords = [given.word, ...given.hosts];
+  // Take off a cluster that stands before the change.
   const startsWithChange = changeKindsByCommand.has(given.word);
   const { options, words } = startsWithChange
     ? { options: given, words: allWords }
     : splitClusterWord(allWords, given);
-  const [word = given.word, ...rest] = words;
-  const verb = changeKindsByCommand.get(word);
-  if (verb === undefined)
+  const [commandName = given.word, ...rest] = words;
+  const commandKind = changeKindsByCommand.get(commandName);
+  if (commandKind === undefined)
     throw new UsageProblem(
-      `There is no change "${word}". The changes are: ${changeCommandNames.join(', ')}.`,
+      `There is no change "${commandName}". The changes are: ${changeCommandNames.join(', ')}.`,
     );
-  return { word, verb, ...splitClusterFromChange(verb, rest, options) };
+  // Take off a cluster that stands after the change.
+  return { commandName, commandKind, ...splitClusterFromChange(commandKind, rest, options) };
 };
 
 function planExitCode({ procedure, context, lock }: PlanWithLock): number {
@@ -182,14 +191,14 @@ function closingAdvice(
 
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
-  const { word, verb, options, words: changeWords } = readPlanWords(given);
+  const { commandName, commandKind, options, words: changeWords } = readPlanWords(given);
   const { commands, json, out } = options;
-  refuseForeignOptions(verb, options);
-  const parsed = parseChange(verb, changeWords, options);
+  refuseForeignOptions(commandKind, options);
+  const parsed = parseChange(commandKind, changeWords, options);
   const snapshot = options.since === undefined ? null : loadSnapshot(options.since);
   const cluster = await loadCluster(optionsForChange(parsed.kind, parsed.hosts, options));
   // `align`, the former name of `sync`, needs no host to copy from.
-  const needsDefaultSource = word === syncConfig.alias && changeWords.length === 0;
+  const needsDefaultSource = commandName === syncConfig.alias && changeWords.length === 0;
   const hosts = needsDefaultSource ? await withPoll(cluster.inventory, findMostTypicalPeer) : parsed.hosts;
   const typed = { ...parsed, hosts };
 
@@ -217,15 +226,6 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
     print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
     return code;
   });
-};
-
-/**
- * A plan on one reading of the hosts, with the lock. `request` has the words of its command, with addresses
- * for the hosts.
- */
-type PlanWithLock = Awaited<ReturnType<typeof preparePlan>> & {
-  readonly lock: LockView;
-  readonly request: string[];
 };
 
 /**

@@ -17,7 +17,7 @@ export type Connections = {
   readonly parts: SessionParts;
   readonly read: (id: HostAddress) => RemoteShell;
   readonly change: (id: HostAddress) => ChangingShell;
-  /** Gets the view of the reports alone, again and again while `withPoll` waits for the readings. */
+  /** Called periodically with an early view, built from weave's reports, while `withPoll` still reads the hosts. */
   readonly onReports?: (view: ClusterView) => void;
 };
 
@@ -42,7 +42,7 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
       verifyPeer(login, createHostPoller(link, { ...login, sudo: 'never' }, systemClock), expected),
     onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
   });
-  // The salt is made on first use, and is the same for all hosts.
+  // Secrets are compared between hosts by their salted digests, so all hosts get the same salt.
   let cachedSalt: string | undefined;
   const salt = () => (cachedSalt ??= randomBytes(16).toString('hex'));
   return {

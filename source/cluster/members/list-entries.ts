@@ -88,7 +88,7 @@ const entriesInListStyle = (
     return names.map((name) => shortName(hostPart(name)) + domain);
   }
   if (isIp(address) || !isIp(sshHost)) return [];
-  // SSH may use another network than weave does, so its address fits only if a member is listed by its own.
+  // SSH may use another network than weave. So offer the SSH address only if PEERS has the SSH address of a member.
   const listsSshAddresses = view.peers.some(
     ({ id, host: { peer: config } }) => hostPart(listEntryFor(view, id)) === config.host,
   );
@@ -97,12 +97,12 @@ const entriesInListStyle = (
 
 /**
  * Returns the entries by which PEERS could name a new host. Those most like the existing entries come first.
- * `inCluster` is the result of looking for its IP address on the peers' network; `as-named` adds no such address.
+ * `clusterAddress` may add the host's IP addresses on the network that the peers use. The default adds none.
  */
 export const possibleEntries = (
   view: ClusterView,
   target: HostConfig,
-  inCluster: ClusterAddress = { kind: 'as-named' },
+  clusterAddress: ClusterAddress = { kind: 'as-named' },
 ): readonly string[] => {
   const { address, host } = target;
   const listed = entriesByHost(view).get(address);
@@ -111,7 +111,7 @@ export const possibleEntries = (
   const entries = view.peers.map(({ id }) => listEntryFor(view, id));
   const candidates = [...entriesInListStyle(view, target, entries), address];
   if (!isIp(address) && !isLoopback(host)) candidates.push(host);
-  candidates.push(...possibleIps(inCluster));
+  candidates.push(...possibleIps(clusterAddress));
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
   return [
     ...new Set(candidates.map((candidate) => (candidate.includes(':') ? candidate : candidate + port))),
@@ -119,37 +119,36 @@ export const possibleEntries = (
 };
 
 /**
- * Chooses the entry in PEERS for the new host `target`: the first of `possibleEntries` that works, or else its address.
- * An entry works if no host fails to resolve it, and it is the target's address or resolves to that on all members.
- * That address is the IP address in `inCluster` if one was found. Otherwise the config is trusted.
+ * Chooses the entry in PEERS for the new host `target`: the first of `possibleEntries` that leads to the target from
+ * every member. If none does, it is the target's IP address on the peers' network, or else its address in the config.
  */
 export const chooseNewEntry = (
   view: ClusterView,
   target: HostConfig,
   targetFacts: HostFacts | null,
   members: readonly HostFacts[],
-  inCluster: ClusterAddress = { kind: 'as-named' },
+  clusterAddress: ClusterAddress = { kind: 'as-named' },
 ): string => {
-  const possible = possibleEntries(view, target, inCluster);
+  const possible = possibleEntries(view, target, clusterAddress);
   const targetAddresses =
-    inCluster.kind === 'found' ? [inCluster.ip] : [target.address, target.host].map(hostPart);
+    clusterAddress.kind === 'found' ? [clusterAddress.ip] : [target.address, target.host].map(hostPart);
   const isTargetAddress = (entry: string): boolean => targetAddresses.includes(hostPart(entry));
-  const resolvesToTarget = (entry: string, { file: { resolved } }: HostFacts): boolean => {
-    const ip = resolved[entry];
+  const resolvesToTarget = (entry: string, { file: { resolved: ipByName } }: HostFacts): boolean => {
+    const ip = ipByName[entry];
     if (ip === undefined) return false;
     if (isTargetAddress(ip)) return true;
     // The config may have only a name for the target. Then both names must resolve to the same address.
-    return possible.some((other) => isTargetAddress(other) && resolved[other] === ip);
+    return possible.some((other) => isTargetAddress(other) && ipByName[other] === ip);
   };
-  const works = (entry: string): boolean => {
+  const leadsToTarget = (entry: string): boolean => {
     const failsToResolve = [targetFacts, ...members].some((facts) => facts?.resolves.get(entry) === false);
     if (failsToResolve) return false;
     if (isTargetAddress(entry)) return true;
     return members.length > 0 && members.every((facts) => resolvesToTarget(entry, facts));
   };
-  const working = possible.find(works);
+  const working = possible.find(leadsToTarget);
   if (working !== undefined) return working;
-  return inCluster.kind === 'found' ? withListPort(view, inCluster.ip) : target.address;
+  return clusterAddress.kind === 'found' ? withListPort(view, clusterAddress.ip) : target.address;
 };
 
 /**

@@ -48,7 +48,7 @@ type FileVariable = {
   readonly mayDiffer: boolean;
 };
 
-/** Returns what messages call a variable. */
+/** Returns what messages call a variable. Of PEERS, only the launch options in it are compared here, not the peers. */
 const variableLabel = (name: string, isPeerList: boolean, holdsLaunchArguments: boolean): string => {
   if (isPeerList) return 'launch options';
   return holdsLaunchArguments ? `launch options in ${name}` : name;

@@ -32,14 +32,11 @@ const describeDifference = (list: readonly string[], expected: readonly string[]
 };
 
 /**
- * Compares the list of each member in `ids` with the expected one. Neither the order nor a host's own address matters
- * to weave. `expected` is all members if any host lists exactly these, else the most common list; null without any
- * list.
+ * Returns functions that reduce a list of peers to a key such as "h1 h2 h3", by which lists are compared. A key is
+ * sorted, and leaves out the hosts that a running change adds or removes.
  */
-const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
-  const { hostOf, changing } = cluster;
+const createListKeys = ({ hostOf, changing }: RuleContext, ids: readonly HostAddress[]) => {
   const members = new Set(ids);
-  // Lists are compared by a key such as "h1 h2 h3", without the hosts that a running change adds or removes.
   const keyOf = (peers: readonly string[]): string =>
     peers
       .filter((peer) => !changing.includes(peer))
@@ -47,28 +44,40 @@ const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf:
       .join(' ');
   const resolveList = memoizeByList((list) => {
     const peers = [...new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)))];
-    // If no entry matches a member, one of them may be the host itself, so its address must not be added.
+    // If no entry is recognised as a member, the host may already be in its list under a name that is not known here.
     const canAddOwnAddress = peers.length === 0 || peers.some((peer) => members.has(peer));
     return { peers: new Set(peers), canAddOwnAddress, key: keyOf(peers) };
   });
-  const keyWithOwnAddress = (list: readonly string[], id: HostAddress): string => {
-    const { peers, canAddOwnAddress, key } = resolveList(list);
-    return canAddOwnAddress && !peers.has(id) ? keyOf([...peers, id]) : key;
+  return {
+    /** The key of a list that names all members. */
+    completeKey: keyOf(ids),
+    keyAsWritten: (list: readonly string[]): string => resolveList(list).key,
+    /** Adds the list's own host, since weave doesn't care if a host lists itself: "h2 h3" on h1 gives "h1 h2 h3". */
+    keyWithOwnAddress: (list: readonly string[], id: HostAddress): string => {
+      const { peers, canAddOwnAddress, key } = resolveList(list);
+      return canAddOwnAddress && !peers.has(id) ? keyOf([...peers, id]) : key;
+    },
   };
+};
+
+/**
+ * Compares the list of each member in `ids` with the `expected` list. That is all members if any host lists exactly
+ * these, else the most common list, or null if no list is known.
+ */
+const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
+  const { completeKey, keyAsWritten, keyWithOwnAddress } = createListKeys(cluster, ids);
   const hosts = selectHosts(cluster, ids).map((host) => {
     const list = listOf(host);
     return { id: host.id, list, key: list && keyWithOwnAddress(list, host.id) };
   });
 
   const keys = hosts.map(({ key }) => key);
-  const completeKey = keyOf(ids);
   const expectedKey = keys.includes(completeKey) ? completeKey : mostCommon(keys);
   const expected = expectedKey === null ? null : expectedKey.split(' ').filter((peer) => peer !== '');
 
   // Lists that are all equal pass even if they are incomplete, as when all hosts name only the first one.
   const lists = hosts.map(({ list }) => list).filter((list) => list !== null);
-  const areEquallyIncomplete =
-    expectedKey !== completeKey && new Set(lists.map((list) => resolveList(list).key)).size === 1;
+  const areEquallyIncomplete = expectedKey !== completeKey && new Set(lists.map(keyAsWritten)).size === 1;
   const results = hosts.map(({ id, key }) => {
     if (key === null || expected === null) return unknownResult(id);
     if (key === expectedKey || areEquallyIncomplete) return okResult(id);

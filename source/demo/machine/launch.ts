@@ -61,9 +61,8 @@ export const unitValue = (unit: Unit | null, key: string): string | null =>
   unit?.directives.findLast((directive) => directive.key === key)?.value ?? null;
 
 /**
- * Expands variables and `%H` (the host name) in the words of a command line. `$NAME` becomes one word for each word of
- * its value, and the weave script does the same to `${NAME}`. `$(…)` is not run: it is dropped, with the rest of its
- * word.
+ * Expands `$NAME`, `${NAME}` and `%H` (the host name) in a command line. A value with spaces becomes several words:
+ * systemd splits `$NAME`, and the weave script splits `${NAME}`. `$(…)` is dropped with the rest of its word.
  */
 const expandWords = (
   words: readonly Word[],
@@ -80,7 +79,7 @@ const expandWords = (
     return isPassword ? filled : splitUnitWords(filled).map((word) => word.text);
   });
 
-/** The options that the weave script handles itself. It passes all other arguments to the router as `typed`. */
+/** The options that the weave script handles itself. It passes all other arguments to the router unchanged. */
 const SCRIPT_OPTIONS = ['password', 'ipalloc-range', 'no-restart', 'port'];
 
 /** Parses the arguments of `weave launch`. Without `--password`, the password is WEAVE_PASSWORD of `environment`. */

@@ -11,13 +11,15 @@ import type { FindingContext } from '../finding.ts';
 
 /**
  * Returns the advice to correct PEERS on these hosts by hand, or null if a sync can do it.
- * The lock needs a majority of all entries in PEERS, so that no change gets it if half of them are not real hosts.
+ * A sync must take the lock on a majority of all entries in PEERS, which fails if half of them are not real hosts.
  */
 export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddress[]): Message | null => {
   const voters = lockMembers(context);
   const configured = new Set(allHosts(context).map(({ peer }) => peer.address));
   const unconfigured = voters.filter((id) => !configured.has(id));
-  const hasWrongEntries = unconfigured.some((id) => !context.missingInConfig.hosts.includes(id));
+  // An entry that is in the cluster's usual PEERS is not wrong: only the config of this console lacks that peer.
+  const peersMissingInConfig = context.missingInConfig.hosts;
+  const hasWrongEntries = unconfigured.some((id) => !peersMissingInConfig.includes(id));
   const canGetLock = voters.length - unconfigured.length >= majorityOf(voters.length);
   return hasWrongEntries && !canGetLock
     ? msg`Correct PEERS on ${listHosts(ids)} by hand: with so many wrong entries, no change gets the lock.`
@@ -26,7 +28,7 @@ export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddr
 
 /**
  * Whether each wrong list in a running weave has the same mistake as the PEERS file on its host, as when a peer has
- * missed a change. That is one problem, and a sync corrects both.
+ * missed a change. That is one problem, and a sync corrects both. Always false until the addresses are allocated.
  */
 export const onlyFollowsFiles = ({ results, quorum }: FindingContext): boolean => {
   const inFiles = failedResults(results.get(peerListRule.id) ?? []);
@@ -39,15 +41,15 @@ export const onlyFollowsFiles = ({ results, quorum }: FindingContext): boolean =
   );
 };
 
-/** Whether the lists of a rule differ only in the hosts that a running change adds or removes. */
+/** Whether a rule about peer lists holds if the hosts that a running change adds or removes are ignored. */
 export const isMendedByChange = (context: FindingContext, rule: Rule): boolean => {
-  const { relistedHosts = [], peers } = context;
-  if (relistedHosts.length === 0) return false;
-  const staying = peers.filter(({ id }) => !relistedHosts.includes(id));
+  const { relistedHosts: changingHosts = [], peers } = context;
+  if (changingHosts.length === 0) return false;
+  const staying = peers.filter(({ id }) => !changingHosts.includes(id));
   const cluster = createRuleContext(
     staying.map(({ host }) => host),
     createEntryResolver(allHosts(context)),
-    relistedHosts,
+    changingHosts,
   );
   const ids = staying.map(({ id }) => id);
   return failedResults(rule.check(cluster, ids)).length === 0;

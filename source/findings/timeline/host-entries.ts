@@ -31,6 +31,7 @@ export type Outage = { readonly from: number; readonly to: number | null };
 
 /** Returns the times in which weave didn't run on a host. After a crash, only the time since the boot is known. */
 export function findOutages(history: HostHistory | undefined): readonly Outage[] {
+  // Cut the events after each start. Each run, such as [stopped, booted, started], is then one outage.
   return splitIntoRuns(hostEvents(history), (_, previous) => previous.kind !== 'started').map((run) => {
     const last = run.at(-1);
     return { from: run[0].wall, to: last?.kind === 'started' ? last.wall : null };
@@ -72,6 +73,7 @@ function describeEvent(
 ): Description {
   switch (event.kind) {
     case 'booted':
+      // With `isOfUnit`, a clean shutdown would have logged a stop between the start and this boot.
       if (previous?.kind === 'started' && previous.isOfUnit)
         return { what: 'booted after a crash or power cut', severity: 'warning' };
       return { what: 'booted', severity: 'info' };

@@ -74,18 +74,18 @@ const acceptKeyAdvice = (host: HostConfig, file: string): string => {
   return `log in once: ${command}`;
 };
 
-/** Returns the problem of a host that has no line in known_hosts. `print` is the type and fingerprint of its key. */
+/** Returns the problem of a host that has no line in known_hosts. `shownKey` is the type and fingerprint of its key. */
 export const unknownKeyProblem = (
   host: HostConfig,
   name: string,
-  print: string,
+  shownKey: string,
   notes: readonly string[] = [],
 ): ConnectionProblem => {
   // `ssh` would add the key to the first file, so that one is named even if it doesn't exist yet.
   const [first = '/dev/null', ...others] = host.knownHosts;
   const files = [first, ...others.filter(existsSync)];
   const sentences = [
-    `The host key of ${name} is not known: it showed ${print}.`,
+    `The host key of ${name} is not known: it showed ${shownKey}.`,
     `There is no line for it in ${files.join(', ')}.`,
   ];
   if (notes.length > 0) sentences.push(`(${notes.join('; ')}.)`);
@@ -191,15 +191,16 @@ const checkHostKey = (
 
   if (isRsaKeyTooShort(key, host))
     return problem(`The host key of ${name} is shorter than RequiredRSASize allows. Nothing was sent.`);
-  const linesWithKey = [...lines, ...linesForPort22].filter((line) => line.key.equals(key));
-  const revoked = linesWithKey.find(({ marker }) => marker === 'revoked');
+
+  const linesWithShownKey = [...lines, ...linesForPort22].filter((line) => line.key.equals(key));
+  const revoked = linesWithShownKey.find(({ marker }) => marker === 'revoked');
   if (revoked)
     return problem(
       `${name} showed a host key that ${revoked.at} marks as revoked (${describeKey()}). Nothing was sent. ` +
         'Do not connect before its owner has explained this.',
     );
   if (accepted.has(`${name} ${key.toString('base64')}`)) return null;
-  if (trustedLines.some((line) => linesWithKey.includes(line))) return null;
+  if (trustedLines.some((line) => linesWithShownKey.includes(line))) return null;
   if (unsupportedLines[0] && unsupportedLines.length === trustedLines.length)
     return problem(
       `The host key of ${name} could not be verified: ` +
@@ -208,7 +209,7 @@ const checkHostKey = (
     );
   if (trustedLines.length > 0) return problem(describeChangedKey(name, describeKey(), trustedLines));
   // No key is listed for this port, but this one may be for port 22.
-  if (linesWithKey.some(({ marker }) => marker === undefined)) return null;
+  if (linesWithShownKey.some(({ marker }) => marker === undefined)) return null;
 
   const notes = host.knownHosts.flatMap((file) => describeUnreadable(read, file));
   if (authority)

@@ -39,6 +39,9 @@ import {
   unreachable,
 } from './refusals.ts';
 
+// The keys that start changes. A binding's `label` also decides whether its key works. It returns the text for the
+// key bar, `NOT_ON_BAR` (works, but is not shown), `DISABLED`, or `{ no }` (refused with that message).
+
 /** Whether there is no cluster yet. */
 const hasNoClusterYet = ({ context }: KeyContext): boolean => context.model.view.isFresh;
 
@@ -50,6 +53,13 @@ function procedureKeys(kind: ChangeKind): readonly KeyName[] {
   return key ? [key.name] : [];
 }
 
+/** Returns the fields that bind the key of a change. `decides` ignores the key in a paste or a burst of keys. */
+const changeKeyFields = (kind: ChangeKind) => ({
+  keys: procedureKeys(kind),
+  starts: kind,
+  decides: true as const,
+});
+
 /**
  * Returns the fields of a key binding that opens the plan of `kind` for the host under the cursor, or for
  * what `targetOf` prefers.
@@ -58,9 +68,7 @@ const planKeyFields = (
   kind: ChangeKind,
   targetOf = (_: ClusterView, cursor: HostAddress | null) => cursor,
 ) => ({
-  keys: procedureKeys(kind),
-  starts: kind,
-  decides: true as const,
+  ...changeKeyFields(kind),
   run: (ui: Ui) =>
     void openChangePlan(ui, { kind, target: targetOf(ui.session.snapshot().view, ui.drawing().cursor) }),
 });
@@ -79,8 +87,8 @@ const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress |
 };
 
 /**
- * Returns the old peer name that a finding offers to remove. All peers are alive then, so the key can mean
- * nothing else.
+ * Returns a weave peer name that no host has any more, if a finding offers to remove it. All peers are alive in that
+ * case, so the "remove dead" key targets this name instead of the selected peer.
  */
 const removableOldName = (view: ClusterView): string | null => {
   const finding = collectFindings(view).find(({ fix }) => fix && targetsOldName(fix.kind, fix.target));
@@ -88,10 +96,9 @@ const removableOldName = (view: ClusterView): string | null => {
 };
 
 /**
- * The keys whose label or target depends on the cluster's state. Starting a stopped peer is offered before
- * removing it.
- * A label `{ no }` refuses its key with that message. `clusterChangeLabel` and `peerChangeLabel` refuse it
- * while no change can start. The latter also takes the refusals for the selected peer, and appends its name.
+ * The keys whose label or target depends on the cluster's state, in the order offered: start before remove.
+ * `clusterChangeLabel(text)` refuses a key while no change can start. `peerChangeLabel(text, refusals)` also applies
+ * the refusals to the selected peer, and appends the peer's name to the text.
  */
 const stateDependentKeys: readonly KeyBinding[] = [
   {
@@ -102,6 +109,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
       const stale = staleHost(view, where.target);
       if (stale === null) return DISABLED;
       if (where.on === 'peer' && stale !== where.target) return DISABLED;
+      // A narrow key bar asks for labels without host names.
       const label = where.isNameless ? 'reset' : `reset ${hostDisplayName(view, stale)}`;
       return clusterChangeLabel(label)(where);
     },
@@ -171,7 +179,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'findings', 'traffic'],
     help: 'create a cluster of new hosts',
     label: (where) => (hasNoClusterYet(where) ? clusterChangeLabel('create cluster')(where) : DISABLED),
-    ...planKeyFields(createCluster.kind),
+    ...changeKeyFields(createCluster.kind),
     run: (ui) => defaultBinding(createCluster.kind).run?.(ui),
   },
   {
@@ -181,7 +189,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
       if (needsSync(where.context.model.view)) return clusterChangeLabel('sync config')(where);
       return { no: 'Nothing to sync: all peers have the same files and start at boot.' };
     },
-    ...planKeyFields(syncConfig.kind),
+    ...changeKeyFields(syncConfig.kind),
     run: goTo({ screen: 'sync' }),
   },
   {

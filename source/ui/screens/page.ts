@@ -30,22 +30,27 @@ export const insidePage = memoize(
 
 /** Draws a screen that is one pane of scrolling lines. `context` comes from `insidePage`. */
 export function drawPage(context: ScreenContext, content: PageContent): Drawing {
-  const { title, lines, name, target: cursor = null } = content;
+  const { title, lines, name, target = null } = content;
   const room = bodyHeight(context);
   const pane = framedIfRoom(thinPane(title, context.columns + frameWidth, lines), room);
-  const page = Math.max(1, room - (pane.frame === 'none' ? 0 : frameHeight));
-  const maxScroll = Math.max(0, pane.lines.length - page);
+  const pageHeight = Math.max(1, room - (pane.frame === 'none' ? 0 : frameHeight));
+  const maxScroll = Math.max(0, pane.lines.length - pageHeight);
   const scroll = Math.min(content.scroll ?? context.state.at.scroll ?? 0, maxScroll);
-  const shown = pane.lines.slice(scroll, scroll + page);
+  const shown = pane.lines.slice(scroll, scroll + pageHeight);
   const scrollPosition =
     maxScroll === 0 ? '' : `lines ${scroll + 1}-${scroll + shown.length} of ${pane.lines.length}`;
 
-  const keys = [...keyHints(context, cursor)];
+  const keys = [...keyHints(context, target)];
   if (scroll < maxScroll) keys.push({ key: 'Space', label: 'page down', isEssential: false });
   else if (maxScroll > 0) keys.push({ key: 'b', label: 'page up', isEssential: false });
   return createDrawing(
     { kind: 'page', pane: { ...pane, lines: shown, footer: withRight([], scrollPosition) } },
     keys,
-    { page, maxScroll, cursor, subject: { name, text: () => clipboardText([line(title), ...lines]) } },
+    {
+      page: pageHeight,
+      maxScroll,
+      cursor: target,
+      subject: { name, text: () => clipboardText([line(title), ...lines]) },
+    },
   );
 }

@@ -14,6 +14,9 @@ export type ClosedHost = {
   readonly sources: readonly string[];
 };
 
+/** Returns the commands that open weave's port in one firewall of a host, such as `{ tool: 'iptables-legacy' }`. */
+type RepairBuilder = (firewall: Partial<Drop>) => Repair;
+
 /** Matches a table of nftables that can filter IPv4, and whose name needs no quotes. */
 const NFT_TABLE = /^(ip|inet) (\w[\w.-]*)$/;
 
@@ -21,11 +24,12 @@ const NFT_TABLE = /^(ip|inet) (\w[\w.-]*)$/;
  * Returns the repair for a table of nftables, or none if its name doesn't match `NFT_TABLE`. The names of its
  * input chains are not known here, so the commands look them up.
  */
-const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): readonly Repair[] => {
+const repairTable = (name: string, repairIn: RepairBuilder): readonly Repair[] => {
   const [, family, table] = NFT_TABLE.exec(name) ?? [];
   if (family !== 'ip' && family !== 'inet') return [];
-  // The rule is in single quotes. These quotes interrupt them, so that the shell expands $chain.
-  const { commands } = repair({ tool: 'nft', owner: null, family, table, entry: "'$chain'" });
+  // `entry` is the chain that gets the new rule: here, the variable of the shell loop below. The command has the rule
+  // in single quotes, so they are closed around $chain to let the shell expand it.
+  const { commands } = repairIn({ tool: 'nft', owner: null, family, table, entry: "'$chain'" });
   const chains = `nft list table ${name} | awk '$1 == "chain" { name = $2 } /hook input/ { print name }'`;
   return [
     {
@@ -42,23 +46,26 @@ const repairTable = (name: string, repair: (place: Partial<Drop>) => Repair): re
 const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): readonly Repair[] => {
   const { facts } = lookUpHost(context, id);
   const peers = sources.map((entry) => facts?.file.resolved[entry] ?? hostPart(entry));
-  const path = facts?.path;
+  const network = facts?.path;
   // The firewall is read only where weave runs.
-  if (!path?.firewall?.known || !peers.every(isIpv4)) return [];
-  const repair = (place: Partial<Drop>) =>
-    repairFor(
-      context.view,
-      id,
-      { ...predictedDrop('link', { kind: 'policy' }, path), ...place },
-      { peers, port },
-    );
-  if (path.unjudgedFilters.some(({ kind }) => kind === 'firewalld'))
-    return [repair({ owner: 'firewalld', tool: 'nft' })];
-  const repairs = path.unjudgedFilters.flatMap((filter) => {
-    if (filter.kind === 'nftables') return repairTable(filter.table ?? '', repair);
-    return filter.kind === 'firewalld' || filter.kind === 'unread' ? [] : repair({ tool: filter.kind });
+  if (!network?.firewall?.known || !peers.every(isIpv4)) return [];
+  const repairIn: RepairBuilder = (firewall) => {
+    // `repairFor` needs the rule that drops the packets. Assume that it is the policy of the INPUT chain.
+    const assumedDrop = predictedDrop('link', { kind: 'policy' }, network);
+    return repairFor(context.view, id, { ...assumedDrop, ...firewall }, { peers, port });
+  };
+
+  // The suspects are the host's firewalls whose rules don't show whether they drop the packets.
+  const suspects = network.unjudgedFilters;
+  if (suspects.some(({ kind }) => kind === 'firewalld'))
+    return [repairIn({ owner: 'firewalld', tool: 'nft' })];
+  const repairs = suspects.flatMap((suspect) => {
+    if (suspect.kind === 'firewalld' || suspect.kind === 'unread') return [];
+    if (suspect.kind === 'nftables') return repairTable(suspect.table ?? '', repairIn);
+    return [repairIn({ tool: suspect.kind })];
   });
-  return repairs.length > 0 ? repairs : [repair({})];
+  const defaultFirewall = {};
+  return repairs.length > 0 ? repairs : [repairIn(defaultFirewall)];
 };
 
 /**
