@@ -41,7 +41,8 @@ type HolderIndex = ReadonlyMap<string, readonly AddressHolder[]>;
 /**
  * A cache of each cluster's last index, since views are built far more often than hosts are read.
  * `holdersOnHost` returns the same list while a host's containers are unchanged, so the index is valid while all lists
- * in `byHost` are identical. The first host's list is the key, which tells clusters apart and lets old entries go.
+ * in `byHost` are identical. The key is the first host's list: no two clusters share it, and the entry is
+ * garbage-collected with it.
  */
 const lastIndexes = new WeakMap<
   object,

@@ -51,7 +51,7 @@ const findPluginRequester = (
   return created.length === 1 && pluginWaitCount === 1 ? created[0] : undefined;
 };
 
-/** Returns the wait of the container with this id; null unless it has run for some time. */
+/** Returns a container's pending request for an address; null if it has only just started, or doesn't run. */
 const lastingWait = (containers: HostContainers, id: string, subnet: Wait['subnet']): Wait | null => {
   const { attached, otherIds: runningOffNetworkIds, unattached = [] } = containers;
   const onNetwork = attached.find((container) => container.id === id);

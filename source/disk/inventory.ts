@@ -73,6 +73,23 @@ export const sshTargets = (cluster: ClusterConfig, overrides: Overrides = {}): r
     .filter((settings) => !hasCompleteLogin(settings))
     .map(toSshTarget);
 
+/**
+ * Completes the key files of a jump host. Unless ssh_config names keys for it, it uses the target host's keys and the
+ * default ones. `configuredKeys` are the keys that our own config names, which must be passed to the system's `ssh`.
+ */
+const withJumpKeys = (jump: Jump, targetKeys: readonly string[], configuredKeys: Jump['identity']): Jump => {
+  const hasSshConfig = jump.ssh !== undefined;
+  if (!hasSshConfig) return jump;
+  const keyFiles = jump.identity ?? [...new Set([...targetKeys, ...hostDefaults.identity])];
+  return {
+    ...jump,
+    identity: keyFiles.map(expandHome),
+    knownHosts: jump.knownHosts?.map(expandHome),
+    // If ssh_config names the keys of the jump host, `ssh` finds them itself and is given none.
+    ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : configuredKeys } },
+  };
+};
+
 /** Completes the settings of a host from ssh_config and the defaults. */
 const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
   const target = toSshTarget(settings);
@@ -83,23 +100,12 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
     identity: settings.identity?.map(expandHome),
     knownHosts: settings.knownHosts?.map(expandHome),
   };
-  /** Gives a jump host the keys of the target host, unless ssh_config names keys for it. */
-  const withKeys = (jump: Jump): Jump => {
-    const keyFiles = jump.identity ?? [...new Set([...merged.identity, ...hostDefaults.identity])];
-    return {
-      ...jump,
-      identity: keyFiles.map(expandHome),
-      knownHosts: jump.knownHosts?.map(expandHome),
-      // If ssh_config names the keys of the jump host, `ssh` finds them itself and is given none.
-      ssh: { ...jump.ssh, given: { identity: jump.identity ? [] : given.identity } },
-    };
-  };
   return {
     address: merged.address,
     host: fromSshConfig?.host ?? target.host,
     port: merged.port,
     user: merged.user,
-    jump: sshConfig.jumps(target).map((jump) => (jump.ssh === undefined ? jump : withKeys(jump))),
+    jump: sshConfig.jumps(target).map((jump) => withJumpKeys(jump, merged.identity, given.identity)),
     identity: merged.identity.map(expandHome),
     knownHosts: merged.knownHosts.map(expandHome),
     ssh: fromSshConfig?.ssh && {
@@ -129,14 +135,14 @@ const resolveHost = (settings: Settings, sshConfig: SshConfig): HostConfig => {
 
 /**
  * Builds the inventory of a configured cluster from the command line's overrides, the config, the ssh_config settings
- * that `ssh` has cached, and the defaults, in that order of precedence. Throws RangeError if a `unitFile` can't be
+ * cached in `sshConfig`, and the defaults, in that order of precedence. Throws RangeError if a `unitFile` can't be
  * used.
  */
 export const buildInventory = (
   name: string,
   cluster: ClusterConfig,
   overrides: Overrides = {},
-  ssh: SshConfig = createSshConfig(),
+  sshConfig: SshConfig = createSshConfig(),
 ): Inventory => ({
   cluster: name,
   color: cluster.color ?? null,
@@ -145,7 +151,7 @@ export const buildInventory = (
   quiet: cluster.quietMs ?? clusterDefaults.quietMs,
   bell: cluster.bell,
   naming: overrides.naming,
-  hosts: cluster.hosts.map((host) => resolveHost(mergeSettings(cluster, host, overrides), ssh)),
+  hosts: cluster.hosts.map((host) => resolveHost(mergeSettings(cluster, host, overrides), sshConfig)),
 });
 
 /** An inventory for which ssh_config may still be being read. */
@@ -183,10 +189,10 @@ export const readInventory = async (
   name: string,
   config: ClusterConfig,
   overrides: Overrides,
-  ssh: SshConfig,
+  sshConfig: SshConfig,
   patience: Millis = 1000,
 ): Promise<InventoryReading> => {
-  // Without the argument `ssh`, nothing from ssh_config is cached, so these settings are provisional.
+  // Start with provisional settings, which ignore ssh_config.
   const withoutSshConfig = buildInventory(name, config, overrides);
   const hosts = withoutSshConfig.hosts.map((peer) =>
     unresolved(peer, { text: `Still reading ssh_config for ${peer.host}.`, waitsFor: 'ssh_config' }),
@@ -196,8 +202,8 @@ export const readInventory = async (
   const resolving = withoutSshConfig.hosts.map(async (provisionalHost, index) => {
     const singleHostConfig = { ...config, hosts: config.hosts.slice(index, index + 1) };
     try {
-      await ssh.learn(sshTargets(singleHostConfig, overrides));
-      hosts[index] = buildInventory(name, singleHostConfig, overrides, ssh).hosts[0] ?? provisionalHost;
+      await sshConfig.learn(sshTargets(singleHostConfig, overrides));
+      hosts[index] = buildInventory(name, singleHostConfig, overrides, sshConfig).hosts[0] ?? provisionalHost;
     } catch (error) {
       errors.push(error);
       hosts[index] = unresolved(provisionalHost, { text: (error as Error).message.split('\n')[0] ?? '' });

@@ -70,6 +70,7 @@ export const reportCommand = (
   script: scripts.report,
   args: [
     String(Math.max(1, Math.ceil(timeout / 1000))),
+    // An empty `Accept:` makes curl omit the header, so that weave applies the format.
     full ? 'Accept: application/json' : 'Accept:',
     full ? FULL_PATH : projectionPath,
     formatHostPort(peer.statusAddress),

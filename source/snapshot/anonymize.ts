@@ -111,7 +111,8 @@ const anonymizeHost = (
     );
     return {
       ...facts,
-      // The container's arguments are dropped if only the pseudonyms make them differ from the files.
+      // `%H` in a unit and the host name in the running container get different pseudonyms. If that would look like
+      // a changed setting, the container's arguments are dropped.
       lines: withoutFalseDifferences(facts.lines, rewriteFacts(facts.lines, anonymizeFact)),
     };
   };

@@ -262,11 +262,9 @@ export const problemFromSshStderr = (peer: HostConfig, stderr: string): Connecti
   }
 
   const wasTurnedAway = /^kex_exchange_identification: /m.test(stderr) && !loginRefusal.test(stderr);
-  const cause = wasTurnedAway ? `. ${whyTurnedAway} It said` : '';
-  const why = problem(
-    message?.kind ?? 'closed',
-    `The system's ssh did not log in to ${where}${cause}: ${detail}`,
-  );
+  const failure = `The system's ssh did not log in to ${where}`;
+  const text = wasTurnedAway ? `${failure}. ${whyTurnedAway} It said: ${detail}` : `${failure}: ${detail}`;
+  const why = problem(message?.kind ?? 'closed', text);
   if (message === undefined) return { ...why, unasked: true, help: 'Try that ssh command with -v.' };
   return message.hostAnswered ? markAnswered(why) : why;
 };

@@ -72,6 +72,7 @@ export const connectThroughJump = async (
   const seconds = timeout / 1000;
   let cancelTimer = () => {};
   const timedOutOrCancelled = new Promise<ConnectionProblem>((resolve) => {
+    // On a timeout, blame the target host if the jump host still responds, and otherwise the jump host.
     cancelTimer = jump.expectAnswer(client, timeout, (isJumpAlive) =>
       resolve(
         isJumpAlive

@@ -20,7 +20,7 @@ export type DashboardBody = {
   readonly side: readonly PaneContent[];
 };
 
-/** A screen about one thing: a question, a change, the lock, or what prime waits for. */
+/** A screen about one thing: a question, a change, the lock, or what `weave prime` waits for. */
 export type FocusBody = {
   readonly kind: 'focus';
   readonly above: Line | null;

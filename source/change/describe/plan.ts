@@ -62,10 +62,11 @@ const isTurn = ({ steps }: Stage): boolean => steps[0]?.group?.isTurn === true;
 const planRows = (run: Run, stages: readonly Stage[]) => {
   // Without turns at the end, this index is past the last stage.
   const firstTurn = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
-  const laterHosts = stages.slice(firstTurn + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
-  return stages.slice(0, firstTurn + 1).map((stage, index) => {
-    const isRowOfTurns = index === firstTurn && laterHosts.length > 0;
-    const title = isRowOfTurns ? msg`${stage.title}, then ${allHostRefs(laterHosts)}` : stage.title;
+  const hostsOfLaterTurns = stages.slice(firstTurn + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
+  const stagesWithRow = stages.slice(0, firstTurn + 1);
+  return stagesWithRow.map((stage, index) => {
+    const isRowOfTurns = index === firstTurn && hostsOfLaterTurns.length > 0;
+    const title = isRowOfTurns ? msg`${stage.title}, then ${allHostRefs(hostsOfLaterTurns)}` : stage.title;
     return {
       number: isRowOfTurns ? `${index + 1}-${stages.length}` : `${index + 1}`,
       title: renderForRun(run, title),

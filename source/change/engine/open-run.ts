@@ -101,8 +101,12 @@ export const withPlannedState = (run: Run): Run => {
 };
 
 /** Returns the phase of each step for a resume at the index `at`. Earlier steps are done or skipped, as recorded. */
-const resumedPhases = (steps: readonly Step[], at: number, recorded: SavedState): readonly StepPhase[] => {
-  const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recorded);
+const resumedPhases = (
+  steps: readonly Step[],
+  at: number,
+  recordedState: SavedState,
+): readonly StepPhase[] => {
+  const { skippedSteps, unchangedSteps, absentPeers } = changeState.read(recordedState);
   return steps.map((step, index): StepPhase => {
     if (index >= at) return { phase: 'waiting' };
     if (!skippedSteps?.includes(step.id))
@@ -126,14 +130,16 @@ const possiblySentSteps = (
     steps.filter(
       ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
     );
-  // `sent` is `this` if the recorded step's own command may have run, and `nothing` if no command of the change has.
-  const wasRecordedStepSent = recordedStep.sent === 'this';
-  const reached = commandsBefore(wasRecordedStepSent ? recordedIndex + 1 : recordedIndex);
-  // The record may say that something was sent although no command precedes its step: the step id is unknown here, or
-  // an earlier resume went back to the pre-check. Then any command may have been sent.
-  const mayHaveSentAny = startsAgain && reached.length === 0 && recordedStep.sent !== 'nothing';
-  if (mayHaveSentAny) return commandsBefore(steps.length);
-  return [...reached, ...recordedBatch(steps, recordedIndex, recordedStep.notes ?? {})];
+  const mayHaveSentRecordedStep = recordedStep.sent === 'this';
+  const reachedCommands = commandsBefore(mayHaveSentRecordedStep ? recordedIndex + 1 : recordedIndex);
+
+  // If the recorded step is unknown, or an earlier resume went back to the pre-check, the record doesn't show how far
+  // the change got. Unless it says that nothing was sent, assume that every command was.
+  const isProgressUnknown = startsAgain && reachedCommands.length === 0;
+  if (isProgressUnknown && recordedStep.sent !== 'nothing') return commandsBefore(steps.length);
+
+  const laterStepsOfSameBatch = recordedBatch(steps, recordedIndex, recordedStep.notes ?? {});
+  return [...reachedCommands, ...laterStepsOfSameBatch];
 };
 
 /**
@@ -147,19 +153,22 @@ export const resumeRun = (
   now: Millis,
 ): RunUpdate => {
   if (recordedStep === null) return openRun(id, procedure, now);
-  const { notes: recorded = {} } = recordedStep;
-  const steps = procedure.steps(recorded);
+  const { notes: recordedState = {} } = recordedStep;
+  const steps = procedure.steps(recordedState);
   const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
   const isStepUnknown = recordedIndex < 0;
   // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
   const startsAgain =
     isStepUnknown || steps.slice(recordedIndex).some((later) => commandOf(later)?.file?.isCopy);
-  const withoutCopySource = withoutFields(recorded, changeState.write({ copySource: null }));
+  const copySourceField = changeState.write({ copySource: null });
+  const withoutCopySource = withoutFields(recordedState, copySourceField);
   const at = startsAgain ? 0 : recordedIndex;
-  const saved = startsAgain ? withoutCopySource : recorded;
-  const phases = resumedPhases(steps, at, recorded);
+  const saved = startsAgain ? withoutCopySource : recordedState;
+
+  const phases = resumedPhases(steps, at, recordedState);
   const sent = possiblySentSteps(steps, phases, recordedStep, { recordedIndex, startsAgain });
   const run = { ...newRun(id, procedure, saved), at, phases, sent: new Set(sent.map(({ id }) => id)) };
+
   const step = steps[at];
   const why = `${who} may have sent the command of this step. Its result is not known here.`;
   const mayHaveRun = !startsAgain && step !== undefined && sent.includes(step);

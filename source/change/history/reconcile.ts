@@ -11,8 +11,9 @@ import { nothingToUndo } from '../steps/undo.ts';
 import { namesChange, readLoggedText, readLoggedUndo, withClusterOptions } from './logged-text.ts';
 import { type ChangeRecord, MOVED_ON, outcomeTexts, problemKinds } from './record.ts';
 
-// A log ends where its console stopped. What became of the change and of the cluster since, only the peers can tell:
-// by the cluster's lock, and by their audit logs, which get a note whenever the lock is taken or released.
+// Brings the record of a change up to date (`reconcileRecord`). The record comes from one console's log, but another
+// console may since have resumed or ended the change, or made a later one. The evidence is on the peers: the cluster's
+// lock, and their audit logs, which get a note whenever the lock is taken or released.
 // A change keeps its lock id. The lock's epoch starts at 1, and rises each time somebody resumes the change.
 
 /** The state of the cluster's lock as it was last read; null if it wasn't read. */
@@ -34,8 +35,8 @@ export type ChangeEvidence = {
 export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 'lost-lock'].includes(end);
 
 /**
- * Returns the note with which another console ended a change; undefined if none is known, or its own log has
- * the end.
+ * Returns the audit note with which another console released the change's lock: the log's own copy if it has one, or
+ * else the peers'. Undefined if no note is known, or if the console that wrote the log ended the change itself.
  */
 export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeEvidence) => {
   if (!endsEarly(record) || record.release) return record.release;
@@ -121,21 +122,17 @@ const completeFromLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvide
     if (isWatched || record.undo.length === 0) return record;
     return withoutUndo(record, 'Not offered: it is not known whether somebody has gone on with this change.');
   }
-  const isSameChange = lockRecord?.id === opened.lock;
-  // A lock is left behind if its change is unfinished and no console works on it, so that it can be resumed.
-  const isLeftBehind = isSameChange && lock?.kind === 'left-behind';
-  let resume: string | undefined;
-  if (isLeftBehind) resume = record.resume ?? render(consoleCommand('resume'), { clusterOptions });
-  if (lockRecord && isSameChange) {
-    const wasResumedSince = epoch !== undefined && lockRecord.epoch > epoch;
-    if (!wasResumedSince) return { ...record, resume: resume ?? record.resume };
-  }
+  if (!lockRecord || lockRecord.id !== opened.lock) return withSequel(record, MOVED_ON, undefined);
 
-  // The change went on without this log: somebody resumed it, or its lock is gone.
-  let sequel: string = MOVED_ON;
-  if (isSameChange) sequel = `resumed by ${lockRecord?.who}`;
-  if (isLeftBehind) sequel += ', not finished';
-  return withSequel(record, sequel, resume);
+  // The lock still belongs to this change.
+  const wasResumedSince = epoch !== undefined && lockRecord.epoch > epoch;
+  const resumedBy = `resumed by ${lockRecord.who}`;
+  if (lock?.kind === 'left-behind') {
+    // No console is working on the change, so it can be resumed.
+    const resume = record.resume ?? render(consoleCommand('resume'), { clusterOptions });
+    return wasResumedSince ? withSequel(record, `${resumedBy}, not finished`, resume) : { ...record, resume };
+  }
+  return wasResumedSince ? withSequel(record, resumedBy, undefined) : { ...record, resume: record.resume };
 };
 
 /** The kinds of change, and the outcomes of any change, that leave the files and the members as they were. */
@@ -174,8 +171,8 @@ const withoutOutdatedUndo = (record: ChangeRecord, { lock, audits = [], isWatche
   if (isWatched || peersShowNoLaterChange) return record;
   const doubt = 'It is not known whether the cluster was changed since, so an undo may do harm now.';
   // An undo by weave-console is still safe to show, since it checks the cluster first. A shell command doesn't.
-  const hasNoShellCommands = record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text));
-  if (hasNoShellCommands)
+  const isUndoneByConsole = record.undo.every(({ text, isCommand }) => !isCommand && namesChange(text));
+  if (isUndoneByConsole)
     return { ...record, undo: [{ text: `${doubt} When the change ended, it was:` }, ...record.undo] };
   const showLog = consoleCommand('history', 'show', run, '--json');
   return withoutUndo(record, render(msg`${doubt} The log has the commands: ${showLog}`));

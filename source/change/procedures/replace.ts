@@ -17,42 +17,42 @@ import { type AddressChoice, joinParams } from './params/cluster-address.ts';
  */
 const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
   const { id: run, target, newHosts, others } = plan;
-  const id = target.address;
-  const [next] = hostAddresses(newHosts);
+  const oldHost = target.address;
+  const [newHost] = hostAddresses(newHosts);
   const join = joinCluster({
     run,
     members: [...others, target],
     newHosts,
-    leaving: id,
+    leaving: oldHost,
     addressChoice: plan.params,
   });
   const remaining = [...others, ...join.hosts];
   const afterJoin = { ...plan, others: remaining };
   const leave = leaveCluster(target, hostAddresses(remaining));
   return {
-    title: msg`Replace ${hostRef(id)} with ${hostRef(next)}`,
+    title: msg`Replace ${hostRef(oldHost)} with ${hostRef(newHost)}`,
     about: [
-      msg`${hostRef(next)} joins first. ${hostRef(id)} is not touched until ${hostRef(next)} is linked and its traffic is tested.`,
+      msg`${hostRef(newHost)} joins first. ${hostRef(oldHost)} is not touched until ${hostRef(newHost)} is linked and its traffic is tested.`,
     ],
     aboutHosts: join.describe,
     hosts: [...others, target, ...join.hosts],
     steps: (saved) => [
       preCheck({
-        why: msg`The cluster must be healthy, ${hostRef(next)} clean and reachable, and ${hostRef(id)} able to leave.`,
+        why: msg`The cluster must be healthy, ${hostRef(newHost)} clean and reachable, and ${hostRef(oldHost)} able to leave.`,
         preconditions: [
-          runsForHandover(id),
+          runsForHandover(oldHost),
           // The only peer of a cluster hands its addresses over to the new one.
-          ...(others.length > 0 ? [canHandOverAddresses(id, hostAddresses(others))] : []),
+          ...(others.length > 0 ? [canHandOverAddresses(oldHost, hostAddresses(others))] : []),
           ...join.clusterChecks,
           ...join.hostChecks,
-          ...leave.hostChecks.map((hostCheck) => checkOfHost(id, hostCheck)),
+          ...leave.hostChecks.map((hostCheck) => checkOfHost(oldHost, hostCheck)),
         ],
         saveState: (context) => ({ ...join.saveState(context), ...leave.saveState(context) }),
       }),
       ...join.configure(saved),
       // How the new peer connects to the old one is known only once it runs.
       ...join.start(saved, {
-        saveState: (context) => captureConnectTargets(context, id, hostAddresses(remaining)),
+        saveState: (context) => captureConnectTargets(context, oldHost, hostAddresses(remaining)),
       }),
       ...leave.steps(saved),
       ...unlistSteps(afterJoin, saved),
@@ -70,7 +70,7 @@ export const replacePeer = defineProcedure({
   kind: 'replace-peer',
   command: 'replace',
   description: 'replace a running, dead or reinstalled peer',
-  phrase: (host, [next]) => (host === null ? 'replace a peer' : `replace ${host} with ${next}`),
+  phrase: (host, [newHost]) => (host === null ? 'replace a peer' : `replace ${host} with ${newHost}`),
   scope: 'member',
   newHosts: 'one',
   key: { name: 'X' },

@@ -42,9 +42,9 @@ export const whenToRollBack = {
   isCalledFor: (context: CheckContext, started: readonly HostAddress[]): boolean => {
     const isSeenByNoPeer = (id: HostAddress) =>
       context.view.peers.some((peer) => peer.id === id && peer.seenBy.length === 0);
-    // Only what was read from a host after this time counts as evidence of a failed start.
-    const sinceEver = 0;
-    const hasFailedToStart = (id: HostAddress) => startFailureReason(id)(context, sinceEver) !== null;
+    // A reading of any age counts as evidence of a failed start.
+    const oldestReadingTime = 0;
+    const hasFailedToStart = (id: HostAddress) => startFailureReason(id)(context, oldestReadingTime) !== null;
     const lost = started.filter((id) => isSeenByNoPeer(id) || hasFailedToStart(id));
     return lost.length * 2 > started.length;
   },

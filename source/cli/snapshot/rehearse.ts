@@ -127,6 +127,7 @@ const runRehearseCommand = async ({ from, ...options }: Options): Promise<number
   const snapshot = fromFile?.snapshot ?? (await takeSnapshot(clusterOptions));
   refuseUnusableSnapshot(snapshot, options.spare ?? [], from);
   const file = fromFile?.file ?? saveTemporarySnapshot(snapshot);
+  // Replay the snapshot's stored answers, to see the real cluster and its lock as they were then.
   const replay = replaySnapshot(snapshot);
   const real = await withPoll(replay, (view) => view);
   const lock = await readLock(replay.parts.inventory, real, replay.read);

@@ -11,7 +11,13 @@ import { createEntryResolver } from '../members/entry-resolver.ts';
 import { hostWithLabel, MAX_UNFOLDED_NAME } from './labels.ts';
 import { fullName, hostDisplayName } from './peer-status.ts';
 
-/** Returns the owners in the ring with this peer name or nickname. The ring still names a host that is down. */
+// Finds the hosts that a typed word means, and chooses the names by which messages show hosts. Weave knows a host by
+// its peer name (like a MAC address) and its nickname. The console adds a label: a short name such as `worker-01`.
+
+/**
+ * Returns the owners with this peer name or nickname in the ring, weave's table of which peer owns which IP addresses.
+ * The ring still has the names of a host that is down.
+ */
 export const ownersNamed = (word: string, view: ClusterView) =>
   view.space.rings.flatMap(({ shares }) =>
     shares.filter(({ name, nickname }) => name === word || nickname === word),
@@ -24,19 +30,19 @@ export const hostsNamed = (
   view: ClusterView,
 ): readonly HostConfig[] => {
   const owners = ownersNamed(word, view);
-  const isOwner = ({ name, nickname }: PeerView) =>
+  const isNamedInRing = ({ name, nickname }: PeerView) =>
     owners.some((owner) => (name === null ? owner.nickname === nickname : owner.name === name));
   const peers = view.peers.filter(
     (peer) =>
       [peer.id, peer.nickname, peer.name].includes(word) ||
-      isOwner(peer) ||
+      isNamedInRing(peer) ||
       // A peer that never ran has no nickname yet. It would be its hostname.
       (peer.nickname === null && peer.host.lastReading?.facts.hostname === word),
   );
-  const spares = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
-  const ids = [...peers.map(({ id }) => id), ...spares.map(({ peer }) => peer.address)];
-  const listed = createEntryResolver(allHosts(view))(word);
-  if (listed !== null) ids.push(listed);
+  const nonMembers = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
+  const ids = [...peers.map(({ id }) => id), ...nonMembers.map(({ peer }) => peer.address)];
+  const byPeersEntry = createEntryResolver(allHosts(view))(word);
+  if (byPeersEntry !== null) ids.push(byPeersEntry);
   const named = hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
   if (named.length > 0) return named;
   const labelled = hostWithLabel(view, word);
@@ -54,7 +60,7 @@ export const formatHosts = (
 ): string => {
   const names = ids.map(nameOf);
   if (!view.labels || names.every((name) => name.length <= MAX_UNFOLDED_NAME)) return names.join(' ');
-  // People search for an address, and paste it.
+  // IP addresses are never folded, so that people can search for them and paste them.
   const folded = (names.some(isIp) ? names : foldNames(names)).join(' ');
   const isAll =
     ids.length > 2 && ids.length === view.peers.length && view.peers.every(({ id }) => ids.includes(id));
@@ -89,8 +95,9 @@ export const renderForView = (view: ClusterView, message: Message): string =>
 
 /** Lists hosts in a table or the timeline, where even the shortest names are a range: `h1-h5`. */
 export const formatHostRange = (view: ClusterView, ids: readonly HostAddress[]): string => {
-  const range = formatNameRange(ids.map((id) => hostDisplayName(view, id)));
-  return range.includes(' ') ? formatHosts(view, ids) : range;
+  const rangeOrList = formatNameRange(ids.map((id) => hostDisplayName(view, id)));
+  const isList = rangeOrList.includes(' ');
+  return isList ? formatHosts(view, ids) : rangeOrList;
 };
 
 /**

@@ -111,7 +111,7 @@ const toNameServer = (drop: Drop, flow: Flow | undefined): readonly Exception[] 
   const { link, port, address, network } = drop.resolver ?? { link: 'docker0', port: 53 };
   const inLink = drop.family === 'bridge' ? 'veth*' : link;
   const ends = { inLink, sources: flow && [flow.source], targets: address ? [address] : undefined };
-  // Without a flow the name server is weaveDNS on the host. A flow's server is the host if it is on Docker's bridge.
+  // The host itself answers if the lookups go to weaveDNS (there is no flow), or to an address on Docker's bridge.
   const isForHost = drop.hook !== 'forward' && (!flow || rangesOverlap(address ?? '', network ?? ''));
   const requests: readonly Exception[] = [
     { ...ends, protocol: 'udp', ports: [port] },

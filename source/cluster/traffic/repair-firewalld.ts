@@ -76,7 +76,7 @@ const repairInZone = ({ chain, zones = [], resolver }: Drop, exceptions: readonl
   // The chains of the zone `public` are `filter_IN_public`, `filter_IN_public_deny` and so on.
   const zone = zones.findLast((name) => `${chain}_`.startsWith(`filter_IN_${name}_`));
   const commands = exceptions.flatMap((exception) => {
-    // A rich rule can't name a link, so the lookups of containers are known by their subnet.
+    // A rich rule can't name an interface, so the DNS lookups of containers are matched by their subnet.
     const sources = exception.sources ?? [resolver?.network ?? DEFAULT_DOCKER_SUBNET];
     return NOW_AND_PERMANENT.map((program) =>
       addRichRule(words(program, zone && `--zone=${zone}`), { ...exception, sources }),
@@ -120,8 +120,9 @@ export const repairFirewalld = (
 ): Repair => {
   if (drop.hook === 'input') return repairInZone(drop, exceptions);
   if (drop.hook === 'forward') {
-    // The rich rules of a policy match addresses. Exceptions that name only links need a zone, or else `range`.
+    // The rich rules of a policy match addresses. Exceptions that name only interfaces need a zone, or else `range`.
     if (exceptions.some(({ sources }) => sources)) return repairByPolicy(exceptions);
+    // Only the exception for all traffic between containers names no protocol.
     const isBetweenContainers = exceptions.every(({ protocol }) => !protocol);
     const unusedZone = CLOSED_ZONES.find((name) => !drop.zones?.includes(name));
     if (isBetweenContainers && unusedZone) return repairByClosedZone(unusedZone);

@@ -56,9 +56,9 @@ const describeNetwork = (
 };
 
 /**
- * Whether a rule added with the `ufw` command would apply before this drop. The rules of before.rules and DOCKER-USER
- * come earlier than that. On output it helps only between the routers (`link`): other packets there are replies, for
- * which `repairUfw` adds no rule.
+ * Whether a rule added with the `ufw` command would take effect before this drop. It would come too late for a drop in
+ * before.rules or DOCKER-USER. On output, only traffic between weave's routers (`link`) qualifies: all other packets
+ * there are replies, and `repairUfw` adds no rules for replies.
  */
 const isAfterUfwRules = ({ owner, table, chain, entry, packets, hook }: Drop): boolean =>
   owner === 'ufw' &&

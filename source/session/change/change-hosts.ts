@@ -11,16 +11,20 @@ import type { ChangeServiceParts } from './model.ts';
 /** How long a change waits for the files of slow hosts, in ms. */
 const filesReadTimeout = 20_000;
 
-/** Waits until the PEERS files were read, since they say who is a member, but at most for `filesReadTimeout`. */
+/**
+ * Waits until the PEERS files were read, since they say who is a member.
+ * Gives up after `filesReadTimeout`, multiplied by the wait factor of the slowest host.
+ */
 export const untilFilesRead = async (session: Session, clock: Clock): Promise<void> => {
-  const { promise: tooLate, resolve } = Promise.withResolvers<boolean>();
+  const { promise: timedOut, resolve } = Promise.withResolvers<boolean>();
   let cancel = clock.after(filesReadTimeout, () => {
     // By now it is known whether a host is slow.
     const extraTime = filesReadTimeout * (waitFactor(session.snapshot().view) - 1);
     if (extraTime > 0) cancel = clock.after(extraTime, () => resolve(false));
     else resolve(false);
   });
-  await waitUntil(session, () => session.filesRead() || null, tooLate);
+  // Null means "keep waiting".
+  await waitUntil(session, () => session.filesRead() || null, timedOut);
   cancel();
 };
 
@@ -41,6 +45,7 @@ export const createTemporaryHosts = (parts: ChangeServiceParts) => {
   return {
     /** Starts to watch `[USER@]HOST` if the config lacks it. Then waits for the PEERS files, also without a target. */
     prepare: async (target: HostAddress | null): Promise<void> => {
+      // A weave peer name has the form of a MAC address, so SSH can't connect to it.
       if (target !== null && !isPeerName(target) && findHostConfig(session, target) === null) {
         const host = await parts.hostAt(target);
         const { inventory } = session.snapshot();

@@ -10,11 +10,11 @@ import type { LockRecord } from '../../lock/record.ts';
 import { waitForCondition } from '../emitter.ts';
 import type { Session } from '../model.ts';
 
-/**
- * Returns the hosts under the addresses that a lock record has for them, since its steps and saved state use those. One
- * console may know a host by its login address, and another by its address in PEERS. A new host that was only found in
- * PEERS, and can't be read there, is left out: the record has the address at which people log in to it.
- */
+// Two consoles may know one host by different addresses, say `h2.example.com` for SSH and `10.0.0.2` from weave's PEERS
+// list. The steps and saved state in a lock record use the addresses of the console that began the change, so a console
+// that resumes the change must switch to them.
+
+/** Returns the hosts, each renamed to the address that the lock record uses for it. */
 export const hostsAsRecorded = (
   hosts: readonly HostConfig[],
   view: ClusterView,
@@ -23,6 +23,7 @@ export const hostsAsRecorded = (
   const states = allHosts(view);
   const configAddressOf = createEntryResolver(states);
   const added = addedHosts(runningChange(record.procedure, record.target, record.newHosts));
+  // A host that the change adds may be listed in PEERS under another address, which the change has saved.
   const peersEntryOf = (id: HostAddress) =>
     added.includes(id) ? hostPart(savedEntry(record.step?.notes ?? {}, id)) : id;
 
@@ -37,15 +38,16 @@ export const hostsAsRecorded = (
 
   const result: HostConfig[] = [];
   for (const host of hosts) {
-    const address = recordedAddresses.get(host.address);
+    const recordedAddress = recordedAddresses.get(host.address);
     const state = states.find(({ peer }) => peer.address === host.address);
-    const keepsAddress = address === undefined || state === undefined || record.peers.includes(host.address);
-    if (keepsAddress) {
+    const needsRenaming = recordedAddress !== undefined && !record.peers.includes(host.address);
+    if (!needsRenaming || state === undefined) {
       result.push(host);
       continue;
     }
-    const isUnreadNewHost = added.includes(address) && state.lastReading === null;
-    if (!isUnreadNewHost) result.push({ ...loginInUse(state), address });
+    // Drop a new host that was never read at its address in PEERS. Its real login address is the one in the record.
+    const isUnreadNewHost = added.includes(recordedAddress) && state.lastReading === null;
+    if (!isUnreadNewHost) result.push({ ...loginInUse(state), address: recordedAddress });
   }
   return result;
 };

@@ -26,7 +26,7 @@ const readHead = (text: string): { readonly cipher?: string; readonly publicKey?
     const kdf = next();
     const kdfOptions = next();
     // Each of these has a length of 4 bytes before it, and the number of keys follows in 4 bytes.
-    const firstKeyOffset = start + cipher.length + kdf.length + kdfOptions.length + 16;
+    const firstKeyOffset = start + cipher.length + kdf.length + kdfOptions.length + 3 * 4 + 4;
     return { cipher: cipher.toString('latin1'), publicKey: sshStringReader(bytes, firstKeyOffset)() };
   } catch {
     return {};
@@ -85,12 +85,11 @@ export const readKeyFile = (path: string): KeyFile => {
     return unusable('it is on a hardware token, which only ssh and an agent can use', head);
   if (type && !isBuiltInType(type)) return unusable(`it has the type ${type}, which only ssh can use`, head);
   const isLocked = cipher !== 'none' || /^Proc-Type: 4,ENCRYPTED|BEGIN ENCRYPTED PRIVATE KEY/m.test(text);
-  let key: ParsedKey | null = null;
-  if (!isLocked) key = parsedKeys.get(text) ?? parsePrivateKey(text);
+  const key = isLocked ? null : (parsedKeys.get(text) ?? parsePrivateKey(text));
   parsedKeys.set(text, key);
   if (key === null && !isLocked)
     return unusable('it is not a private key in a format that this program reads');
-  // As for ssh: nobody else may use the user's own key.
+  // Like ssh, refuse a key file that the group or others can access.
   if ((mode & 0o077) !== 0)
     return unusable(`others can use it (mode ${mode.toString(8)}). Fix: chmod 600 ${quote(path)}`, head);
   if (key === null)

@@ -62,6 +62,7 @@ export const createQuestions = (): Questions => {
   let isSudoAllowed = false;
   return {
     answered: async () => {
+      // An empty job waits for all turns queued so far. Repeat if more were queued meanwhile.
       let before: number;
       do {
         before = turns;

@@ -35,6 +35,9 @@ const spawnSsh = (command: readonly string[], env: NodeJS.ProcessEnv) =>
     env: { ...process.env, ...env },
   });
 
+/** The result of a prompt handler that sends nothing back to `ssh`. */
+const NO_REPLY = null;
+
 /** Returns the problem of a prompt of `ssh` when nobody may be asked. */
 const unansweredProblem = (peer: HostConfig, question: string): ConnectionProblem => {
   const key = parseHostKeyPrompt(question);
@@ -63,37 +66,45 @@ export const logInBySystemSsh = async (
   const jumpChannel = jump && (await connectThroughJump(jump, peer, signal));
   if (jumpChannel && 'kind' in jumpChannel) return { kind: 'problem', why: jumpChannel };
   const timeouts = loginTimeouts(peer);
-  // `ssh` has one limit for TCP and for the greeting. It also runs while a person answers a ProxyCommand.
+  // The ConnectTimeout of `ssh` covers both the TCP connection and the server's greeting. It keeps running while a
+  // ProxyCommand prompts the user, so an interactive login gets the longest limit.
   let connectTimeout = timeouts.connect;
   if (ask) connectTimeout = timeouts.login;
   else if (isUp || jump || peer.ssh?.hasProxyCommand) connectTimeout = timeouts.handshake;
 
+  // The first call of `end` or `fail` decides the result. Later calls do nothing.
   const { promise: ended, resolve: end } = Promise.withResolvers<LoginResult>();
   const fail = (why: ConnectionProblem, flags: { needsPerson?: boolean } = {}) =>
     end({ kind: 'problem', why, fallbackReason, ...flags });
   const failWithError = ({ message }: Error) => fail(problemFromSshStderr(peer, message));
   const startTimeout = () =>
     clock.after(timeouts.login, () => fail(timeoutProblem(where, 'login', timeouts.login / 1000)));
-  // The folder holds the control socket and the pipes to `ssh`.
+  // The folder holds the control socket and the pipes to `ssh`. If it can't be made, `ended` has the error.
   const folder = await makeLoginFolder().catch(failWithError);
   if (!folder) return ended.finally(() => jumpChannel?.destroy());
 
-  // Answer the prompts of `ssh`. The time limit pauses while a question is open.
   let cancelTimeout = startTimeout();
-  const answer = createPromptAnswerer(peer, passwords, ask);
+  const restartTimeout = () => {
+    cancelTimeout = startTimeout();
+    // The timer must not outlive the login, which may have ended already.
+    void ended.then(cancelTimeout);
+  };
+
+  // Answer the prompts of `ssh`. The time limit is off while a question is open.
+  const getAnswer = createPromptAnswerer(peer, passwords, ask);
   const { env, stop: stopListening } = listenForQuestions(folder, async (question) => {
     cancelTimeout();
-    const isExpired = wantsNewPassword(question);
-    const text = isExpired ? null : await answer(question);
-    cancelTimeout = startTimeout();
-    // The login may have ended during the question. The new timer must not outlive it.
-    void ended.then(cancelTimeout);
-    // Null sends no reply to `ssh`. A request to touch a hardware key takes none.
-    if (text !== null) return isTouchPrompt(question) ? null : text;
-    if (isExpired) fail(passwordExpiredProblem(peer));
+    const isPasswordExpired = wantsNewPassword(question);
+    const answer = isPasswordExpired ? null : await getAnswer(question);
+    restartTimeout();
+    // A request to touch a hardware key needs no reply.
+    if (answer !== null) return isTouchPrompt(question) ? NO_REPLY : answer;
+
+    // Without an answer, the login fails.
+    if (isPasswordExpired) fail(passwordExpiredProblem(peer));
     else if (ask) fail(questionCancelledProblem(where));
     else fail(unansweredProblem(peer, question), { needsPerson: true });
-    return null;
+    return NO_REPLY;
   });
 
   // Start `ssh` as a ControlMaster, and keep the end of its error output.

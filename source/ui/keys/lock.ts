@@ -80,7 +80,7 @@ const askToGoOnWithoutMajority = (ui: Ui) => {
       'Only if they are dead. If one lives and is only cut off, a console there can change the cluster at the same time.',
     ],
     ...confirmWordField(cluster, 'go on'),
-    // If this try is refused too, it is retried with a newer consent, which then replaces this one.
+    // This consent is only a default: after another refusal, the operation is called again with a newer one.
     onAnswer: (typed) =>
       runLockOperation(ui, progressText, (service, consent = { seen, typed }) => retry(service, consent)),
   });
@@ -97,7 +97,7 @@ const nothingToResume = { no: 'There is no change to resume.' };
 
 /**
  * The key bindings for the lock: resume, force unlock, go on without a majority, and check again.
- * A label `{ no }` refuses its key with that message.
+ * A label `{ no }` refuses its key with that message. A key with `decides` is ignored in a paste or a burst of keys.
  */
 export const lockKeys: readonly KeyBinding[] = [
   {

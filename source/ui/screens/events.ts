@@ -13,19 +13,22 @@ import { drawPage } from './page.ts';
 const minute = 60_000;
 const hour = 3_600_000;
 
+/** The columns before an event's text, which hold its time and severity. */
+const textIndent = 12;
+
 /** Draws one event with its whole text, on as many lines as that takes. */
 const wrappedEvent = ({ wall, severity, text }: EventLine, columns: number): readonly Line[] =>
-  wrapWithLabel('', text, Math.max(10, columns - 13)).map((parts, index) => {
+  wrapWithLabel('', text, Math.max(10, columns - textIndent - 1)).map((parts, index) => {
     if (index === 0)
       return [
         span(`   ${timeOfDay(wall)}  `, 'dim'),
         span(`${severityGlyph[severity]} `, severity),
         ...parts,
       ];
-    return [span(' '.repeat(12)), ...parts];
+    return [span(' '.repeat(textIndent)), ...parts];
   });
 
-/** Draws the events of the hour before `wall`, and the earlier ones by day. */
+/** Draws the events of the hour before the wall-clock time `wall`, and the earlier ones by day. */
 const eventSections = memoize((events: readonly EventLine[], columns: number, wall: number) => {
   const draw = (some: readonly EventLine[]) => some.flatMap((event) => wrappedEvent(event, columns));
   const recent = events.filter((event) => event.wall >= wall - hour);
@@ -51,6 +54,7 @@ const unrecorded =
 export function eventsScreen(context: ScreenContext): Drawing {
   const { model, columns, wall } = context;
   const events = timeline(context);
+  // The time is rounded to the minute, so that redraws can reuse the cached sections.
   const { lastHour, earlier } = eventSections(events, columns, wall - (wall % minute));
   const isSnapshot = model.inventory.copy?.kind === 'snapshot';
   const gaps = isSnapshot ? [] : timelineGaps(model.view);

@@ -57,14 +57,17 @@ export function scrollPane(
   const page = isPaneFixed ? roomBelow : roomInPane;
 
   // What scrolls is the pane's lines, unless it is fixed, followed by the lines below.
-  const belowStart = isPaneFixed ? 0 : pane.lines.length;
-  const maxScroll = Math.max(0, belowStart + below.length - page);
+  const scrollingPaneLines = isPaneFixed ? 0 : pane.lines.length;
+  const maxScroll = Math.max(0, scrollingPaneLines + below.length - page);
   const start = Math.min(wantedScroll, maxScroll);
   const end = start + page;
   let shownPane = isPaneFixed ? pane : { ...pane, lines: pane.lines.slice(start, end) };
-  let shownBelow = below.slice(Math.max(0, start - belowStart), Math.max(0, end - belowStart));
+  let shownBelow = below.slice(
+    Math.max(0, start - scrollingPaneLines),
+    Math.max(0, end - scrollingPaneLines),
+  );
 
-  const isUnread = end < belowStart;
+  const isUnread = end < scrollingPaneLines;
   const hiddenLines = maxScroll - start;
   if (isUnread) {
     shownPane = { ...shownPane, footer: line(` ${unreadHint} (Space) `, 'inverse') };

@@ -74,16 +74,17 @@ type Scripts = UpgradeFacts['scripts'];
 
 /**
  * Returns the release that the hosts are being upgraded to, judged by each host's `weave.new` or else its installed
- * script. Undefined unless a majority has that release, so that one peer can't choose what root runs on all. Also
- * undefined if no host has it as `weave.new` and some host has a newer release.
+ * script. Undefined if there is no safe choice.
  */
 export const nextRelease = (hosts: readonly Scripts[]): Release | undefined => {
   const releases = hosts.flatMap((host) => host.new ?? host.installed ?? []);
   const candidate = mostCommonRelease(releases);
   if (!candidate) return undefined;
   const hostsWithCandidate = releases.filter(({ digest }) => digest === candidate.digest).length;
+  // A single peer must not be able to choose the script that root runs on all hosts.
   if (hostsWithCandidate < majorityOf(hosts.length)) return undefined;
 
+  // Go to an older release only if somebody has staged it as `weave.new`.
   const isStaged = hosts.some((host) => host.new?.digest === candidate.digest);
   const isDowngrade = releases.some(({ version }) => isOlderVersion(candidate.version, version));
   if (isDowngrade && !isStaged) return undefined;

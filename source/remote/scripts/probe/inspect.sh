@@ -1,12 +1,14 @@
-# Part of probe.sh: the facts that only a change needs.
+# Part of probe.sh: reads the extra facts that a maintenance change needs and routine polling doesn't.
+# The entry point is `inspect`, at the end. `emit FIELD TEXT` prints one fact for the console.
 #
-# Uses, besides common.sh and the arguments of probe.sh:
+# Variables set elsewhere:
+#   $more_unit_files, $needs            the values of the probe's options --unit-file and --needs
+#   $will_start                         not empty if the console asked for the facts needed to start weave
+#   $sudo, $timeout                     command prefixes, which may be empty
+#   $root, $nl                          a path prefix, empty except in the demo, and a newline
 #   $fragment, $dropins, $needs_reload  systemd's FragmentPath, DropInPaths and NeedDaemonReload of the unit (unit.sh)
 #   $launcher                           the weave script that the unit launches; empty if there is none (unit.sh)
 #   $state, $config                     the state of weave's container, and its arguments and variables (container.sh)
-#
-# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 
 # Prints whether a command under lock/fence.sh still runs. Such a command holds a flock on `lock.running`.
 emit_fence_state() {
@@ -18,15 +20,16 @@ emit_fence_state() {
   case $? in 0) emit running no ;; 1) emit running yes ;; esac
 }
 
-# Prints the unit, its drop-ins and the files of `--unit-file` as they are, and whether the host has each thing of
-# `--needs`.
+# Prints the contents of weave's unit file, its drop-ins and $more_unit_files, and whether each path or unit in $needs
+# exists.
 emit_unit_files() {
   emit unit-reload "$needs_reload"
-  # read_file (environment.sh) prints a file. Of the drop-ins for all services, only the administrator's count.
+  # read_file (environment.sh) prints a file. A drop-in counts if it is in /etc or belongs to this unit alone.
   for file in $dropins; do case $file in "$root"/etc/* | *"/$unit.d/"*) read_file unit "$file" ;; esac; done
   for file in $more_unit_files; do
     if ! contains " $dropins " " $root$file "; then read_file unit "$root$file"; fi
   done
+  # Marks the end of the last file's facts.
   emit file end
 
   # A need is a path, or the name of a unit.
@@ -34,6 +37,7 @@ emit_unit_files() {
     case $need in
     /*) if $sudo test -e "$root$need"; then emit has "yes $need"; else emit has "no $need"; fi ;;
     *)
+      # `timed LABEL COMMAND...` runs the command, and reports a timeout under that label.
       loaded=$(timed systemctl $timeout systemctl show "$need" -p LoadState) || continue
       if [ "$loaded" = LoadState=loaded ]; then emit has "yes $need"; else emit has "no $need"; fi ;;
     esac
@@ -46,6 +50,7 @@ emit_unit_files() {
   [ ${#content} -le 65537 ] || return
   emit unit-path "$fragment"
   mode=$($sudo stat -L -c %a -- "$fragment") && emit unit-mode "$mode"
+  # Sets $digest.
   hash_file "$fragment"
   emit unit-file-digest "$digest"
   emit_exact unit-content "$content"
@@ -77,7 +82,8 @@ emit_ssh_connection() {
   if [ -n "$ends" ]; then emit ssh-connection "$ends"; fi
 }
 
-# inspect [ENTRY HOST PORT]...: prints what $extras asks for, and tests the other hosts, 16 at a time.
+# inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that
+# optional group of facts. The emit_ functions for images, disks and iptables are in start.sh.
 inspect() {
   emit_fence_state
   emit_unit_files
@@ -91,6 +97,7 @@ inspect() {
   # These two are in probe-upgrade.sh.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi
+  # Test whether each HOST resolves and accepts a connection on PORT, 16 hosts at a time.
   count=0
   while [ $# -ge 3 ]; do
     emit_reach "$1" "$2" "$3" &

@@ -1,8 +1,8 @@
 # Gives weave's bridge, its links and the containers on it another MTU. Weave itself sets the MTU only when it makes the
 # bridge, and a new bridge would cut the containers off and lose the addresses of `weave expose`.
 #
-# Arguments:  those of lib/weave-setup.sh, then the MTU or `default`, and the format in which Docker prints id and
-#             process.
+# Arguments:  those of lib/weave-setup.sh, then the MTU or `default`, then a `docker inspect` template whose output
+#             ends with the container's pid.
 # Output:     the errors of ip.
 # Exit codes: 69  nsenter is missing, or Docker doesn't answer; nothing was changed
 #             1   a link refused the MTU
