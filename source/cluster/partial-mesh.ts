@@ -12,22 +12,25 @@ import { type RuleContext, selectHosts } from './rules/rule.ts';
 export type IndirectPeers = ReadonlyMap<HostAddress, ReadonlySet<HostAddress>>;
 
 /**
- * Finds the pairs of peers of which neither dials the other.
- * If both run and don't even see each other, their link is missing.
+ * Finds the pairs of peers that have no direct link by choice: both run without discovery, and neither dials the other.
+ * `answering` has an entry for each peer that answers now. Links are taken from each peer's last report.
  */
 export const findIndirectPeers = (
   members: readonly HostState[],
-  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  answering: ReadonlyMap<HostAddress, ReportedLinks>,
   directory: PeerDirectory,
 ): IndirectPeers => {
   const withoutDiscovery = members.flatMap(({ peer: { address: id }, lastReport }) =>
-    lastReport?.report.hasNoDiscovery ? { id, links: reportedLinks(lastReport.report, id, directory) } : [],
+    lastReport?.report.hasNoDiscovery ? [{ id, links: reportedLinks(lastReport.report, id, directory) }] : [],
   );
-  type End = (typeof withoutDiscovery)[number];
-  const isIndirect = (a: End, b: End): boolean => {
-    if (a === b || a.links.states.has(b.id) || b.links.states.has(a.id)) return false;
-    const bothAnswer = reported.has(a.id) && reported.has(b.id);
+  type Peer = (typeof withoutDiscovery)[number];
+  const isIndirect = (a: Peer, b: Peer): boolean => {
+    if (a === b) return false;
+    const eitherReportsLink = a.links.states.has(b.id) || b.links.states.has(a.id);
+    if (eitherReportsLink) return false;
+    const bothAnswer = answering.has(a.id) && answering.has(b.id);
     if (!bothAnswer) return true;
+    // Two running peers must see each other through other peers. If they don't, the missing link is a fault.
     return a.links.sees.has(b.id) && b.links.sees.has(a.id);
   };
   const indirect = new Map<HostAddress, ReadonlySet<HostAddress>>();
@@ -47,7 +50,7 @@ export const isPartialMesh = (cluster: RuleContext, ids: readonly HostAddress[])
     .filter(hasNoDiscovery)
     .flatMap(({ id, facts, report }) => {
       const entries = launchPeers(facts) ?? report?.targets;
-      return entries ? { id, listed: new Set(entries.map((entry) => cluster.hostOf(entry))) } : [];
+      return entries ? [{ id, listed: new Set(entries.map((entry) => cluster.hostOf(entry))) }] : [];
     })
     // An entry that matches no host may be any of them.
     .filter(({ listed }) => !listed.has(null));

@@ -105,8 +105,9 @@ export const whyCannotSend = (state: LockState, peer: HostAddress, now: Millis):
   if (phase.kind !== 'held') return 'the lock is not held yet';
   const suspended = whySuspended(state, phase.need, now);
   if (suspended !== null) return suspended;
-  // The record must first say that the command of `this` step may have been sent, so that whoever resumes knows it.
-  if (record.step?.sent !== 'this') return 'the command was not announced to the peers';
+  // Before a command is sent, the record must say so, for whoever resumes the change after a crash.
+  const isCommandAnnounced = record.step?.sent === 'this';
+  if (!isCommandAnnounced) return 'the command was not announced to the peers';
   if (!isStepWritten(state, now)) return `the step is not yet written to ${phase.need} peers`;
   const voter = state.voters.get(peer);
   if (voter === undefined) return `${peer} is not among the peers of this lock`;

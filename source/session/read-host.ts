@@ -15,7 +15,7 @@ import { explainShellError, wantsPassword } from '../remote/shell-errors.ts';
 import type { LogLines } from './model.ts';
 
 type ReadOptions = {
-  /** Receives the script's output as it came, for a snapshot. */
+  /** An output parameter: `raw.facts` is set to the script's unparsed output, for a snapshot. */
   readonly raw?: { facts: string };
   readonly parse?: typeof readHostFacts;
 };

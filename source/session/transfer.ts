@@ -42,7 +42,9 @@ export const receiveBytes = async (
         const found = HEADER.exec(head);
         if (found === null) return head.length < LONGEST_BANNER;
         total = Number(found[1]);
-        payloadStart = found.index + found[0].length - earlierLength;
+        // In latin1 each byte is one character, so positions in `head` count bytes.
+        const headerEnd = found.index + found[0].length;
+        payloadStart = headerEnd - earlierLength;
       }
       if (payloadStart < bytes.length) isWanted = await take(bytes.subarray(payloadStart), total);
       return isWanted;
@@ -60,7 +62,7 @@ export const receiveBytes = async (
 export const changeWithProgress = async (
   shell: ChangingShell,
   command: Command<'changes'>,
-  read: (host: HostAddress) => RemoteShell,
+  shellOf: (host: HostAddress) => RemoteShell,
   onProgress: (progress: Progress) => void,
 ): Promise<Outcome> => {
   const { feed, showsOutput } = command;
@@ -70,7 +72,7 @@ export const changeWithProgress = async (
   let problem: string | null = null;
   const outcome = await shell.change(command, {
     moreInput: async (write) => {
-      problem = await receiveBytes(read(feed.from), feed.command, (bytes, total) => {
+      problem = await receiveBytes(shellOf(feed.from), feed.command, (bytes, total) => {
         sent += bytes.length;
         onProgress({ sent, total });
         return write(bytes);

@@ -64,6 +64,7 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
 
     const outcome = await runner.run(command, line, options);
     // csh exits with 1 on a line that it can't parse, and runs none of it. Even so, only a read is sent again.
+    // Reads are the commands that may be killed at their time limit.
     const isRead = options.onTimeout === 'kill';
     const mayBeCsh = isRead && outcome.kind === 'exited' && outcome.code === 1;
     if (mayBeCsh && (await detectCsh())) return send(command, options, mode);

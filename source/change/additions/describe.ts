@@ -14,6 +14,12 @@ import {
 } from './additions.ts';
 import { savedAdditions } from './saved-additions.ts';
 
+// "Additions" are the DNS names from `weave dns-add` and the host addresses from `weave expose`. A restart can lose
+// them, so a change saves and restores them. This file words what is at risk, and what is still missing afterwards.
+
+/** Whether a DNS name was registered for the same container (`owner`) that had its address (`holder`). */
+const pointsToItsOwner = ({ owner, holder }: AddedName): boolean => owner === holder;
+
 /** Lists the first `most` of the distinct items, and counts the rest. */
 const listSome = (items: readonly string[], most: number, separator = ' '): string => {
   const all = [...new Set(items)];
@@ -21,7 +27,7 @@ const listSome = (items: readonly string[], most: number, separator = ' '): stri
   return [...all.slice(0, most), ...rest].join(separator);
 };
 
-/** Lists additions (names of `weave dns-add`, addresses of `weave expose`) for use in a sentence. */
+/** Lists additions for use in a sentence. */
 export const listAdditions = ({ names, exposed }: Additions): string =>
   listSome([...exposed, ...names.map(({ name }) => name)], 12);
 
@@ -32,13 +38,13 @@ const commandsFor = (
   { names, exposed }: Additions,
 ): readonly string[] => {
   const attached = containersOn(context, id)?.attached ?? [];
-  const target = ({ owner, holder, address }: AddedName): string => {
+  const dnsAddArguments = (entry: AddedName): string => {
+    const { owner, address } = entry;
     if (!isContainerId(owner)) return address;
     const container = attached.find((container) => container.id === owner)?.name ?? owner;
-    const isAddressOfContainer = holder === owner;
-    return isAddressOfContainer ? container : `${address} ${container}`;
+    return pointsToItsOwner(entry) ? container : `${address} ${container}`;
   };
-  const forNames = names.map((entry) => `weave dns-add ${target(entry)} -h ${quote(entry.name)}`);
+  const forNames = names.map((entry) => `weave dns-add ${dnsAddArguments(entry)} -h ${quote(entry.name)}`);
   return [...exposed.map((cidr) => `weave expose ${cidr}`), ...new Set(forNames)];
 };
 
@@ -70,6 +76,7 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
   const before = savedAdditions(context.saved, id);
   const host = hostRef(id);
   const lines: Message[] = [];
+  // Additions are saved in the record of the cluster's lock, whose size is limited.
   if (before.dropped > 0)
     lines.push(
       msg`The lock had no room for ${plural(before.dropped, 'added name')} of ${host}. Check weave status dns, and add what is missing.`,
@@ -83,9 +90,11 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
       msg`Whether ${host} has ${listAdditions(before)} again is not known. If not, run there while weave runs:${commands(before)}`,
     ];
   const { restorable, taken } = missing;
-  // A container that came back and has ended since takes its names with it.
-  const isMissed = ({ owner, holder }: AddedName) => owner !== holder || expectsContainers(context.saved, id);
-  const waiting = { names: missing.waiting.filter(isMissed), exposed: [] };
+  // `missing.waiting` has the names whose container is off the network. A container's own names matter only while the
+  // change still waits for containers here. Otherwise it has come back and ended since, and needs no name.
+  const isStillNeeded = (entry: AddedName) =>
+    !pointsToItsOwner(entry) || expectsContainers(context.saved, id);
+  const waiting = { names: missing.waiting.filter(isStillNeeded), exposed: [] };
   if (countAdditions(restorable) > 0)
     lines.push(msg`${host} lacks ${listAdditions(restorable)}. Run there:${commands(restorable)}`);
   if (countAdditions(waiting) > 0)

@@ -58,6 +58,7 @@ const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly Lab
   const wasSentElsewhere = (title: string) => opened.handover?.mayHaveRun.includes(title) === true;
   const changed = steps.filter(({ title, hosts, confirmed, wasDone, wasSkipped }) => {
     const wasSent = hosts.length > 0;
+    // A step that only checks is done, too, but has changed nothing.
     if (wasDone) return wasSent || confirmed.length > 0 || wasSentElsewhere(title);
     return wasSent && !wasSkipped;
   });

@@ -10,18 +10,20 @@ import { restOfGroup } from './step-groups.ts';
 // A rolling change works on one peer after the other. The group of steps for one peer is called its turn.
 
 /**
- * What a confirmation covers, by step id: the file's diff, or the commands. It has secrets, so that a change to
- * them counts, too.
+ * The fingerprint of each step that a confirmation covers, by step id. A fingerprint is a `Secret` because it includes
+ * the passwords in a diff: a changed password must void the confirmation, too.
  */
-type Shown = ReadonlyMap<string, Secret>;
+type Fingerprints = ReadonlyMap<string, Secret>;
 
 /** Returns what must stay the same for a step's confirmation to hold: the diff of its file, or else its commands. */
 const fingerprint = (step: Step, context: CheckContext): Secret => {
-  const diffOf = commandOf(step)?.file?.diff;
-  const diff = diffOf?.(context);
-  const commands = () =>
-    stepCommands(step, context).map(({ on, command }) => [on, command.script, command.args]);
-  return new Secret(JSON.stringify(diffOf ? [diff?.lines, diff?.whole.reveal()] : commands()));
+  const computeDiff = commandOf(step)?.file?.diff;
+  if (computeDiff) {
+    const diff = computeDiff(context);
+    return new Secret(JSON.stringify([diff?.lines, diff?.whole.reveal()]));
+  }
+  const commands = stepCommands(step, context).map(({ on, command }) => [on, command.script, command.args]);
+  return new Secret(JSON.stringify(commands));
 };
 
 /**
@@ -38,32 +40,32 @@ const canBeConfirmedEarly = (step: Step, context: CheckContext, typed?: string):
 };
 
 /**
- * Returns the steps that have work to do. A start or restore looks done while weave still runs, so it also counts
- * if another of these steps will stop weave on its host.
+ * Returns the steps that have work to do, now or after the steps before them. While weave still runs, a step looks done
+ * if it starts weave, or restores the DNS names and addresses that a restart loses. It has work once weave is stopped.
  */
-const withWork = (steps: readonly Step[], context: CheckContext): readonly Step[] => {
+const stepsWithWork = (steps: readonly Step[], context: CheckContext): readonly Step[] => {
   const pending = new Set(steps.filter((step) => !isAlreadyDone(step, context) && !isLeftOut(step, context)));
   const affectingWeave = [...pending].filter((step) => commandOf(step)?.weave);
   const stops = affectingWeave.filter((step) => commandOf(step)?.weave === 'stops');
-  const stopped = new Set(stops.map(({ on }) => on));
-  const restarted = new Set(affectingWeave.flatMap(stepHosts));
+  const hostsToStop = new Set(stops.map(({ on }) => on));
+  const affectedHosts = new Set(affectingWeave.flatMap(stepHosts));
   return steps.filter((step) => {
     if (pending.has(step)) return true;
-    if (step.isRestore) return stepHosts(step).some((id) => restarted.has(id));
-    return commandOf(step)?.weave === 'starts' && stopped.has(step.on);
+    if (step.isRestore) return stepHosts(step).some((id) => affectedHosts.has(id));
+    return commandOf(step)?.weave === 'starts' && hostsToStop.has(step.on);
   });
 };
 
 /** Returns what the operator sees of this step, and of the rest of its group that can be confirmed with it. */
-export const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Shown => {
-  const rest = withWork([step, ...restOfGroup(run, step)], context).filter(
+export const shownForConfirmation = (run: Run, step: Step, context: CheckContext): Fingerprints => {
+  const rest = stepsWithWork([step, ...restOfGroup(run, step)], context).filter(
     (member) => member !== step && canBeConfirmedEarly(member, context, step.confirmWord),
   );
   return new Map([step, ...rest].map((member) => [member.id, fingerprint(member, context)]));
 };
 
 /** Whether two confirmations would cover the same. */
-export const isSameShown = (a: Shown, b: Shown): boolean =>
+export const isSameShown = (a: Fingerprints, b: Fingerprints): boolean =>
   a.size === b.size && [...a].every(([id, shown]) => b.get(id)?.same(shown) === true);
 
 /** Returns what a person reads of a step: the changed lines of its file, or its command. */
@@ -76,7 +78,7 @@ const visibleEffect = (step: Step, context: CheckContext): string =>
  * Returns the steps of the later turns of a rolling change that a person may confirm along with the steps in
  * `shown`: those that do the same on their hosts. Empty until one peer has had its turn.
  */
-export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly Step[] => {
+export const laterTurns = (run: Run, { group }: Step, shown: Fingerprints): readonly Step[] => {
   const { context, phases, at, sent } = run;
   const all = allSteps(run);
   const isOtherTurn = (step: Step) => step.group?.isTurn === true && step.group.id !== group?.id;
@@ -86,19 +88,25 @@ export const laterTurns = (run: Run, { group }: Step, shown: Shown): readonly St
     return isOtherTurn(step) && commandOf(step)?.weave === 'starts' && wasCarriedOut;
   });
   if (!group?.isTurn || !hasFinishedTurn || context === null) return [];
+
   const shownEffects = new Set(
     all.filter(({ id }) => shown.has(id)).map((step) => visibleEffect(step, context)),
   );
   const later = all.slice(at).filter((step) => isOtherTurn(step) && !sent.has(step.id));
-  return withWork(later, context).filter(
-    (step) =>
-      canBeConfirmedEarly(step, context) &&
-      (step.isRestore || shownEffects.has(visibleEffect(step, context))),
+  // The commands of a restore are not known in advance, so the confirmation of its restart covers it.
+  const doesSameAsShown = (step: Step) => step.isRestore || shownEffects.has(visibleEffect(step, context));
+  return stepsWithWork(later, context).filter(
+    (step) => canBeConfirmedEarly(step, context) && doesSameAsShown(step),
   );
 };
 
 /** Returns `shown` with the `laterTurns` added. */
-export const withLaterTurns = (run: Run, step: Step, shown: Shown, context: CheckContext): Shown =>
+export const withLaterTurns = (
+  run: Run,
+  step: Step,
+  shown: Fingerprints,
+  context: CheckContext,
+): Fingerprints =>
   new Map([
     ...shown,
     ...laterTurns(run, step, shown).map((later) => [later.id, fingerprint(later, context)] as const),

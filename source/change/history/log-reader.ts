@@ -7,10 +7,16 @@ import type { Undo } from '../steps/undo.ts';
 import { type LoggedNames, nameInTitle, readLoggedText, readLoggedUndo } from './logged-text.ts';
 import { isPlainName } from './plain-name.ts';
 
+// Turns the entries in the log of a change into text for people. A `Message` is a list of parts: plain text, and
+// references to hosts, files and commands. A log stores hosts by address, and they are shown by name.
+
 type EntryWithTexts = Pick<JournalEntry, 'kind' | 'parts'> &
   Partial<Record<MessageField, string | readonly string[]>>;
 
-/** Makes a message of stored parts. A stored path is final, and as plain text it is equal on all hosts that have it. */
+/**
+ * Makes a message of stored parts. A reference to a file on a host becomes just its path, so that messages about
+ * the same path on different hosts are equal.
+ */
 const toMessage = (parts: readonly Part[]): Message =>
   joinMessages(
     parts.map((part) => (typeof part !== 'string' && part.kind === 'path' ? part.path : { parts: [part] })),
@@ -27,12 +33,12 @@ export const loggedHostNames = (log: readonly JournalEntry[]): LoggedNames => {
 /** Returns the functions that read the messages of a log, and that write them with the names of its hosts. */
 export const createLogReader = (log: readonly JournalEntry[]) => {
   const names = loggedHostNames(log);
-  const host = (id: HostAddress) => names.get(id) ?? id;
-  const argument = (id: HostAddress) => (isPlainName(names, names.get(id)) ? host(id) : id);
-  /**
-   * Returns the messages in a field: as they are stored, or else as they are found in the text of an earlier
-   * release.
-   */
+  const hostName = (id: HostAddress) => names.get(id) ?? id;
+  // In a command, a name is used only if it is safe to paste, and means only one host.
+  const hostInCommand = (id: HostAddress) => (isPlainName(names, names.get(id)) ? hostName(id) : id);
+  const naming = { host: hostName, argument: hostInCommand };
+
+  /** Returns the messages in a field of an entry. Earlier releases stored no parts, so their plain text is parsed. */
   const messages = (entry: EntryWithTexts, field: MessageField): readonly Message[] => {
     const stored = entry.parts?.[field];
     if (stored) return stored.map(toMessage);
@@ -40,15 +46,17 @@ export const createLogReader = (log: readonly JournalEntry[]) => {
     const texts = typeof value === 'string' ? [value] : value;
     return texts.map((text) => readLoggedText(names, text));
   };
-  const say = (message: Message) => render(message, { host, argument });
+  const say = (message: Message) => render(message, naming);
   return {
     names,
-    host,
+    host: hostName,
     messages,
+    /** Renders a message as text. */
     say,
-    lines: (all: readonly Message[]) => all.flatMap((message) => renderLines(message, { host, argument })),
+    lines: (all: readonly Message[]) => all.flatMap((message) => renderLines(message, naming)),
     /** Returns a field as one line for people. */
     text: (entry: EntryWithTexts, field: MessageField) => say(joinMessages(messages(entry, field))),
+    /** Returns how to undo the command that an `intent` entry announces. */
     undo: (intent: Extract<JournalEntry, { kind: 'intent' }>): Undo => ({
       kind: intent.undoKind ?? readLoggedUndo(names, intent.undo ?? '').kind,
       text: joinMessages(messages(intent, 'undo')),

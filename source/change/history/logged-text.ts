@@ -3,19 +3,31 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { UNDO_PREFIXES, type Undo } from '../steps/undo.ts';
 import { isPlainName } from './plain-name.ts';
 
-// The logs and plans of releases up to 0.3.0 store only sentences, with hosts as addresses, and so do the
-// lock's records on the peers. This is the only place that finds the parts in them again.
+// Parses stored plain text back into a `Message`, in which hosts and commands are marked, so that "Stop 10.0.0.16" can
+// be shown as "Stop h6". Lock records store only plain text, as do the logs and plans of releases up to 0.3.0.
 
 /** The names of hosts by address, as a log has them. */
 export type LoggedNames = ReadonlyMap<HostAddress, string>;
 
 /** Matches a word that may be an address, and an address in brackets behind it: `h6 (10.0.0.16)`. */
 const WORD = /([\w.:/@%-]*\w)(?: \(([^ )]+)\))?/g;
-/** Matches the text before an address that is meant as an address. */
-const BEFORE_ADDRESS =
+/**
+ * Matches the end of a text after which an address must not be replaced by a name: `old address `, `new address `,
+ * `ssh-keygen -R `, `weave-console move `, `weave connect `, `weave forget `, `--peers ` or `--cluster `.
+ * Earlier arguments, an opening quote or a bracket may stand in between.
+ */
+const BEFORE_LITERAL_ADDRESS =
   /\b(?:(?:old|new) address|ssh-keygen -R|weave-console move(?: \S+)?|weave (?:connect|forget)(?: [\d.:]+)*) '?\[?$| --(?:peers|cluster) '?(?:\S+,)?$/;
-/** Matches the text before an argument of this program. */
+/** Matches the end of a text after which an argument of this program follows, such as `weave-console restart `. */
 const BEFORE_ARGUMENT = /\bweave-console [a-z-]+ (?:--[a-z]+ |\S*\d )?$/;
+
+/** Whether an address that follows `textBefore` may be shown as the name of its host. */
+const canShowAsName = (names: LoggedNames, address: string, textBefore: string): boolean => {
+  if (!names.has(address) || BEFORE_LITERAL_ADDRESS.test(textBefore)) return false;
+  // In a command, the name must be safe to paste, and must mean only one host.
+  if (BEFORE_ARGUMENT.test(textBefore)) return isPlainName(names, names.get(address));
+  return true;
+};
 
 /** Reads a sentence as a message, in which each address that stands for a known host becomes a reference to it. */
 const readSentence = (names: LoggedNames, text: string): Message => {
@@ -24,19 +36,18 @@ const readSentence = (names: LoggedNames, text: string): Message => {
   for (const match of text.matchAll(WORD)) {
     const [whole, word = '', inBrackets = ''] = match;
     const { index } = match;
+    // A host is written as `10.0.0.16` or as `h6 (10.0.0.16)`. Its stored name may include the brackets.
     const name = names.get(inBrackets);
-    const isNamed = name === word || name === whole;
-    const address = isNamed ? inBrackets : word;
-    const before = text.slice(0, index);
-    if (!names.has(address) || BEFORE_ADDRESS.test(before)) continue;
-    if (BEFORE_ARGUMENT.test(before) && !isPlainName(names, names.get(address))) continue;
+    const isNameWithAddress = name === word || name === whole;
+    const address = isNameWithAddress ? inBrackets : word;
+    if (!canShowAsName(names, address, text.slice(0, index))) continue;
     parts.push(text.slice(end, index), hostRef(address));
-    end = index + (isNamed ? whole : word).length;
+    end = index + (isNameWithAddress ? whole : word).length;
   }
   return joinMessages([...parts, text.slice(end)], '');
 };
 
-/** Reads a text of a log as a message. An indented line is a command. */
+/** Reads a text of a log as a message. An indented line is a command. Other lines are joined by spaces. */
 export const readLoggedText = (names: LoggedNames, text: string): Message => {
   const parts: Message[] = [];
   let followsSentence = false;
@@ -63,7 +74,7 @@ export const readLoggedUndo = (names: LoggedNames, text: string): Undo => ({
 /** Whether an undo text of a log advises a change of this console. */
 export const namesChange = (text: string): boolean => /\bweave-console [a-z]| in the console\b/.test(text);
 
-/** What a text for other machines has in place of the options that select the cluster. It is stored on the peers. */
+/** The placeholder for options such as `--cluster prod` in texts stored on the peers. They differ between machines. */
 export const ANY_CLUSTER_OPTIONS = '{cluster}';
 
 /** Puts the options that select the cluster on this machine into a text from another one. */
@@ -82,6 +93,7 @@ export const rewordAsAccepted = (warning: string): string =>
  * format 2 have names only there.
  */
 export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
+  // Before `NAME (ADDRESS)` stands `Replace OLD (ADDRESS) with`, or a verb, perhaps with `dead peer` or `weave on`.
   const [, name, address] = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/.exec(title) ?? [];
   return name === undefined || address === undefined ? [] : [[address, name]];
 };

@@ -45,13 +45,10 @@ import { type HealParams, healParams } from './params/heal.ts';
 // In a split cluster, several groups of peers ("sides") have each divided the IP range among themselves, and refuse
 // each other. `heal` keeps one side, and deletes weave's data on all other peers, so that they can join it.
 
-/**
- * Returns the fields of a step in the group `name`, which does the same to weave on each peer of the side to
- * reset.
- */
-const sideFields = (name: string, verb: string, { address }: HostConfig) =>
+/** Returns the id, title and group of a step such as "Stop weave on h4", which each peer to reset gets. */
+const sideFields = (groupId: string, verb: string, { address }: HostConfig) =>
   perPeerFields(
-    name,
+    groupId,
     address,
     (who) => msg`${verb} weave on ${who}`,
     (who) => msg`${verb.toLowerCase()} ${who}`,

@@ -18,8 +18,8 @@ import { splitClusterWord } from '../cluster/cluster-argument.ts';
 import type { CommonOptions } from '../options.ts';
 import { scriptReader } from './resolve-params.ts';
 
-// Several procedures may share a command: `restart h2` and `restart --all`. Here `verb` is the kind of change that the
-// command's name stands for, and `kind` the one that its flags select. A procedure's `scope` says what it acts on: the
+// Parses the command line of a change. Each kind of change has a procedure, and several may share a command: `restart`
+// restarts one peer (its `defaultKind`), and `--all` selects a variant. A procedure's `scope` says what it acts on: the
 // whole `cluster`, a `member`, a `spare` (a host that is no peer yet), or any `host`.
 
 /** A change as it was typed on the command line. */
@@ -44,7 +44,7 @@ const createsCluster = (kind: ChangeKind): boolean => procedures[kind].members =
 export const kindsOfCommand = (kind: ChangeKind): readonly ChangeKind[] =>
   changeKinds.filter((other) => procedures[other].command === procedures[kind].command);
 
-/** Whether any procedure with the command of `kind` takes this many new hosts after its target. */
+/** Whether any procedure with the command of `kind` takes `count` hosts after its target: 1 in `replace OLD NEW`. */
 const commandTakesNewHosts = (kind: ChangeKind, count: number): boolean =>
   kindsOfCommand(kind).some((candidate) => takesNewHosts(procedures[candidate], count));
 
@@ -70,24 +70,24 @@ export const addDeclaredOptions = (command: Command, kinds: readonly ChangeKind[
   return command;
 };
 
-/** Returns the variant of `verb` that a flag among the options selects, or else `verb`. */
-const selectedKind = (verb: ChangeKind, options: object): ChangeKind => {
+/** Returns the variant of `defaultKind` that a flag among the options selects, or else `defaultKind`. */
+const selectedKind = (defaultKind: ChangeKind, options: object): ChangeKind => {
   const isSelected = (kind: ChangeKind) => {
     const { variant } = procedures[kind];
     return variant !== undefined && Boolean((options as Arguments)[variant.flag]);
   };
-  return kindsOfCommand(verb).find(isSelected) ?? verb;
+  return kindsOfCommand(defaultKind).find(isSelected) ?? defaultKind;
 };
 
 /** Splits the positional words of a change's command into the cluster, if the first one names it, and the rest. */
 export const splitClusterFromChange = <Options extends CommonOptions>(
-  verb: ChangeKind,
+  defaultKind: ChangeKind,
   words: readonly string[],
   options: Options,
 ) => {
-  const kind = selectedKind(verb, options);
-  // The first word is not taken for the config's only cluster if the command needs it. Optional arguments count as
-  // needed: in `upgrade --back PEER`, a peer with the cluster's name must not turn this into a rollback of all peers.
+  const kind = selectedKind(defaultKind, options);
+  // A peer may have the same name as the cluster, so `splitClusterWord` must know how many words the command needs.
+  // Optional ones count, too: taking PEER in `upgrade --back PEER` for the cluster would roll back all peers.
   const singleWordArguments = positionalSpecs(procedures[kind].params?.args).filter(
     ([, { syntax }]) => !syntax.includes('...'),
   );
@@ -109,12 +109,16 @@ const refuseMissingArgument = (kind: ChangeKind, words: readonly string[], optio
 };
 
 /**
- * Parses the positional words and options of a change's command. A flag may select a variant of `verb` as the kind.
+ * Parses the positional words and options of a change's command. A flag may select a variant of the command.
  * Throws UsageProblem for the mistakes that can be found without connecting to a host.
  */
-export const parseChange = (verb: ChangeKind, words: readonly string[], options: object): TypedChange => {
+export const parseChange = (
+  defaultKind: ChangeKind,
+  words: readonly string[],
+  options: object,
+): TypedChange => {
   const given = options as Arguments;
-  const kind = selectedKind(verb, options);
+  const kind = selectedKind(defaultKind, options);
   const { scope, params, command } = procedures[kind];
   if (params === undefined) return { kind, hosts: words, args: {} };
 
@@ -172,12 +176,15 @@ export const hostWords = (
     throw new UsageProblem(missingHostText(kind, configuredHosts, spec.targetQuestion));
   if (spec.scope === 'cluster' && target !== null)
     throw new UsageProblem(`${command} is for all peers. Leave out ${target}.`);
-  if (commandTakesNewHosts(kind, newHosts.length)) return target === null ? [] : [target, ...newHosts];
-  throw new UsageProblem(
-    takesNewHosts(spec, 1)
-      ? `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`
-      : `${command}: one host at a time. Leave out ${newHosts.join(' ')}.`,
-  );
+
+  const isHostCountValid = commandTakesNewHosts(kind, newHosts.length);
+  if (isHostCountValid) return target === null ? [] : [target, ...newHosts];
+  const needsOldAndNew = takesNewHosts(spec, 1);
+  if (needsOldAndNew)
+    throw new UsageProblem(
+      `${command} takes two hosts, the old and the new one: weave-console ${command} OLD NEW`,
+    );
+  throw new UsageProblem(`${command}: one host at a time. Leave out ${newHosts.join(' ')}.`);
 };
 
 /** Returns the command-line words that start this change, without `weave-console`: command, hosts and arguments. */

@@ -13,25 +13,33 @@ const noSshOptions = { user: undefined, port: undefined, jump: undefined, identi
  * several and none is named. Returns the exit code.
  */
 export const openCluster = async (options: CommonOptions): Promise<number> => {
-  const instead = `To print the state: ${formatCommandLine(['status'], options)}`;
-  const terminal = requireTerminal(options, 'The console', instead);
+  const alternative = `To print the state: ${formatCommandLine(['status'], options)}`;
+  const terminal = requireTerminal(options, 'The console', alternative);
   const choice = await chooseCluster(options);
+  // The options that select this cluster, as text for the commands that the console suggests.
   const clusterOptions = resumeOptions(options);
+
   if (choice.kind === 'several') return openSeveral(choice.config, terminal, options);
   const { cluster, config } = choice;
-  // How the named cluster is reached says nothing about the others.
-  if (config && config.entries.length > 1)
-    return openSeveral(config, terminal, { ...options, ...noSshOptions }, { cluster, clusterOptions });
+  if (config && config.entries.length > 1) {
+    // One of several clusters was named. SSH options such as --user apply only to that one.
+    const optionsForOthers = { ...options, ...noSshOptions };
+    const initialCluster = { cluster, clusterOptions };
+    return openSeveral(config, terminal, optionsForOthers, initialCluster);
+  }
   const { openConsole } = await import('./open-console.tsx');
   return openConsole(cluster, terminal, { clusterOptions });
 };
 
-/** Opens the overview of a config with several clusters; or the console of `first`, from which a key leads there. */
+/**
+ * Opens the overview of all clusters in the config. With `initialCluster`, it starts in that cluster's console, and
+ * the user can switch to the overview.
+ */
 const openSeveral = async (
   config: ConfigEntries,
   terminal: Terminal,
   options: CommonOptions,
-  first?: Loaded,
+  initialCluster?: Loaded,
 ) => {
   const { openOverview } = await import('./open-overview.ts');
   const load = async (entry: ConfigEntry) => {
@@ -41,7 +49,7 @@ const openSeveral = async (
       clusterOptions: resumeOptions(entryOptions),
     };
   };
-  return openOverview(config, terminal, load, first);
+  return openOverview(config, terminal, load, initialCluster);
 };
 
 /** A word that isn't a command. `similar` lists the commands that resemble it, and is empty if none does. */
@@ -53,14 +61,17 @@ type UnknownWord = CommonOptions & { readonly word: string; readonly similar: st
  */
 export const openNamed = async ({ word, similar, ...options }: UnknownWord): Promise<number> => {
   const named = withNamedTarget(word, options);
-  if (named.peers === undefined) return openCluster(named);
-  const unknown = `${JSON.stringify(word)} is neither a command nor a host that can be found.`;
+  // The word has become `cluster` if the config has a cluster of that name, and otherwise the host in `peers`.
+  const isClusterName = named.peers === undefined;
+  if (isClusterName) return openCluster(named);
+
+  const notFound = `${JSON.stringify(word)} is neither a command nor a host that can be found.`;
   if (similar !== '') {
     const asHost = formatCommandLine([], { ...typedOptions(options), peers: [word] });
-    throw new UsageProblem(`${unknown} Did you mean ${similar}? If it is a host: ${asHost}`);
+    throw new UsageProblem(`${notFound} Did you mean ${similar}? If it is a host: ${asHost}`);
   }
   if (await canResolveHost(named)) return openCluster(named);
   throw new UsageProblem(
-    `${unknown} If it is a host, check its name in DNS or ssh_config. To list the commands: weave-console --help`,
+    `${notFound} If it is a host, check its name in DNS or ssh_config. To list the commands: weave-console --help`,
   );
 };

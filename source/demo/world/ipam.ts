@@ -61,8 +61,8 @@ const receiveRing = (world: Network, end: LinkEnd, { isNewLink = false } = {}): 
   }
   const times = refusals.get(end.owner) ?? new Map<Weaver, Millis>();
   const lastRefusedAt = times.get(end.peer) ?? Number.NEGATIVE_INFINITY;
-  // These two errors of `mergeRings` dispute the owner of a range. Real weave then drops the connection only every 25 s
-  // or so, and not at each message. Any other conflict always closes it.
+  // These two errors of `mergeRings` dispute the owner of a range. Real weave then drops the connection only now and
+  // then, and not at each message. Any other conflict always closes it.
   const isOwnershipConflict = /^(?:Received update|Inconsistent)/.test(result.conflict);
   const minRefusalGap = isNewLink ? 25_000 : 2000;
   if (isOwnershipConflict && world.now - lastRefusedAt < minRefusalGap) return false;

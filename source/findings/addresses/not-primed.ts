@@ -27,6 +27,7 @@ const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy
   const hostsWithRightList = ruleHosts(context, peerListRule, 'ok');
   const [syncSource] = hostsWithRightList;
   const nextStep = 'Then restart weave there, and prime again.';
+  // A wrong PEERS can be corrected only if another host has a right one to copy.
   const hasListToCorrect = syncSource !== undefined && ruleFailsOn(context, peerListRule, [id]);
   if (!hasListToCorrect) {
     // With `--ipalloc-init consensus=N`, weave ignores PEERS for the quorum, so a right list is not enough.

@@ -26,10 +26,10 @@ export const addressChangeOf = (
 export const withAddressChange = async (
   inventory: Inventory,
   change: AddressChange,
-  movedHost: ChangeServiceParts['movedHost'],
+  resolveMovedHost: ChangeServiceParts['movedHost'],
 ): Promise<Inventory> => {
   if (inventory.hosts.every(({ address }) => address !== change.from)) return inventory;
-  const moved = await movedHost?.(change);
+  const moved = await resolveMovedHost?.(change);
   const hosts = afterAddressChange<HostConfig>(
     inventory.hosts,
     change,

@@ -34,6 +34,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
   const lockClient = parts.lockClient({
     get: (id) => {
       const peer = findHostConfig(session, id);
+      // A host's config includes the folders of its lock files.
       return peer === null ? undefined : { read: parts.read(id), change: parts.change(id), folders: peer };
     },
   });
@@ -45,6 +46,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
 
   /** Reads the lock on all members, and on the hosts that a change names. */
   const read = async (named: NamedHosts = { target: null }) => {
+    // The hosts' PEERS files say who is a member.
     await untilFilesRead(session, clock);
     const status = await lockClient.status([...members(), ...targetHosts(named)], members());
     return { status, view: toLockView(status) };
@@ -67,7 +69,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
     { target, newHosts, reason }: TargetAndReason,
   ): LockRequest => {
     const order = hosts.map(({ address }) => address);
-    const voters = [...new Set([...members(), ...order])];
+    const membersAndHosts = [...new Set([...members(), ...order])];
     const mainHost = findHostConfig(session, target) ?? hosts[0];
     return {
       cluster: session.snapshot().view.cluster,
@@ -79,8 +81,8 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
       target,
       ...(newHosts?.length ? { newHosts } : {}),
       reason,
-      peers: [...voters, ...targetHosts({ target, newHosts })],
-      members: voters,
+      peers: [...membersAndHosts, ...targetHosts({ target, newHosts })],
+      members: membersAndHosts,
       order,
     };
   };

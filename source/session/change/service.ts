@@ -38,6 +38,7 @@ const beginChange = async (
 ): Promise<StartResult> => {
   const { session, clock } = parts;
   const { kind, target, newHosts, reviewed } = change;
+  // The hosts' PEERS files say who is a member.
   await untilFilesRead(session, clock);
   const problem = impossibleReason(kind, target, session.snapshot(), newHosts);
   if (problem !== null) return refuse(problem);

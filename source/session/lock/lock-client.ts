@@ -71,6 +71,7 @@ const buildLockOptions = (
 ): LockOptions => {
   // A takeover continues the first of the unfinished changes: it keeps that lock's id, and raises its epoch.
   const continuedLock = takeover?.consent.locks[0];
+  // Sorted, and without duplicates.
   const peers = mergeVoters(asked);
   return {
     record: {
@@ -83,6 +84,7 @@ const buildLockOptions = (
       startedAt: '',
       beat: 0,
       peers,
+      // The record stores the order as indexes into `peers`.
       ...(order && { order: order.map((peer) => peers.indexOf(peer)) }),
       survivors: survivors && peers.filter((peer) => !survivors.missing.includes(peer)),
     },

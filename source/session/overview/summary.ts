@@ -123,7 +123,7 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
   const quorum = describeQuorum(view);
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
-    // `health` is made for the console's header, and is just a count of findings if the title is too long for that.
+    // `health.text` replaces a long title by a count, such as "2 findings". The summary shows the title instead.
     const title = health.isCount ? worst.title : health.text;
     const text = others.length > 0 ? `${title} (and ${others.length} more)` : title;
     const headline = { tone: health.tone, text };

@@ -77,9 +77,8 @@ const createContext = (view: ClusterView, request: ConnectionRequest, ports: Tra
   );
   const runIn: TestContext['runIn'] = ({ host, container }, ...words) => {
     const peer = peers.find(({ address }) => address === host) as HostConfig;
-    return ports
-      .read(host)
-      .read({ ...connectionCommand(peer, container.id, words), slowness: waitFactor(view) });
+    const shell = ports.read(host);
+    return shell.read({ ...connectionCommand(peer, container.id, words), slowness: waitFactor(view) });
   };
   return { view, request, ports, runIn };
 };

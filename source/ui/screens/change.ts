@@ -117,7 +117,7 @@ function changeKeyHints(
   return hints.filter(({ key }) => !onlyInPane.includes(key) || key === 'Esc');
 }
 
-/** Returns the pane of a change. The question of an open dialog takes the place of a line that it quotes. */
+/** Returns the pane of a change. If an open dialog repeats the text of a check, the panel's own copy is hidden. */
 function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly Line[] | null): PaneContent {
   const quoted = currentDialog(context)?.quotes;
   const unquoted = panel.lines.filter(({ text, indent }) => {
@@ -130,17 +130,17 @@ function changePane(context: ScreenContext, panel: Panel, dialogLines: readonly 
 }
 
 /**
- * Lays out the progress of a change. Returns the lines left for the pane, and a function that adds the
- * progress to it.
+ * Lays out the progress of a change: a one-line summary above the pane, and the checklist beside the pane (on a wide
+ * screen) or below it. A plan has neither. Returns the height left for the pane, and a function that adds both.
  */
 function layOutProgress(context: ScreenContext, change: ChangeState) {
   const { columns } = context;
   const height = bodyHeight(context);
   const isPlan = change.run.lock.kind === 'none';
   const isWide = columns >= wideColumns && height >= minFramedHeight;
-  const hasTitleBeside = isWide && titleBeside(change, columns) !== null;
-  const omitsStageLine = isPlan || hasTitleBeside || height <= minFramedHeight;
-  const lineAbove = omitsStageLine ? null : stageLine(change, columns);
+  const checklistShowsTitle = isWide && titleBeside(change, columns) !== null;
+  const omitsSummary = isPlan || checklistShowsTitle || height <= minFramedHeight;
+  const lineAbove = omitsSummary ? null : stageLine(change, columns);
   const room = height - (lineAbove === null ? 0 : 1);
   const withProgress = (body: FocusBody): FocusBody => {
     if (isPlan) return body;
@@ -169,6 +169,7 @@ export function changeScreen(
   const isPlan = change.run.lock.kind === 'none';
   const pane = changePane(context, panel, dialogLines);
   const below = isPlan ? [] : linesBelowPane(context, change.run, panel);
+  // What the copy key copies.
   const subject = {
     name: 'the change',
     text: () => [fullTitle(change.run), ...panel.lines.map(({ text }) => text.trimEnd())].join('\n'),
@@ -181,22 +182,24 @@ export function changeScreen(
   const checks = at.open === 'checks' ? checkLines(change, mainPaneWidth(columns)) : [];
   // The list of checks replaces a pane that leaves it no room.
   const showsOnlyChecks = checks.length > 0 && room - paneHeight(pane) < roomForChecks;
-  const wayBack: PaneContent = {
+  const collapsedPane: PaneContent = {
     ...pane,
     frame: 'none',
     lines: [line(' v: back to the question ', 'inverse')],
   };
-  const isOpen = change.run.ended === null;
+  const isInProgress = change.run.ended === null;
   const belowWithChecks = checks.length > 0 ? [...below, blank, ...checks] : below;
+  const content = showsOnlyChecks ? { pane: collapsedPane, below: checks } : { pane, below: belowWithChecks };
   const { body, page, maxScroll, isUnread } = scrollPane(
-    showsOnlyChecks ? wayBack : pane,
-    showsOnlyChecks ? checks : belowWithChecks,
+    content.pane,
+    content.below,
     room,
     at.scroll ?? 0,
-    isOpen ? 'read to the end to decide' : 'more lines',
+    isInProgress ? 'read to the end to decide' : 'more lines',
   );
-  // While a part of the question is off the screen, it can't be confirmed.
-  const cut = showsOnlyChecks || (isOpen && isUnread);
+
+  // The question is `cut` off, and can't be confirmed, while the checks hide it or it isn't scrolled to its end.
+  const cut = showsOnlyChecks || (isInProgress && isUnread);
   const readOn = isUnread ? [{ key: 'Space', label: 'read on', isEssential: true }] : [];
   const isPaneEndHidden = isUnread || body.pane === null;
   const keys = [...readOn, ...changeKeyHints(context, panel, { cut, isPaneEndHidden })];

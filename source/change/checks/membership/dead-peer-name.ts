@@ -119,6 +119,7 @@ function unknownNameIssue(id: HostAddress, candidates: readonly PeerRef[]): Chec
 /** Returns why rmpeer would refuse this peer's name, or take it for another peer; null if it would do neither. */
 function whyRmpeerCannotUse(ref: PeerRef, reports: readonly HostReport[]): string | null {
   if (!isPeerName(ref.name)) return `rmpeer can't take the peer name ${JSON.stringify(ref.name)}.`;
+  // Search every peer that a report names: the reporting peer itself, its peers, and the owners in its ring.
   const namesake = reports
     .flatMap(({ report }) => [
       report,

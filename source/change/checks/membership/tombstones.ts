@@ -40,14 +40,14 @@ export const tombstonedNames = (
   return [...new Set(names)];
 };
 
-/** Runs `run` on the tombstones of a host. Returns an unknown result if they can't be read. */
+/** Runs `judge` on the tombstones of a host. Returns an unknown result if they can't be read. */
 const checkTombstones = (
   context: CheckContext,
   on: HostAddress,
-  run: (marks: readonly Tombstone[]) => CheckIssue,
+  judge: (marks: readonly Tombstone[]) => CheckIssue,
 ): CheckIssue =>
   checkHostFacts(context, on, ({ reclaimed }) =>
-    reclaimed.known ? run(reclaimed.value) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`),
+    reclaimed.known ? judge(reclaimed.value) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`),
   );
 
 /** Creates a check of the tombstones on one host. */
@@ -125,14 +125,13 @@ export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[]
     );
     if (unknown.length === 0) return null;
     const wasReadAttempted = unknown.some((host) => context.readings.has(host.id));
-    const level = wasReadAttempted ? inconclusive : unreadResult;
-    return level(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(unknown)}.`);
+    const makeResult = wasReadAttempted ? inconclusive : unreadResult;
+    return makeResult(msg`Whether ${hostRef(id)} was removed before is not known on ${listHosts(unknown)}.`);
   });
 
 /**
- * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. The proof is a
- * tombstone of this change (`run`) on the host that was to run it: it is written under our lock, and only if
- * that rmpeer never began.
+ * Checks that no `weave rmpeer` that an earlier change sent for this peer can still run. Each earlier executor must
+ * have a tombstone of this change (`run`), which is written under our lock, and only if the earlier rmpeer never began.
  */
 export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   mandatoryCheckOn(others, 'earlier-ended', 'No earlier rmpeer can still run', (context) => {

@@ -48,8 +48,8 @@ import {
 const baselineState = defineState({ faults: listField('traffic') });
 
 /**
- * Groups the failed pairs of hosts. `groupFailures` omits those that a fault of a host explains. It gets only the hosts
- * that are cut off, so that packets lost to a lesser fault, such as another MTU, still count.
+ * Groups the failed pairs of hosts, except those that a cut-off host explains. Hosts with lesser faults, such as
+ * another MTU, are hidden from `groupFailures`, because it would omit their pairs, too.
  */
 const failedPaths = (test: TrafficTest) => groupFailures({ ...test, hosts: test.hosts.filter(isCutOff) });
 

@@ -1,13 +1,18 @@
 # Part of probe.sh: the path that the traffic of containers takes on this host, and the containers on it.
 #
+# probe.sh calls emit_firewall and emit_bridge. emit_bridge lists the links and containers, and has bridge.awk turn
+# them into facts. Where awk needs a second look, it prints an `ask-...` line, which a function here answers.
+#
 # Uses common.sh, the formats in capitals from remote/containers.ts, and from container.sh:
 #   $docker, $plain_docker  the command that runs Docker, with and without sudo and a time limit
 #   $container, $state      the name of weave's container, and its state as JSON (empty if it could not be inspected)
 #   $config                 a line `- WORD` for each argument of that container
+#   $settings               weave's environment variables, as arguments for `env`
 #   $listed                 not empty if `docker ps` has answered
 #
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
 # be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
+# $extras names the optional facts that the console asks for, and $slowness multiplies the time limits.
 
 bridge_awk=$(cat ./probe/bridge.awk)
 containers_awk=$(cat ./probe/containers.awk)
@@ -39,6 +44,7 @@ emit_firewall() {
   docker_bridge=${value:-docker0}
   running_option port
   weave_port=${value:-6783}
+  # This leaves weave's IP range in $value, for awk.
   running_option ipalloc-range
   text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
@@ -55,6 +61,7 @@ ask_router() {
 }
 
 # Prints the networks of weave's plugin, and their containers if the host has links of the plugin (`vethwl...`).
+# $has_plugin is set by emit_bridge, and $links, the output of `ip link`, by list_links_and_containers.
 list_plugin_networks() {
   if [ "$has_plugin" != 1 ] && ! contains "$links" ' vethwl'; then return; fi
   networks=$($docker network ls --format '{{.Name}}' --filter driver=weavemesh --filter driver=weave)
@@ -74,6 +81,7 @@ list_links_and_containers() {
   links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
   if is_running; then
     echo '@ names'
+    # Ask for the DNS names and, only if that works, for the allocated addresses.
     names=$(ask_router "$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
       ask_router /ip && printf '\n@ allocated-known'
     echo
@@ -116,21 +124,23 @@ let_settle() {
   later_links=$(ip -o link show) || later_links=unknown
 }
 
-# confirm_link FAULT:NAME WORD...: prints a new container, with the fault of its link only if that lasts.
-# Weave creates a link down.
+# confirm_link FAULT:LINK_NAME ID NAME METHOD LINK_STATE MORE...: prints a new container whose link looked faulty.
+# A link is down until weave has finished attaching it, so the fault counts only if a second listing still shows it.
 confirm_link() {
   let_settle
   # $link_line is the listing from after ` NAME@` on. If the link is gone, nothing is cut and it equals the listing.
   link_state=$1 link_name=${1#*:}
   link_line=${later_links#*" $link_name@"}
 
-  # Find the link in the second listing. It may be gone by now, or up and on the bridge.
   case $later_links in
+  # The second listing failed, so the fault stands.
   unknown) ;;
+  # The link is gone.
   "$link_line") link_state='?' ;;
+  # The link is fine if it is up and on weave's bridge by now.
   *) case ${link_line%%"$nl"*} in *[\<,]UP[,\>]*' master weave '*) link_state=ok ;; esac ;;
   esac
-  # The words are ID NAME METHOD LINK and more. Replace LINK by the confirmed state.
+  # Print ID NAME METHOD, the confirmed state in place of LINK_STATE, and MORE.
   first_words="$2 $3 $4"
   shift 5
   emit attached-container "$first_words $link_state $*"
@@ -146,6 +156,7 @@ confirm_name() {
 
 # confirm_unlinked ID...: prints the containers that really run without a weave link.
 # One that is just stopping has no link either, but Docker answers about it only when it has stopped.
+# $as_root is the sudo prefix for reading /proc, set by emit_bridge.
 confirm_unlinked() {
   $docker inspect -f "$PROCESS_FORMAT" --type container "$@" | while read -r id pid; do
     devices=$($as_root cat "$root/proc/$pid/net/dev") || continue
@@ -198,6 +209,7 @@ emit_bridge() {
   as_root=
   if [ -d "$root/proc/self" ] && [ ! -r "$root/proc/1/cgroup" ]; then as_root=$sudo; fi
   case $config in *"$nl- --no-bridged-fastdp$nl"*) no_bridge=1 ;; *) no_bridge=0 ;; esac
+  # Weave's Docker plugin counts as on with `--plugin`, unless `--plugin=false` or any `--plugin-...` is given, too.
   case $config in
   *"$nl- --plugin=false"* | *"$nl- --plugin-"*) has_plugin=0 ;;
   *"$nl- --plugin$nl"*) has_plugin=1 ;;

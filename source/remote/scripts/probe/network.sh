@@ -3,7 +3,7 @@
 # Uses the helpers and variables of common.sh, and $VALUE_OPTIONS: the options of `weave launch` that take a value.
 #
 # `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and a change is a maintenance operation, as opposed to polling.
+# be empty, and a change is a maintenance operation, as opposed to polling. $slowness multiplies the time limits.
 
 # Prints the IPv4 addresses of the host, without their lifetimes, which differ at every reading.
 emit_addresses() {
@@ -49,10 +49,12 @@ resolve_peers() {
   has getent || return
   count=0 option=
   for entry in $1; do
-    # Skip the values of options, the options themselves, words that are no host names, and IP addresses.
-    # $option is the last option without its first dash. A word with two colons is an IPv6 address.
+    # Skip the value of an option, such as 6783 in `--port 6783`. $VALUE_OPTIONS has names without dashes: one dash
+    # is cut here, and one below, so that both `-port` and `--port` match.
     case " $VALUE_OPTIONS " in *" ${option#-} "*) option=; continue ;; esac
+    # Remember and skip an option. Skip words that are no host names, and IPv6 addresses (two colons).
     case $entry in -*) option=${entry#-}; continue ;; *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
+    # Cut off the port, and skip an IPv4 address (only digits and dots).
     name=${entry%%:*}
     case $name in '' | *[!0-9.]*) ;; *) continue ;; esac
     {
@@ -95,10 +97,12 @@ port_state() {
   # So an unknown one makes it hang up at once, with exit code 48.
   reply=$(exec 2>&1; $timeout curl -q -gsv --noproxy '*' -m $((3 * slowness)) -t HANG=UP -w '\nconnected-after %{time_connect}\n' "$url")
   code=$?
+  # $took is the time to connect in seconds: zero if curl never connected, empty if it printed no time.
   case $reply in *'connected-after '*) took=${reply##*connected-after }; took=${took%%"$nl"*} ;; *) took= ;; esac
 
-  # curl's other exit codes: 28 timed out, 6 name not resolved, 7 could not connect. A time above zero means connected.
+  # Any time above zero means that the port is open.
   case $took in *[1-9]*) echo open; return ;; esac
+  # curl's exit codes: 48 connected (see above), 28 timed out, 6 name not resolved, 7 could not connect.
   case $code in
   48) echo open; return ;;
   28) case $took in 0*) echo timeout; return ;; esac ;;
@@ -114,6 +118,7 @@ port_state() {
 }
 
 # emit_reach ENTRY HOST PORT: prints whether the host resolves and, unless the port is `-`, whether it can be reached.
+# ENTRY is the label under which the results are printed.
 emit_reach() {
   case $2 in
   # Anything but an IPv4 address is looked up.
@@ -128,9 +133,9 @@ emit_reach() {
   emit reaches "$reach $1"
   if [ "$reach" != refused ]; then return 0; fi
 
-  # Where weave doesn't run yet, a packet to the UDP port of fast datapath is refused if it gets there.
-  # That port is PORT + 1. Hosts rate-limit such refusals, so up to four packets are sent, a second apart.
-  # An exit code above 128 means that `read` has timed out.
+  # TCP was refused, as it is where weave doesn't run yet. Now test fast datapath's UDP port, PORT + 1: a refusal
+  # proves that packets get there. Hosts rate-limit refusals, so bash sends up to four packets. After each it waits
+  # a second, and goes on only if `read` has timed out (exit code above 128).
   # shellcheck disable=SC2016 # bash expands these.
   case $(exec 2>&1; $long_timeout bash --norc -c 'exec 3<>"/dev/udp/$0/$1"
 for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in
