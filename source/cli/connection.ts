@@ -34,19 +34,16 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
       `${inventory.cluster} is read-only here, and this test sends packets from a container and traces them. Nothing was tested.`,
     );
   const connections = await connect(inventory);
-  const ports = { ...connections, clock: connections.parts.clock };
+  const io = { ...connections, clock: connections.parts.clock };
   return withPoll(connections, async (polled, read) => {
     const view = options.json ? polled : withLabels(polled);
-    const at = new Date(ports.clock.wall()).toISOString();
-    const test = await testConnection(
-      view,
-      planConnection(view, findSource(view, options.from), target),
-      ports,
-    );
+    const at = new Date(io.clock.wall()).toISOString();
+    const test = await testConnection(view, planConnection(view, findSource(view, options.from), target), io);
     const report = reportConnection(view, test);
     const lock = await readLock(inventory, view, read);
-    const advised = { ...report, findings: report.findings.map(findingGivenLock(lock)) };
-    if (options.json) print(JSON.stringify(connectionDocument(view, test, advised, at), null, 2));
+    // If the lock shows an unfinished change, the findings advise resuming it, and offer no other change.
+    const jsonReport = { ...report, findings: report.findings.map(findingGivenLock(lock)) };
+    if (options.json) print(JSON.stringify(connectionDocument(view, test, jsonReport, at), null, 2));
     else {
       const findings = report.findings.flatMap((finding) =>
         findingLines(finding, view, lock, process.stdout.columns),

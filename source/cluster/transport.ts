@@ -110,6 +110,23 @@ export type StaleFlows = {
   readonly containers: readonly string[] | null;
 };
 
+/** Finds the flows of one host that still tunnel over its links that fell back (`ends`). Null if there are none. */
+const staleFlowsOnHost = (view: Peers, id: HostAddress, ends: readonly Fallback[]): StaleFlows | null => {
+  const peer = view.peers.find((candidate) => candidate.id === id);
+  const { report, facts } = peer ? currentHost(peer.host) : {};
+  const containersByMac = facts?.path?.containerMacs;
+  const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) => {
+    // Only the flows of running containers count. If these containers are not known, all flows do.
+    if (containersByMac && !containersByMac.has(mac)) return [];
+    return ends.filter(({ address }) => tunnels.includes(address)).map(({ to }) => ({ to, mac }));
+  });
+  if (flows.length === 0) return null;
+  const containers = containersByMac
+    ? [...new Set(flows.flatMap(({ mac }) => containersByMac.get(mac) ?? []))].sort()
+    : null;
+  return { id, to: [...new Set(flows.map(({ to }) => to))].sort(), containers };
+};
+
 /**
  * Returns the hosts whose running containers have stale flows.
  * Weave deletes flows when its routes change, but not when a link changes its transport, and a flow that is in use
@@ -120,22 +137,7 @@ export const staleFlows = memoize((view: Peers): readonly StaleFlows[] =>
   groupsBy(
     fallbacks(view).filter(({ isOneSided }) => !isOneSided),
     ({ from }) => from,
-  ).flatMap((ends) => {
-    const id = ends[0].from;
-    const peer = view.peers.find((candidate) => candidate.id === id);
-    const { report, facts } = peer ? currentHost(peer.host) : {};
-    const containersByMac = facts?.path?.containerMacs;
-    const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) => {
-      // Only the flows of running containers count. If these containers are not known, all flows do.
-      if (containersByMac && !containersByMac.has(mac)) return [];
-      return ends.filter(({ address }) => tunnels.includes(address)).map(({ to }) => ({ to, mac }));
-    });
-    if (flows.length === 0) return [];
-    const containers = containersByMac
-      ? [...new Set(flows.flatMap(({ mac }) => containersByMac.get(mac) ?? []))].sort()
-      : null;
-    return { id, to: [...new Set(flows.map(({ to }) => to))].sort(), containers };
-  }),
+  ).flatMap((ends) => staleFlowsOnHost(view, ends[0].from, ends) ?? []),
 );
 
 /** Whether running containers have stale flows at this end of a link. */

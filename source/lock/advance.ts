@@ -24,16 +24,20 @@ import { areEnoughVoters, countShortage, decideLock } from './votes.ts';
 
 // The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
 // only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
-// The phases are asking, leasing, writing, held and leaving. Each function returns the next state and the I/O to
-// start, so `[state, []]` means: wait for the next event. `need` is the number of voters that must be locked.
-// A takeover is an attempt that, with a person's consent, replaces the records of a change that was left unfinished.
-// It raises the record's `epoch`. A voter's `peerLock` is null until it answers, and `seen` if its lock was readable.
+//
+// This file moves an attempt to take the lock through its phases (start at `advance`, at the end):
+//   asking   read the lock on every peer, and decide whether it may be taken and how many voters we `need`
+//   leasing  get the leases
+//   writing  write our record to the leased peers
+//   held     keep the records up to date, and lock the peers that are still missing
+//   leaving  remove or keep the records, and close the leases
+// Each phase returns the next state and the I/O to start, so `[state, []]` means: wait for the next event.
 
 const allVoters = (state: LockState): Voter[] => [...state.voters.values()];
 
 /**
- * Gives up taking the lock.
- * A refused takeover keeps its records: they describe the same unfinished change as those they replaced.
+ * Gives up taking the lock, and removes our records. A takeover, which continues somebody's unfinished change, keeps
+ * them: they have replaced the old records of that change.
  */
 const refuse = (state: LockState, why: LockRefusal): LockState =>
   startLeaving(state, { kind: 'refused', why, leftOn: [] }, { remove: state.options.takeover === null });
@@ -60,23 +64,29 @@ export const askRemainingPeers = (state: LockState): LockUpdate =>
 const openLeases = (state: LockState, peers: readonly HostAddress[], now: Millis): LockUpdate =>
   forEachPeer(state, peers, (after, peer) => openLease(after, peer, now));
 
-/**
- * Sends the next requests of the `asking` phase, which reads the peers' locks. Normally it leases the first peer that
- * answers before it reads the others, so that all but one of several racing sessions stop there. A takeover reads all
- * peers first, because our own lease would look like a recent heartbeat of the old holder, and delay the takeover.
- */
+/** Leases the first readable peer, and then reads the others. Of several racing sessions, all but one stop here. */
+const raceForFirstLease = (
+  state: LockState,
+  peer: HostAddress,
+  { lease }: Voter,
+  now: Millis,
+): LockUpdate => {
+  if (lease.kind === 'none') return openLease(state, peer, now);
+  if (lease.kind === 'opening') return [state, []];
+  const isLeasedByOther = lease.kind === 'refused' && lease.busy;
+  if (isLeasedByOther) return [refuse(state, { kind: 'held', by: null, peers: [peer] }), []];
+  return askRemainingPeers(state);
+};
+
+/** Sends the next requests of the `asking` phase. It reads the peers one by one, until one has a readable lock. */
 export const startAsking = (state: LockState, now: Millis): LockUpdate => {
+  // A takeover leases nothing yet: our lease would look like a recent heartbeat of the old holder, and delay it.
   if (state.options.takeover !== null) return askRemainingPeers(state);
   for (const peer of voterAddresses(state)) {
     const voter = state.voters.get(peer);
     if (voter === undefined || voter.peerLock === null) return askPeer(state, peer);
-    if (voter.peerLock.kind !== 'seen') continue;
-    // This is the first readable peer. Every case below returns, so no later peer is leased here.
-    if (voter.lease.kind === 'none') return openLease(state, peer, now);
-    if (voter.lease.kind === 'opening') return [state, []];
-    const isLeasedByOther = voter.lease.kind === 'refused' && voter.lease.busy;
-    if (isLeasedByOther) return [refuse(state, { kind: 'held', by: null, peers: [peer] }), []];
-    return askRemainingPeers(state);
+    const isReadable = voter.peerLock.kind === 'seen';
+    if (isReadable) return raceForFirstLease(state, peer, voter, now);
   }
   return [state, []];
 };
@@ -120,8 +130,7 @@ const decideWhenAsked = (state: LockState, now: Millis): LockUpdate => {
 };
 
 /**
- * Runs the `leasing` phase. Unless `startAsking` has got a lease already, it leases the first peer alone, so that the
- * losers of a race stop there. Then it leases all others at once, and starts to write our record.
+ * Runs the `leasing` phase: opens the missing leases, and starts to write our record if enough were granted.
  * `expectedRecords` has the peers that may be locked, each with what our compare-and-swap must find there.
  */
 const advanceLeasing = (
@@ -140,6 +149,7 @@ const advanceLeasing = (
   const live = withLease('live');
   const untried = withLease('none');
   if (untried.length > 0) {
+    // With no lease yet, as in a takeover, try one peer alone, so that racing sessions don't split the peers.
     if (live.length === 0) return openLeases(state, untried.slice(0, 1), now);
     const canReachQuorum = live.length + untried.length >= need;
     if (canReachQuorum) return openLeases(state, untried, now);
@@ -175,7 +185,7 @@ const scheduleReread = (state: LockState, peer: HostAddress): LockUpdate => [
 ];
 
 /**
- * Locks a peer that we don't hold, or updates its record.
+ * Takes the next step towards having our current record on a peer: read its lock, then lease it, then write.
  * A foreign record is replaced only while we hold the cluster's lock, which proves that its writer does not.
  */
 const maintainVoter = (state: LockState, peer: HostAddress, voter: Voter, now: Millis): LockUpdate => {
@@ -206,7 +216,7 @@ const advanceHeld = (state: LockState, need: number, now: Millis): LockUpdate =>
   const spareVoterCount = state.voters.size - need;
   if (replaced.length > spareVoterCount) {
     const records = replaced.map(({ peerLock }) => peerRecord(peerLock)).filter((record) => record !== null);
-    // The lock went to the session with the highest epoch.
+    // Each takeover raises the record's epoch, so the highest one belongs to the new holder.
     const to = records.toSorted((a, b) => b.epoch - a.epoch)[0] ?? null;
     return [startLeaving(state, { kind: 'lost', to }, { remove: false }), []];
   }
@@ -272,6 +282,7 @@ const advanceOnce = (state: LockState, now: Millis): LockUpdate => {
 /** Runs the phases of the lock until nothing changes any more. Returns the new state and all effects. */
 export const advance = (state: LockState, now: Millis): LockUpdate => {
   const [after, effects] = advanceOnce(state, now);
-  const isSettled = after === state || (after.phase === state.phase && effects.length === 0);
+  const hasNewPhaseOrEffects = after.phase !== state.phase || effects.length > 0;
+  const isSettled = after === state || !hasNewPhaseOrEffects;
   return isSettled ? [after, effects] : andThen([after, effects], (next) => advance(next, now));
 };

@@ -87,6 +87,18 @@ const tick = (state: LockState, now: Millis): LockUpdate => {
   return andThen(swept, (after) => sendHeartbeat({ ...after, beatAt: now }, voterAddresses(after), now));
 };
 
+/** Starts to give up the lock. `how` says whether to `keep` the records for a resume, or to `release` them. */
+const leave = (state: LockState, how: 'release' | 'keep'): LockUpdate => {
+  if (state.phase.kind === 'leaving') return [state, []];
+  const { takeover } = state.options;
+  // The records stay only if there is something to resume. Otherwise `keep` is treated like `release`.
+  if (how === 'keep' && mayHaveChanged(state.record))
+    return [startLeaving(state, { kind: 'left' }, { remove: false }), []];
+  // The records of a takeover that is given up still describe the unfinished change.
+  const isAbandonedTakeover = state.phase.kind !== 'held' && takeover !== null;
+  return [startLeaving(state, { kind: 'released', leftOn: [] }, { remove: !isAbandonedTakeover }), []];
+};
+
 /** Returns the direct result of an event: the new state, and what must be done. */
 const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdate => {
   switch (event.kind) {
@@ -95,6 +107,7 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdat
     case 'tick':
       return tick(state, now);
     case 'prove':
+      // A command is about to be sent, so find out whether the leases are still alive.
       return sendHeartbeat(state, voterAddresses(state), now);
     case 'line':
       // The line `held` says that a peer has granted the lease. That may have taken long, so send a heartbeat at once.
@@ -102,20 +115,13 @@ const handleEvent = (state: LockState, event: LockEvent, now: Millis): LockUpdat
         ? sendHeartbeat(applyEvent(state, event, now), [event.peer], now)
         : [applyEvent(state, event, now), []];
     case 'step': {
+      // The change has reached a new step. The higher revision makes `advance` write the record to the peers.
       if (state.phase.kind !== 'held') return [state, []];
       const record = { ...state.record, step: event.step, beat: state.beat };
       return [{ ...state, revision: state.revision + 1, record }, []];
     }
-    case 'leave': {
-      if (state.phase.kind === 'leaving') return [state, []];
-      const { takeover } = state.options;
-      // The records stay only if there is something to resume. Otherwise `keep` is treated like `release`.
-      if (event.how === 'keep' && mayHaveChanged(state.record))
-        return [startLeaving(state, { kind: 'left' }, { remove: false }), []];
-      // The records of a takeover that is given up still describe the unfinished change.
-      const isAbandonedTakeover = state.phase.kind !== 'held' && takeover !== null;
-      return [startLeaving(state, { kind: 'released', leftOn: [] }, { remove: !isAbandonedTakeover }), []];
-    }
+    case 'leave':
+      return leave(state, event.how);
     default:
       return [applyEvent(state, event, now), []];
   }

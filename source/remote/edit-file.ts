@@ -11,12 +11,15 @@ import { requireChangeId } from './weave.ts';
 /** The exit codes after which the file is unchanged: see `scripts/lib/edit.sh`. */
 export const fileUnchangedCodes: readonly number[] = [65];
 
+const EDIT_TIMEOUT_MS = 60_000;
+
 /** Builds a command that edits a file. `base` is the sha256 that the file must still have, or `missing`. */
 const editCommand = (name: string, script: string, args: readonly string[], base: string, text?: Secret) => {
+  // The script reads a line with the checksum, then, for a new text, a line with its size in bytes and the text.
   const content = text ? `${encodeLossless(text.reveal()).length}\n${text.reveal()}` : '';
   const checksum = requireMatch(base, /^(?:[0-9a-f]{64}|missing)$/, 'a sha256');
   const input = new Secret(`${checksum}\n${content}`);
-  return changes(name, script, args, 60_000, { input });
+  return changes(name, script, args, EDIT_TIMEOUT_MS, { input });
 };
 
 /** An environment file. `hidesBackup` gives its backup a name that no wildcard matches. */

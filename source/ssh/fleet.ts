@@ -36,8 +36,8 @@ export interface Fleet {
   /** Returns read-only access to a host. Throws if the host is not known. */
   peer(id: HostAddress): PeerLink;
   /**
-   * Returns read-only access to a host. It first takes over these settings if the host is new, has another user now, or
-   * was unresolved, which means that ssh_config had not yet said how to reach it.
+   * Like `peer`, but registers a host that is not known yet. A known host gets a new connection if its user has
+   * changed, or if it was registered before ssh_config had said how to reach it.
    */
   reach(peer: HostConfig): PeerLink;
   /** Returns the shell for commands that change a host. A read-only session must not get it. */
@@ -114,6 +114,12 @@ export const createFleet = (
   const hosts = new Map(initialHosts.map(({ address, access }) => [address, access]));
   const userByAddress = new Map(inventory.hosts.map(({ address, user }) => [address, user]));
 
+  /** Reuses the connection of an inventory host with the same SSH destination, or else creates one. */
+  const accessForNewAddress = (peer: HostConfig): HostAccess => {
+    const sameDestination = initialHosts.find(({ access }) => access.where === formatDestination(peer));
+    return sameDestination ? sameDestination.access : connectTo(peer);
+  };
+
   const requireHost = (id: HostAddress) => {
     const host = hosts.get(id);
     if (host === undefined) throw new Error(`${id} is not in the inventory of ${inventory.cluster}`);
@@ -131,12 +137,7 @@ export const createFleet = (
         hosts.set(peer.address, connectTo(peer));
       }
       userByAddress.set(peer.address, peer.user);
-      let host = hosts.get(peer.address);
-      if (host === undefined) {
-        // A host that is found under another address keeps its connection.
-        const sameDestination = initialHosts.find(({ access }) => access.where === formatDestination(peer));
-        host = sameDestination ? sameDestination.access : connectTo(peer);
-      }
+      const host = hosts.get(peer.address) ?? accessForNewAddress(peer);
       hosts.set(peer.address, host);
       return host.link;
     },

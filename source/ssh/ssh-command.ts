@@ -18,6 +18,7 @@ export const sshCommand = (peer: HostConfig): readonly string[] => {
   if (jump.length > 0) words.push('-J', jump.map(formatJump).join(','));
   words.push('-p', String(port));
   for (const path of identity) {
+    // Tokens such as `%h` are left for `ssh` to expand.
     if (hasTokens(path)) words.push('-o', `IdentityFile=${pathOption(path)}`);
     else words.push('-i', path);
   }
@@ -62,7 +63,8 @@ export const masterCommand = (
   );
 
   const [, ...hostArguments] = sshCommand({ ...peer, jump: [] });
+  // These replace settings of ssh_config that the console can't work with, such as `StrictHostKeyChecking no`.
   const overrides = asOptions(peer.ssh?.replaced ?? ['StrictHostKeyChecking=ask']);
-  // The first value of an option wins, so the overrides follow our own config, right before the destination.
+  // `ssh` takes the first value of an option. Our own config must win, so the overrides go last, before `user@host`.
   return ['ssh', '-MN', '-S', socket, ...asOptions(options), ...hostArguments.toSpliced(-1, 0, ...overrides)];
 };

@@ -73,7 +73,8 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
       await queue(() => {
         if (queries.has(key)) return;
         queries.set(key, read(target));
-        // A slow query gives up its place in the queue, and goes on.
+        // Free the queue's slot after `busyTime` at the latest, so that a stuck `ssh` doesn't delay other hosts.
+        // The query keeps running, and is awaited below.
         return Promise.race([queries.get(key), pause(busyTime, undefined, { ref: false })]);
       });
       await queries.get(key);
@@ -92,7 +93,7 @@ export const createSshConfig = (ask: SshQuery = createSshQuery()): SshConfig => 
         `ssh_config: the way to ${target.host} leads through ${first.host} again and again. Fix its ProxyJump.`,
       );
     const localUser = localUserName();
-    // A jump host from the console's own config gets the target's user, unless it or ssh_config names one.
+    // The user for jump hosts that have none: the target's if the console's config lists them, else the local one.
     const defaultUser = target.jump && target.user ? target.user : localUser;
     const withSettings = (jump: SshTarget): Jump => {
       const { host, port = 22, user = defaultUser } = jump;

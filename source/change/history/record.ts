@@ -54,6 +54,7 @@ export const outcomeTexts: ReadonlyMap<string, string> = new Map(
 /** The history of one change, built from its log alone. What the log doesn't say is empty here. */
 export type ChangeRecord = {
   readonly title: string;
+  /** How the change ended, as a key for code. */
   readonly end: keyof typeof resultTexts;
   /** How the change ended, as text for people. */
   readonly result: string;
@@ -123,32 +124,35 @@ export const foreignHandovers = (log: Log): readonly Handover[] => {
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
 export const loggedAcceptances = (log: Log): readonly string[] => {
-  const { host, text } = createLogReader(log);
+  const { host: hostName, text } = createLogReader(log);
   const inThisLog: string[] = [];
   for (const entry of log) {
     if (entry.kind === 'acknowledged') inThisLog.push(rewordAsAccepted(text(entry, 'reason')));
     if (entry.kind === 'override') {
       const problem = entry.problem === undefined ? '' : ` (The check said: ${text(entry, 'problem')})`;
       // `CHECK:ADDRESS` becomes `CHECK:NAME`.
-      const check = entry.check.replace(/(?<=:).*/, host);
+      const check = entry.check.replace(/(?<=:).*/, hostName);
       inThisLog.push(`Overridden: ${check}. Reason: ${entry.reason}${problem}`);
     }
   }
   return [...new Set([...foreignHandovers(log).flatMap(({ accepted }) => accepted), ...inThisLog])];
 };
 
-/** Returns how to undo the commands in a log. A command that certainly changed nothing is left out. */
+/**
+ * Returns how to undo the commands in a log. Each command is logged with its undo, in an `intent` entry, before it is
+ * sent. The undo is left out if a later entry of the same step shows that the command changed nothing.
+ */
 const loggedUndos = (log: Log, reader: LogReader): readonly Message[] => {
   type SentUndo = Undo & { readonly on: HostAddress };
   const sent = new Set<SentUndo>();
-  // An `intent` entry announces a command. Its undo is dropped again if a later entry of the step shows no effect.
   const latestUndoByStep = new Map<string, SentUndo>();
   for (const entry of log) {
-    if (entry.kind === 'arrived') latestUndoByStep.clear();
-    const isRefused = entry.kind === 'not-verified' && entry.changed === 'no';
-    const isUnsent = entry.kind === 'outcome' && entry.how === 'unsent';
-    const needless = isRefused || isUnsent ? latestUndoByStep.get(entry.step) : undefined;
-    if (needless) sent.delete(needless);
+    const startsStep = entry.kind === 'arrived';
+    if (startsStep) latestUndoByStep.clear();
+    const failedWithoutEffect = entry.kind === 'not-verified' && entry.changed === 'no';
+    const wasNeverSent = entry.kind === 'outcome' && entry.how === 'unsent';
+    const needlessUndo = failedWithoutEffect || wasNeverSent ? latestUndoByStep.get(entry.step) : undefined;
+    if (needlessUndo) sent.delete(needlessUndo);
     if (entry.kind === 'intent' && entry.undo !== undefined) {
       const undo = { on: entry.on, ...reader.undo(entry) };
       latestUndoByStep.set(entry.step, undo);
@@ -190,11 +194,12 @@ function loggedEnd(
 ): ChangeRecord['end'] {
   if (closed === undefined) return 'open';
   const hasCommandOrManualStep = log.some(({ kind }) => kind === 'intent' || kind === 'said');
-  // If the entry doesn't say whether the lock was released, assume so for a new change that paused before any work.
+  // A pause releases the lock if nothing is half done. If the entry lacks `released`, assume a release only for a new
+  // change that paused before any work.
   const wasLeftUnstarted =
     closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !hasCommandOrManualStep;
-  const isLockReleased = closed.released ?? wasLeftUnstarted;
-  if (!isLockReleased) return closed.how;
+  const wasReleasedAtPause = closed.released ?? wasLeftUnstarted;
+  if (!wasReleasedAtPause) return closed.how;
   if (undos.length === 0) return 'untouched';
   return findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
 }
@@ -208,9 +213,8 @@ function defaultTitle({ procedure, target, newHosts }: ChangeRecord['opened'], {
 const PARTIAL_UNDO = 'Not offered: the first steps are in another log. Undoing only these may do harm.';
 
 /**
- * Chooses the undo to show: that of the whole change if the `closed` entry has one, otherwise those of its commands.
- * The latter are withheld if some commands are in another machine's log. `isManual` in the result says whether the
- * texts tell a person to do something.
+ * Chooses the undo instructions to show. The `closed` entry may have instructions for the whole change. Otherwise the
+ * undos of the single commands are shown, unless some commands are in another machine's log.
  */
 function chooseUndo(
   log: Log,
@@ -221,10 +225,10 @@ function chooseUndo(
   const isLogPartial = foreignHandovers(log).some(
     ({ done, mayHaveRun }) => done.length + mayHaveRun.length > 0,
   );
-  if (isLogPartial && closed?.undo === undefined) return { texts: [PARTIAL_UNDO], isManual: false };
+  if (isLogPartial && closed?.undo === undefined) return { texts: [PARTIAL_UNDO], canBeUndone: false };
   const texts = closed?.undo === undefined ? commandUndos : reader.messages(closed, 'undo');
-  const isManual = texts.some((text) => readLoggedUndo(reader.names, render(text)).kind === 'manual');
-  return { texts, isManual };
+  const canBeUndone = texts.some((text) => readLoggedUndo(reader.names, render(text)).kind === 'manual');
+  return { texts, canBeUndone };
 }
 
 /** Returns the note with which another console ended the change, if the log has a readable copy. */
@@ -273,7 +277,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     accepted: loggedAcceptances(log),
     missing: [...new Set(sessions.flatMap(({ missing = [] }) => missing))],
     undo: reader.lines(undo.texts),
-    canBeUndone: undo.isManual,
+    canBeUndone: undo.canBeUndone,
     handover: closed?.handover,
     resume: closed?.resume,
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],

@@ -42,7 +42,8 @@ export const editSettingsSteps = (
       const { facts } = lookUpHost(context, id);
       const file = fileOf(context);
       if (!facts || !file) return null;
-      return edit(context)?.(facts, file) ?? null;
+      const computeNewText = edit(context);
+      return computeNewText?.(facts, file) ?? null;
     };
     const mustBePrivate = (context: CheckContext) => isPrivate?.(text(context) ?? '', context) === true;
     const { written, action, undo } = environmentFileEdit(runId, peer, {
@@ -110,9 +111,10 @@ export const restoreSettingsSteps = (
         ...overrides,
       }),
     )
-    // One question covers all hosts, so the first step reads them all.
+    // The user confirms all these steps at once, so the first step reads the facts of all hosts.
     .map((restore, index) => (index > 0 ? restore : { ...restore, reads: readsOn(hostAddresses(members)) }));
 
+/** Returns what is left to do by hand on a host that is away, so that its step may be skipped. Otherwise null. */
 const awayReason = (context: CheckContext, id: HostAddress, runId: string): Message | null => {
   if (lookUpHost(context, id).problem === null) return null;
   return msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${runId}`;

@@ -123,6 +123,7 @@ export const clusterFromPeers = async (
   let discovery: Discovery | null = null;
   /** Where the cluster was saved. Until then, added and moved hosts only change `config` in memory. */
   let saved: { readonly path: string; readonly name: string } | null = null;
+  // These work out how to log in to further hosts. They get getters, since `config` and `discovery` change later.
   const { newEntry, ...finders } = hostFinders(
     () => config,
     overrides,

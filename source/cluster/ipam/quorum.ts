@@ -6,6 +6,9 @@ import { findPrimingPeer } from './election.ts';
 import type { AddressSpace } from './ring.ts';
 import { isProvenConflict } from './ring-conflicts.ts';
 
+// Three verdicts on the whole cluster: whether the peers have agreed how to divide the containers' addresses (IPAM),
+// whether two of them hand out the same addresses, and whether a majority of them is connected.
+
 /**
  * Returns the cluster-wide state of the election that `weave prime` holds to divide the addresses.
  * If several peers wait for a quorum, the figures are those of the one that lacks the fewest peers.
@@ -35,10 +38,14 @@ export function ipamConsensus(
 export const ADDRESS_CONFLICT = 'ADDRESS CONFLICT';
 
 /** Whether it is proven that two peers hand out the same addresses. */
-export const hasAddressConflict = ({ conflicts, faults, returned }: ClusterView): boolean =>
+export const hasAddressConflict = ({
+  conflicts,
+  faults,
+  returned: removedButRunning,
+}: ClusterView): boolean =>
   faults.some(({ fault }) => fault === 'ring-conflict') ||
   conflicts.some(isProvenConflict) ||
-  returned.some(({ isStale }) => isStale);
+  removedButRunning.some(({ isStale }) => isStale);
 
 /** Returns a headline if two containers can or may get the same address; null if there is no sign of that. */
 export const describeAddressConflict = (view: ClusterView): string | null => {
@@ -47,13 +54,18 @@ export const describeAddressConflict = (view: ClusterView): string | null => {
 };
 
 /**
- * Returns the majority as screens show it, which differs from `quorum.mesh` only during a replacement.
- * While a peer is replaced, the new host counts as soon as it is linked, and from then on the old one counts only
- * while it is linked, too. For checks the members stay the same until the change is over.
+ * Returns the majority for display. It equals `quorum.mesh`, which checks use, except while a peer is replaced: the new
+ * host is not a member yet, but is counted once it is linked. A cluster of three then shows 4 of 4 connected, and
+ * 3 of 3 when the old peer has left.
  */
-export function shownMajority({ quorum: { mesh }, change, outside, peers }: ClusterView): MeshMajority {
+export function shownMajority({
+  quorum: { mesh },
+  change,
+  outside: hostsOutsideCluster,
+  peers,
+}: ClusterView): MeshMajority {
   // A replacement is a change that removes its target and has a new host.
-  const newHost = outside.find(
+  const newHost = hostsOutsideCluster.find(
     ({ peer }) => change?.effect === 'removes' && change.newHosts?.includes(peer.address),
   );
   const report = newHost && currentReport(newHost);
@@ -61,7 +73,8 @@ export function shownMajority({ quorum: { mesh }, change, outside, peers }: Clus
   const [largestGroup = []] = mesh.cliques;
   const staying = peers.filter(({ id }) => id !== change?.target && largestGroup.includes(id));
   const links = linkedPeerNames(report);
-  if (!staying.every(({ name }) => name !== null && links.has(name))) return mesh;
+  const isNewHostLinked = staying.every(({ name }) => name !== null && links.has(name));
+  if (!isNewHostLinked) return mesh;
   const replaced = peers.find(({ id }) => id === change?.target);
   const connected = mesh.connected + 1;
   const hasOldPeerLeft = replaced !== undefined && !largestGroup.includes(replaced.id);
@@ -85,7 +98,7 @@ const countLinkedNonMembers = (group: readonly string[], peers: readonly PeerVie
 };
 
 /**
- * Works out whether a majority of the peers see each other. `cliques` are the groups of members that are known to.
+ * Works out whether a majority of the peers is connected. `cliques` are the groups of members that see each other.
  * `notInConfig` counts the non-members: peers that the hosts' PEERS lists name, but this console's config lacks. They
  * are never polled, so they count for a group only if one of its members reports a link to them.
  */
@@ -106,9 +119,10 @@ export function meshMajority(
   const silentPeers = peers.filter(
     ({ id, reported, state }) => reported === null && state !== 'stopped' && !grouped.has(id),
   );
-  // The majority is lost only if the best case misses it too. In that case, either the silent peers that somebody sees
-  // belong to the largest group, or all silent peers form a group of their own with the remaining non-members.
+  // Peers that don't answer us may still be connected, so the majority is `lost` only if both best cases fall short.
+  // First case: every silent peer that another peer sees belongs to the largest group.
   const sizeIfJoined = connected + silentPeers.filter(({ seenBy }) => seenBy.length > 0).length;
+  // Second case: all silent peers and the remaining non-members form a group of their own.
   const otherNonMembers = notInConfig - Math.max(0, ...groups.map(({ nonMembers }) => nonMembers));
   const sizeIfSeparate = silentPeers.length + otherNonMembers;
   const largestPossibleGroup = Math.max(sizeIfJoined, sizeIfSeparate);

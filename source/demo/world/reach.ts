@@ -1,7 +1,7 @@
 import type { Weaver } from './host.ts';
 
 /**
- * Numbers the groups of connected weavers, and returns the group of each.
+ * Numbers the groups of connected weavers (simulated weave routers), and returns the group of each.
  * A connection counts only if both its ends are up.
  */
 const connectedGroups = (weavers: readonly Weaver[]): Map<Weaver, number> => {

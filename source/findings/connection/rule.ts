@@ -9,13 +9,16 @@ import { trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import { repairOn } from '../finding.ts';
 
-/** Says how the hosts were searched for a rule in vain; nothing if they were not. */
+// When a container can't look up a name or reach an address, the connection test searches the hosts for the firewall
+// rule that drops its packets. This file turns the results of these searches into a diagnosis with a repair.
+
+/** Returns "No rule was found.", followed by how each host was searched. Empty if there was no search. */
 export const describeSearches = ({ searches }: ConnectionTest): Message =>
   searches ? describeSearch([...searches].map(([id, search]) => ({ id, ...search }))) : '';
 
 /**
- * Whether the search would have seen any firewall rule on the hosts. Only then does a refusal surely come from the
- * target. A trace sees all rules; counters see only those of iptables.
+ * Whether the searches covered all firewall rules. Only then is it certain that a refused connection was refused by
+ * the target. A packet trace covers all rules. Rule counters are enough only where all filters belong to iptables.
  */
 export const sawAllRules = (view: ClusterView, { searches = new Map() }: ConnectionTest): boolean =>
   [...searches].every(([id, { method }]) => {
@@ -27,16 +30,17 @@ export const sawAllRules = (view: ClusterView, { searches = new Map() }: Connect
   });
 
 /**
- * Returns the packets that a test has asked about; undefined if the container did not tell from which address it sends.
+ * Describes the packets that a repair must let pass: those of the failed connection attempt, or else those of the name
+ * lookup. Returns undefined if their source address is unknown.
  */
 const testedFlow = (
   { space }: ClusterView,
-  { request, lookup, suspect }: ConnectionTest,
+  { request, lookup, suspect: failedAttempt }: ConnectionTest,
 ): Flow | undefined => {
-  if (!suspect) return lookup?.source ? { kind: 'lookup', source: lookup.source } : undefined;
-  const { source, address: target, owner, exposedBy } = suspect;
+  if (!failedAttempt) return lookup?.source ? { kind: 'lookup', source: lookup.source } : undefined;
+  const { source, address: target, owner: targetContainer, exposedBy: targetPeer } = failedAttempt;
   if (source === null) return undefined;
-  const isOnWeave = (owner ?? exposedBy) !== undefined || rangesOverlap(target, space.range ?? '');
+  const isOnWeave = (targetContainer ?? targetPeer) !== undefined || rangesOverlap(target, space.range ?? '');
   return { kind: 'connection', source, target, port: request.port, isOnWeave };
 };
 
@@ -44,27 +48,29 @@ const ONLY_THIS_ADDRESS = msg`A container may get another address when it restar
 
 /** Returns the diagnosis for the rules that were seen to drop these kinds of packets; null if there are none. */
 export const blameRule = (view: ClusterView, test: ConnectionTest, ...kinds: readonly Drop['packets'][]) => {
-  const { request, searches, suspect } = test;
+  const { request, searches, suspect: failedAttempt } = test;
   const flow = testedFlow(view, test);
-  const found = [...(searches ?? [])].flatMap(([id, search]) => {
+  const blockingHosts = [...(searches ?? [])].flatMap(([id, search]) => {
     const drops = search.drops.filter(({ packets }) => kinds.includes(packets));
     return drops.length > 0 ? { id, ...diagnoseDrops(view, id, drops, flow) } : [];
   });
-  if (found.length === 0) return null;
+  if (blockingHosts.length === 0) return null;
   const diagnosis = {
     cause: 'rule' as const,
-    title: msg`The firewall of ${listHosts(found)} stops the ${suspect ? 'packets' : 'lookups'} of ${request.from.container.name}`,
+    title: msg`The firewall of ${listHosts(blockingHosts)} stops the ${failedAttempt ? 'packets' : 'lookups'} of ${request.from.container.name}`,
     because: joinMessages(
-      found.map(({ id, because }) => (found.length > 1 ? msg`On ${hostRef(id)}: ${because}` : because)),
+      blockingHosts.map(({ id, because }) =>
+        blockingHosts.length > 1 ? msg`On ${hostRef(id)}: ${because}` : because,
+      ),
     ),
   };
-  const canRepair = flow && found.every(({ commands }) => commands?.length);
+  const canRepair = flow && blockingHosts.every(({ commands }) => commands?.length);
   if (!canRepair)
     return {
       ...diagnosis,
       remedy: 'Unless that is meant, add an exception for these packets before that rule.',
     };
-  const repairs = found.map(({ id, commands, afterwards }) =>
+  const repairs = blockingHosts.map(({ id, commands, afterwards }) =>
     repairOn([id], {
       advice: msg`Unless that is meant, let only these packets pass on ${hostRef(id)}:`,
       commands,

@@ -22,23 +22,30 @@ const MIN_LOSS: Millis = 30_000;
 /** Peers notice the same loss within this time of each other, since each waits for its own timeouts. */
 export const NOTICE_TIME: Millis = 90_000;
 
-/** Returns what a `Loss` calls each peer, by its peer name. */
+/** Maps weave's peer names, which its logs use, to host addresses, or to nicknames where the host is unknown. */
 const identifyPeers = ({
   peers,
   reports,
   memory: { directory },
 }: ClusterView): ReadonlyMap<string, string> => {
   const byName = new Map<string, string>();
-  // A peer that was down before the console connected has never told its name. The ring still has its nickname.
+  // A peer that was down before the console connected never reported its name, but may still own addresses.
   for (const owner of findUnreachableOwners(reports))
     byName.set(owner.name, directory.byOwner(owner) ?? (owner.nickname || owner.name));
   for (const { name, id } of peers) if (name !== null) byName.set(name, id);
   return byName;
 };
 
-/** Returns the times for which one peer was lost, given when a witness lost and found it. Restarts are left out. */
-const lostPeriods = (contacts: readonly { readonly wall: number; readonly isLost: boolean }[]) =>
-  splitIntoRuns(contacts, (_, previous) => previous.isLost).flatMap((run) => {
+/** A log entry in which a witness lost a peer or found it again, with its wall-clock time. */
+type Contact = { readonly wall: number; readonly isLost: boolean };
+
+/** Splits after each "found": `lost lost found lost` becomes `lost lost found` and `lost`. */
+const splitAfterFound = (contacts: readonly Contact[]) =>
+  splitIntoRuns(contacts, (_, previous) => previous.isLost);
+
+/** Returns the periods in which one witness could not reach one peer. Restarts are left out. */
+const lostPeriods = (contacts: readonly Contact[]) =>
+  splitAfterFound(contacts).flatMap((run) => {
     const { wall: from, isLost } = run[0];
     const to = run.find((contact) => !contact.isLost)?.wall ?? null;
     const isRestart = to !== null && to - from < MIN_LOSS;
@@ -63,27 +70,45 @@ export const findLosses = memoize((view: ClusterView): readonly Loss[] => {
 type Moment = Pick<Loss, 'witness' | 'peer'> & { readonly wall: number };
 const setKey = (ids: readonly string[]): string => [...new Set(ids)].sort().join(' ');
 
-/** Groups what several peers noticed at about the same time. The two sides of a partition make one group. */
-const groupBySides = (moments: readonly Moment[]) =>
+/** Peers that the same witnesses lost, or found again, at about the same time. */
+type Sides = { readonly wall: number; readonly witnesses: HostAddress[]; readonly peers: string[] };
+
+/** Sorts moments by time, and splits them into incidents that each span at most `NOTICE_TIME`. */
+const splitIntoIncidents = (moments: readonly Moment[]) =>
   splitIntoRuns(
     moments.toSorted((a, b) => a.wall - b.wall),
     (moment, _, [first]) => moment.wall - (first?.wall ?? 0) <= NOTICE_TIME,
-  ).flatMap((run) => {
-    const byPeer = groupsBy(run, ({ peer }) => peer);
-    const witnessesOf = (peerMoments: readonly Moment[]) => peerMoments.map(({ witness }) => witness);
-    const groups = groupsBy(byPeer, (peerMoments) => setKey(witnessesOf(peerMoments)))
-      .sort((a, b) => a.length - b.length)
-      .map((withSameWitnesses) => ({
-        wall: withSameWitnesses[0][0].wall,
-        witnesses: witnessesOf(withSameWitnesses[0]),
-        peers: withSameWitnesses.map(([{ peer }]) => peer),
-      }));
-    // Of two groups that have lost each other, only the first is kept.
-    const keys = groups.map(({ peers, witnesses }) => `${setKey(peers)}|${setKey(witnesses)}`);
-    return groups.filter(
-      ({ peers, witnesses }, at) => !keys.slice(0, at).includes(`${setKey(witnesses)}|${setKey(peers)}`),
-    );
+  );
+
+/** Merges the peers that have the same witnesses: "A lost C" and "A lost D" become "A lost C and D". */
+const groupByWitnesses = (incident: readonly Moment[]): readonly Sides[] => {
+  const perPeer = groupsBy(incident, ({ peer }) => peer).map((moments) => ({
+    peer: moments[0].peer,
+    wall: moments[0].wall,
+    witnesses: moments.map(({ witness }) => witness),
+  }));
+  return groupsBy(perPeer, ({ witnesses }) => setKey(witnesses)).map((group) => {
+    const { wall, witnesses } = group[0];
+    return { wall, witnesses, peers: group.map(({ peer }) => peer) };
   });
+};
+
+/** Keeps one view of each partition. Of "A and B lost C" and "C lost A and B", the one with fewer lost peers stays. */
+const withoutMirrored = (groups: readonly Sides[]): readonly Sides[] => {
+  const seen = new Set<string>();
+  const kept: Sides[] = [];
+  for (const group of groups.toSorted((a, b) => a.peers.length - b.peers.length)) {
+    const peers = setKey(group.peers);
+    const witnesses = setKey(group.witnesses);
+    if (!seen.has(`${witnesses}|${peers}`)) kept.push(group);
+    seen.add(`${peers}|${witnesses}`);
+  }
+  return kept;
+};
+
+/** Groups what several peers noticed at about the same time. The two sides of a partition make one group. */
+const groupBySides = (moments: readonly Moment[]): readonly Sides[] =>
+  splitIntoIncidents(moments).flatMap((incident) => withoutMirrored(groupByWitnesses(incident)));
 
 /** Returns an entry for each time that peers lost contact with others, and for each time that they found them again. */
 export function contactEntries(view: ClusterView, losses: readonly Loss[]): readonly Entry[] {

@@ -5,7 +5,8 @@ import { Secret } from '../../base/text/secret.ts';
  * - `RUNTIMEDIR/lock`: the lease, flocked while its holder is alive. First line: token, last line: last heartbeat.
  * - `STATEDIR/lock.json`: the lock file (in code: record).
  * - `STATEDIR/lock.guard`: flocked during compare-and-swap of the record.
- * - `STATEDIR/lock.running`: flocked while a fenced command runs.
+ * - `STATEDIR/lock.running`: flocked while a command runs behind the fence, a wrapper that first checks that the
+ *   sender still holds the lock.
  * - `STATEDIR/lock.before`: the record that the last takeover replaced.
  * - `STATEDIR/lock.log`: who held the lock, and how each change ended.
  */
@@ -14,32 +15,36 @@ export type LockFolders = { readonly runtimeDir: string; readonly stateDir: stri
 /** The folder of our lease, and the lease files that other releases of the console use instead of it. */
 type LeasePlaces = { readonly folder: string; readonly others: readonly string[] };
 
-/**
- * Returns the folder for our lease. It gets mode 700, so it can't be one that other programs share:
- * /run/lock and /var/lock become /run/weave-console, and /run, /tmp and /dev/shm get a subfolder.
- */
+/** Matches /var/lock, and /run/lock at the end of a path. */
+const SYSTEM_LOCK_FOLDER = /(?:\/run|^\/var)\/lock$/;
+/** Matches /run, /tmp, /var/run, /var/tmp and /dev/shm. */
+const SHARED_FOLDER = /^(?:\/var)?\/(?:run|tmp)$|^\/dev\/shm$/;
+const TRAILING_SLASHES = /(?<=.)\/+$/;
+
+/** Returns the folder for our lease. It gets mode 700, so it can't be one that other programs share. */
 const privateFolder = (runtimeDir: string): string =>
   runtimeDir
-    .replace(/(?:\/run|^\/var)\/lock$/, '/run/weave-console')
-    .replace(/^(?:\/var)?\/(?:run|tmp)$|^\/dev\/shm$/, '$&/weave-console');
+    .replace(SYSTEM_LOCK_FOLDER, '/run/weave-console')
+    .replace(SHARED_FOLDER, (shared) => `${shared}/weave-console`);
 
 /**
- * Returns the folder of our lease for this `runtimeDir`, and the `others`: lease files that other consoles may use, so
- * that all releases exclude each other. Format 1 has its lease in `RUNTIMEDIR/weave-console.lock`, by default in
- * /run/lock. Format 2 has it in `RUNTIMEDIR/lock`, by default in /run/weave-console.
- * Another console may use our setting or its default.
+ * Returns the folder of our lease, and the files where other releases of the console may keep theirs, so that two
+ * releases never hold the lock at once. The lease has moved between the two formats of the lock:
+ *
+ *     format 1   RUNTIMEDIR/weave-console.lock   by default in /run/lock
+ *     format 2   RUNTIMEDIR/lock                 by default in /run/weave-console
  */
 export const leasePaths = (runtimeDir: string): LeasePlaces => {
-  const given = runtimeDir.replace(/(?<=.)\/+$/, '');
-  const folder = privateFolder(given);
+  const configured = runtimeDir.replace(TRAILING_SLASHES, '');
+  const folder = privateFolder(configured);
   const isDefault = folder.endsWith('/run/weave-console');
-  const format1Folder = isDefault ? folder.replace(/weave-console$/, 'lock') : given;
-  const files = new Set([
-    `${format1Folder}/weave-console.lock`,
-    `${given}/weave-console.lock`,
-    `${given}/lock`,
-  ]);
-  files.delete(`${folder}/lock`);
+  // Where we use our default folder, a console of format 1 may use its own default.
+  const format1Folder = isDefault ? folder.replace(/weave-console$/, 'lock') : configured;
+  const format1Leases = [`${format1Folder}/weave-console.lock`, `${configured}/weave-console.lock`];
+  const format2Lease = `${configured}/lock`;
+  const ownLease = `${folder}/lock`;
+  const files = new Set([...format1Leases, format2Lease]);
+  files.delete(ownLease);
   return { folder, others: [...files] };
 };
 

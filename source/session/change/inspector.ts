@@ -47,7 +47,7 @@ export const startInspector = (
   const contextUpdates = createEmitter();
   const hasEnded = () => currentRun().ended !== null;
   let cancelPoll = () => {};
-  let cancelReport: (() => void) | null = null;
+  let cancelPublish: (() => void) | null = null;
 
   const context = (): CheckContext => ({
     now: clock.now(),
@@ -59,17 +59,17 @@ export const startInspector = (
   });
 
   /** Hands all that is known now to the checks. */
-  const report = (): void => {
+  const publish = (): void => {
     if (hasEnded()) return;
     onContext(context());
     contextUpdates.emit();
   };
 
-  /** Like `report`, but after a short delay, so that answers that arrive together are handed over once. */
-  const reportSoon = (): void => {
-    cancelReport ??= clock.after(groupTime, () => {
-      cancelReport = null;
-      report();
+  /** Like `publish`, but after a short delay, so that answers that arrive together are handed over once. */
+  const publishSoon = (): void => {
+    cancelPublish ??= clock.after(groupTime, () => {
+      cancelPublish = null;
+      publish();
     });
   };
 
@@ -87,19 +87,19 @@ export const startInspector = (
       return null; // Keep waiting.
     });
 
-  const readings = createHostReadings(readForCurrentStep, hasEnded, reportSoon);
-  const polls = startChangePolls(session, clock, report);
+  const readings = createHostReadings(readForCurrentStep, hasEnded, publishSoon);
+  const polls = startChangePolls(session, clock, publish);
   const traffic = createStepTraffic({
     tester: changing?.testTraffic,
     clock,
     context,
     read: readings.read,
     untilKnown,
-    onResult: report,
+    onResult: publish,
   });
 
   return {
-    report,
+    report: publish,
     pollAfter: (delay: Millis): void => {
       cancelPoll();
       cancelPoll = clock.after(delay, () => polls.poll());
@@ -119,7 +119,7 @@ export const startInspector = (
     stop: (): void => {
       polls.stop();
       cancelPoll();
-      cancelReport?.();
+      cancelPublish?.();
     },
   };
 };

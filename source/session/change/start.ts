@@ -77,8 +77,9 @@ const createSwitch = (begin: () => () => void) => {
 };
 
 /**
- * Reports the hosts that a finished change has `added`, so that the config gets them. If PEERS lists a host by another
- * address than SSH uses, that address is passed too. In a new cluster, such a host is reported even if not in `added`.
+ * Calls `onAdded` for each host that a finished change has `added`, so that it is saved in the config. If the peers
+ * know a host by another address than SSH does, `onAdded` gets that address too. After the creation of a cluster,
+ * every host with a second address is reported, even if it is not in `added`.
  */
 const reportNewPeers = (
   { onAdded, session }: ChangeServiceParts,

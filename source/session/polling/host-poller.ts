@@ -72,8 +72,9 @@ export const createHostPoller = (
   let needsFullReport = false;
   let cachedCurlFailure: { readonly until: Millis; readonly attempt: PollAttempt } | null = null;
   let lastParsed = { text: '', read: readReport('') };
+  /** The report that a summary may confirm at the next poll; null if the report itself must be fetched. */
   let steady: SteadyReport | null = null;
-  /** The host with the unit and script of its last reading. The next one need not search for them. */
+  /** The host's config, plus the systemd unit and weave script that the last reading found. This saves a search. */
   let detectedConfig = peer;
   const parse = createFactsReader();
 

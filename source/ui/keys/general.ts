@@ -32,25 +32,33 @@ import {
   watchScreens,
 } from './key-binding.ts';
 
-/** Leaves the filter screen. `goBack` from there would restore the former filter, so the screen is replaced first. */
+// The keys that most screens share. A binding's `label` is its text on the key bar. In place of a text, `NOT_ON_BAR`
+// hides a working key, `DISABLED` turns the key off, and `{ no }` refuses it with a message.
+
+/**
+ * Closes the filter field and keeps its text. `goBack` discards the text when it leaves the filter screen, so it is
+ * called as if from the initial screen.
+ */
 const keepFilter: Update = (state, viewport) => goBack({ ...state, at: initialUiState.at }, viewport);
 
-/** Keeps the typed filter, or answers the open dialog if it is the one that was on the terminal when the key came. */
+/** Submits the open filter field or dialog. A dialog takes an answer only if the user could read its question. */
 const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
   const { at } = state();
   if (at.screen === 'filter') return update(keepFilter);
   if (at.screen !== 'dialog') return;
   const { dialog } = at;
-  if (shownFrame.shown.ask !== dialog) return;
+  const isDialogOnScreen = shownFrame.shown.ask === dialog;
+  if (!isDialogOnScreen) return;
   // With nothing typed, the key may have been held down or pressed before the question was read.
   if (at.text === '' && shownFrame.tooSoon) return say(tooSoonNotice);
-  if (dialog.decides && drawing().cut)
+  const isDecisionCutOff = dialog.decides && drawing().cut;
+  if (isDecisionCutOff)
     return say('Make the terminal larger: not all of the question is shown. Nothing was done.');
   // A password may begin with a space.
   const mayBePassword = dialog.login !== undefined || dialog.hidden;
   const text = mayBePassword ? at.text : at.text.trim();
   const why = validateAnswer(dialog, text);
-  // A refused answer stays to be corrected, unless it can't be read or must be typed in one go.
+  // A refused answer stays to be corrected, unless it is masked, or the dialog asks for a confirmation word.
   const textToCorrect = dialog.hidden || dialog.word !== undefined ? '' : at.text;
   if (why !== null) return update(updateDialog(() => ({ text: textToCorrect, wrong: why })));
   update(goBack);
@@ -60,7 +68,10 @@ const submitAnswer = ({ state, shownFrame, drawing, say, update }: Ui) => {
 /** The changes in which q was pressed while the lock was being released. A second q then leaves without waiting. */
 const quitRequested = new WeakSet<object>();
 
-/** Quits without a question, once this console has released the cluster's lock. An unfinished change keeps its lock. */
+/**
+ * Quits without asking. A half-done change is left at once, and keeps the cluster's lock for whoever resumes it.
+ * For any other started change, this first waits until the change has ended and has released or kept its lock.
+ */
 const quitNow = ({ maintenance, say, quit }: Ui) => {
   const { change, planned } = maintenance.current();
   // While `planned` is set, `change` is only a plan, which holds no lock.
@@ -72,9 +83,9 @@ const quitNow = ({ maintenance, say, quit }: Ui) => {
   // With nothing half done, `pause` ends the change and releases its lock.
   if (run.ended === null) change.send({ kind: 'pause' });
   quitRequested.add(change);
-  // The shown lock can't tell whether the release is over, because it isn't read during the console's own change.
   const releasesLock = run.ended?.how === 'finished' || needsNoResume(run);
   say(`${releasesLock ? 'Releasing the lock' : 'Ending the change'}; q again leaves at once.`);
+  // The lock isn't polled during our own change, so only `ended` tells when the release is over.
   void change.ended.then(quit);
 };
 
@@ -169,10 +180,7 @@ const moveKey = (keys: KeyBinding['keys'], on: KeyBinding['on'], help: string, u
 
 const allScreens = [...browseScreens, ...inputScreens, ...menuScreens];
 
-/**
- * The key bindings that most screens share: back, help, quit, suspend, redraw and scrolling. `NOT_ON_BAR` keeps a
- * working key off the key bar, `DISABLED` disables it, and `{ no }` refuses it with that message.
- */
+/** The key bindings for back, help, quit, suspend, redraw and scrolling. */
 export const generalKeys: readonly KeyBinding[] = [
   {
     keys: ['esc'],

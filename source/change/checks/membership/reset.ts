@@ -169,14 +169,15 @@ const issueFromOwnReport = (
 };
 
 /**
- * Returns how many addresses the others say the host owns. Null if its name is unknown and it may be an unidentified
- * owner.
+ * Returns how many addresses the other peers say the host owns. The ring lists owners by peer name, so the result is
+ * null if the host's name is unknown and the ring has an owner that can't be matched to any host.
  */
 const addressCountByOthers = (
   context: CheckContext,
   { id, others }: ResetTarget,
   { report }: HostReport,
 ): number | null => {
+  // If the host was removed as dead, the others still have its name in a tombstone, the note of that removal.
   const name = weavePeerName(context, id) ?? others.flatMap((on) => tombstonedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
   const ownedCount = maxReportedAddressCount(context, id, others);

@@ -17,6 +17,9 @@ import {
   upgradeParams,
 } from './upgrade.ts';
 
+// The options of `create`, which sets up a new cluster. `resolve` turns the typed arguments into a stored form, which
+// lets another console resume the change, and `restore` reads a `CreateChoice` from that form.
+
 /** What a person sets for a new cluster. What is missing comes from the files on the hosts, or is weave's default. */
 export type NetworkChoice = {
   readonly range?: string;
@@ -28,6 +31,8 @@ export type NetworkChoice = {
 /** The parameters of `create`. `weave` is the release to install, if a person has named one. */
 export type CreateChoice = NetworkChoice &
   Pick<StoredParams, 'sourceHost'> & { readonly weave?: UpgradeTarget };
+
+const DEFAULT_RANGE = BY_SCRIPT['ipalloc-range'];
 
 const createState = defineState({ range: textField('range') });
 
@@ -46,7 +51,8 @@ const requireRange = (range: string): string => {
   const bounds = isNumericRange(range) ? ipv4Range(range) : null;
   const [first, last] = bounds ?? [0, 0];
   const start = toDottedQuad(first);
-  if (last === 0) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
+  const isNetwork = last !== 0;
+  if (!isNetwork) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
   const addressCount = last - first + 1;
   if (addressCount < 4) throw refuse(`${range} is too small: weave needs at least a /30`);
   if (!range.startsWith(`${start}/`))
@@ -81,7 +87,7 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
     return {
       about: () => [
         'Which addresses do containers get? No host may have a route into this range.',
-        `Leave it empty to use the range in the hosts' files, or else ${BY_SCRIPT['ipalloc-range']}.`,
+        `Leave it empty to use the range in the hosts' files, or else ${DEFAULT_RANGE}.`,
       ],
       label: 'IP range',
       toArguments: (range) => ({ ...unaskedArgs, ask: 'encryption', range: range || undefined }),
@@ -105,7 +111,9 @@ const networkQuestion = (args: Arguments): Prompt | undefined => {
 /** Returns the host that `--from` names, if it is outside the new cluster. It may be a peer of another one. */
 const findOutsideHost = async ({ from }: Arguments, lookups: Lookups): Promise<HostConfig | undefined> => {
   const { scripts, reachHost, readHost, view } = lookups;
-  if (typeof from !== 'string' || scripts.readFile(from) || !reachHost) return undefined;
+  if (typeof from !== 'string') return undefined;
+  const localScript = scripts.readFile(from);
+  if (localScript || !reachHost) return undefined;
   const { host: name } = parseDestination(from);
   const isInCluster = allHosts(view).some(({ peer, lastReading }) =>
     [peer.address, peer.host, lastReading?.facts.hostname].includes(name),
@@ -127,10 +135,11 @@ const withRelease = async (
   const sourceHost = await findOutsideHost(args, lookups);
   const findHost = sourceHost ? () => sourceHost : lookups.findHost;
   const source = await namedSource(args, { ...lookups, findHost }, allHosts(lookups.view));
-  // The release is stored like that of an upgrade, whose `secret` is the script's text. Here `secret` is taken by the
-  // password, so the text becomes `script`. A new cluster has no peers that are `down`.
+  // The release is stored as for an upgrade in which no peer is down.
   const release = source && storeUpgradeTarget({ ...source, down: [] });
-  return { ...params, saved: { ...params.saved, ...release?.saved }, script: release?.secret, sourceHost };
+  // An upgrade carries the weave script in `secret`. `create` needs that field for the password.
+  const script = release?.secret;
+  return { ...params, saved: { ...params.saved, ...release?.saved }, script, sourceHost };
 };
 
 /** Whether weave runs nowhere, and a host has no script or another version than the rest. */
@@ -141,12 +150,23 @@ const lacksCommonVersion = (view: ClusterView): boolean => {
   return hosts.every(({ lastReport }) => !lastReport) && (versions.has(null) || versions.size > 1);
 };
 
-/** The parameters of `create`. Earlier releases saved none. */
+/** The question of which release of weave to install. */
+const releaseQuestion: Prompt = {
+  isNeeded: lacksCommonVersion,
+  about: () => [
+    'Install which weave? It is missing on some hosts, or their versions differ.',
+    `Enter alone downloads ${NEWEST_VERSION}. Or type a version, a file on this machine, or a host that has the script.`,
+  ],
+  label: 'Version, file or host',
+  toArguments: (word) => sourceArguments(word || NEWEST_VERSION),
+};
+
+/** The parameters of `create`. All are optional, and earlier releases of the console saved none. */
 export const createParams: ParamsSpec<CreateChoice> = {
   args: {
     range: {
       syntax: '--range <CIDR>',
-      description: `the addresses for containers (default: ${BY_SCRIPT['ipalloc-range']})`,
+      description: `the addresses for containers (default: ${DEFAULT_RANGE})`,
     },
     encrypt: {
       syntax: '--encrypt',
@@ -199,20 +219,14 @@ export const createParams: ParamsSpec<CreateChoice> = {
     ...passwordParams.toArguments(saved),
     ...upgradeParams.toArguments(saved),
   }),
-  prompt: {
-    isNeeded: lacksCommonVersion,
-    about: () => [
-      'Install which weave? It is missing on some hosts, or their versions differ.',
-      `Enter alone downloads ${NEWEST_VERSION}. Or type a version, a file on this machine, or a host that has the script.`,
-    ],
-    label: 'Version, file or host',
-    toArguments: (word) => sourceArguments(word || NEWEST_VERSION),
-  },
+  prompt: releaseQuestion,
   openQuestion: networkQuestion,
+  // If the script is copied from a host, a resumed change finds that host again by these arguments.
   sourceHostFrom: (saved) => {
     const weave = upgradeParams.restore({ saved });
     return weave?.source === 'host' ? { from: weave.from } : undefined;
   },
-  // The password is never saved, so a resumed change generates one in case it has reached no host.
+  // The password is never saved, so a resumed change generates a new one as `--encrypt` does, in case no host
+  // has received the original.
   substituteFrom: { encrypt: true },
 };

@@ -1,21 +1,30 @@
-# Part of probe.sh: finds the unit that launches weave, and reads it.
+# Part of probe.sh: finds the systemd unit that launches weave, and prints its state and directives without secrets.
+# The entry points are emit_unit and emit_script_path, at the end.
 #
-# Uses common.sh, and from probe.sh $unit and $weave. $find_unit and $find_script are not empty if these are guesses.
+# $unit is the name of the unit, and $weave the path of the weave script. If one is only a guess, $find_unit or
+# $find_script is not empty, and this file looks for the real one.
 #
-# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
+# From common.sh and probe.sh:
+#   emit FIELD TEXT        prints a fact for the console
+#   timed NAME COMMAND...  runs COMMAND, and reports a timeout under NAME
+#   is_for_change          whether the probe runs for a maintenance operation (a change), and not for polling
+#   $sudo, $timeout        command prefixes, which may be empty
+#   $redact_awk, $salt     awk functions that remove secrets, and the salt for digests of what was removed
+#   $nl, $root             a newline, and a prefix for paths that is empty except in the demo
 
 unit_awk=$(cat ./probe/unit.awk)
 # systemd's folders for units, once they were asked for.
 unit_dirs=
 # What `systemctl show` says of the unit.
 unit_state=
-# The unit, its drop-ins and the scripts that it runs, as input for unit.awk.
+# The input for unit.awk: the unit and each drop-in after a line `=> PATH`, and each script after `=! PATH`.
 unit_text=
 # The weave script with which the unit launches weave. Empty if it doesn't launch weave.
 launcher=
-# The variables that hold arguments of weave, those that hold the value of a harmless option, and all that weave's
-# commands use.
+# Names of variables in the unit, by which environment.sh decides what to show of the environment files:
+#   list_vars   hold whole arguments, as in `weave launch $PEERS`
+#   value_vars  hold the value of a harmless option, as in `--port $PORT`
+#   used_vars   all that `weave launch` or `weave expose` uses
 list_vars= value_vars= used_vars=
 
 # Sets $unit_dirs, and $root to whatever precedes /etc/systemd/system there: nothing, except on a host of the demo.
@@ -34,8 +43,8 @@ parse_unit() {
 }
 
 # read_unit NAME: reads a unit with its drop-ins and, if it doesn't launch weave itself, the scripts that it runs.
-# Sets $unit, the variables above, and $rank: 0 if it doesn't launch weave, otherwise 1, plus 2 if enabled, plus 4
-# if active. So among several units an active one wins, and then an enabled one.
+# Sets $unit, $unit_state, $unit_text, $parsed, $launcher, and $rank, by which the best of several units is chosen:
+#   0 doesn't launch weave    1 launches weave    3 and is enabled    5 and is active    7 and is both
 read_unit() {
   unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
   unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
@@ -141,7 +150,8 @@ emit_unit() {
   if [ -n "$root" ]; then emit root-folder "$root"; fi
   if [ -n "$unit_text" ]; then emit unit-read yes; fi
 
-  # Go through the output of unit.awk: pass on the facts, and remember the rest for the environment files.
+  # Handle each line from unit.awk by its first word. `=` marks a finished fact, `peers` has hosts to look up later,
+  # `secret` a removed value, and `rest` all text that is not shown. IFS is changed only to split $parsed into lines.
   IFS=$nl
   for line in $parsed; do
     unset IFS
