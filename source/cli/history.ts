@@ -20,6 +20,8 @@ import { print } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { addConfigOptions, allowClusterWord, type CommandLine, type CommonOptions } from './options.ts';
 
+// Each change to a cluster leaves a log (journal) on the machine that made it. `run` is the id of a change and its log.
+
 /** Which changes `history` is about: those of one cluster, those of the demo, or by default all real ones. */
 type Scope = Pick<CommonOptions, 'cluster' | 'config' | 'isClusterFromEnvironment'> & {
   readonly demo?: boolean;
@@ -75,20 +77,21 @@ export const selectLogs = (headings: readonly JournalHeading[], scope: Scope): r
 };
 
 /**
- * Returns the scope that a command line asks for. Throws UsageProblem if neither a log nor the config has its
- * cluster.
+ * Returns the scope that a command line asks for. The cluster comes from the argument or `--cluster`, which must not
+ * differ, or else from WEAVE_CONSOLE_CLUSTER, which `--demo` ignores.
  */
-const readScope = (options: Options, headings: readonly JournalHeading[]): Scope => {
+const requestedScope = (options: Options): Scope => {
   const withoutEnvironment = typedOptions(options);
   const { target } = options;
-  if (
-    target !== undefined &&
-    withoutEnvironment.cluster !== undefined &&
-    withoutEnvironment.cluster !== target
-  )
+  if (target === undefined) return options.demo ? withoutEnvironment : options;
+  if (withoutEnvironment.cluster !== undefined && withoutEnvironment.cluster !== target)
     throw new UsageProblem(`Name either "${clean(target, 100)}" or --cluster, not both.`);
-  let scope = options.demo ? withoutEnvironment : options;
-  if (target !== undefined) scope = { ...withoutEnvironment, cluster: target };
+  return { ...withoutEnvironment, cluster: target };
+};
+
+/** Returns the requested scope. Throws UsageProblem if neither a log nor the config has its cluster. */
+const checkedScope = (options: Options, headings: readonly JournalHeading[]): Scope => {
+  const scope = requestedScope(options);
   const { cluster } = scope;
   if (cluster === undefined || headings.some((log) => log.cluster === cluster)) return scope;
   if (configuredEntries(options).some(({ name }) => name === cluster)) return scope;
@@ -106,8 +109,8 @@ const noChangeText = (scope: Scope, headings: readonly JournalHeading[]): string
 };
 
 /**
- * Appends to a change's local log that another console has ended it and released the lock. The peers' audit logs have
- * this `note`, but show only recent ones.
+ * Copies `note`, which says that another console ended the change, from the peers' audit logs into the local log.
+ * The peers show only recent notes, so it would otherwise be lost.
  */
 const logRelease = (run: string, record: ChangeRecord, note: NonNullable<ChangeRecord['release']>): void => {
   const log = openJournal(journalFolder(), run);
@@ -147,7 +150,7 @@ const listChanges = async (options: Options): Promise<number> => {
   const reconcile = createReconciler(options);
   const folder = journalFolder();
   const headings = readHeadings(folder);
-  const scope = readScope(options, headings);
+  const scope = checkedScope(options, headings);
   const logs = selectLogs(headings, scope);
   const document: HistoryDocument = { schema: 1, changes: [], unreadable: [] };
   if (logs.length === 0 && !options.json) print(noChangeText(scope, headings));
@@ -182,13 +185,13 @@ const changeLine = (run: string, record: ChangeRecord | null): string => {
 /** Returns the whole id of the change that `id` names. An id is unique, so only `last` depends on the scope. */
 const findChange = (id: string, options: Options, headings: readonly JournalHeading[]): string => {
   if (id === LAST_CHANGE) {
-    const scope = readScope(options, headings);
+    const scope = checkedScope(options, headings);
     const [newest] = selectLogs(headings, scope);
     if (newest === undefined) throw new UsageProblem(noChangeText(scope, headings));
     return newest.run;
   }
   // Called only to reject an unknown or contradictory cluster name.
-  if (options.target !== undefined) readScope(options, headings);
+  if (options.target !== undefined) checkedScope(options, headings);
   const found = headings.map(({ run }) => run).filter((run) => run.startsWith(id));
   const [run] = found;
   if (run === undefined)
@@ -206,6 +209,7 @@ const printChange = async (options: Options & { readonly id: string }): Promise<
   const run = findChange(id, options, readHeadings(folder));
   const { entries, problems } = loadJournal(folder, run) ?? { entries: [], problems: [] };
   const localRecord = buildChangeRecord(entries);
+  // The peers are asked if the log lacks its end, or has undo instructions that may be out of date.
   const shouldAsk = !json && localRecord !== null && (endsEarly(localRecord) || localRecord.canBeUndone);
   const reconcile = createReconciler(options);
   const record = localRecord && (await reconcile(run, localRecord, { shouldAsk }));

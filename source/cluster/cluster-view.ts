@@ -125,7 +125,7 @@ type Memory = {
 
 /**
  * The short label of each host, with the name that it stands for.
- * `isKept`: it was held fixed while the hosts changed.
+ * `isKept` marks labels that were held fixed while the set of hosts changed.
  */
 export type HostLabels = ReadonlyMap<
   HostAddress,

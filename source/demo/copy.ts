@@ -23,7 +23,7 @@ export type Copies = ReadonlyMap<Machine, HostBlueprint>;
 const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
 
 /** Adds a simulated host with the ids, Docker version, unit, environment file and tombstones of a real one. */
-const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine => {
+const addCopy = (stage: Stage, original: HostBlueprint, searchPath: string): Machine => {
   const { unit, startup, docker, marks: tombstones } = original;
   const release = nearestRelease(original.scriptVersion);
   const machine = stage.add(
@@ -45,7 +45,7 @@ const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine =
     };
   files.write('bin/weave', standInScript('weave', release), 0o755);
   if (original.isBare) machine.makeBare();
-  for (const [name, script] of offlineScripts(path)) files.write(`bin/${name}`, script, 0o755);
+  for (const [name, script] of offlineScripts(searchPath)) files.write(`bin/${name}`, script, 0o755);
   const unitPath = `etc/systemd/system/${startup.unitName}`;
   if (startup.environmentFile !== null) files.write(startup.environmentPath, startup.environmentFile, 0o600);
   if (startup.unit !== null) files.write(unitPath, startup.unit);
@@ -56,9 +56,9 @@ const addCopy = (stage: Stage, original: HostBlueprint, path: string): Machine =
   return machine;
 };
 
-/** Adds a simulated host for each host of the blueprint, with its files. `path` is the PATH of this machine. */
-export const addCopies = (stage: Stage, blueprint: Blueprint, path: string): Copies =>
-  new Map(blueprint.map((original) => [addCopy(stage, original, path), original]));
+/** Adds a simulated host for each host of the blueprint, with its files. `searchPath` is the PATH of this machine. */
+export const addCopies = (stage: Stage, blueprint: Blueprint, searchPath: string): Copies =>
+  new Map(blueprint.map((original) => [addCopy(stage, original, searchPath), original]));
 
 /** Builds the simulated ring, weave's table of who owns which addresses, from the one that a real peer reported. */
 const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
@@ -109,7 +109,7 @@ const launchCopy = (machine: Machine, weave: NonNullable<HostBlueprint['weave']>
   // The blueprint has no other options of the running weave, so the copy runs with those of its files.
   const unit = machine.readUnit();
   const fromFiles = unit && unitLaunchOptions(files, unit, host.name);
-  // `typed` has the arguments of `weave launch`. Its options stay, and the real weave's peers replace the rest.
+  // `typed` is the arguments of `weave launch`. Keep the options from the files, but use the running weave's peers.
   const words = (fromFiles?.typed ?? []).map((text) => ({ text }));
   const options = parseArguments(words)
     .filter(({ option }) => option !== null)

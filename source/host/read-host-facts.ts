@@ -262,7 +262,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
   };
 };
 
-/** Keeps only those unresolved names that weave is launched with. */
+/** Drops from the host names that failed to resolve those that are not in the peer list of `weave launch`. */
 const withoutUnusedNames = (facts: HostFacts): HostFacts => {
   const unresolved = facts.file.unresolved.filter((name) => launchPeers(facts)?.includes(name));
   if (unresolved.length === facts.file.unresolved.length) return facts;

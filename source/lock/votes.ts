@@ -31,6 +31,17 @@ export type TakeoverConsent = {
   readonly broken: readonly string[];
 };
 
+/** The inputs of `decideLock` besides the peers' answers: what a person consented to, who is a member, and timing. */
+export type DecisionOptions = {
+  readonly takeover: TakeoverConsent | null;
+  readonly survivors: SurvivorsConsent | null;
+  readonly leaseTimeout: Millis;
+  /** The voters that are members now, so without a host that is being added. */
+  readonly members: readonly HostAddress[];
+  /** How long this console has seen the old lease free, in ms. Used if a peer's clock is wrong. */
+  readonly silentFor: Millis;
+};
+
 /** What the lock of one peer means for us. `free`: we may write our record there, if `expected` still matches. */
 type VoterState =
   | { readonly kind: 'free'; readonly expected: ExpectedRecord }
@@ -71,9 +82,10 @@ export type LockDecision =
 export type TooFewDecision = Extract<LockDecision, { kind: 'too-few' }>;
 
 /**
- * Whether a majority contradicts this record, by having no lock record or one that `speaksAgainst` it.
- * The majority is of the current `members`, not of the record's `peers`, which one bad peer could invent.
- * For a session that ran without a majority, it is of the record's `survivors`.
+ * Whether a majority of the peers deny `record`. A peer denies it if it has no record at all, or if `speaksAgainst` is
+ * true of the record that it has. A peer that can't be read, or whose record is broken, abstains.
+ * The current `members` vote, since one bad peer could invent the list in `record.peers`. If the record's session ran
+ * without a majority, only its survivors vote.
  */
 const isDeniedByMajority = (
   record: LockRecord,
@@ -85,7 +97,8 @@ const isDeniedByMajority = (
   const denying = electorate.filter((peer) => {
     const seen = peerLocks.get(peer);
     if (seen?.kind !== 'seen' || seen.record.kind === 'broken') return false;
-    return seen.record.kind === 'absent' || speaksAgainst(seen.record.record);
+    const file = seen.record;
+    return file.kind === 'absent' || speaksAgainst(file.record);
   });
   return denying.length >= majorityOf(electorate.length);
 };
@@ -100,7 +113,10 @@ export const isObsolete = (
   peerLocks: PeerLocks,
   members: readonly HostAddress[],
 ): boolean =>
-  isDeniedByMajority(record, peerLocks, members, (other) => other.id !== record.id || !mayHaveChanged(other));
+  isDeniedByMajority(record, peerLocks, members, (other) => {
+    const hasNote = other.id === record.id && mayHaveChanged(other);
+    return !hasNote;
+  });
 
 /** Whether a person consented to replace this record. */
 export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen): boolean => {
@@ -119,18 +135,16 @@ const classifyVoter = (
   const seen = peerLocks.get(peer);
   if (seen === undefined) return { kind: 'unreachable', why: 'not asked yet' };
   if (seen.kind !== 'seen') return seen;
-  const { lease, record } = seen;
-  if (lease.kind === 'busy') return { kind: 'held', by: record.kind === 'record' ? record.record : null };
-  if (record.kind === 'absent') return { kind: 'free', expected: { kind: 'absent' } };
+  const { lease, record: file } = seen;
+  if (lease.kind === 'busy') return { kind: 'held', by: file.kind === 'record' ? file.record : null };
+  if (file.kind === 'absent') return { kind: 'free', expected: { kind: 'absent' } };
   const mayReplace =
-    isConsented(takeover, record) ||
-    (record.kind === 'record' && isObsolete(record.record, peerLocks, members));
+    isConsented(takeover, file) || (file.kind === 'record' && isObsolete(file.record, peerLocks, members));
   // The file is replaced by a compare-and-swap on its checksum, so that is impossible without one.
-  if (mayReplace && record.sum !== null)
-    return { kind: 'free', expected: { kind: 'exact', sum: record.sum } };
-  return record.kind === 'broken'
-    ? { kind: 'broken', why: record.why }
-    : { kind: 'left-behind', record: record.record };
+  if (mayReplace && file.sum !== null) return { kind: 'free', expected: { kind: 'exact', sum: file.sum } };
+  return file.kind === 'broken'
+    ? { kind: 'broken', why: file.why }
+    : { kind: 'left-behind', record: file.record };
 };
 
 /** Returns how many voters must be locked: a majority, or with a person's consent all that aren't missing. */
@@ -148,26 +162,26 @@ export const requiredVoterCount = (
  * Without the second rule, two consoles that each add a host to a cluster split 2:2 would both get 3 of 5.
  */
 export const areEnoughVoters = (
-  held: readonly HostAddress[],
+  lockable: readonly HostAddress[],
   need: number,
   { members, survivors }: Pick<DecisionOptions, 'members' | 'survivors'>,
 ): boolean => {
-  if (held.length < need) return false;
+  if (lockable.length < need) return false;
   if (survivors !== null || members.length === 0) return true;
-  return held.filter((peer) => members.includes(peer)).length >= majorityOf(members.length);
+  return lockable.filter((peer) => members.includes(peer)).length >= majorityOf(members.length);
 };
 
-/** Returns the figures of a `too-few` decision, if only the peers `held` can be locked. */
+/** Returns the figures of a `too-few` decision, if only the peers `lockable` can be locked. */
 export const countShortage = (
-  held: readonly HostAddress[],
+  lockable: readonly HostAddress[],
   need: number,
   options: Pick<DecisionOptions, 'members' | 'survivors'>,
 ): Pick<TooFewDecision, 'have' | 'need' | 'ofMembers'> => {
   const { members } = options;
-  const counted = { have: held.length, need };
-  if (held.length < need || areEnoughVoters(held, need, options)) return counted;
-  // There are enough voters in all, but too few of them are current members.
-  const have = held.filter((peer) => members.includes(peer)).length;
+  const counted = { have: lockable.length, need };
+  const lacksOnlyMembers = lockable.length >= need && !areEnoughVoters(lockable, need, options);
+  if (!lacksOnlyMembers) return counted;
+  const have = lockable.filter((peer) => members.includes(peer)).length;
   return { ...counted, ofMembers: { have, need: majorityOf(members.length), count: members.length } };
 };
 
@@ -198,17 +212,6 @@ const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly 
     const isOtherNewer = newerFirst(record, other) > 0;
     return !isOtherNewer && workKey(other) !== work;
   });
-};
-
-/** The inputs of `decideLock` besides the peers' answers: what a person consented to, who is a member, and timing. */
-export type DecisionOptions = {
-  readonly takeover: TakeoverConsent | null;
-  readonly survivors: SurvivorsConsent | null;
-  readonly leaseTimeout: Millis;
-  /** The voters that are members now, so without a host that is being added. */
-  readonly members: readonly HostAddress[];
-  /** How long this console has seen the old lease free, in ms. Used if a peer's clock is wrong. */
-  readonly silentFor: Millis;
 };
 
 /**

@@ -5,6 +5,9 @@ import { BYTES_FOLLOW, type Command, changes, type Feed, reads } from './command
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
+// The commands that bring a release of weave, its script and its images, to a host. A `Feed` pipes the output of a
+// command on another host into one of them. `says` is the short form of a command that is shown to people.
+
 /** Exit code: the command failed, and the host is as it was. */
 export const EXIT_HOST_UNCHANGED = 78;
 

@@ -12,8 +12,8 @@ import { readHostsEffect } from './step-readings.ts';
 type StepProblem = { readonly why: Message; readonly checks?: readonly CheckRecord[] };
 
 /**
- * Puts the current step into a failed or uncertain phase, and cancels its group's confirmation and a requested
- * pause.
+ * Puts the current step into a failed or uncertain phase. A confirmation that the operator gave for a whole group of
+ * steps no longer counts, and a requested pause is dropped.
  */
 const withProblemPhase = (run: Run, phase: StepPhase): Run =>
   withPhase({ ...run, confirmedGroup: null, pausing: false }, phase);

@@ -30,6 +30,9 @@ import { warnOfShortPassword, warnOfSubstitute } from './params/password-warning
 
 // The part of `create` that applies a chosen IP range and password. All hosts get a copy of one host's environment
 // file. The range goes into its PEERS as the option `--ipalloc-range`, and the password into WEAVE_PASSWORD.
+//
+// Only the console that began the change has the password (`secret`). A console that resumes it takes the password
+// from the source host's files (`nextPassword`). If it was not written yet, a generated `substitute` is used.
 
 /** Returns the facts of the host whose files all others get. */
 const sourceFacts = (context: CheckContext, ids: readonly HostAddress[]) =>
@@ -52,7 +55,7 @@ const noConflict = (ids: readonly HostAddress[], { range, password }: NetworkCho
     const withOtherRange = range
       ? hostsWhere(context, ids, (facts) => (launchOption(facts, 'ipalloc-range') ?? range) !== range)
       : [];
-    // Only a change that was not resumed has the `secret`. After a resume, a password in the files is its own.
+    // After a resume, a password in the files is no conflict: this change has written it.
     const withPassword = password?.secret ? hostsWhere(context, ids, nextPassword) : [];
     return mergeIssues([
       withOtherRange.length === 0
@@ -102,23 +105,24 @@ function adaptChecks(
   );
   if (range || password) checks.push(withReads(ids, noConflict(ids, choice)));
   if (password) {
-    const isWritten = (context: CheckContext) => Boolean(nextPassword(sourceFacts(context, ids)));
-    checks.push(warnOfShortPassword(password), warnOfSubstitute(password, isWritten));
+    const sourceHasPassword = (context: CheckContext) => Boolean(nextPassword(sourceFacts(context, ids)));
+    checks.push(warnOfShortPassword(password), warnOfSubstitute(password, sourceHasPassword));
   }
   return checks;
 }
 
+/** Whether weave gets an IP range from elsewhere than the variable PEERS, where this change would write it. */
+function setsRangeOutsidePeers(facts: SourceFacts): boolean {
+  const options = facts ? analyzeStartup(facts).options : [];
+  return options.some(({ option, holder: variable }) => option === 'ipalloc-range' && variable !== 'PEERS');
+}
+
 /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
 function withChoices(text: string, { range, password }: NetworkChoice, facts: SourceFacts): string | null {
-  const options = facts ? analyzeStartup(facts).options : [];
-  // `holder` is the variable that an option comes from. A range in PEERS is the one that this change has written.
-  const isRangeInUnit = options.some(
-    ({ option, holder }) => option === 'ipalloc-range' && holder !== 'PEERS',
-  );
-  const withRange = range && !isRangeInUnit ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
+  const hasRange = setsRangeOutsidePeers(facts);
+  const withRange = range && !hasRange ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
   if (withRange === null) return null;
   if (!password || listValue(withRange, 'WEAVE_PASSWORD') !== '') return withRange;
-  // A resumed change has no `secret`. It uses the password that is in the files by now, or else a generated one.
   const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());
   return secret ? withVariable(withRange, 'WEAVE_PASSWORD', secret) : null;
 }

@@ -52,13 +52,14 @@ const withContainerReads = (step: Step, hosts: readonly HostAddress[]): Step => 
  * containers that this attempt has lost would be missing from a new list.
  */
 const withContainerCapture = (step: Step, action: CommandAction): Step => {
-  const saveBefore = (context: CheckContext): SavedState =>
-    Object.assign(
-      { ...action.saveBefore?.(context) },
-      ...stepHosts(step).map((id) =>
-        expectsContainers(context.saved, id) ? {} : captureContainers(context, id),
-      ),
-    );
+  const saveBefore = (context: CheckContext): SavedState => {
+    const state = { ...action.saveBefore?.(context) };
+    for (const id of stepHosts(step)) {
+      const isSavedAlready = expectsContainers(context.saved, id);
+      if (!isSavedAlready) Object.assign(state, captureContainers(context, id));
+    }
+    return state;
+  };
   return { ...withContainerReads(step, stepHosts(step)), action: { ...action, saveBefore } };
 };
 
@@ -89,11 +90,11 @@ const afterStartStep = (
   { after, joining, resets }: TrafficScope,
 ): Step => {
   const [next] = laterSteps;
-  // A new peer has no containers that must come back first, so a test begun during its start may be reused. If no
-  // later step affects traffic, all other pairs of hosts are tested too, so that the final check can reuse the result.
   const forNewPeer = joining.includes(id)
     ? {
+        // A new peer has no containers to wait for, so a test that began during its start is good enough.
         mayReuse: true,
+        // If traffic won't change any more, test all pairs now, so that the final check can reuse the result.
         withOtherPairs: laterSteps.every(leavesTrafficAlone),
       }
     : {};
@@ -169,10 +170,11 @@ const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Ste
 };
 
 /**
- * Returns what replaces a step at which the traffic or the containers are saved for comparison, or are finally tested.
- * Returns null for any other step.
+ * Extends a step that is at either end of a before-and-after comparison, and returns null for any other step:
+ * - The pre-check is followed by the first traffic test, and the final check gets the last one.
+ * - A step that stops weave, or restarts several peers together, saves which containers are attached.
  */
-function withBaselineOrFinalTest(
+function extendForComparison(
   step: Step,
   index: number,
   saved: SavedState,
@@ -211,7 +213,7 @@ export const withTrafficTests = (
   // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
   for (const [index, step] of steps.entries()) {
-    const extended = withBaselineOrFinalTest(step, index, saved, scope);
+    const extended = extendForComparison(step, index, saved, scope);
     if (extended !== null) {
       result.push(...extended);
       continue;

@@ -11,6 +11,10 @@ import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
 import { type Connections, withPoll } from '../cluster/connect.ts';
 
+// Turns the words by which a command line names hosts into their addresses. The `resolve` functions look a word up in
+// a given view of the cluster. The `find` functions first get a view from `withPoll`, and pass it the words so that it
+// also waits for the named hosts if they are not members.
+
 /**
  * Whether the SSH login to any host failed at authentication or at the host key check. The name of such a host may be
  * unknown until a person answers the login's question.
@@ -55,26 +59,28 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
 };
 
 /**
- * Returns the address of the host that `word` names as the target of a change. For `remove-dead` it may also return an
- * old peer name, given as such or by a nickname that no host has. Throws UsageProblem.
+ * Returns the old names that `word` may mean; none if this kind of change can't target one. An old name is a weave
+ * peer name that no member has any more, as after a reinstallation. `isSure` is false while a member whose peer name
+ * is unknown might still have it.
  */
-export const resolveTarget = (kind: ChangeKind, word: string, inventory: Inventory, view: ClusterView) => {
-  // An old name is a weave peer name (it looks like a MAC address) that no member has any more, as after a
-  // reinstallation. `isSure` is false while a member whose peer name is unknown might still have it.
-  const oldNames = findOldNames(view).filter(({ name, nickname, isSure }) => {
+const matchingOldNames = (kind: ChangeKind, word: string, view: ClusterView) =>
+  findOldNames(view).filter(({ name, nickname, isSure }) => {
     if (!targetsOldName(kind, name)) return false;
     return name === word.toLowerCase() || (isSure && nickname === word);
   });
-  // A host of that name wins, unless the word is certainly an old peer name.
-  const isOldName = oldNames.some(({ name, isSure }) => isSure && name === word);
-  const isHost = !isOldName && hostsNamed(word, inventory.hosts, view).length > 0;
-  const [first] = oldNames;
-  if (isHost || first === undefined) return resolveHost(word, inventory, view).address;
+
+/** Returns the target that `word` names: a host's address, or for `remove-dead` an old name. Throws UsageProblem. */
+export const resolveTarget = (kind: ChangeKind, word: string, inventory: Inventory, view: ClusterView) => {
+  const oldNames = matchingOldNames(kind, word, view);
+  const isSurelyOldName = oldNames.some(({ name, isSure }) => isSure && name === word);
+  const meansHost = !isSurelyOldName && hostsNamed(word, inventory.hosts, view).length > 0;
+  const [oldName] = oldNames;
+  if (meansHost || oldName === undefined) return resolveHost(word, inventory, view).address;
   if (oldNames.length > 1) {
     const names = oldNames.map(({ name }) => name).join(', ');
     throw new UsageProblem(`${JSON.stringify(word)} had several peer names: ${names}. Use one of them.`);
   }
-  return first.name;
+  return oldName.name;
 };
 
 /** Returns the target and the new hosts that these words name. Throws UsageProblem. */

@@ -58,7 +58,8 @@ export const openSpool = (
     const lines = (partialLine + data.toString()).split('\n');
     partialLine = lines.pop() ?? '';
     for (const line of lines) {
-      // `HOST PID PIPE` announces a call, and `HOST free PIPE` releases its wake-up pipe.
+      // `HOST PID N` announces a call that waits at the pipe `N.wake`, which it has reserved by creating `N.busy`.
+      // `HOST free N` releases that pipe for other calls.
       const [host = '', pid = '', pipeNumber = ''] = line.split(' ');
       if (pid === 'free') rmSync(join(folderOf(host), `${pipeNumber}.busy`), { force: true });
       else serve(host, pid, pipeNumber).catch(() => {});

@@ -4,6 +4,9 @@ import { findMoves } from '../../cluster/members/moves.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { FindingContext, RawFinding } from '../finding.ts';
 
+// Each host lists the cluster's peers in its variable PEERS. This console has a list of its own, in its config, which
+// falls behind when somebody adds a peer from another machine.
+
 /**
  * Suggests `move` if the config has exactly one non-member that can't be read, and lacks exactly one peer.
  * Somebody else has then probably changed that host's address. Otherwise the hint is empty.
@@ -18,8 +21,8 @@ const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Messa
 };
 
 /**
- * Advises to add the lacking peers. A member that matches no entry and was never read may be one of them, since its
- * other names and addresses are not known. The config would then have that host twice.
+ * Advises to add the lacking peers, and warns if that could list a host twice. For example, the config has `db1` and
+ * PEERS has 10.0.0.5: until db1 has been read, the console can't tell whether they are the same host.
  */
 const adviceToAdd = ({ peers, missingInConfig }: FindingContext, it: 'it' | 'them'): Message => {
   const unidentified = peers.filter(
@@ -33,13 +36,15 @@ const adviceToAdd = ({ peers, missingInConfig }: FindingContext, it: 'it' | 'the
 
 /** Reports peers that PEERS names, but that the config of this console doesn't have. */
 export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'list-drift'> | [] => {
-  const { missingInConfig, elsewhere, quorum } = context;
+  const { missingInConfig, elsewhere: inOtherClusters, quorum } = context;
+  const isOldAddressOfMovedPeer = (id: string) => findMoves(context).some(({ from }) => from === id);
   const hosts = missingInConfig.hosts.filter(
-    (id) => !elsewhere.has(id) && !findMoves(context).some(({ from }) => from === id),
+    (id) => !inOtherClusters.has(id) && !isOldAddressOfMovedPeer(id),
   );
   if (hosts.length === 0) return [];
   const { majorityState, connected, configured, majority } = quorum.mesh;
-  const lacksMajority = majorityState !== 'held' && missingInConfig.count > 0;
+  const listsMorePeersThanMembers = missingInConfig.count > 0;
+  const lacksMajority = majorityState !== 'held' && listsMorePeersThanMembers;
   const it = hosts.length === 1 ? 'it' : 'them';
   const is = hosts.length === 1 ? 'is' : 'are';
   const shortage = lacksMajority

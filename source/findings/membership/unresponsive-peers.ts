@@ -32,7 +32,7 @@ import {
 /** The longest error text of a host that a finding quotes. */
 const MAX_ERROR_LENGTH = 1000;
 
-/** A stopped weave has the id of what the other peers see of it: their TCP connections are refused. */
+/** The finding id for a stopped weave. It is named after the symptom: other peers' TCP connections are refused. */
 const WEAVE_STOPPED = 'tcp-refused';
 
 const HELP: Readonly<Record<ConnectionProblemKind | 'garbled', string>> = {

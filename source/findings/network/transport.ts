@@ -37,16 +37,16 @@ const reportDownVxlan = (context: FindingContext) =>
 
 /**
  * Reports links that use sleeve although both peers have fast datapath.
- * A VXLAN device that is down has its own finding.
+ * It skips hosts that a running change works on, and hosts that `reportDownVxlan` covers.
  */
 const reportFallbacks = (context: FindingContext) => {
-  const explained = [
+  const skippedHosts = [
     ...context.changing,
     ...trafficPaths(context).flatMap(({ id, downVxlan }) => (downVxlan ? id : [])),
   ];
   // Each end of a link chooses its transport by itself. These are the ends (`from`) that have fallen back.
   const sleeveEnds = lastingFallbacks(context).filter(
-    ({ from, to }) => !explained.includes(from) && !explained.includes(to),
+    ({ from, to }) => !skippedHosts.includes(from) && !skippedHosts.includes(to),
   );
   return groupFallbacks(sleeveEnds).flatMap(({ host, partners, ends }) => {
     const { because, remedy } = diagnoseFallback(context, ends);

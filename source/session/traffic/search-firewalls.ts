@@ -6,18 +6,25 @@ import { type Direction, requestTimeout } from './direction.ts';
 import type { Endpoint } from './endpoints.ts';
 import { findDrops, type Trial } from './find-drops.ts';
 
-/** A kind of packet to resend. `word` names it in a `send` request, and `isLost` tells if a result shows its loss. */
+// After a traffic test has lost packets, this finds the firewall rules that drop them: it sends the same packets again
+// while `findDrops` watches the rules' counters. An endpoint is the test script on one host, and a direction is the
+// test from one endpoint to another.
+
+/** A kind of packet to send again. */
 type Burst = {
-  readonly word: string;
+  /** Its name in the `send` request to an endpoint. */
+  readonly requestName: string;
+  /** Its name for `findDrops`, which doesn't tell large pings from small ones. */
   readonly packets: Trial['packets'];
+  /** Whether a direction with this test result has lost packets of this kind. */
   readonly isLost: (reach: Reach) => boolean;
 };
 
 const bursts: readonly Burst[] = [
-  { word: 'ping', packets: 'ping', isLost: ({ result }) => result === 'none' || result === 'lossy' },
-  { word: 'large', packets: 'ping', isLost: ({ result }) => result === 'no-large' },
+  { requestName: 'ping', packets: 'ping', isLost: ({ result }) => result === 'none' || result === 'lossy' },
+  { requestName: 'large', packets: 'ping', isLost: ({ result }) => result === 'no-large' },
   {
-    word: 'tcp',
+    requestName: 'tcp',
     packets: 'tcp',
     isLost: ({ result, isPingOnly }) => result === 'no-tcp' || (result === 'none' && !isPingOnly),
   },
@@ -30,40 +37,46 @@ const sampleDirections = (directions: readonly Direction[]): readonly Direction[
   return [...new Set([...bySender.values(), ...byReceiver.values()])];
 };
 
-const sendBurst = (word: string, directions: readonly Direction[]) => {
+const sendBurst = (requestName: string, directions: readonly Direction[]) => {
   const requests = [...Map.groupBy(directions, ({ from }) => from)].map(([sender, outgoing]) => {
     const targets = outgoing.map(({ to }) => to.address).join(' ');
-    return sender.channel.ask(`send ${word} ${targets}`, requestTimeout);
+    return sender.channel.ask(`send ${requestName} ${targets}`, requestTimeout);
   });
   return Promise.all(requests);
 };
 
-const sendLookups = (askers: readonly Endpoint[]) =>
-  Promise.all(askers.map(({ channel }) => channel.ask('send lookup dns', requestTimeout)));
+const sendLookups = (dnsClients: readonly Endpoint[]) =>
+  Promise.all(dnsClients.map(({ channel }) => channel.ask('send lookup dns', requestTimeout)));
 
 /**
- * Sends the packets of failed directions and the lookups of `askers` once more, while the hosts at their ends watch
- * their firewalls.
+ * Returns, by host, the firewall rules that drop the packets of the `failed` directions or the DNS lookups of
+ * `dnsClients`.
  */
 export const searchFirewalls = (
   view: ClusterView,
   failed: readonly Direction[],
-  askers: readonly Endpoint[],
+  dnsClients: readonly Endpoint[],
   ports: TrafficPorts,
 ) => {
   const trials: Trial[] = [];
   const ends = new Set<Endpoint>();
-  for (const { word, packets, isLost } of bursts) {
+  for (const { requestName, packets, isLost } of bursts) {
     const directions = sampleDirections(failed.filter(({ reach }) => isLost(reach)));
-    if (directions.length > 0) trials.push({ packets, send: () => sendBurst(word, directions) });
+    if (directions.length > 0) trials.push({ packets, send: () => sendBurst(requestName, directions) });
     for (const { from, to } of directions) ends.add(from).add(to);
   }
-  if (askers.length > 0) trials.push({ packets: 'lookup', send: () => sendLookups(askers) });
+  if (dnsClients.length > 0) trials.push({ packets: 'lookup', send: () => sendLookups(dnsClients) });
 
+  // `asker` is the source address of an endpoint's lookups, and `server` their destination.
   const lookups = new Map<HostAddress, { readonly asker: string; readonly server?: string }>();
-  for (const { id, asker, dnsAddress } of askers) if (asker) lookups.set(id, { asker, server: dnsAddress });
+  for (const { id, asker, dnsAddress } of dnsClients)
+    if (asker) lookups.set(id, { asker, server: dnsAddress });
 
-  const watchers = [...new Set([...ends, ...askers])].map(({ id }) => id);
-  const sought = { ends: [...ends].map(({ address }) => address), lookups, dnsPort: askers[0]?.dnsPort };
-  return findDrops(view, watchers, sought, trials, ports);
+  const watchedHosts = [...new Set([...ends, ...dnsClients])].map(({ id }) => id);
+  const watchedPackets = {
+    ends: [...ends].map(({ address }) => address),
+    lookups,
+    dnsPort: dnsClients[0]?.dnsPort,
+  };
+  return findDrops(view, watchedHosts, watchedPackets, trials, ports);
 };

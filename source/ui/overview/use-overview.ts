@@ -78,6 +78,7 @@ function filterAfterKey(filter: OverviewFilter, name: KeyName): OverviewFilter |
 export function useOverview(controls: OverviewControls, page: number) {
   const { overview, onOpen, onQuit } = controls;
   const all = useSyncExternalStore(overview.subscribe, overview.snapshot);
+  // Key handlers read `current()`, since two keys may arrive between renders. Rendering reads `state`.
   const filter = useLatest(noFilter);
   const cursor = useLatest(controls.initialCluster);
   const [showsHelp, setShowsHelp] = useState(false);
@@ -101,7 +102,7 @@ export function useOverview(controls: OverviewControls, page: number) {
     const step = moves(page)[name] ?? 0;
     const row = rowAfterMove(rows, at, step);
     if (row) cursor.set(row.name);
-    // Enter must come alone, or the keys behind it would land in the console that it opens.
+    // Enter is ignored if it arrives in one chunk with other keys, which would land in the console that it opens.
     if (name === 'enter' && row?.canOpen) singleKey.whenAlone(() => onOpen(row.name), ignore);
     if (name === 'r' && row) overview.checkAgain(row.name);
   };

@@ -24,7 +24,7 @@ import { type Column, drawRows } from '../text/table.ts';
 import { findingBlocks, firstFixTarget } from './findings.ts';
 import { drawPage } from './page.ts';
 
-/** Draws the matrix of a test and its legend. `names` has one host's name per line: a string can be a cache key. */
+/** Draws the matrix of a test and its legend. The host `names` are joined by newlines, to serve as a cache key. */
 const matrixLines = memoize((test: TrafficTest, names: string, columns: number): readonly Line[] => {
   const nameOf = new Map(names.split('\n').map((name, index) => [test.hosts[index]?.id, name]));
   const { rows, headings = 1, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
@@ -42,7 +42,7 @@ const matrixLines = memoize((test: TrafficTest, names: string, columns: number):
  * what is not known.
  */
 export function trafficScreen(context: ScreenContext): Drawing {
-  const { model, columns, wall } = context;
+  const { model, columns, wall: now } = context;
   const { view } = model;
   const lastTest = view.traffic;
   const { isRunning } = model.traffic;
@@ -83,7 +83,7 @@ export function trafficScreen(context: ScreenContext): Drawing {
       ...progressLines,
       [
         span(` ${severityGlyph[verdict.tone]} ${verdict.text}`, verdict.tone),
-        span(`, tested ${formatTimeAgo(testAge(lastTest, wall))}`),
+        span(`, tested ${formatTimeAgo(testAge(lastTest, now))}`),
       ],
       ...wrapWithLabel(' ', summarizeTraffic(lastTest), columns - 1),
       ...(isMatrixFirst ? [...matrix, ...advice] : [...advice, ...matrix]),

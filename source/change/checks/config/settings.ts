@@ -62,6 +62,7 @@ const GUARDED_OPTIONS: Readonly<Record<string, string>> = {
       'The weave script works only with its own value.',
     ]),
   ),
+  // Options for which a plain restart is not enough. They must be set through weave's own variable.
   ...Object.fromEntries(
     Object.entries(FROM_VARIABLE)
       .filter(([, name]) => weaveSettings.get(name)?.rollout !== 'restart')
@@ -80,11 +81,12 @@ function findOverride(after: HostFacts, name: string, value: string | null): str
     return `the unit sets ${name} itself. Take it out of the unit by hand first.`;
   for (const dockerArgs of ['WEAVE_DOCKER_ARGS', 'WEAVEEXEC_DOCKER_ARGS']) {
     const words = variables.get(dockerArgs)?.value.split(/\s+/) ?? [];
-    const reachesContainer = weaveSettings.get(name)?.shownAs !== undefined;
-    if (reachesContainer && words.some((word) => word.startsWith(`${name}=`)))
+    const isVisibleInContainer = weaveSettings.get(name)?.shownAs !== undefined;
+    if (isVisibleInContainer && words.some((word) => word.startsWith(`${name}=`)))
       return `${dockerArgs} sets ${name}, and wins. Take it out of there first.`;
   }
   const explicitOption = options.findLast(({ option }) => option === optionOf(name));
+  // An option that takes its value from the variable, as in `--port $WEAVE_PORT`, doesn't override it.
   if (!explicitOption || explicitOption.valueFrom === name) return undefined;
   return `weave is launched with --${explicitOption.option}, which wins over ${name}. Take that option out by hand first.`;
 }
@@ -194,9 +196,11 @@ const runsWith = (facts: HostFacts, name: string, value: string | null): boolean
   const versions = [nextVersion(facts), facts.scriptVersion.known ? facts.scriptVersion.value : null];
   if (name === 'CHECKPOINT_DISABLE' && versions.some(disablesCheckpoint)) return true;
   const scriptDefault = BY_SCRIPT[optionOf(name) ?? ''] ?? '';
-  // The container has the setting in its environment, or as an option, which `variables` lists by its variable.
-  const shown = shownAs === 'variable' ? running.environment.get(name) : running.variables[name];
+  // The script passes a setting on as an environment variable, or as an option: `--port 7000` for WEAVE_PORT=7000.
+  const { environment, variables: optionsByVariable } = running;
+  const shown = shownAs === 'variable' ? environment.get(name) : optionsByVariable[name];
   const actual = shown || scriptDefault;
+  // Any value turns a switch on, so only its presence is compared.
   if (takes === 'switch') {
     const isOn = actual !== '';
     const shouldBeOn = value !== null;
@@ -216,8 +220,8 @@ export const hasValuesInUse = (context: CheckContext, id: HostAddress, values: A
 };
 
 /**
- * Checks that the running weave has the new values. A variable that its container doesn't show is proved by
- * the launch options that the unit makes of it, if any.
+ * Checks that the running weave has the new values. Its container doesn't show a user's own variable, such as OPTIONS,
+ * so the check also requires that another start would change no launch option (`pendingSettings`).
  */
 export const valuesInUse = (ids: readonly HostAddress[], values: Assignments): Check =>
   withReads(

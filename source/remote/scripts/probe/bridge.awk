@@ -26,8 +26,10 @@
 #              new-containers ID...                      the attached ones that have started within a minute
 #              unallocated-containers ID...              those of them with an address that weave has not allocated for
 #                                                        them
-#            containers.awk adds more. The lines `ask-SUBJECT ...` are no facts. They tell bridge.sh what to ask, or to
-#            look at again.
+#            containers.awk adds more facts. These lines are requests, which bridge.sh answers:
+#              ask-link, ask-name, ask-unlinked          check a faulty link, a foreign name or a missing link again
+#              ask-name-servers, ask-failures            report the name servers or the failures of these containers
+#              ask-later                                 give a new container time to attach
 #
 # Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells
 # the container and its addresses, even while weave is stopped, and no program has to start for each container.
@@ -139,6 +141,7 @@ function read_link(  name, fault, pid, id) {
   name = $2
   sub(/[@:].*/, "", name)
   fault = $3 ~ /[<,]UP[,>]/ ? "" : "down"
+  # Weave's own links: the bridge, the datapath and its VXLAN port.
   if (name == "weave") { bridge = or_else(fault, "up"); mtu = $5 }
   if (name == "datapath") has_datapath = 1
   if (name ~ /^vxlan-[0-9]+$/ && $0 ~ / master (weave|datapath) /) {
@@ -209,7 +212,7 @@ function print_container(id,  method, is_doubtful, kind) {
   if (id in by_plugin) method = "plugin"
   else if (id in by_proxy) method = "proxy"
   else method = "attach"
-  # Only a faulty link's state has a colon.
+  # A state with a colon is `FAULT:NAME`. The line then begins as a request instead of a fact, if the container is new.
   is_doubtful = (id in is_new) && link[id] ~ /:/
   kind = is_doubtful ? "ask-link " link[id] : "= attached-container"
   print kind, id, name_of[id], method, or_else(link[id], "?"), or_else(policy[id], "?"),
@@ -350,14 +353,15 @@ END {
   print "= containers-known yes"
   print_running()
 
-  # The remaining lists of containers, names and addresses. The host's own have the owner `weave:expose`.
-  # `policy` has all containers, and `name_of` only the running ones. An id takes 13 characters of the list.
+  # Stopped containers have a `policy` but no `name_of`. An id and its blank take 13 characters of the list.
   for (id in policy) if (!(id in name_of) && length(stopped) < 13 * MAX_IDS) stopped = stopped " " id
+  # Names and addresses. Those of the host itself have the owner `weave:expose`.
   if (known["allocated"]) ask_about_foreign_names()
   if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]
   if (known["macs"]) print "= macs-known yes"
   for (id in macs) if (id in name_of) print "= container-mac", name_of[id], macs[id]
+  # The counts and lists that were collected above.
   if (attached > MAX_PORTS) print "= unlisted-containers", attached - MAX_PORTS
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
