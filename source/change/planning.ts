@@ -14,11 +14,15 @@ import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { runsWeave } from '../host/peer-state.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { buildProcedure } from './build-procedure.ts';
-import { type CheckContext, runChecks } from './checks/check.ts';
+import { type CheckContext, type CheckRecord, runChecks } from './checks/check.ts';
 import { assignWords, type StoredParams } from './params.ts';
 import { type NamedHosts, type Procedure, takesNewHosts } from './procedure.ts';
 import { type ChangeKind, procedures, targetsOldName } from './procedures/index.ts';
 import { requireHost } from './steps/step.ts';
+
+// Turns a request, such as "restart h2", into a procedure. `planChange` first rules out requests that make no sense for
+// the cluster (`impossibleReason` and its helpers), and then builds the steps. `preCheckBlockReason` also tries the
+// procedure's first step, the pre-check, without contacting a host.
 
 /** The configured hosts of a cluster, and its current state. */
 type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
@@ -52,8 +56,8 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
  * Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null
  * if they can.
  */
-const newHostsReason = (ids: readonly HostAddress[], clusterState: KnownCluster): Message | null => {
-  const { inventory, view } = clusterState;
+const newHostsReason = (ids: readonly HostAddress[], knownCluster: KnownCluster): Message | null => {
+  const { inventory, view } = knownCluster;
   const isPeer = (id: HostAddress) => view.peers.some((peer) => peer.id === id);
   for (const [index, id] of ids.entries()) {
     if (ids.indexOf(id) < index) return `${nameWithAddress(view, id)} is named twice.`;
@@ -62,7 +66,7 @@ const newHostsReason = (ids: readonly HostAddress[], clusterState: KnownCluster)
       const note = isPeer(sameMachine) ? ', which is a peer already' : '';
       return msg`${hostRef(id)} and ${hostRef(sameMachine)} are the same machine${note}.`;
     }
-    const foreign = foreignHostReason(id, clusterState);
+    const foreign = foreignHostReason(id, knownCluster);
     if (foreign !== null) return foreign;
     if (isPeer(id)) return `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.`;
   }
@@ -73,16 +77,16 @@ const newHostsReason = (ids: readonly HostAddress[], clusterState: KnownCluster)
 const replacementReason = (
   old: HostAddress,
   next: HostAddress,
-  clusterState: KnownCluster,
+  knownCluster: KnownCluster,
 ): Message | null => {
-  const { inventory, view } = clusterState;
+  const { inventory, view } = knownCluster;
   const peer = view.peers.find(({ id }) => id === old);
   const name = nameWithAddress(view, old);
   if (peer === undefined) {
     const advice = msg`To add a host: ${consoleCommand('add', hostRef(next))}`;
     return msg`${name} is not a peer of ${inventory.cluster}, so there is nothing to replace. ${advice}`;
   }
-  if (next !== old) return newHostsReason([next], clusterState);
+  if (next !== old) return newHostsReason([next], knownCluster);
   if (!runsWeave(peer.host)) return null;
   return `${name} can't replace itself while weave runs there. That is only for a host that was reinstalled, before weave starts on it.`;
 };
@@ -124,10 +128,10 @@ function membershipReason(
 function targetReason(
   kind: ChangeKind,
   target: HostAddress,
-  clusterState: KnownCluster,
+  knownCluster: KnownCluster,
   newHosts: readonly HostAddress[],
 ): Message | null {
-  const { view } = clusterState;
+  const { view } = knownCluster;
   const { scope, command } = procedures[kind];
   // The target may be a peer name that no host has any more, but that still owns addresses.
   if (targetsOldName(kind, target)) {
@@ -138,30 +142,30 @@ function targetReason(
     return `${command}: ${newHosts.length === 0 ? 'which new host?' : 'too many hosts.'}`;
 
   const isTargetNewHost = scope === 'spare';
-  if (isTargetNewHost) return newHostsReason([target, ...newHosts], clusterState);
-  const foreignHost = foreignHostReason(target, clusterState);
+  if (isTargetNewHost) return newHostsReason([target, ...newHosts], knownCluster);
+  const foreignHost = foreignHostReason(target, knownCluster);
   if (foreignHost !== null) return foreignHost;
   const [replacement] = newHosts;
-  if (replacement !== undefined) return replacementReason(target, replacement, clusterState);
-  return membershipReason(kind, target, clusterState);
+  if (replacement !== undefined) return replacementReason(target, replacement, knownCluster);
+  return membershipReason(kind, target, knownCluster);
 }
 
 /** Does the work of `impossibleReason`, and leaves its message to be rendered. */
 const findImpossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
-  clusterState: KnownCluster,
+  knownCluster: KnownCluster,
   newHosts: readonly HostAddress[] = [],
 ): Message | null => {
-  const { view } = clusterState;
-  const { cluster } = clusterState.inventory;
+  const { view } = knownCluster;
+  const { cluster } = knownCluster.inventory;
   const { scope, command, worksOnAnyPlatform } = procedures[kind];
   const platformReason = worksOnAnyPlatform ? null : unsupportedPlatformReason(view);
   if (platformReason !== null) return platformReason;
   if (scope === 'cluster')
     return target === null ? null : `${command} is for all peers of ${cluster}, not for one.`;
   if (target === null) return `${command}: which host?`;
-  return targetReason(kind, target, clusterState, newHosts);
+  return targetReason(kind, target, knownCluster, newHosts);
 };
 
 /**
@@ -171,11 +175,11 @@ const findImpossibleReason = (
 export const impossibleReason = (
   kind: ChangeKind,
   target: HostAddress | null,
-  clusterState: KnownCluster,
+  knownCluster: KnownCluster,
   newHosts: readonly HostAddress[] = [],
 ): string | null => {
-  const why = findImpossibleReason(kind, target, clusterState, newHosts);
-  return why && render(why, { clusterOptions: clusterState.view.naming });
+  const why = findImpossibleReason(kind, target, knownCluster, newHosts);
+  return why && render(why, { clusterOptions: knownCluster.view.naming });
 };
 
 /**
@@ -189,26 +193,34 @@ export const buildProcedureForCluster = (
   members: readonly HostConfig[],
 ): Procedure => {
   const hosts = withDetectedSetups(view, inventory.hosts);
-  const host = hosts.find(({ address }) => address === target) ?? target;
-  return buildProcedure(procedures[kind], withDetectedSetups(view, members), host, id, {
+  const hostOrPeerName = hosts.find(({ address }) => address === target) ?? target;
+  return buildProcedure(procedures[kind], withDetectedSetups(view, members), hostOrPeerName, id, {
     params,
     knownHosts: hosts,
     newHosts: newHosts.map((address) => requireHost(hosts, address)),
   });
 };
 
+/** The run id of a procedure that is only planned. */
+const PLACEHOLDER_RUN_ID = 'plan';
+
 /** Returns the procedure of a change as it would run now, or a sentence that says why the change is impossible. */
 export const planChange = (
   kind: ChangeKind,
   target: HostAddress | null,
-  cluster: KnownCluster,
+  knownCluster: KnownCluster,
   params?: StoredParams,
   newHosts?: readonly HostAddress[],
 ) => {
-  const why = impossibleReason(kind, target, cluster, newHosts);
+  const why = impossibleReason(kind, target, knownCluster, newHosts);
   if (why !== null) return why;
-  const members = hostsForChange(procedures[kind].members, cluster.inventory, cluster.view);
-  return buildProcedureForCluster(cluster, { kind, target, newHosts, params }, 'plan', members);
+  const members = hostsForChange(procedures[kind].members, knownCluster.inventory, knownCluster.view);
+  return buildProcedureForCluster(
+    knownCluster,
+    { kind, target, newHosts, params },
+    PLACEHOLDER_RUN_ID,
+    members,
+  );
 };
 
 /** Returns a check context made only of what polling has read, without saved state. */
@@ -220,10 +232,13 @@ const polledContext = memoize((view: ClusterView): CheckContext => {
   return { now: view.at, view, readings: new Map(readings), saved: {} };
 });
 
+/** Whether a result on polled data predicts a refusal: it blocks, or a mandatory check can't judge a host it read. */
+const predictsRefusal = ({ level, mandatory, unread }: CheckRecord) =>
+  level === 'block' || (level === 'unknown' && mandatory && !unread);
+
 /**
- * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. An
- * unknown result counts only if the check is mandatory and its host was read. Without a target, the
- * procedure's default target is used. `words` are the positional arguments of its command.
+ * Returns why a change is impossible or its pre-check would block, judged only by polled data, or null. Without a
+ * target, the procedure's default target is used. `words` are the positional arguments of the change's command.
  */
 export const preCheckBlockReason = (
   view: ClusterView,
@@ -242,18 +257,14 @@ export const preCheckBlockReason = (
     if (error instanceof UsageProblem) return error.text;
     throw error;
   }
-  const cluster = { inventory: { cluster: view.cluster, hosts }, view };
-  const plan = planChange(kind, chosenTarget, cluster, params);
+  const knownCluster = { inventory: { cluster: view.cluster, hosts }, view };
+  const plan = planChange(kind, chosenTarget, knownCluster, params);
   // The change is impossible. `plan` has the reason as plain text, but the caller needs it as a Message.
-  if (typeof plan === 'string') return findImpossibleReason(kind, chosenTarget, cluster);
+  if (typeof plan === 'string') return findImpossibleReason(kind, chosenTarget, knownCluster);
   const [preCheck] = plan.steps(plan.initialState);
   const results = runChecks(
     preCheck?.preconditions.filter((condition) => !condition.onlyInPlan) ?? [],
     polledContext(view),
   );
-  const refusal = results.find(
-    (result) =>
-      result.level === 'block' || (result.level === 'unknown' && result.mandatory && !result.unread),
-  );
-  return refusal?.because ?? null;
+  return results.find(predictsRefusal)?.because ?? null;
 };

@@ -15,9 +15,10 @@ export type MissingLink = {
   readonly atFault: readonly HostAddress[];
 };
 
-const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>): readonly PeerPair[] => {
-  const ids = [...reported.keys()];
-  const isUp = (from: HostAddress, to: HostAddress) => reported.get(from)?.states.get(to) === 'established';
+const unlinkedPairs = memoize((linksByPeer: ReadonlyMap<HostAddress, ReportedLinks>): readonly PeerPair[] => {
+  const ids = [...linksByPeer.keys()];
+  const isUp = (from: HostAddress, to: HostAddress) =>
+    linksByPeer.get(from)?.states.get(to) === 'established';
   const pairs: PeerPair[] = [];
   for (const [at, a] of ids.entries())
     for (const b of ids.slice(at + 1)) if (!isUp(a, b) || !isUp(b, a)) pairs.push([a, b]);
@@ -31,23 +32,25 @@ const unlinkedPairs = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>
  */
 export function findMissingLinks(
   reports: readonly HostReport[],
-  reported: ReadonlyMap<HostAddress, ReportedLinks>,
+  linksByPeer: ReadonlyMap<HostAddress, ReportedLinks>,
   target: HostAddress | null,
   indirect: IndirectPeers,
 ): readonly MissingLink[] {
-  const pairs = unlinkedPairs(reported).filter(([a, b]) => !indirect.get(a)?.has(b));
+  const pairs = unlinkedPairs(linksByPeer).filter(([a, b]) => !indirect.get(a)?.has(b));
   if (pairs.length === 0) return [];
   const endsByPeer = Map.groupBy(pairs.flat(), (id) => id);
   // A working link to a peer without a report suggests that this end is healthy, so it offsets a missing link.
   const linksToSilent = (id: HostAddress) =>
-    reported.get(id)?.established.filter((to) => !reported.has(to)).length ?? 0;
-  const blame = new Map([...endsByPeer].map(([id, { length }]) => [id, length - linksToSilent(id)]));
-  const unprimed = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
+    linksByPeer.get(id)?.established.filter((to) => !linksByPeer.has(to)).length ?? 0;
+  const blame = new Map(
+    [...endsByPeer].map(([id, missingEnds]) => [id, missingEnds.length - linksToSilent(id)]),
+  );
+  const notJoined = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
   const findAtFault = (ends: PeerPair): readonly HostAddress[] => {
     const [a, b] = ends;
     if (a === target) return [a];
     if (b === target) return [b];
-    if (unprimed.has(a) !== unprimed.has(b)) return unprimed.has(a) ? [a] : [b];
+    if (notJoined.has(a) !== notJoined.has(b)) return notJoined.has(a) ? [a] : [b];
     const difference = (blame.get(a) ?? 0) - (blame.get(b) ?? 0);
     if (difference === 0) return ends;
     return difference > 0 ? [a] : [b];

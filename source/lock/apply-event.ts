@@ -129,7 +129,8 @@ const voterAfterSwap = (
       return { writtenRevision: revision, mayHoldRecord: true, replaced: false, expected, problem: null };
     }
     case 'differs': {
-      // While we hold the lock, only a new read of the peer may conclude that our record was replaced.
+      // The swap found an unexpected record. Unless we hold the lock, ours counts as replaced at once. A holder leaves
+      // the flag as it is, and `voterAfterRead` decides after the next read.
       const replaced = state.phase.kind !== 'held' || voter.replaced;
       return { writtenRevision: null, replaced, problem: 'its lock file has changed since it was read' };
     }

@@ -3,16 +3,19 @@ import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { type LockRecord, mayHaveChanged } from './record.ts';
 
+// Formats and parses the notes in `lock.log`, each peer's audit log of the cluster lock. A note is one line of JSON.
+
 const text = (max: number) => z.string().transform((raw) => clean(raw, max));
 
 /** The most characters of `undo`. A line of the audit log is read only up to 2000. */
 export const MAX_NOTE_UNDO = 900;
 
-const note = z.lazy(() =>
+const noteSchema = z.lazy(() =>
   z.object({
     /** `taken over`: by a resume, or by a force unlock, whose procedure is `FORCE_UNLOCK`. */
     did: z.enum(['taken', 'taken over', 'released']),
     id: text(64),
+    /** Starts at 1, and rises with each resume or takeover of the change. */
     epoch: z.int().min(1),
     who: text(100),
     procedure: text(100),
@@ -37,7 +40,7 @@ const note = z.lazy(() =>
  * A line of `lock.log`, the audit log that each peer keeps: who took or released the lock, and why.
  * All text is cleaned.
  */
-export type LockNote = z.infer<typeof note>;
+export type LockNote = z.infer<typeof noteSchema>;
 
 /** How a change ended, for the note of its release. */
 export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo'>;
@@ -60,6 +63,7 @@ export const formatLockNote = (
 ): string =>
   JSON.stringify({
     ...noteOfRecord(did, record),
+    // The peers that went on without a majority. This is only logged: `parseLockNote` drops it.
     survivors: record.survivors ?? undefined,
     at: new Date(wall).toISOString(),
     ...(did === 'released' && ending),
@@ -67,4 +71,4 @@ export const formatLockNote = (
 
 /** Parses a line of `lock.log` that any version wrote; null if it is malformed. */
 export const parseLockNote = (line: string): LockNote | null =>
-  note.safeParse(tryParseJson(line)).data ?? null;
+  noteSchema.safeParse(tryParseJson(line)).data ?? null;

@@ -73,7 +73,7 @@ type DropLine = ReturnType<typeof readDropLine>;
 /** Returns which packets a rule has dropped. A counter doesn't tell, so they are inferred from what was `sent`. */
 const droppedPackets = (line: DropLine, sent: Drop['packets'], { isTarget }: TracedHost) => {
   if (line.seenBy === 'trace') {
-    // The trace counts ARP among the pings, also when a connection needs it to find the host.
+    // The script labels dropped ARP requests as `ping`. An ARP request for this host belongs to whatever was sent.
     const isArpForHost = isTarget && line.family === 'bridge' && line.packets === 'ping';
     return isArpForHost ? sent : line.packets;
   }

@@ -16,7 +16,7 @@ export type ChangedFile = {
   readonly diff?: (context: CheckContext) => FileDiff | null;
   /** Returns a name for the new file, such as `the standard unit`, if that says more than its lines. */
   readonly knownAs?: (context: CheckContext) => string | null;
-  /** Whether it is copied from another host. If such a copy is still ahead, a resume starts at the pre-check again. */
+  /** Whether the file is copied from another host. A change that is resumed before the copy repeats its pre-check. */
   readonly isCopy?: boolean;
 };
 
@@ -36,8 +36,8 @@ export type CommandAction = {
     readonly retryTitle?: (hosts: readonly HostAddress[]) => Message;
   };
   /**
-   * The name of the edit, if it restarts nothing and doesn't depend on the same edit on another peer. Consecutive
-   * steps with one name are sent at once, after the first has been verified. See `engine/batch.ts`.
+   * A name that lets consecutive steps run as a batch: once the first is verified, the others with that name are sent
+   * together. Only for edits that restart nothing and are independent between peers. See `engine/batch.ts`.
    */
   readonly batch?: string;
   /** Exit codes that mean that nothing was changed. */
@@ -81,8 +81,8 @@ export type StepTraffic = {
   /** Whether the pairs without the host `only` are tested, too, so that the result can serve the final check. */
   readonly withOtherPairs?: boolean;
   /**
-   * Whether an earlier test is enough if its result still holds. The test of one host then begins while its start
-   * is watched.
+   * Whether the step may reuse an earlier test whose result still holds. This lets the test of the host `only` begin
+   * early, while the step that started weave there is still being verified.
    */
   readonly mayReuse?: boolean;
 };

@@ -54,6 +54,9 @@ const runPredictableChecks = (checks: readonly Check[], context: CheckContext): 
     context,
   );
 
+/** The steps after the pre-check, and the context with the state that the pre-check would save now. */
+type PlannedSteps = { readonly steps: readonly Step[]; readonly context: CheckContext };
+
 /** What the steps would meet: failed checks, and the warnings of their preconditions, each with the id of its step. */
 type Forecast = {
   readonly refusals: readonly CheckRecord[];
@@ -67,10 +70,11 @@ function unpredictableResult({ title, on }: Step): CheckRecord {
 }
 
 /**
- * Tries the steps on predicted facts, as far as the first failing step on each host, since later
- * failures may follow from it. A host that can't be read is left to other checks.
+ * Simulates the steps batch by batch: runs their preconditions, predicts the facts after their commands, and runs their
+ * postconditions on those facts. After a failure, the later steps on that host are skipped, since they may fail for the
+ * same cause. A host that can't be read is left to other checks.
  */
-const tryAhead = memoize(({ steps, context: initialContext }: ReturnType<StepPlanner>): Forecast => {
+const tryAhead = memoize(({ steps, context: initialContext }: PlannedSteps): Forecast => {
   const refusals: CheckRecord[] = [];
   const warnings: Forecast['warnings'][number][] = [];
   const failedHosts = new Set<HostAddress | null>();
@@ -138,14 +142,8 @@ const tryAhead = memoize(({ steps, context: initialContext }: ReturnType<StepPla
   return { refusals, warnings };
 });
 
-/**
- * A function that returns the steps after the pre-check, and the context with the state that the pre-check
- * would save now.
- */
-export type StepPlanner = (context: CheckContext) => {
-  readonly steps: readonly Step[];
-  readonly context: CheckContext;
-};
+/** A function that plans the steps after the pre-check from the current state of the cluster. */
+export type StepPlanner = (context: CheckContext) => PlannedSteps;
 
 /**
  * Returns the memoized `StepPlanner` of a procedure, given its pre-check and the function that builds all its
@@ -159,6 +157,15 @@ export const createStepPlanner = (
     const saved = { ...context.saved, ...preCheck.saveState?.(context) };
     return { steps: buildSteps(saved).slice(1), context: { ...context, saved } };
   });
+
+/** Returns a comparable key for each explanation in a result. A result that was merged from others has several. */
+const explanationKeys = ({ because, merged }: CheckRecord) =>
+  (merged ?? [because]).map((text) => messageKey(text));
+
+/** Whether `refusal` adds nothing to `reported`: it comes from the same check, or has no new explanation. */
+const isCoveredBy = (refusal: CheckRecord, reported: CheckRecord): boolean =>
+  reported.check === refusal.check ||
+  explanationKeys(refusal).every((key) => explanationKeys(reported).includes(key));
 
 /**
  * Returns the check that all steps after the pre-check would pass on predicted facts. `checks` are the other
@@ -175,17 +182,16 @@ export const laterStepsPass = (planSteps: StepPlanner, checks: readonly Check[])
         (result) => checks.find(({ id }) => id === result.check)?.precedesLookAhead,
       );
       if (isRootCauseReported) return null;
-      const messageKeys = ({ because, merged = [because] }: CheckRecord) =>
-        merged.map((text) => messageKey(text));
-      const isDuplicateOf = (result: CheckRecord) => (other: CheckRecord) =>
-        other.check === result.check || messageKeys(result).every((key) => messageKeys(other).includes(key));
-      return mergeIssues(refusals.filter((refusal) => !reported.some(isDuplicateOf(refusal))));
+      return mergeIssues(
+        refusals.filter((refusal) => !reported.some((other) => isCoveredBy(refusal, other))),
+      );
     }),
   );
 
 /**
  * Returns the warnings that the steps after the pre-check would have on predicted facts, with `STEP/CHECK` as their
- * check. Warnings about the same bytes are one. Those of mandatory checks are left to their steps.
+ * check id. Of several warnings about the same file content, only the first is kept: accepting it accepts them all.
+ * Warnings of mandatory checks are left to their own steps.
  */
 export const foreseeWarnings = (planSteps: StepPlanner, context: CheckContext): readonly CheckRecord[] => {
   const { warnings } = tryAhead(planSteps(context));

@@ -16,13 +16,18 @@ import { joinChecks, type Restart, startAndRejoinStep, startWeaveFields } from '
 import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { cannotUndo, undoByHand } from './undo.ts';
 
+// The steps that reset a peer: wipe weave's data on its host, then start weave so that it joins the others afresh.
+
+/** Returns the check with its warnings counted as a pass. Its failures still count. */
+const ignoringWarnings = (check: Check): Check => warningsAs('pass', check);
+
 /**
  * Returns the step that deletes weave's data on a host. Its `preconditions` must prove that weave is stopped
  * there: a running one would hand its wrong data to the others.
  */
 export const wipeStep = (
   host: HostConfig,
-  { preconditions, ...given }: StepFields<'preconditions'>,
+  { preconditions, ...overrides }: StepFields<'preconditions'>,
 ): Step => {
   const id = host.address;
   return step({
@@ -39,7 +44,7 @@ export const wipeStep = (
     postconditions: [weaveFullyRemoved(id)],
     wait: waitUpTo(60_000),
     undo: cannotUndo(),
-    ...given,
+    ...overrides,
   });
 };
 
@@ -51,18 +56,19 @@ export const joinAfterWipeChecks = (restart: Restart): readonly Check[] => [
 ];
 
 /**
- * Returns the checks of all that a peer needs to come back. They run just before its data is deleted, which
- * can't be undone.
+ * Returns the last checks before the irreversible wipe: the peer can join the others, has their password, and its
+ * weave will start.
  */
 export const comesBackAfterWipe = (restart: Restart): readonly Check[] =>
   [
     ...joinAfterWipeChecks(restart),
+    // `onlyInPlan` skips the check where only polled data is available.
     onlyInPlan(restartsWithSamePassword(restart.peer.address, restart.others)),
     ...willStillStart(restart.peer.address),
-  ].map((check) => warningsAs('pass', check));
+  ].map(ignoringWarnings);
 
 /** Returns the step that starts a peer without data, and verifies that it has got the address data of the others. */
-export const joinAfterWipeStep = (restart: Restart, given: StepFields<'preconditions'>): Step => {
+export const joinAfterWipeStep = (restart: Restart, overrides: StepFields<'preconditions'>): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   const all = [...others, id];
@@ -70,11 +76,12 @@ export const joinAfterWipeStep = (restart: Restart, given: StepFields<'precondit
     postconditions: [
       unitRuns(id),
       linkedWithAllPeers(id, others),
+      // All must agree on who owns which addresses. `byTokens` compares only that, and ignores connection errors.
       sameRing(all, { byTokens: true }),
-      warningsAs('pass', peerNamesUnique(all)),
+      ignoringWarnings(peerNamesUnique(all)),
     ],
     action: startWeaveFields(peer).action,
     undo: undoByHand(msg`systemctl disable --now ${unitName(peer.unit)} on ${hostRef(id)}.`),
-    ...given,
+    ...overrides,
   });
 };

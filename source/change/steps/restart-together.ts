@@ -44,6 +44,12 @@ import { nothingToUndo } from './undo.ts';
 /** The line of a plan that names the outage. */
 export const OUTAGE = `All containers lose the weave network at the same time, for about ${RESTART_SECONDS.together} s.`;
 
+/** Checks that the peers agree on the ring, weave's table of who owns which addresses, or that none has one yet. */
+const ringsAgree = (ids: readonly HostAddress[]) => sameRing(ids, { orNone: true });
+
+/** Checks that weave runs on a host now, whether or not it starts at boot. */
+const runsNow = (id: HostAddress) => unitRuns(id, { atBoot: false });
+
 /**
  * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all`
  * are linked again with their names and addresses. No precondition demands working links, so the step can also
@@ -58,7 +64,7 @@ export const restartTogetherStep = (
   const restarting = hostAddresses(hosts);
   const isBack = (host: HostAddress, context: CheckContext): boolean =>
     wasStartedSince(context, stepId, host) &&
-    allPass(runChecks([unitRuns(host, { atBoot: false }), weaveAnswers(host)], context));
+    allPass(runChecks([runsNow(host), weaveAnswers(host)], context));
   const action = parallelAction(
     hosts,
     (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
@@ -88,15 +94,11 @@ export const restartTogetherStep = (
       combineChecks(
         'back',
         'Every peer runs, with its name and its addresses',
-        restarting.flatMap((host) => [
-          unitRuns(host, { atBoot: false }),
-          peerNameUnchanged(host),
-          addressesRestored(host),
-        ]),
+        restarting.flatMap((host) => [runsNow(host), peerNameUnchanged(host), addressesRestored(host)]),
       ),
       allPeersAnswer(all),
       noPartition(all),
-      sameRing(all, { orNone: true }),
+      ringsAgree(all),
       ...sameNetworkSettings(all, { version: false }),
       ...postconditions,
     ],
@@ -135,7 +137,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         ...warnOfAbsentPeers(all, () => 'It is started with the others.'),
         combineChecks('under-unit', 'The unit runs weave on every host', all.map(managedBySystemd)),
         comesBack,
-        sameRing(all, { orNone: true }),
+        ringsAgree(all),
         peerNamesUnique(all),
         ...willStart(all),
         warnOfRiskyStart(all),
@@ -161,7 +163,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
     /** The checks for the procedure's `finalCheck`. */
     finalChecks: [
       allPeersAnswer(all, { strictly: true }),
-      ...clusterSettled(all, sameRing(all, { orNone: true })),
+      ...clusterSettled(all, ringsAgree(all)),
       ...sameNetworkSettings(all),
       ...all.map((id) => addressesRestored(id, { exactly: true })),
     ],

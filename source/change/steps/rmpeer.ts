@@ -1,4 +1,4 @@
-import { allHostRefs, hostRef, msg, pathRef } from '../../base/text/message.ts';
+import { allHostRefs, hostRef, type Message, msg, pathRef } from '../../base/text/message.ts';
 import { NO_HOST } from '../../cluster/members/removed-peers.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import {
@@ -33,12 +33,16 @@ import { cannotUndo, undoByHand } from './undo.ts';
 
 // Removes a dead peer. The operator confirms its death, each remaining peer gets a "tombstone" (a line in a file
 // that records the removal), and one peer, the "executor", runs `weave rmpeer` to take over its addresses.
+// Remaining peers whose weave doesn't answer are saved as `absentPeers`. They need no tombstone.
 
 /** The removal of a dead peer. */
 export type Removal = {
   /** The id of this run of the change. The tombstones record it. */
   readonly run: string;
-  /** The address of the dead host. If no host has the peer any more, it is weave's peer name (see `isPeerName`). */
+  /**
+   * The dead peer: usually the address of its host. If no host has the peer any more, this is weave's name for it,
+   * such as `7a:c4:8b:a1:e6:ad`. `isPeerName` tells the two apart.
+   */
   readonly id: HostAddress;
   /** The remaining peers. */
   readonly others: readonly HostConfig[];
@@ -86,7 +90,6 @@ const CONFIRM_DEAD_ID = 'evidence';
 export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
   const { id, others, isReinstalled } = removal;
   const { absentPeers = [], confirmWord } = changeState.read(saved);
-  // No host stands for the dead peer any more.
   const hasNoHost = isPeerName(id) || isReinstalled;
   const alsoAbsent =
     isReinstalled && absentPeers.length > 0
@@ -116,26 +119,23 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: Save
   const { absentPeers = [] } = changeState.read(saved);
   // A remaining peer that has become unreachable since the pre-check may be skipped, and then counts as absent.
   // The executor may not, because no other peer runs rmpeer in its place.
-  const canSkipAsDead = (context: CheckContext) =>
+  const isNewlyAbsent = (context: CheckContext) =>
     lookUpHost(context, on).problem !== null &&
     on !== removalState.read(saved).executor &&
     !absentPeers.includes(on);
+  const whenToSkip: Step['optional'] = absentPeers.includes(on)
+    ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
+    : (context: CheckContext) =>
+        isNewlyAbsent(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
+  const title = (who: Message) => msg`Mark ${deadPeerRef(removal)} as removed on ${who}`;
+  const label = msg`mark ${hostRef(id)}`;
   const tombstoneFile = pathRef(on, `${peer.stateDir}/reclaimed`);
-  const skipIfDead = (context: CheckContext) =>
-    canSkipAsDead(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
   return step({
-    ...perPeerFields(
-      'mark',
-      on,
-      (who) => msg`Mark ${deadPeerRef(removal)} as removed on ${who}`,
-      msg`mark ${hostRef(id)}`,
-    ),
+    ...perPeerFields('mark', on, title, label),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
-    optional: absentPeers.includes(on)
-      ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
-      : skipIfDead,
+    optional: whenToSkip,
     saveState: (context): SavedState =>
-      canSkipAsDead(context) ? changeState.write({ absentPeers: [...absentPeers, on] }) : {},
+      isNewlyAbsent(context) ? changeState.write({ absentPeers: [...absentPeers, on] }) : {},
     preconditions: canRunAsRoot(on),
     action: commandAction(
       (context) => {
@@ -163,9 +163,9 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
   // An old peer name has no host that could be checked.
   const deadHosts = isPeerName(id) ? [] : [id];
   const remaining = hostAddresses(others);
-  // Until the pre-check has saved the executor, the first remaining peer stands in for it.
+  // The step runs on the executor. Until the pre-check has chosen one, the plan shows the first remaining peer.
   const on = removalState.read(saved).executor ?? remaining[0] ?? id;
-  const executor = others.find(({ address }) => address === on);
+  const executorConfig = others.find(({ address }) => address === on);
   return step({
     id: 'rmpeer',
     title: msg`Reclaim ${hostRef(id)}'s addresses`,
@@ -190,8 +190,8 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
       kind: 'command',
       command: (context) => {
         const name = removalState.read(context.saved).peerName;
-        if (executor === undefined || !isWeaveAddress(on) || !name || !isPeerName(name)) return null;
-        return weaveRmpeer(executor, { name, run });
+        if (executorConfig === undefined || !isWeaveAddress(on) || !name || !isPeerName(name)) return null;
+        return weaveRmpeer(executorConfig, { name, run });
       },
       unchanged: rmpeerNotRunCodes,
       retryChecks: [earlierRmpeerDidNothing(remaining)],

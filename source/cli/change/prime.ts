@@ -83,6 +83,7 @@ const runPrime = async (
   const absent = (options.absent ?? []).map((word) => resolveHost(word, inventory, view).address);
   const begun = await service.begin({ kind: primePeer.kind, target, reason });
   if (!begun.ok) {
+    // If the lock is the obstacle, describe it. `refuseNewerLock` throws if a later release wrote the lock file.
     const lockLines = begun.lock && lockPage(refuseNewerLock(begun.lock), view, options);
     print(`${begun.why} Nothing was changed.`, ...(lockLines ?? []));
     return lockLines === null ? exitCode.failed : exitCode.locked;
@@ -95,9 +96,9 @@ const runPrime = async (
     if (wasCommandSent || ended?.how === 'finished') printProgress();
   });
   const reasonWords = reason ? ['--reason', reason] : [];
-  const formatCommand = (ids: readonly HostAddress[]) =>
+  const commandWithAbsentPeers = (ids: readonly HostAddress[]) =>
     formatCommandLine(['prime', target, '--absent', ids.join(','), ...reasonWords], options);
-  return runUnattended(change, { absent, formatCommand }, stop);
+  return runUnattended(change, { absent, formatCommand: commandWithAbsentPeers }, stop);
 };
 
 /**

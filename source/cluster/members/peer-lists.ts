@@ -38,15 +38,22 @@ export const haveUniformLists = (hosts: readonly HostState[], hostOf: EntryResol
   return commonest === undefined || commonest.length >= majorityOf(lists.length);
 };
 
+/** Returns each entry of these lists once. */
+const distinctEntries = (lists: readonly (readonly string[])[]): readonly string[] => {
+  // Most hosts have the same list. For speed, equal lists are mapped to one shared array, which a set keeps only once.
+  const toSharedArray = memoizeByList((list) => list);
+  const distinctLists = new Set(lists.map(toSharedArray));
+  return [...new Set([...distinctLists].flat())];
+};
+
 /** Returns the hosts that these lists of peers name; null if an entry could mean any host. */
 const resolveLists = (
   lists: readonly (readonly string[])[],
   hostOf: EntryResolver,
 ): Set<HostAddress> | null => {
-  // The cache returns the same array for equal lists, so the set drops the repeats.
-  const distinctLists = new Set(lists.map(memoizeByList((list) => list)));
-  const entries = [...new Set([...distinctLists].flat())];
-  // An unknown name may be any host. So may an unknown address, if no entry is an address of the config.
+  const entries = distinctEntries(lists);
+  // An entry that matches no host may still be another name or address of one. It is taken for a host outside the
+  // config only if it is an IP address, and the lists are seen to use the same addresses as the config.
   const usesConfigAddresses = entries.some((entry) => hostOf(entry) === entry);
   const hosts = new Set<HostAddress>();
   for (const entry of entries) {
@@ -64,7 +71,10 @@ const resolveLists = (
 /** The list of peers that the host `id` has. */
 type HostList = { readonly id: HostAddress; readonly list: readonly string[]; readonly isRunning: boolean };
 
-/** Returns the non-empty lists of the `candidates`. If no host has one in a file, the dialled addresses are used. */
+/**
+ * Returns the non-empty peer lists of the `candidates`, a subset of all `hosts`. If PEERS is empty or unknown on every
+ * host, the addresses that each weave dials are used instead. Otherwise they only replace an unknown PEERS.
+ */
 export const collectLists = (
   hosts: readonly HostState[],
   candidates: readonly HostState[],

@@ -42,6 +42,7 @@ export const NOT_TESTED = {
   silent: 'weave does not answer there',
   noBridge: 'it has no bridge "weave"',
   awsvpc: 'the test does not apply with --awsvpc, where the routes of the VPC carry the traffic',
+  // A stand-in is a test endpoint with a link-local address instead of one from weave.
   standIn: 'weave has no address to spare for the test, and the packets of a stand-in were lost',
 };
 

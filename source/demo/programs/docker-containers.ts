@@ -109,9 +109,11 @@ const SIGKILL_EXIT_CODE = 137;
 const scriptsByPid = new WeakMap<Machine, Map<string, TestScript>>();
 
 /**
- * Answers the calls into which `stand-in.sh` turns the `docker exec` of a traffic test:
- * `PID start ROLE ARGUMENT...`, and then `PID LINE` for each line of input. PID is the calling process. ROLE is
- * `trace`, or else the script is an endpoint, whose first argument is the number of its test.
+ * Simulates the long-running `docker exec` of a traffic test. `stand-in.sh` splits it into separate calls, each with
+ * the PID of the calling process:
+ * - `PID start trace ...` starts the firewall trace.
+ * - `PID start ROLE NUMBER ...`, with any other role, starts an endpoint of the test with that number.
+ * - `PID LINE` passes a line of input to the started script.
  */
 export const trafficScript: StandIn = async (machine, [pid = '', line = '', role = '', ...args]) => {
   const earlierScripts = [...(scriptsByPid.get(machine) ?? [])];
@@ -122,10 +124,10 @@ export const trafficScript: StandIn = async (machine, [pid = '', line = '', role
     const traceOrTestNumber = role === 'trace' ? role : Number(args[0]);
     // Signal 0 only checks that the process exists.
     const isCallerAlive = () => sendSignal(Number(pid), 0);
-    const opened = openTestScript(machine, traceOrTestNumber, isCallerAlive);
-    if (typeof opened === 'string') return result(0, `${opened}\n`);
-    scripts.set(pid, opened);
-    return result(0, lines(opened.start));
+    const scriptOrError = openTestScript(machine, traceOrTestNumber, isCallerAlive);
+    if (typeof scriptOrError === 'string') return result(0, `${scriptOrError}\n`);
+    scripts.set(pid, scriptOrError);
+    return result(0, lines(scriptOrError.start));
   }
   const script = scripts.get(pid);
   const answer = await script?.answer(line);

@@ -105,10 +105,11 @@ export const copyUnitText = (
 };
 
 /** Whether a setting reaches weave: an environment file, a variable, or an argument of `weave launch`. */
-const isAboutLaunch = ({ directive: { key }, span, name }: UnitSetting): boolean => {
+const reachesWeave = ({ directive: { key }, span, name }: UnitSetting): boolean => {
   if (key === 'EnvironmentFile') return true;
   const isWholeDirective = span === null;
-  // The text around the arguments of `weave launch` is in settings named like `ExecStart launch` and `after launch`.
+  // A `weave launch` line also yields two settings that are not arguments: the command itself, named
+  // `ExecStart launch`, and whatever follows the arguments, named `after launch`.
   const isAroundArguments = name.endsWith(' launch');
   return !isWholeDirective && !isAroundArguments;
 };
@@ -125,7 +126,7 @@ export const haveSameUnit = (
 ): boolean => {
   const textOf = (facts: HostFacts) =>
     settingsInUnit(facts)
-      .filter((setting) => !isHostSpecific(setting) && (part === 'all' || isAboutLaunch(setting)))
+      .filter((setting) => !isHostSpecific(setting) && (part === 'all' || reachesWeave(setting)))
       .map(({ name, value }: Setting) => `${name} ${value}`)
       .join('\n');
   return a.unitFile.content !== null && b.unitFile.content !== null && textOf(a) === textOf(b);

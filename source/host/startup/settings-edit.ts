@@ -25,6 +25,7 @@ const assign = (facts: HostFacts, file: FileState, text: string, name: string, v
   if (value === null) return withoutVariable(text, name);
   const existing = assignmentsOf(text, name).at(-1);
   if (existing) return existing.value === value ? text : withVariable(text, name, value);
+  // This file lacks the variable. Add it only to the host's main file, and only if no other file sets it.
   const isSetInAnyFile = analyzeStartup(facts).files.some(
     ({ content }) => assignmentsOf(content?.reveal() ?? '', name).length > 0,
   );
@@ -77,6 +78,7 @@ export const mustHideBackup = (facts: HostFacts | null | undefined, file: FileSt
     // To be safe, a set such as `[a-z]` counts as matching any character.
     const widened = pattern.replace(/\[.+?\]/g, '?');
     const matchesBackupOf = (path: string) => matchesFilePattern(widened, backupPath(path, run));
+    // `name` is the path by which the file is read, and `path` the same with symbolic links resolved.
     return matchesBackupOf(file.name) || matchesBackupOf(file.path);
   });
 

@@ -59,37 +59,41 @@ const isLoggingIn = ({ peers }: ClusterView): boolean =>
 const mayReadLock = ({ inventory }: Model): boolean =>
   !inventory.readOnly || inventory.hosts.every((host) => sudoModeFor(host) !== 'password');
 
-/** Follows one cluster for its row. `onLock` is called when its lock was read. */
-const followCluster = (name: string, { session, readLock, isAsking }: OverviewSource, onLock: () => void) => {
+/** Follows one cluster for its row. `onLockRead` is called when its lock was read. */
+const followCluster = (
+  name: string,
+  { session, readLock, isAsking }: OverviewSource,
+  onLockRead: () => void,
+) => {
   const isFirstViewComplete = createFirstReadCheck();
-  let wasRead = false;
+  let wasLoaded = false;
   let lock: { readonly view: LockView; readonly at: Millis } | null = null;
   let isReadingLock = false;
-  let isRereadRequested = false;
+  let isLockExpired = false;
   /** Whether the first view of the cluster is complete. Once true, it stays true. */
-  const isRead = ({ view, now }: Model): boolean => {
-    if (!wasRead) wasRead = isFirstViewComplete(view, now) && !isLoggingIn(view);
-    return wasRead;
+  const isLoaded = ({ view, now }: Model): boolean => {
+    if (!wasLoaded) wasLoaded = isFirstViewComplete(view, now) && !isLoggingIn(view);
+    return wasLoaded;
   };
   const lockAge = ({ now }: Model): Millis => (lock === null ? Number.POSITIVE_INFINITY : now - lock.at);
   const readLockIfDue = (): void => {
     const model = session.snapshot();
-    if (isReadingLock || !isRead(model) || !mayReadLock(model)) return;
-    if (!isRereadRequested && lockAge(model) < maxLockAge(model.view)) return;
+    if (isReadingLock || !isLoaded(model) || !mayReadLock(model)) return;
+    if (!isLockExpired && lockAge(model) < maxLockAge(model.view)) return;
     isReadingLock = true;
-    isRereadRequested = false;
+    isLockExpired = false;
     void readLock()
       .catch(unreadLock)
       .then((view) => {
         isReadingLock = false;
         lock = { view, at: session.snapshot().now };
-        onLock();
+        onLockRead();
       });
   };
   return {
     readLockIfDue,
     expireLock: (): void => {
-      isRereadRequested = true;
+      isLockExpired = true;
     },
     row: (): OverviewRow => {
       const model = session.snapshot();
@@ -97,7 +101,7 @@ const followCluster = (name: string, { session, readLock, isAsking }: OverviewSo
       const isLockRecent = lockAge(model) < 3 * maxLockAge(model.view);
       const recentLock = lock !== null && isLockRecent ? lock.view : null;
       const facts = { view: model.view, lock: recentLock, isAsking: isAsking() };
-      const summary = isRead(model) ? summarizeCluster(facts) : summarizePending(name);
+      const summary = isLoaded(model) ? summarizeCluster(facts) : summarizePending(name);
       return {
         ...summary,
         canOpen: true,

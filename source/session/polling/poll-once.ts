@@ -28,7 +28,7 @@ export const pollHostOnce = async (
   let result = await pendingPoll;
   onPolled?.(stateAfter(result));
   const reading = await pendingReading;
-  // The report had too little time if the host has only now turned out to be slow.
+  // Slow hosts get longer timeouts. If the poll timed out before the reading showed the host to be slow, poll again.
   const hasTimedOut = result.kind === 'silent' && result.why.kind === 'timeout';
   if (hasTimedOut && reading.slowness && !result.slowness)
     result = { ...(await poller.poll()), at: reading.at };

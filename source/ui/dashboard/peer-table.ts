@@ -15,6 +15,10 @@ import { windowTop } from '../ui-state.ts';
 import { layOutPeers } from './peer-columns.ts';
 import { type PeerList, troubleFirst } from './peer-list.ts';
 
+const headerHeight = 1;
+/** The columns of the footer that are kept free around the spare hosts and the scroll position. */
+const footerPadding = 6;
+
 /** Returns the title of the table, which counts the peers in each state: `peers: 1 down, 4 ready`. */
 function tableTitle({ model: { view }, state: { filter } }: ScreenContext): string {
   const states = Map.groupBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
@@ -60,7 +64,7 @@ function noteLines(context: ScreenContext, { peers, search }: PeerList, room: nu
 
 /** Returns the lines that the table needs to show all its peers. */
 export const fullTableHeight = (context: ScreenContext, list: PeerList, paneWidth: number): number =>
-  frameHeight + 1 + list.peers.length + noteLines(context, list, textWidth(paneWidth)).length;
+  frameHeight + headerHeight + list.peers.length + noteLines(context, list, textWidth(paneWidth)).length;
 
 /** Returns the table of peers in at most `height` lines, scrolled so that the cursor is in it. */
 export function peerTable(
@@ -73,7 +77,7 @@ export function peerTable(
   const { peers, cursor } = list;
   const innerWidth = textWidth(paneWidth);
   const isFramed = height >= minFramedHeight - 1;
-  const linesBelowHeader = Math.max(1, height - 1 - (isFramed ? frameHeight : 0));
+  const linesBelowHeader = Math.max(1, height - headerHeight - (isFramed ? frameHeight : 0));
   const minPeerRows = Math.min(3, peers.length);
   const notes = noteLines(context, list, innerWidth).slice(0, Math.max(0, linesBelowHeader - minPeerRows));
   const pageRows = Math.max(1, linesBelowHeader - notes.length);
@@ -83,7 +87,7 @@ export function peerTable(
   const { header, drawRow } = layOutPeers(view, context.wall - (context.wall % 1000), innerWidth);
   const scrollPosition =
     shown.length < peers.length ? `${top + 1}-${top + shown.length} of ${peers.length}` : '';
-  const spares = describeSpares(view, innerWidth - scrollPosition.length - 6);
+  const spares = describeSpares(view, innerWidth - scrollPosition.length - footerPadding);
   return {
     pane: {
       ...thinPane(tableTitle(context), paneWidth, notes),

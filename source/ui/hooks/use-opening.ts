@@ -11,8 +11,12 @@ import { openChangePlan } from '../keys/open-plan.ts';
 import { goHome, initialUiState, type Opening } from '../ui-state.ts';
 import type { ChangeSources } from './use-change.ts';
 
+// Carries out the "opening": what the command line asks the console to do at its start. That is either to show the plan
+// of a change, as for `restart h2`, or to resume an unfinished change. SSH logins may still be under way at that time.
+
 type OpeningSources = Pick<ChangeSources, 'service' | 'questions'> & {
   readonly opening?: Opening;
+  /** Resolves a host as it was typed on the command line. */
   readonly findTarget?: (kind: ChangeKind, word: string) => string;
 };
 
@@ -36,9 +40,10 @@ const tryToOpen = async (ui: Ui, { service, findTarget }: OpeningSources, reques
       const words = target === null ? newHosts : [target, ...newHosts];
       return words.map((word) => findTarget?.(kind, word) ?? word);
     });
-    await openChangePlan(ui, { ...request, target: host, newHosts: otherHosts }, (text) => {
+    const onRefused = (text: string) => {
       refusal = text;
-    });
+    };
+    await openChangePlan(ui, { ...request, target: host, newHosts: otherHosts }, onRefused);
   } catch (error) {
     refusal = errorMessage(error);
   }
@@ -90,9 +95,8 @@ function waitForRetry(ui: Ui, { questions }: OpeningSources, before: PendingHost
 }
 
 /**
- * Opens the plan of the change that the command line names. It waits for the hosts that the change names. If
- * it is refused while other hosts were not read, it is tried again with each that answers. A refusal stays on
- * the screen until a key is pressed.
+ * Opens the plan of the requested change once the logins to its hosts have ended. A refused plan is tried again
+ * whenever another host has been read, until a key press dismisses the refusal.
  */
 const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeRequest): Promise<void> => {
   const { maintenance } = ui;
@@ -138,9 +142,13 @@ export function useOpening(ui: Ui, sources: OpeningSources): void {
   // biome-ignore lint/correctness/useExhaustiveDependencies: only a new lock state or screen counts.
   useEffect(() => {
     if (!shouldResume.current || screen === 'dialog') return;
-    const isLockUndetermined = ['unknown', 'too-few'].includes(lockKind);
-    shouldResume.current = screen === 'lock' && isLockUndetermined;
+    if (screen !== 'lock') {
+      shouldResume.current = false;
+      return;
+    }
+    // Keep trying only while the lock's state is unknown, or too few peers answer to tell it.
+    shouldResume.current = ['unknown', 'too-few'].includes(lockKind);
     // This does nothing unless the lock shows an unfinished change.
-    if (screen === 'lock') resumeChange(ui);
+    resumeChange(ui);
   }, [lockKind, screen]);
 }

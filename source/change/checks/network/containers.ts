@@ -48,7 +48,7 @@ export const describeContainers = (context: CheckContext, ids: readonly HostAddr
   const occupied = ids.filter((id) => attachedContainers(context, id).length > 0);
   const containers = occupied.flatMap((id) => attachedContainers(context, id));
   const total = factsOfHosts(context, occupied).reduce(
-    (sum, { containers }) => sum + (containers?.known ? countContainers(containers.value) : 0),
+    (sum, { containers: listing }) => sum + (listing?.known ? countContainers(listing.value) : 0),
     0,
   );
   const names = containers.map(({ name }) => name);
@@ -69,39 +69,48 @@ const whyLostByReboot = ({ method, restartPolicy }: Container): string | null =>
 export const unitResetsWeave = (context: CheckContext, id: HostAddress): boolean =>
   factsOfHosts(context, [id]).some((facts) => analyzeStartup(facts).resets);
 
+/** Warns if the containers of a host could not be listed. */
+const warnIfContainersUnknown = (context: CheckContext, id: HostAddress) =>
+  checkHostFacts(context, id, ({ containers: listing }) => {
+    if (listing?.known !== false) return null;
+    return warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${listing.because}.`);
+  });
+
+/** The parts from which the text of a warning is built. */
+type WarningParts = {
+  /** For example, "3 containers on h1 will lose the weave network". */
+  readonly loss: Message;
+  /** The names of the first few containers. */
+  readonly names: string;
+  /** How many of the affected hosts have containers. */
+  readonly hostCount: number;
+};
+
 /**
- * Creates the one warning about the containers of the `affected` hosts. `describe` gets at least one container, and
- * parts for its text: `loss` is "3 containers on h1 will lose the weave network", and `names` lists some of them.
+ * Creates a check that gives one warning for all containers on the affected hosts, a subset of `ids`.
+ * `formatWarning` is called only if there are containers.
  */
 const containerWarning = (
   ids: readonly HostAddress[],
-  affected: (context: CheckContext) => readonly HostAddress[],
-  describe: (
-    containers: readonly Container[],
-    words: { loss: Message; names: string; hostCount: number },
-    context: CheckContext,
-  ) => Message,
+  findAffectedHosts: (context: CheckContext) => readonly HostAddress[],
+  formatWarning: (containers: readonly Container[], parts: WarningParts, context: CheckContext) => Message,
 ): Check =>
   withReads(
     readsOn(ids, 'attached'),
     check('containers', msg`No container on ${listHosts(ids)} loses its network`, (context): CheckIssue => {
-      const hosts = affected(context);
+      const hosts = findAffectedHosts(context);
       const { containers, total, names, occupied } = describeContainers(context, hosts);
-      const unknownContainerIssues = hosts.map((id) =>
-        checkHostFacts(context, id, ({ containers }) => {
-          if (containers?.known !== false) return null;
-          return warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${containers.because}.`);
-        }),
-      );
+      const unknownContainerIssues = hosts.map((id) => warnIfContainersUnknown(context, id));
       const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
       const issue = mergeIssues([
         containers.length > 0
-          ? warn(describe(containers, { loss, names, hostCount: occupied.length }, context))
+          ? warn(formatWarning(containers, { loss, names, hostCount: occupied.length }, context))
           : null,
         ...unknownContainerIssues,
       ]);
       if (issue?.level !== 'warn') return issue;
-      // Containers come and go, which changes the text. An accepted warning is recognised by `about`, so that is fixed.
+      // The text varies as containers come and go. The operator's acceptance is tied to `about`, so a constant value
+      // keeps the warning accepted. It is no secret: the field merely has that type.
       return { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) };
     }),
   );
@@ -128,9 +137,9 @@ export const warnOfContainerOutage = (
     (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
     (containers, { loss, names, hostCount }, context) => {
       const { occupied } = describeContainers(context, ids);
-      const reset = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
-      if (reset.length > 0)
-        return msg`${loss}: ${names}. Move those on ${listHosts(reset)} first, because they won't get it back.`;
+      const resetHosts = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
+      if (resetHosts.length > 0)
+        return msg`${loss}: ${names}. Move those on ${listHosts(resetHosts)} first, because they won't get it back.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const estimate = mayReboot ? 'at least' : 'about';
       const perHost = hostCount > 1 ? ' on each host' : '';

@@ -8,13 +8,16 @@ import { hasRing } from '../../../weave/peer-report.ts';
 import { type Check, type CheckContext, check, mergeIssues, warn } from '../check.ts';
 import { lookUpHost, resolvePeerList, toRuleContext } from '../host-lookup.ts';
 
+// Checks for a partial mesh: a cluster in which some peers have no direct link on purpose, because they run with
+// `--no-discovery` and don't list each other. Other peers relay their traffic.
+
 /** Whether two peers are not meant to have a direct link. */
 export const areIndirect = ({ view }: CheckContext, a: HostAddress, b: HostAddress): boolean =>
   view.peers.find(({ id }) => id === a)?.indirect?.has(b) === true;
 
 /**
  * Whether a peer of a partial mesh finds its way back after a restart: it dials another peer, or one dials
- * it. With its address data it holds no election, so its short list can't make it a cluster of its own.
+ * it. It must also still have its address data (the ring), or it could form a new cluster with the few peers it lists.
  */
 export const rejoinsPartialMesh = (
   context: CheckContext,
@@ -25,7 +28,9 @@ export const rejoinsPartialMesh = (
   const { facts, report } = lookUpHost(context, id);
   const reports = others.flatMap((other) => lookUpHost(context, other).report ?? []);
   const isPrimed = report ? hasRing(report) : reports.some(hasRing);
-  if (!isPrimed || !facts || facts.leftovers.volume === false) return false;
+  if (!isPrimed || !facts) return false;
+  const isDataVolumeGone = facts.leftovers.volume === false;
+  if (isDataVolumeGone) return false;
   const dials = resolvePeerList(context, launchPeers(facts) ?? []).some((host) => others.includes(host));
   return dials || reports.some(({ targets }) => resolvePeerList(context, targets).includes(id));
 };
