@@ -9,9 +9,11 @@ import type { Command } from '../remote/command.ts';
 import type { ProbeOptions } from '../remote/read-host.ts';
 import type { SavedState } from './saved-state.ts';
 
-// The parameters of a change have three forms: the `Arguments` that a person types, the `StoredParams` that
-// `resolve` makes of them, and the typed value that `restore` reads from those. The stored form goes into the record
-// of the cluster's maintenance lock, so that another console can resume the change.
+// How a maintenance procedure declares the parameters of its changes. They pass through three forms:
+//
+//   Arguments (as typed) --resolve--> StoredParams --restore--> Params (the procedure's own type)
+//
+// The middle form is saved in the record of the cluster's maintenance lock, so that another console can resume.
 
 /** One positional argument or option of a procedure's command. */
 export type ArgumentSpec = {
@@ -46,15 +48,14 @@ type ValueOf<Syntax> = Syntax extends `${string}...${string}`
         ? string
         : string | undefined;
 
-/**
- * The parameters of one change in their stored form. The `secret` is never stored, so a resumed change lacks
- * it, and may have a `substitute`: a newly generated password to use in its place.
- */
+/** The resolved parameters of one change. Only `saved` goes into the lock record; the rest stays in memory. */
 export type StoredParams = {
   readonly saved: SavedState;
+  /** A value that must not be saved, such as a password. A resumed change therefore lacks it. */
   readonly secret?: Secret;
+  /** A password that is generated on resume, to stand in for the lost `secret`. */
   readonly substitute?: Secret;
-  /** The text of a weave script, for a change whose `secret` is a password. It is not stored either. */
+  /** The text of a weave script, for a change that needs both a script and a password. */
   readonly script?: Secret;
   /** A host outside the cluster that the change only reads. */
   readonly sourceHost?: HostConfig;
@@ -114,8 +115,13 @@ export type ParamsSpec<Params> = {
   readonly args: ArgumentSpecs;
   /** A sentence that lists the forms of the command, for the error about a surplus word. */
   readonly usage?: string;
+  /** Set if a surplus word may be a secret, so that the error must not repeat it. */
+  readonly hidesWords?: true;
   /** Valid arguments, with which tests build the procedure. */
   readonly example: Arguments;
+
+  // Checking the arguments
+
   /** Rejects what is wrong without asking a host. Files are checked only if their readers are given. */
   readonly validate?: (args: Arguments, scripts?: ScriptReader, passwords?: PasswordSource) => void;
   /** Rejects arguments that don't fit this number of new hosts. */
@@ -126,28 +132,32 @@ export type ParamsSpec<Params> = {
     scripts: ScriptReader,
     findHost: (word: string) => Promise<unknown>,
   ) => Promise<void>;
+
+  // Converting between the three forms
+
   readonly resolve: (args: Arguments, lookups: Lookups) => StoredParams | Promise<StoredParams>;
-  /** Resolves the arguments that a finding suggests from the view alone, so that the finding can try the pre-check. */
+  /** Like `resolve`, but asks no host. It serves to pre-check a change that is suggested as the fix of a problem. */
   readonly resolveFromView?: (args: Arguments, view: ClusterView) => StoredParams;
   /** Returns the parameters, or undefined if a lock record doesn't have valid ones. */
   readonly restore: (stored: StoredParams) => Params | undefined;
-  /**
-   * Returns the change of address that these parameters make. The console reaches the host at the new one
-   * from the plan on.
-   */
+  /** For a change that moves a host: returns its change of address, so that even planning connects to the new one. */
   readonly addressChange?: (stored: StoredParams) => AddressChange | undefined;
   /** Returns the arguments that would start the same change again. */
   readonly toArguments: (saved: SavedState) => Arguments;
+
+  // Asking for arguments
+
   /** The question that the console asks for the arguments. By default it asks for the required ones. */
   readonly prompt?: Prompt;
   /** Returns the question that these arguments leave open, which the console asks before it opens the plan. */
   readonly openQuestion?: (args: Arguments) => Prompt | undefined;
-  /** The arguments whose `secret` a resumed change gets as its `substitute`. */
+
+  // Recovering on resume what was not saved
+
+  /** Arguments that make `resolve` generate a password, such as `{ encrypt: true }`. It becomes the `substitute`. */
   readonly substituteFrom?: Arguments;
-  /** Returns the arguments by which a resumed change finds its `sourceHost` again, if it may have one. */
+  /** Returns arguments that make `resolve` find the `sourceHost` again, if the change may have one. */
   readonly sourceHostFrom?: (saved: SavedState) => Arguments | undefined;
-  /** Set if a surplus word may be a secret, so that the error must not repeat it. */
-  readonly hidesWords?: true;
 };
 
 const isOption = ({ syntax }: ArgumentSpec): boolean => syntax.startsWith('--');

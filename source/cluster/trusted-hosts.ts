@@ -5,6 +5,9 @@ import { isRunning } from '../host/peer-state.ts';
 import { analyzeStartup } from '../host/startup/startup.ts';
 import type { PeerReport } from '../weave/peer-report.ts';
 
+// The console learns about a host in two ways. A `poll` asks weave's status port for a report, and a `reading` inspects
+// the host itself, including weave's container and systemd unit.
+
 /**
  * Returns the hosts without the answers that can't be trusted: a report from a host where weave is stopped, and all
  * answers of config entries that lead to the same machine. `duplicates` are the groups of such entries.
@@ -19,24 +22,30 @@ export const dropUntrustedAnswers = (hosts: readonly HostState[]) => {
   };
 };
 
-/**
- * Discards a report if the host has said since that weave doesn't run.
- * Any user of a host can listen on weave's port while weave is stopped.
- */
-function withoutImpostor(state: HostState): HostState {
-  const { poll, reading, since } = state;
-  if (poll?.kind !== 'report' || !reading) return state;
+/** Whether the host's container, or else its unit, proves that weave is stopped. */
+function isWeaveStopped(state: HostState): boolean {
   const host = currentHost(state);
   const { facts, container, unit } = host;
-  // The test below looks for the container `weave`, which doesn't exist under Kubernetes or as a Docker plugin.
-  if (facts?.setup?.platform && facts.setup.platform !== 'no-systemd') return state;
+  // These platforms have no container named `weave`, even while weave runs.
+  const platform = facts?.setup?.platform;
+  if (platform === 'kubernetes' || platform === 'plugin') return false;
   // A unit that ends after `weave launch` is inactive while weave runs, so its state proves nothing.
-  const needsUnit = facts !== null && unit?.load === 'loaded' && analyzeStartup(facts).mode !== 'ended';
-  const isStoppedByUnit = needsUnit && ['inactive', 'failed'].includes(unit.active);
-  const runs = container ? isRunning(host) : !isStoppedByUnit;
-  // A reading from before the reports began proves nothing either: weave may have been started since.
-  const isReadingOlder = reading.at < Math.min(since ?? poll.at, poll.at - poll.took);
-  if (runs || isReadingOlder) return state;
+  const unitTracksWeave = facts !== null && unit?.load === 'loaded' && analyzeStartup(facts).mode !== 'ended';
+  if (container) return !isRunning(host);
+  return unitTracksWeave && ['inactive', 'failed'].includes(unit.active);
+}
+
+/**
+ * Discards a report if a reading shows that weave is stopped.
+ * Any user of a host can listen on weave's port then, and fake reports.
+ */
+function withoutImpostor(state: HostState): HostState {
+  const { poll, reading, since: answeringSince } = state;
+  if (poll?.kind !== 'report' || !reading || !isWeaveStopped(state)) return state;
+  const pollSentAt = poll.at - poll.took;
+  const reportsBeganAt = Math.min(answeringSince ?? poll.at, pollSentAt);
+  const mayHaveStartedSinceReading = reading.at < reportsBeganAt;
+  if (mayHaveStartedSinceReading) return state;
   const why = 'weave is stopped there, something else answers on its port';
   return { ...state, poll: { kind: 'garbled', at: poll.at, via: poll.via, why }, lastReport: null };
 }

@@ -42,15 +42,15 @@ export type BridgeFacts = {
   /** The network device through which fast datapath sends, if it is down. */
   readonly downVxlan?: string;
   /**
-   * For each peer, when the link to it changed to sleeve by weave's log, in ISO 8601.
-   * Read only while a link has fallen back.
+   * For each peer, when the connection to it changed to sleeve by weave's log, in ISO 8601.
+   * Read only after a fallback to sleeve.
    */
   readonly sleeveSince?: readonly {
     readonly peer: string;
     readonly time: string;
     readonly isRecent: boolean;
   }[];
-  /** The names of the running containers by their MAC addresses on weave. Read only while a link has fallen back. */
+  /** The names of the running containers by their MAC addresses on weave. Read only after a fallback to sleeve. */
   readonly containerMacs?: ReadonlyMap<string, string>;
   /** Null while weave is stopped. */
   readonly firewall: Known<FirewallVerdict> | null;
@@ -69,7 +69,7 @@ export type BridgeFacts = {
   readonly runsUfw: boolean;
   /** Set if firewalld keeps its rules in iptables, as on RHEL 7. In nftables, it is among the unjudged filters. */
   readonly hasFirewalldChains?: true;
-  /** The kind of iptables that the host and its Docker don't use, if it may have tables of both kinds. */
+  /** Set if the host may have rules in both backends of iptables. It names the one that host and Docker don't use. */
   readonly otherIptables?: { readonly backend: 'legacy' | 'nft'; readonly hasWeaveRules: boolean };
   /** A checksum of all rules, by which a change of them is noticed. */
   readonly rulesDigest?: string;
@@ -150,7 +150,7 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
       return programOrTable ? { kind, table: clean(programOrTable, 60) } : { kind };
     });
 
-/** Parses the facts about fast datapath, and about links that have fallen back to sleeve. */
+/** Parses the facts about fast datapath, and about connections that have fallen back to sleeve. */
 const readDatapath = (
   fields: ProbeFields,
 ): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {

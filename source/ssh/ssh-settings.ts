@@ -56,6 +56,7 @@ const supportedIf: Readonly<Record<string, (value: string) => boolean>> = {
   identityfile: (files) => !files.split('\n').some(hasTokens),
   userknownhostsfile: arePlainPaths,
   globalknownhostsfile: arePlainPaths,
+  // `ssh -G` prints the values `yes` and `no` of StrictHostKeyChecking as `true` and `false`.
   stricthostkeychecking: (value) => value === 'true',
   kexalgorithms: allows('curve25519-sha256'),
   ciphers: allows('aes256-gcm@openssh.com'),
@@ -82,7 +83,6 @@ const parseSettings = (output: string): Readonly<Record<string, string>> => {
 /** Returns the options by which the console overrides ssh_config when it starts the system's `ssh`. */
 const overridesFor = (settings: Readonly<Record<string, string>>): readonly string[] => {
   const { userknownhostsfile = 'none', stricthostkeychecking: checking } = settings;
-  // `ssh -G` prints the values `yes` and `no` of StrictHostKeyChecking as `true` and `false`.
   const overrides: string[] = [];
   // A host whose key has changed must not get commands for root.
   if (checking === 'false') overrides.push('StrictHostKeyChecking=accept-new');
@@ -124,6 +124,7 @@ export const readSshSettings = (name: string, output: string, defaults: string):
     ssh: {
       name,
       fallbackReason: unsupported.length > 0 ? `ssh_config sets ${unsupported.join(', ')}` : undefined,
+      // `given` is for key files that the console's own config names, so ssh_config adds none.
       given: {},
       identitiesOnly: settings.identitiesonly === 'yes',
       hasProxyCommand: settings.proxycommand !== undefined,

@@ -19,9 +19,9 @@ import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 // by `weave rmpeer`. `join` has those that configure and start the new host.
 
 /**
- * Says when the peers run `weave forget` for the dead host. Version 0.2.0 of the console did so before starting the new
- * host. A change that it began lacks `forgetsLate` and keeps that order. Otherwise a resume at a forget step would take
- * the start for done.
+ * Records the order of the steps, which must not change on resume: all steps before the current one count as done.
+ * New changes set `forgetsLate`, and run `weave forget` for the dead host after starting the new host.
+ * Changes begun by version 0.2.0 of the console lack the flag, and run it before.
  */
 const orderState = defineState({ forgetsLate: flagField('forgets-late') });
 
@@ -31,17 +31,17 @@ const orderState = defineState({ forgetsLate: flagField('forgets-late') });
  * address, PEERS and the connection targets stay as they are.
  */
 const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
-  const { id: run, target, newHosts, others } = plan;
-  const id = target.address;
+  const { id: runId, target, newHosts, others } = plan;
+  const deadHost = target.address;
   const [newHost = ''] = hostAddresses(newHosts);
-  const ids = hostAddresses(others);
-  const isReinstalled = newHost === id;
+  const remainingPeers = hostAddresses(others);
+  const isReinstalled = newHost === deadHost;
   const unlessReinstalled = <T>(parts: readonly T[]) => (isReinstalled ? [] : parts);
   const join = joinCluster({
-    run,
+    run: runId,
     members: others,
     newHosts,
-    leaving: isReinstalled ? undefined : id,
+    leaving: isReinstalled ? undefined : deadHost,
     addressChoice: plan.params,
   });
   const dead = reclaimDeadPeer(plan, isReinstalled);
@@ -51,8 +51,8 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     orderState.read(saved).forgetsLate ? forgetSteps(plan, saved) : [];
   return {
     title: isReinstalled
-      ? msg`Replace ${hostRef(id)} with its new installation`
-      : msg`Replace dead peer ${hostRef(id)} with ${hostRef(newHost)}`,
+      ? msg`Replace ${hostRef(deadHost)} with its new installation`
+      : msg`Replace dead peer ${hostRef(deadHost)} with ${hostRef(newHost)}`,
     aboutHosts: join.describe,
     hosts: [...others, ...unlessReinstalled([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
@@ -61,10 +61,10 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
         why: msg`Nobody may see the old peer any more, and ${hostRef(newHost)} must be clean and reachable.`,
         preconditions: [
           ...dead.preconditions,
-          majorityAnswers(ids),
+          majorityAnswers(remainingPeers),
           ...join.hostChecks,
           // With its data it would be the old peer, and use the addresses that rmpeer gives to another.
-          ...(isReinstalled ? [mandatory(hasNoOldWeaveData(id))] : []),
+          ...(isReinstalled ? [mandatory(hasNoOldWeaveData(deadHost))] : []),
         ],
         saveState: (context) => ({
           ...dead.saveState(context),
@@ -74,13 +74,15 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       }),
       ...join.configure(saved),
       ...dead.steps(saved, join.startChecks(saved)),
+      // Put the new host in place of the dead one in each peer's PEERS list.
       ...unlessReinstalled([...unlistSteps(plan, saved), ...forgetEarly(saved)]),
       ...join.start(saved, {
-        preconditions: [noPeerSeesDeadHost(id, ids)],
+        preconditions: [noPeerSeesDeadHost(deadHost, remainingPeers)],
         saveState: (context) => captureReusedName(context, newHost),
       }),
       // The peers have marked the dead peer's name as removed. If the new host got that name, the mark must go.
       ...others.map((peer) => unmarkReusedNameStep(peer, newHost)),
+      // Update whom the running peers dial, and disable weave on the dead host if it has come back meanwhile.
       ...unlessReinstalled([...tidyUp(forgetLate(saved), join.connect(saved)), dead.disableAgain]),
       finalCheck({
         preconditions: [
@@ -102,16 +104,14 @@ const shared = {
   build: buildChecklist,
 } as const;
 
-/**
- * Replaces a dead peer with another host. It is chosen even while other peers still see the dead one, so
- * `polledLiveness` is given none of their reports. The pre-check then waits until they don't.
- */
+/** Replaces a dead peer with another host. */
 export const replaceDeadPeer = defineProcedure({
   ...shared,
   kind: 'replace-dead-peer',
   description: 'replace a dead peer with another host',
   phrase: (host, [newHost]) =>
     host === null ? 'replace a dead peer' : `replace dead peer ${host} with ${newHost}`,
+  // The empty list ignores peers that still see the target. The pre-check waits until none does.
   isChosen: ({ target, newHosts }, { peers }) =>
     newHosts?.[0] !== target &&
     peers.some(({ id, host }) => id === target && polledLiveness(host, []).state === 'dead'),

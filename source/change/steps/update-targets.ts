@@ -16,7 +16,9 @@ import { connectStep } from './peer-lists.ts';
 import { type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
-// A peer that was away while others were added or removed has missed their `weave connect` and `weave forget`, too.
+// Steps that bring a running weave in line with an edited PEERS, the list of hosts that it reads only at its start.
+// The hosts that it dials are its "targets": `weave connect` adds one, and `weave forget` removes one. A peer has
+// outdated targets if it was unreachable while others were added or removed.
 
 /** The connection targets that a running weave lacks, and those that it should forget. */
 const state = defineState({ missing: listField('missing-targets'), stale: listField('stale-targets') });
@@ -31,12 +33,12 @@ export const captureTargetChanges = (
   wanted: readonly string[],
 ): SavedState => {
   const { report } = lookUpHost(context, on);
-  // Before the prime, the targets decide the quorum.
+  // Until the peers have divided the IP range (the ring), changing the targets would change the quorum for that.
   if (report === null || !hasRing(report)) return {};
   const hostOf = (entry: string) => resolvePeerList(context, [entry])[0] ?? entry;
-  const listed = new Set(hostPeerList(context, on)?.map(hostOf));
-  const dialled = new Set(report.targets.map(hostOf));
-  const members = new Set([on, ...wanted.map(hostOf)]);
+  const oldList = new Set(hostPeerList(context, on)?.map(hostOf));
+  const currentTargets = new Set(report.targets.map(hostOf));
+  const newList = new Set([on, ...wanted.map(hostOf)]);
   const isSeen = (id: HostAddress) => report.peers.some(({ name }) => name === lookUpHost(context, id).name);
   const isLinked = (target: string) =>
     report.connections.some(
@@ -44,11 +46,13 @@ export const captureTargetChanges = (
     );
   const missing = wanted.filter((entry) => {
     const id = hostOf(entry);
-    return id !== on && !listed.has(id) && !dialled.has(id) && isSeen(id);
+    const isAddedToList = id !== on && !oldList.has(id);
+    return isAddedToList && !currentTargets.has(id) && isSeen(id);
   });
   const stale = report.targets.filter((target) => {
     const id = hostOf(target);
-    return listed.has(id) && !members.has(id) && !isSeen(id) && !isLinked(target);
+    const isRemovedFromList = oldList.has(id) && !newList.has(id);
+    return isRemovedFromList && !isSeen(id) && !isLinked(target);
   });
   return missing.length + stale.length === 0 ? {} : state.write({ missing, stale }, on);
 };

@@ -15,6 +15,9 @@ import { type Cluster, clusterFromPeers, configuredCluster } from './cluster.ts'
 import { configuredEntries, typedOptions, withNamedTarget } from './cluster-argument.ts';
 import { connect, printWaitNotice } from './connect.ts';
 
+// Turns a command line into the `Cluster` that the command works on. `chooseCluster` and `loadCluster` find it in the
+// config or by `--peers`. For a change such as adding a peer, `clusterForChange` then adjusts its list of hosts.
+
 /** The cluster that was asked for, or the config with the clusters to choose from. `--peers` needs no config. */
 type Choice =
   | { readonly kind: 'one'; readonly cluster: Cluster; readonly config?: ConfigEntries }
@@ -59,8 +62,8 @@ export const clusterFromEntry = async (
 ): Promise<Cluster> => {
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
-  // If a cluster has the name of one of these commands, `weave-console NAME` opens the cluster instead. Printed
-  // commands then get `--cluster`, with which the word means the command again.
+  // If a cluster is named `traffic`, then `weave-console traffic` opens it instead of running that command. So the
+  // commands that the console suggests must include `--cluster traffic`, which makes the word a command again.
   const hasNameOfCommand =
     ['traffic', 'find'].includes(name) ||
     Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
@@ -109,6 +112,7 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
   options: Options,
   hint = '',
 ): Promise<Options> => {
+  // Only a typed `--cluster` conflicts with the argument. WEAVE_CONSOLE_CLUSTER does not.
   const { target, cluster } = typedOptions(options);
   if (target === undefined || target === cluster) return options;
   const word = JSON.stringify(clean(target, 100));
@@ -138,6 +142,7 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
     );
   const hasUnresolvedHosts = choice.cluster.late.length > 0;
   if (hasUnresolvedHosts) printWaitNotice('Still reading ssh_config.');
+  // `late` has the hosts whose ssh_config is still being read, and `whole` waits for them.
   const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
   const [host] = cluster.inventory.hosts;
   if (cluster.discover === undefined || host === undefined) return cluster;
@@ -162,20 +167,17 @@ export const optionsForChange = <Options extends CommonOptions>(
 };
 
 /** Adds the host `[USER@]HOST`, or gives it that user if the cluster has it. */
-const withHost = async (cluster: Cluster, destination: string): Promise<Cluster> => {
+const addOrUpdateHost = async (cluster: Cluster, destination: string): Promise<Cluster> => {
   const { inventory } = cluster;
   if (inventory.hosts.some((host) => host.address === destination)) return cluster;
   const hosts = withHostConfig(inventory.hosts, await cluster.hostAt(destination));
   return { ...cluster, inventory: { ...inventory, hosts } };
 };
 
-/**
- * Adds the host that `word` names, unless the cluster has it: a host must not count twice, by its address and
- * by its name.
- */
-const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => {
+/** Like `addOrUpdateHost`, but also recognises a listed host by another name, such as `h1` for 10.0.0.11. */
+const addHostUnlessAlias = async (cluster: Cluster, word: string): Promise<Cluster> => {
   const { host, user } = parseDestination(word);
-  const extended = await withHost(cluster, word);
+  const extended = await addOrUpdateHost(cluster, word);
   const wasAlreadyListed = extended.inventory.hosts.length === cluster.inventory.hosts.length;
   if (wasAlreadyListed) return extended;
   const [existingHost, secondMatch] = await findHostsNamed(host, cluster.inventory);
@@ -183,7 +185,7 @@ const withNewHost = async (cluster: Cluster, word: string): Promise<Cluster> => 
   // The word is another name of a listed host, so at most its user is new.
   const isAmbiguous = secondMatch !== undefined;
   if (user === undefined || isAmbiguous) return cluster;
-  return withHost(cluster, `${user}@${existingHost.address}`);
+  return addOrUpdateHost(cluster, `${user}@${existingHost.address}`);
 };
 
 const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({
@@ -195,7 +197,7 @@ const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: strin
 const clusterToCreate = async (cluster: Cluster, addresses: readonly string[]): Promise<Cluster> => {
   if (addresses.length === 0) return filterHosts(cluster, (address) => !cluster.spares?.includes(address));
   let extended = cluster;
-  for (const address of addresses) extended = await withHost(extended, address);
+  for (const address of addresses) extended = await addOrUpdateHost(extended, address);
   const named = addresses.map((word) => parseDestination(word).host);
   return filterHosts(extended, (address) => named.includes(address));
 };
@@ -218,7 +220,7 @@ export const clusterForChange = async (
   // IP addresses are added first, so that a name for one of these hosts is recognised and not added again.
   const ipsFirst = added.toSorted((a, b) => isIP(b) - isIP(a));
   let extended = cluster;
-  for (const word of ipsFirst) extended = await withNewHost(extended, word);
+  for (const word of ipsFirst) extended = await addHostUnlessAlias(extended, word);
   return extended;
 };
 

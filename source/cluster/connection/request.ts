@@ -127,10 +127,12 @@ export const planConnection = (
   const isDnsName =
     named.some(({ container }) => findDnsName(container.dnsNames, name)) ||
     findRemovedNames(view, name).length > 0;
-  if (search.address !== null || isDnsName) return request;
+  const isAddress = search.address !== null;
+  if (isAddress || isDnsName) return request;
 
   // WeaveDNS doesn't know the name. Take the address of its container, if possible one in a subnet of the client.
-  if (named.length > 1 && search.isExact) throw ambiguousNameProblem(view, name, named);
+  const isAmbiguousAsTyped = named.length > 1 && search.isExact;
+  if (isAmbiguousAsTyped) throw ambiguousNameProblem(view, name, named);
   const container = named[0]?.container;
   const cidr =
     container?.addresses.find((candidate) => sharesSubnet(from, candidate)) ?? container?.addresses[0];

@@ -30,6 +30,7 @@ export const describeSearchNotes = (view: ClusterView, search: ContainerSearch):
   const isMatched = (ip: string) =>
     matches.some(({ container }) => container.addresses.map(withoutPrefix).includes(ip));
   const duplicates = [...duplicateAddresses(view)].filter(([ip]) => isMatched(ip));
+  // Without an exact match, the user may mean a container that is stopped or not attached to weave.
   const offNetwork = isExact ? [] : findOffNetwork(view, query);
   const notes = [
     ...exposed.map(describeExposed),
@@ -44,7 +45,7 @@ export const describeSearchNotes = (view: ClusterView, search: ContainerSearch):
         msg`${name} on ${hostRef(host)} ${isRunning ? 'runs without weave' : 'is stopped'}.`,
     ),
   ];
-  // Which peer's range has an address no longer matters once its holder is known.
+  // Given an address, `describeSearchGaps` adds whose range it is in. Omit that if a host itself has the address.
   const gaps = describeSearchGaps(view, exposed.length > 0 ? { ...search, address: null } : search);
   return [...notes.slice(0, MAX_NOTES).map((note) => renderForView(view, note)), ...gaps];
 };

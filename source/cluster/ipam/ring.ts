@@ -55,8 +55,8 @@ type RingReport = {
 };
 
 /**
- * Builds a copy of the ring from the reports that agree on it. `referenceEntries` are those of any one ring, whose
- * cached shares are reused if they are the same.
+ * Builds a copy of the ring from the reports that agree on it. `referenceEntries`, the first peer's ring, only saves
+ * time: its shares are computed once, and reused for each copy with the same ranges and owners.
  */
 function toRingVersion(agreeing: Group<RingReport>, referenceEntries: readonly RingEntry[]): RingVersion {
   const { entries } = agreeing[0].ipam;
@@ -153,7 +153,7 @@ const wereSeededApart = (
     [sideA, sideB].every((side) => side.some((id) => id === from || id === to));
   if (faults.some((link) => link.fault === 'seeded-apart' && isBetweenSides(link))) return true;
 
-  // The rings share no owner. If they were once the same ring, takeovers must have caused that.
+  // Two copies of one ring lose all common owners only by takeovers. So rings without any takeover were never one.
   const wasNeverTakenOver = (entry: RingEntry | undefined) =>
     entry !== undefined && entry.version < TAKEOVER_VERSION_STEP;
   if (a.entries.every(wasNeverTakenOver) && b.entries.every(wasNeverTakenOver)) return true;

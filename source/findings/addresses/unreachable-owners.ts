@@ -59,16 +59,19 @@ const isJoining = (
   const hasLinkInState = (links: typeof outbound, states: readonly LinkState[]) =>
     links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
   const seesOtherEnd = (links: typeof outbound) => links.some(({ reported, end }) => reported.sees.has(end));
+
+  // `part` has already reached `main`.
   if (seesOtherEnd(outbound)) return true;
-  // A peer that has just started is still at its first attempts to connect. Repeated attempts point to a cut.
+  // `part` has tried more than once, which points to a cut.
   if (hasLinkInState(outbound, ['retrying'])) return false;
-  // A connection is refused while weave in `main` has not started. If `main` sees `part` by now, the error is old.
+  // `part` has failed. That is harmless only if it was refused before `main` had started, and `main` sees it by now.
   if (hasLinkInState(outbound, ['failed'])) {
     const errors = outbound.flatMap(({ reported, end }) => reported.faults.filter(({ to }) => to === end));
     return seesOtherEnd(inbound) && errors.every(({ fault }) => fault === 'refused');
   }
+  // `main` has already reached `part`.
   if (seesOtherEnd(inbound)) return true;
-  // Across a cut, the attempts of both sides would hang.
+  // Neither sees the other yet. A joining peer dials alone, whereas across a cut both sides would be dialling.
   const isOnlySideDialling =
     hasLinkInState(outbound, ['connecting']) && !hasLinkInState(inbound, ['connecting']);
   return isOnlySideDialling;
@@ -117,12 +120,12 @@ const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
 
 /**
  * Returns what to do about owners that are down. `ownerHosts` are the members that were identified as these owners.
- * `silent` are members that never answered, and so may be the other owners.
+ * `possibleHosts` are members that never answered, and so may be the other owners.
  */
 const adviseOnDownOwners = (
   { removed, peers, quorum }: FindingContext,
   owners: readonly UnreachableOwner[],
-  { ownerHosts, silent }: Record<'ownerHosts' | 'silent', readonly HostAddress[]>,
+  { ownerHosts, possibleHosts }: Record<'ownerHosts' | 'possibleHosts', readonly HostAddress[]>,
 ): Advice => {
   // `weave rmpeer` takes over a dead peer's addresses. A second run could give them a second owner.
   const removal = removed.find((removedPeer) => owners.some(({ name }) => name === removedPeer.name));
@@ -133,7 +136,7 @@ const adviseOnDownOwners = (
   const isOnlyMissingPeer =
     owners.length === 1 && majorityState === 'held' && cliques[0]?.length === peers.length - 1;
   const suggestedChange = isOnlyMissingPeer ? suggestChange(removeDeadPeer.kind, ownerHosts[0]) : undefined;
-  const other = ownerHosts[0] ?? silent[0];
+  const other = ownerHosts[0] ?? possibleHosts[0];
   const isLastOfTwo = peers.length === 2 && owners.length === 1 && other !== undefined;
   if (isLastOfTwo)
     return {
@@ -163,26 +166,25 @@ const reportDownOwners = (
     ownerHosts.every((id) => findMember(context, id)?.state === 'stopped');
   // `reportStoppedPeers` covers this already.
   if (areAllStopped) return [];
-  // An unknown owner may be a member that never answered.
+  // The peer name of a member that never answered is unknown, so it may be the host of an owner that matches no member.
   const ownersWithoutHost = owners.filter((owner) => directory.byOwner(owner) === null);
   const neverAnswered = membersWhere(
     context,
     ({ nickname, host }) => nickname === null && host.lastReading === null,
   );
-  const silent = ownersWithoutHost.length > 0 ? neverAnswered : [];
+  const possibleHosts = ownersWithoutHost.length > 0 ? neverAnswered : [];
   const nicknames = ownersWithoutHost.map(({ name, nickname }) => nickname || name);
-  // With as many silent members as unknown owners, they are taken for the same hosts.
-  const areSilentTheOwners = silent.length === ownersWithoutHost.length;
+  // If the numbers match, the finding names these hosts. Otherwise it uses weave's nicknames of the owners.
+  const areHostsInferred = possibleHosts.length === ownersWithoutHost.length;
   const who = listNames([
     ...ownerHosts.map(hostRef),
-    ...(areSilentTheOwners ? silent.map(hostRef) : nicknames),
+    ...(areHostsInferred ? possibleHosts.map(hostRef) : nicknames),
   ]);
   const { it, is, owns } =
     owners.length === 1
       ? { it: 'it', is: 'is', owns: 'It owns' }
       : { it: 'them', is: 'are', owns: 'They own' };
-  const alias =
-    areSilentTheOwners && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
+  const alias = areHostsInferred && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
   const mayBeOn =
     owners.length === 1 && refusesSsh(context, ownerHosts[0])
       ? msg` ${who} refuses SSH, so it may still be powered on.`
@@ -190,12 +192,15 @@ const reportDownOwners = (
   return {
     id: 'owner-unreachable',
     severity: 'warning',
-    peers: [...ownerHosts, ...silent],
-    subject: [...ownerHosts, ...(areSilentTheOwners ? silent : ownersWithoutHost.map(({ name }) => name))],
+    peers: [...ownerHosts, ...possibleHosts],
+    subject: [
+      ...ownerHosts,
+      ...(areHostsInferred ? possibleHosts : ownersWithoutHost.map(({ name }) => name)),
+    ],
     symptom: 'down',
     title: msg`${who} ${is} down`,
     because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${mayBeOn}`,
-    ...adviseOnDownOwners(context, owners, { ownerHosts, silent }),
+    ...adviseOnDownOwners(context, owners, { ownerHosts, possibleHosts }),
   };
 };
 
@@ -263,21 +268,21 @@ export const reportUnreachableOwners = (context: FindingContext) => {
   const { directory, reports } = context;
   const up = new Set(context.quorum.mesh.cliques.flat());
   const oldNames = findOldNames(context).filter(({ isSure }) => isSure);
-  const isLost = (owner: UnreachableOwner): boolean => {
+  const isCutOffOrDown = (owner: UnreachableOwner): boolean => {
     const isOldName = oldNames.some(({ name }) => name === owner.name);
     if (isOldName) return false;
     const isMember = directory.byOwner(owner) !== null;
     // An owner that is not a member, and that some peers still see, is not down.
     return isMember || reportsSeeingPeer(reports, owner.name).length === 0;
   };
-  const lost = findUnreachableOwners(reports).filter(isLost);
+  const unreachable = findUnreachableOwners(reports).filter(isCutOffOrDown);
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
-  const cutOff = lost.filter(isUp);
-  const dead = lost.filter((owner) => !isUp(owner));
+  const cutOff = unreachable.filter(isUp);
+  const down = unreachable.filter((owner) => !isUp(owner));
   return [
     ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
-    ...(dead.length > 0 ? [reportDownOwners(context, dead)].flat() : []),
+    ...(down.length > 0 ? [reportDownOwners(context, down)].flat() : []),
     ...oldNames.map((oldName) => reportOldName(context, oldName)),
-    ...reportPeersWithoutAddresses(context, [...dead, ...oldNames]),
+    ...reportPeersWithoutAddresses(context, [...down, ...oldNames]),
   ];
 };

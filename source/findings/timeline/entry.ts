@@ -7,11 +7,14 @@ import { displayName } from '../../cluster/describe/peer-status.ts';
 import type { EventLine, HostAddress } from '../../host/inventory.ts';
 import type { ViewChange } from './view-change.ts';
 
-/** An event for the timeline. With `peer` and `what`, it can share a line with the same event of other peers. */
+/**
+ * An event for the timeline. If it is about one `peer`, `what` is its text without that peer's name, so that the same
+ * event of several peers can share a line.
+ */
 export type Entry = EventLine & Pick<Partial<ViewChange>, 'peer' | 'what'> & { readonly isRestart?: true };
 
-/** The longest list of peers that leaves room for what has happened to them. */
-const MAX_NAMES = 30;
+/** The most characters that the names of peers may take, to leave room for the event. */
+const MAX_NAMES_LENGTH = 30;
 
 /** Names peers in the order of the cluster, in few words even if they are many: `h1-h5`, or `h1 h3 and 9 more`. */
 export function namePeers(view: ClusterView, ids: readonly HostAddress[]): string {
@@ -21,8 +24,10 @@ export function namePeers(view: ClusterView, ids: readonly HostAddress[]): strin
   const ordered = [...new Set([...members, ...wanted])];
   const names = ordered.map((id) => displayName(view, id));
   const folded = formatHostRange(view, ordered);
-  if (folded.length <= MAX_NAMES) return folded;
-  return view.labels && names.length > 1 ? `${names[0]} and ${names.length - 1} more` : listNames(names);
+  if (folded.length <= MAX_NAMES_LENGTH) return folded;
+  // A view for JSON or metrics has no labels, and gets the longer list.
+  const isForPeople = Boolean(view.labels);
+  return isForPeople && names.length > 1 ? `${names[0]} and ${names.length - 1} more` : listNames(names);
 }
 
 /** Splits items into runs, in their order. `continues` says whether an item belongs to the run before it. */
@@ -45,20 +50,23 @@ export function splitIntoRuns<T>(
  */
 const maxGap = ({ isRestart }: Entry): Millis => (isRestart ? 300_000 : 60_000);
 
+/** Whether `entry` is the same event as the `newer` one, close to it in time, and of a peer not yet in the `run`. */
+const canShareLine = (entry: Entry, newer: Entry, run: readonly Entry[]): boolean =>
+  entry.what !== undefined &&
+  entry.what === newer.what &&
+  entry.severity === newer.severity &&
+  newer.wall - entry.wall <= maxGap(entry) &&
+  run.every(({ peer }) => peer !== entry.peer);
+
 /**
  * Sorts entries newest first, and puts the same event of several peers into one line if nothing happened in between.
  */
-export const toLines = (view: ClusterView, entries: readonly Entry[]): readonly EventLine[] =>
-  splitIntoRuns(
-    entries.toReversed().sort((a, b) => b.wall - a.wall),
-    (entry, previous, run) =>
-      entry.what !== undefined &&
-      entry.what === previous.what &&
-      entry.severity === previous.severity &&
-      previous.wall - entry.wall <= maxGap(entry) &&
-      run.every(({ peer }) => peer !== entry.peer),
-  ).map((run) => {
+export const toLines = (view: ClusterView, entries: readonly Entry[]): readonly EventLine[] => {
+  // Of two entries with the same wall-clock time, the reversal puts the later one first.
+  const newestFirst = entries.toReversed().sort((a, b) => b.wall - a.wall);
+  return splitIntoRuns(newestFirst, canShareLine).map((run) => {
     const [{ wall, severity, text, what }] = run;
     const peers = run.flatMap(({ peer }) => peer ?? []);
     return { wall, severity, text: run.length === 1 ? text : `${namePeers(view, peers)}: ${what}` };
   });
+};

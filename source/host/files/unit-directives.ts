@@ -30,9 +30,13 @@ export const formatLocation = ({ path, line }: FileLocation): string => `${displ
 /** Returns a path for display: without the folder in which a simulated host keeps its files. */
 export const displayPath = (path: string): string => path.replace(/^\/.*\/hosts\/h\d+(?=\/)/, '');
 
+const COMMENT = '[#;].*';
+const SECTION = String.raw`\[(.*)\][ \t]*`;
+/** A line that ends with a backslash, and the comment lines after it. */
+const CONTINUED_LINE = String.raw`.*\\\r?\n(?:[ \t]*${COMMENT}\r?\n)*`;
+const ASSIGNMENT = String.raw`(\w[\w-]*)[ \t]*=[ \t]*((?:${CONTINUED_LINE})*.*)`;
 /** Matches a comment, a `[SECTION]`, or `KEY=VALUE` with its continued lines. It captures section, key and value. */
-const LINE =
-  /^\ufeff?[ \t]*(?:[#;].*|\[(.*)\][ \t]*|(\w[\w-]*)[ \t]*=[ \t]*((?:.*\\\r?\n(?:[ \t]*[#;].*\r?\n)*)*.*))(?:\r?\n)?/gm;
+const LINE = new RegExp(String.raw`^\ufeff?[ \t]*(?:${COMMENT}|${SECTION}|${ASSIGNMENT})(?:\r?\n)?`, 'gm');
 
 /** Matches a backslash at the end of a line, with the comment lines that follow it. */
 const CONTINUATION = /\\\r?\n(?:[ \t]*[#;].*\r?\n)*/g;

@@ -42,6 +42,7 @@ const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) =>
   const intents = commands.map(log.entryFor);
   return sendCommands(commands, {
     ...access,
+    // 'this' tells a console that resumes the change that this step's commands may have reached a host.
     isAnnounced: await announcer.announce(effect.step, 'this'),
     logIntents: () => log.append(intents),
     onProgress: throttleProgress(parts),
@@ -58,6 +59,7 @@ export const sendStep = async (
   const stepCommandCount = 1 + alongside.length;
   const outcome = mergeOutcomes(outcomes.slice(0, stepCommandCount));
   const batch = laterSteps.map((later, index) => {
+    // A later step has exactly one command, whose outcome `mergeOutcomes` only unwraps.
     const position = stepCommandCount + index;
     return { step: later.step, outcome: mergeOutcomes(outcomes.slice(position, position + 1)) };
   });

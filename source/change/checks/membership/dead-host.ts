@@ -33,7 +33,8 @@ import {
 
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
 // `weave rmpeer`. Weave also runs that for a living peer, whose addresses then have two owners for good. So nearly all
-// of these checks are mandatory: nobody can override them.
+// of these checks are mandatory: nobody can override a failure, though a person can accept a mere `warn`.
+// A check returns null to pass, and a message to fail.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
 const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): CheckIssue => {
@@ -69,17 +70,17 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
 const hostShowsNoLife = (id: HostAddress): Check =>
   mandatoryCheckOn([id], 'dead', msg`Nothing shows that weave runs on ${hostRef(id)}`, (context) => {
-    // `silence` says why weave doesn't answer. If both it and `report` are null, weave was not polled recently.
-    const { report, silence, state } = lookUpHost(context, id);
+    const { report, silence: pollFailure, state } = lookUpHost(context, id);
     // A reinstalled host runs under a new peer name. It is the `successor` of its old one, which still owns addresses.
     const old = findOldNames(context.view).find(({ successor }) => successor === id);
     if (old)
       return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
     const advice = adviceIfAlive(context, id);
-    const answersGarbled = silence !== null && state?.poll?.kind === 'garbled';
+    const answersGarbled = pollFailure !== null && state?.poll?.kind === 'garbled';
     if (report !== null || answersGarbled)
       return wrongChange(msg`Weave on ${hostRef(id)} answers, so it is alive. ${advice}`);
-    if (silence === null) return noAnswerIssue(context, id);
+    // With neither a report nor a failure, weave was not polled recently, so the result is unknown.
+    if (pollFailure === null) return noAnswerIssue(context, id);
     const life = assessLiveness(lookUpHost(context, id));
     return livenessIssue(id, life, msg`Weave still runs on ${hostRef(id)}. ${advice}`);
   });
@@ -115,8 +116,8 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
   mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const deadName = findDeadPeerName(context, id, others);
-      // The host's peer name may be unknown, as when it owns no addresses. Any peer in the mesh that is none of
-      // `others` may then be that host. Links identify a host only by its IP.
+      // A peer in the mesh that is none of `others` may be the host, alive. To rule that out, the host's peer name must
+      // be certain. A guessed name is enough only if `id` is an IP address, by which weave's links would reveal it.
       const members = others.map((other) => weavePeerName(context, other));
       const unidentifiedPeer = reports
         .flatMap(({ report }) => report.peers)
@@ -143,8 +144,9 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((other) =>
     mandatoryCheckOn([other], `told:${other}`, msg`${hostRef(other)} answers`, (context) => {
-      // No recent poll has failed: this passes if the peer answers, and is unknown if it was not polled.
-      if (lookUpHost(context, other).silence === null) return noAnswerIssue(context, other);
+      const hasPollFailed = lookUpHost(context, other).silence !== null;
+      // The peer has either answered, for which `noAnswerIssue` returns null, or was not polled recently.
+      if (!hasPollFailed) return noAnswerIssue(context, other);
       const reports = answeringPeerReports(context, [id, ...others]);
       const name = weavePeerName(context, other);
       const memberNames = [id, ...others].map((member) => weavePeerName(context, member));

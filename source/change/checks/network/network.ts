@@ -114,7 +114,10 @@ const portProbes = (
   }));
 };
 
-/** Groups the probes that fail for the same reason, so that one sentence is true of all hosts in a group. */
+/**
+ * Groups failed probes so that one sentence describes each group exactly: "h1 h2 can't reach port 6783 of h3 h4", or,
+ * if all directions fail alike, "h1 h2 h3 can't reach port 6783 of each other".
+ */
 const groupProbesByFailure = (probes: readonly PortProbe[]): readonly (readonly PortProbe[])[] =>
   groupsBy(probes, ({ port, reach }) => `${port} ${reach}`).flatMap<readonly PortProbe[]>((sameFailure) => {
     const hostCount = new Set(sameFailure.flatMap(({ on, to }) => [on, to])).size;
@@ -139,6 +142,7 @@ const failedProbesIssue = (context: CheckContext, probes: readonly PortProbe[]):
     const advice = isOtherProgram ? ' Stop it first.' : '';
     return msg`Something listens on port ${port} of ${hostsAt('to')} already.${advice}`;
   }
+  // A source is also a target only in a group in which all directions fail.
   const isMutual = probes.some(({ to }) => to === first.on);
   const where = msg`port ${port} of ${isMutual ? 'each other' : hostsAt('to')}`;
   if (reach === 'unknown')
@@ -194,6 +198,7 @@ export const portsOpen = (
       if (entryIssue !== null && isBlocking(entryIssue)) return entryIssue;
       const newHosts = readableHosts(context, hosts);
       const readableMembers = readableHosts(context, members);
+      // New hosts get a copy of a member's environment file, and with it that member's port.
       const newPort = portAfterCopy(context.view, hosts, members);
       const failed = [...readableMembers, ...newHosts].flatMap((to) => {
         const isNew = newHosts.includes(to);

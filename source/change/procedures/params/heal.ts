@@ -8,6 +8,9 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import type { ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, numberField, textField } from '../../saved-state.ts';
 
+// In a split, groups of peers ("sides") have each divided the IP range on their own, and so form separate clusters.
+// `heal` keeps one side and resets the others. A mere network partition needs no heal.
+
 /** The sides of a split, as they were when the change was planned. A stopped or reset peer no longer shows its side. */
 export type HealParams = {
   /** A peer of the side that is kept. */
@@ -45,7 +48,8 @@ const describeNoSplit = ({ cluster, quorum, reports }: ClusterView): Message => 
   if (quorum.ipam.phase === 'split')
     return 'Only one side of the split answers. Make SSH and weave work on the other side first.';
   const { state, parts } = detectPartition(reports);
-  if (state !== 'split')
+  const isPartitioned = state === 'split';
+  if (!isPartitioned)
     return `There is nothing to heal: the peers of ${cluster} that answer are all in one cluster.`;
   const sides = formatSides(parts.map((part) => part.map(({ id }) => id)));
   const advice = msg`Do not reset any peer. They rejoin once the cause is fixed; ${consoleCommand('status')} shows it.`;

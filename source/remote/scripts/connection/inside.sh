@@ -1,21 +1,25 @@
 # Asks one question in the network namespace of a container. It sends no payload to any port.
 #
-# Arguments: the pid of the container, then one of these requests.
-# Output:    `lookup NAME`            `lookup RESULT SERVER SOURCE ADDRESS...`; RESULT is found, missing, failed or
-#                                     silent.
-#            `reach PORT ADDRESS...`  `to ADDRESS RESULT ARP SOURCE` for each; RESULT is pinged, open, no-large, refused
-#                                     or lost, and ARP is yes, no or `-`. With `-` as PORT it pings, and only then tries
-#                                     TCP.
-#            `loss PORT ADDRESS...`   `loss ADDRESS LOST/SENT [LOST/SENT]` for each neighbour: of pings, then of TCP
-#                                     connections.
-#            `listeners`              `listeners ADDRESS:PORT...`, in the notation of /proc/net/tcp.
-#            `burst FUNCTION ARG...`  nothing. It calls ping_once, connect or query ten times at once, for a trace.
-#            Or `missing TOOL`, or `failed PROGRAM TEXT`.
-#            SOURCE is the address from which the container sends. A neighbour is an address that it reaches without a
-#            router. `no-large` means that only small packets get through.
+# Arguments: the pid of the container, then one of the requests on the left.
+# Output:    the lines on the right, or else `missing TOOL` or `failed PROGRAM TEXT`.
+#
+#   lookup NAME            lookup RESULT SERVER SOURCE ADDRESS...
+#                            RESULT is found, missing, failed or silent.
+#   reach PORT ADDRESS...  to ADDRESS RESULT ARP SOURCE
+#                            RESULT is pinged, open, refused, lost, or no-large if only small packets get through.
+#                            ARP is yes or no. With `-` as PORT it pings, and tries TCP only if that fails.
+#   loss PORT ADDRESS...   loss ADDRESS LOST/SENT [LOST/SENT]
+#                            Counts pings, then TCP connections. Only for neighbours: addresses not behind a router.
+#   listeners              listeners ADDRESS:PORT...
+#                            In the notation of /proc/net/tcp.
+#   burst FUNCTION ARG...  No output. Calls ping_once, connect or query ten times at once, for a packet trace.
+#
+# SOURCE is the address from which the container sends. A field without a value is `-`.
+#
 # Exit code: 0, or 1 if a program fails.
 
 # Defines `must NAME COMMAND...`, which sets $said to the command's output, or ends the script by `program_failed`.
+# Also defines `is_unanswered OUTPUT`: whether nslookup has sent its query and got no answer.
 . ./lib/program-failed.sh
 
 etc=/proc/$1/root/etc request=$2
@@ -67,7 +71,8 @@ query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$tries" "$
 connect() {
   reply=$(curl -q -gsv --noproxy '*' -m $((seconds * tries * slowness)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
 
-  # curl's exit codes: 48 unknown option, 7 could not connect, 28 timed out. A time above zero also means connected.
+  # Match "EXIT_CODE CONNECT_TIME", such as "48 0.0012". Code 48 (unknown option) or a time above zero means connected.
+  # Code 7 means that curl could not connect, and 28 that it timed out.
   case "$? ${reply##*took }" in
   '48 '* | *' '*[1-9]*) echo open ;;
   '7 '* | '28 '*) case $reply in *'Connection refused'*) echo refused ;; *) echo lost ;; esac ;;
@@ -92,7 +97,7 @@ reach() {
   # Pings may be filtered, so try TCP on the discard port: even a refusal is an answer.
   else result=$(connect "$1" 9); fi
   if [ "$result" = unknown ]; then program_failed curl; fi
-  # If the requested test has passed, also try large packets.
+  # Also try large packets if the ping was answered, or if the requested port (not the discard port) is open.
   case "$result $2" in 'pinged -' | 'open '[0-9]*) if loses_large "$1"; then result=no-large; fi ;; esac
   case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
   echo "to $1 $result $arp $(source_for "$1")"
@@ -112,7 +117,7 @@ count_lost() {
 # connects_at_once ADDRESS PORT: whether TCP connects within a second, which is when it would repeat a lost packet.
 connects_at_once() {
   took=$(curl -q -gs --noproxy '*' -m 1 -t HANG=UP -w '%{time_connect}' "telnet://$1:$2" 2>/dev/null </dev/null)
-  # Connected, as in `connect`, and with a time that begins with 0.
+  # Match "EXIT_CODE CONNECT_TIME": the time must be 0.x seconds, and either the code is 48 or the time is above zero.
   case "$? $took" in '48 0'* | *' 0'*[1-9]*) ;; *) return 1 ;; esac
 }
 
@@ -122,7 +127,7 @@ measure_loss() {
   link_to "$1" >/dev/null || return
   pings=$(count_lost 20 3 ping_once "$1") connections=
 
-  # Skip TCP if there is no port, if at most one ping was lost, or if all were.
+  # Match "PORT LOST/SENT", such as "80 7/60". Skip TCP if PORT is `-`, if 0 or 1 pings were lost, or if all 60 were.
   case "$2 $pings" in '- '* | *' '[01]/* | *' 60/60') ;; *) connections=$(count_lost 4 10 connects_at_once "$1" "$2") ;; esac
   echo "loss $1 $pings $connections"
 }
@@ -149,9 +154,11 @@ candidates() {
 # look_up NAME: resolves a name as the container would, by /etc/hosts and then DNS, and prints the `lookup` line.
 # If a server is silent or fails, the next one is asked. If none has the name, the first one's result is printed.
 look_up() {
+  # $found collects the IPv4 addresses of the name, each with a blank in front.
   found=$(read_file hosts | awk -v name="$1" '{ sub(/#.*/, "") } $1 ~ /^[0-9.]+$/ { for (i = 2; i <= NF; i++) if (tolower($i) == name) printf " %s", $1 }')
   if [ -n "$found" ]; then echo "lookup found - -$found"; return; fi
   needs nslookup
+  # Like a resolver, use only the first three name servers.
   servers=$(read_file resolv.conf | awk '$1 == "nameserver" && $2 ~ /^[0-9a-fA-F.:]+$/ && count++ < 3 { print $2 }')
   first_result=
   for server in ${servers:-127.0.0.1}; do

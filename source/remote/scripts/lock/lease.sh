@@ -37,7 +37,7 @@ umask 077
 
 # Create the lease files of other releases. Keep in "$@" those that a console would take, each file only once.
 shift 2
-# Each round takes a file off the front of "$@", and appends it again if it is kept.
+# sh has no arrays, so "$@" is filtered in place: each round shifts one file off, and appends it again to keep it.
 for file do
   shift
   [ -e "${file%/*}" ] || mkdir -m 755 -- "${file%/*}" 2>/dev/null

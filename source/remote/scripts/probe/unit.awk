@@ -2,7 +2,8 @@
 # known to be harmless.
 # host/files/unit-directives.ts splits the lines in the same way.
 #
-# Needs:  redact.awk, and the variable `host`, the short name of this host.
+# Needs:  the variable `host`, the short name of this host. All functions not defined here, such as is_peer and
+#         takes_value, come with redact.awk.
 # Input:  the unit and its drop-ins, each after a line `=> PATH`, and the scripts that the unit runs, each after
 #         `=! PATH`.
 # Output: for the console:
@@ -31,7 +32,8 @@
 # These hold the state within one command line:
 #   expects_program  whether the next word stands where the name of a program does
 #   verb             the subcommand of weave that is being read, such as "launch"; "comment" after a `#`; or empty
-#   open_option      the previous word, if it is an option whose value may follow; "-?" if it is hidden and may be one
+#   open_option      the previous word, if it is an option whose value may follow. After a hidden word it can be "-?",
+#                    a made-up unknown option, so that the next word is treated as a possible secret too.
 #   controls_weave   whether the line runs weave, or a command such as `docker stop`
 
 # Splits a command line into the array `words`, and returns their number. `syntax` is "sh" or "systemd".
@@ -195,6 +197,8 @@ function redact_directive(key, text,  words, n, at, out, word) {
 }
 
 # Returns what may be shown of an argument of `weave launch`, and sets `open_option` for the next one.
+# The word is tried as the value of the previous option, then as a peer, then as an option. An "unknown" option is one
+# that is not known to be harmless, so its value may be a secret.
 function redact_launch_argument(word, previous,  option, name) {
   option = open_option
   open_option = ""
@@ -206,17 +210,20 @@ function redact_launch_argument(word, previous,  option, name) {
     # An unknown option after another one may really be a secret value that begins with a dash.
     if (is_unknown_option(option) && is_unknown_option(word)) {
       if (word !~ /=/) open_option = "-?"
+      # Show `(removed)` where a value is due, and `--(removed)` where the word is more likely an option.
       if (takes_value(previous)) return hide(word)
       return "--" hide(word)
     }
   }
   if (word !~ /^-/) {
-    # This should be a peer. If it isn't, and has no value of its own as `a=b` does, the next word may be its value.
+    # A word without a dash should be a peer. Anything else may be a mistyped option with a secret in the next word,
+    # unless it is complete in itself, like `a=b`, `a@b` or `$(...)`.
     if (!is_peer(word) && word !~ /[=@]./ && !is_computed(word)) open_option = "-?"
     word = shown_argument(word, "list", is_peer(word))
     peers = peers " " word
     return word
   }
+  # An option: `--name=value`, or else a lone `--name`.
   name = before_equals(word)
   if (name != word) return option_name(name) "=" option_value(name, substr(word, length(name) + 2))
   if (is_unknown_option(word) || takes_value(word)) open_option = word
@@ -245,15 +252,19 @@ function note_program(word,  name) {
 }
 
 # Returns what may be shown of one word of a command, given the words on either side of it.
+# Each case recognises one harmless kind of word. A word that fits none is hidden.
 function redact_command_word(word, previous, following,  name) {
   if (verb == "launch") return redact_launch_argument(word, previous)
   # `weave expose` takes addresses, and a host name after -h.
   if (verb == "expose") return shown_argument(word, "value", is_exposed(word) || (previous == "-h" && is_peer(word)))
+  # The subcommand, such as `launch` after `weave`.
   if (verb == "" && is_weave_command(previous, word)) {
     note_weave_command(previous, word)
     return word
   }
+  # `NAME=VALUE` in front of a program.
   if (expects_program && word ~ /^[A-Za-z_][A-Za-z0-9_]*=/) return redact_assignment(word)
+  # The program itself, or a path anywhere in the command.
   if ((expects_program && (is_program(word) || is_weave_command(word, following))) || is_path(word)) {
     note_program(word)
     return word
@@ -265,6 +276,7 @@ function redact_command_word(word, previous, following,  name) {
   }
   if (is_address(word)) return word
   expects_program = 0
+  # `$NAME` or `${NAME}`, if the name is harmless.
   name = word
   gsub(/[$}{]/, "", name)
   if (is_variable(word) && may_show_name(name)) return word

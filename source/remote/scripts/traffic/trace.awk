@@ -1,6 +1,9 @@
 # Part of traffic/trace.sh: turns the kernel's trace, and the counters of iptables, into one line for each rule that has
 # dropped packets.
 #
+# There are two sources. The trace of nftables names each rule that a test packet meets (report_trace). The counters
+# only show which DROP and REJECT rules have matched any packet since the last report (report_counters).
+#
 # Variables: host    the prefix of commands that run on the host
 #            modern  the name of the host's iptables program for nf_tables
 #            ends    the addresses of the containers under test, with commas
@@ -12,7 +15,7 @@
 #              drop PACKETS COUNT TOOL FAMILY TABLE CHAIN ENTRY HOOK SIGNS FILE RULE
 #                PACKETS  ping, tcp, lookup or link (between weave's routers); `?` for a counter, which can't tell
 #                ENTRY    the chain by which the packets have entered the table, or DOCKER-USER if they have passed it
-#                SIGNS    the programs whose chains the table has, or the active zones of firewalld
+#                SIGNS    who manages the table, such as `ufw,docker,`; for firewalld's own table, its active zones
 #                FILE     the file that defines the table, with `%20` for a blank
 #                RULE     `policy`, or the rule's text
 #            Each answer ends with `done`. It has `failed PROGRAM` if counters can't be read.
@@ -46,9 +49,11 @@ function sign_of(line) {
 }
 
 # Returns the list `signs` with the program that has made this rule, unless it is listed already.
+# For a rule of no known program, the list stays as it is.
 function add_sign(signs, line) { return index(signs, sign_of(line)) ? signs : signs sign_of(line) }
 
 # Prints a drop that a counter shows. It follows the jumps in `parent` back to the built-in chain.
+# The global `jumps_followed`, which report_counters resets, guards against an endless loop.
 function print_counted_drop(tool, table, chain, rule, dropped, signs, parent,  top, entry) {
   for (top = chain; (table, top) in parent && jumps_followed++ < 1000; top = parent[table, top])
     if (top == "DOCKER-USER") entry = top
@@ -80,6 +85,7 @@ function report_counters(tool, is_first,  line, count, at, table, word, rule, ke
       total = substr(word[1], 2) + 0
     } else continue
     signs[table] = add_sign(signs[table], rule)
+    # Compare the rule's counter with that of the last call. `seen` numbers identical rules.
     key = table SUBSEP chain SUBSEP rule
     # These are two statements, since busybox before 1.34 takes `SUBSEP (...)` for a function call.
     seen[key]++
@@ -122,8 +128,8 @@ function file_of(table,  file, count, at) {
   return file[at]
 }
 
-# Prints a drop of the trace.
-# A rule that iptables has made is quoted as iptables prints it, which finds it by its position.
+# Prints a drop of the trace. The trace shows all rules in nft's syntax. For a rule made by iptables, this prints
+# instead the rule at the same position in `iptables -S`.
 # `base` is the base chain that the packet was passing, and `handle` is nft's id of the rule, or 0 for a policy.
 function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook) {
   if (family == "ip" && base ~ /^(PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)$/) {
@@ -131,6 +137,7 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
     count = read_lines(modern " -t " table " -S", line)
     for (at = 1; at <= count; at++) {
       signs = add_sign(signs, line[at])
+      # Count down through the rules of this chain, and take the text of the one at `position`.
       if (index(line[at], "-A " chain " ") != 1) continue
       position--
       if (position == 0) rule = line[at]
@@ -152,7 +159,8 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
 
 # Returns the kind of the packet in this line of the trace; "" if somebody else traces it.
 function packets_of(  at, of_ends, of_peers) {
-  # The trace may omit the addresses of ARP. Its link tells whether it is on weave's bridge or on Docker's.
+  # The trace may omit the addresses of ARP, so go by the interface. ARP counts as `ping` on one of weave's (vethw...)
+  # or if no lookups are tested. Otherwise it is on Docker's bridge, and counts as `lookup`.
   if (index($0, " arp operation ")) return asker == "-" || $0 ~ /if "vethw(ctest|e|l)/ ? "ping" : "lookup"
   # Count the known addresses among the fields after `packet:`.
   for (at = 8; at <= NF; at++) {
@@ -170,8 +178,11 @@ unfinished != "" && !/^(trace id |@ (report|end)$)/ { $0 = unfinished " " $0 }
 { unfinished = "" }
 $1 == "trace" && $7 == "rule" && !/\(verdict [^ ]+( [^ ]+)?\) *$/ { unfinished = $0; next }
 
-# `trace id ID FAMILY TABLE CHAIN`, then `packet: ...` at each base chain, `rule TEXT # handle N (verdict ...)` or
-# `policy VERDICT`.
+# The lines of the trace, with awk's field numbers:
+#   $1    $2 $3 $4     $5    $6    $7
+#   trace id ID FAMILY TABLE CHAIN packet: ...                         a packet enters a base chain, such as FORWARD
+#   trace id ID FAMILY TABLE CHAIN rule TEXT # handle N (verdict ...)  a rule matches it
+#   trace id ID FAMILY TABLE CHAIN policy VERDICT                      the chain's policy decides
 # Remember each packet's kind and base chain by its trace id, $3. Collect the rules that drop it in `traced`,
 # whose key holds the first seven arguments of report_trace.
 $1 == "trace" && $7 == "packet:" { packets[$3] = packets_of(); base[$3] = entry[$3] = $6; next }
