@@ -34,7 +34,7 @@ const containersByServer = memoize(({ attached }: HostContainers) => {
 
 /**
  * Whether weave's proxy has given a container this server for weaveDNS.
- * It adds that one last, and a bridge has the first address of its subnet.
+ * The proxy appends the address of Docker's bridge, which is the first of a private subnet, such as 172.18.0.1.
  */
 const isFromProxy = (server: string, { method, nameServers }: Container): boolean =>
   method === 'proxy' && nameServers?.at(-1) === server && /^(?:10|172|192)\..*\.1$/.test(server);
@@ -49,7 +49,10 @@ const whyMissing = (
   if (server.startsWith('127.')) return null;
   if (localAddresses.includes(server))
     return listeners.some((listener) => listener === server || listener === '0.0.0.0') ? null : 'closed';
-  if (containers.some(({ addresses }) => addresses.some((cidr) => rangesOverlap(cidr, server))))
+  const isOnWeaveNetwork = containers.some(({ addresses }) =>
+    addresses.some((cidr) => rangesOverlap(cidr, server)),
+  );
+  if (isOnWeaveNetwork)
     return holdersOf(view, server).length === 0 && areAllHoldersKnown(view) ? 'vacant' : null;
   const wasWeaveDns =
     server === DEFAULT_BRIDGE ||
@@ -60,7 +63,7 @@ const whyMissing = (
 /** Finds the name servers that a host's containers use although nothing answers there. */
 const missingOnHost = (view: ClusterView, { id, host }: PeerView): readonly MissingNameServer[] => {
   const listed = currentContainers(host);
-  // While weave is stopped, that is the finding.
+  // A stopped weave is reported by itself, so its missing name server is not reported as well.
   if (!listed.known || listed.value.dns === undefined || !currentHost(host).report?.ready) return [];
   const { dns } = listed.value;
   const { listenAddress } = dns;

@@ -26,9 +26,9 @@ export function buildPeerViews(
   return members.map((host): PeerView => {
     const id = host.peer.address;
     const report = currentReport(host);
-    const links = reported.get(id) ?? null;
+    const reportedLinks = reported.get(id) ?? null;
     const linkCounts = countLinks(id, members.length, directory, reported, indirect);
-    // A ref is weave's name and nickname for a peer.
+    // A ref is weave's name and nickname for a peer. `likely` is a guess for the only member whose name is unknown.
     const ref = directory.refs.get(id);
     const refOrGuess = directory.likely?.id === id ? directory.likely.ref : ref;
     const ring = ringForPeer(id, refOrGuess?.name, clusters);
@@ -45,7 +45,7 @@ export function buildPeerViews(
       version: (report ?? host.lastReport?.report)?.version || null,
       links: linkCounts,
       indirect: indirect.get(id),
-      reported: links,
+      reported: reportedLinks,
       ipam: { ...ipamStatus(report), owned: share?.size ?? null, share: share?.share ?? null },
       drift: [...new Set(driftKinds)],
       seenBy: observersByPeer(reported, directory).get(id) ?? [],

@@ -36,10 +36,10 @@ const STOPPED = 'Stopped weave.service - Weave Network.';
 type Past = {
   /** Oldest first. */
   readonly boots: readonly Millis[];
-  /** The lines that systemd logged before `lastStart`. */
+  /** The lines that systemd logged before `lastStartAge`. */
   readonly messages: readonly (readonly [age: Millis, text: string])[];
   /** The start of the weave that the scenario has launched. */
-  readonly lastStart: Millis;
+  readonly lastStartAge: Millis;
 };
 
 /**
@@ -49,25 +49,26 @@ type Past = {
 function pastOf(index: number, count: number): Past {
   const wasAddedLater = index === count - 1 && count > 2;
   if (wasAddedLater)
-    return { boots: [ADDITION_AGE + 25 * MINUTE], messages: [], lastStart: ADDITION_AGE + 20 * SECOND };
+    return { boots: [ADDITION_AGE + 25 * MINUTE], messages: [], lastStartAge: ADDITION_AGE + 20 * SECOND };
   const restart = ROLLING_RESTART_AGE + (count - index) * RESTART_PACE;
   const messages = [
     [FIRST_BOOT_AGE - 25 * MINUTE, STARTED],
     [restart + 5 * SECOND, STOPPED],
   ] as const;
   const wasRebooted = index === 1;
-  if (!wasRebooted) return { boots: [FIRST_BOOT_AGE], messages, lastStart: restart };
+  if (!wasRebooted) return { boots: [FIRST_BOOT_AGE], messages, lastStartAge: restart };
   return {
     boots: [FIRST_BOOT_AGE, REBOOT_AGE],
     messages: [...messages, [restart, STARTED], [REBOOT_AGE + MINUTE, STOPPED]],
-    lastStart: REBOOT_AGE - 15 * SECOND,
+    lastStartAge: REBOOT_AGE - 15 * SECOND,
   };
 }
 
 /** Moves what a host logged while its cluster was built into the past, and puts its earlier life in front. */
-function backdate({ host }: Machine, { boots, messages, lastStart }: Past): void {
-  // The scenario launched weave at about time 0, which becomes the age `lastStart`. Its later fault stays recent.
-  const shift = (at: Millis) => (at < SETUP_END ? at + startTime - lastStart : at);
+function backdate({ host }: Machine, { boots, messages, lastStartAge }: Past): void {
+  // The scenario launched weave at about time 0, which moves back to `launchTime`. Its later fault stays recent.
+  const launchTime = startTime - lastStartAge;
+  const shift = (at: Millis) => (at < SETUP_END ? launchTime + at : at);
   const earlier = messages.map(([age, text]) => ({ at: startTime - age, from: 'systemd', text }));
   const scenarioLines = host.log.splice(0).map((line) => ({ ...line, at: shift(line.at) }));
   host.log.push(...earlier, ...scenarioLines);

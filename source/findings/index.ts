@@ -44,7 +44,7 @@ export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'titl
   readonly because: string;
   /** Its identity from one view to the next: its id and its subject, so that it doesn't depend on the wording. */
   readonly key: string;
-  /** The suggested change, set only if its checks allow it now, so that it can be offered. */
+  /** The same as `suggestedChange`, but set only if its checks allow it now, so that it can be offered. */
   readonly fix?: Fix;
   /** Why the checks don't allow that change now. */
   readonly blocked?: string;
@@ -55,10 +55,10 @@ export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'titl
 };
 
 /** Whether the change that runs now fixes this finding. */
-export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { suggestedChange: fix }: Finding) => {
-  if (fix === undefined || fix.kind !== change?.kind) return false;
-  const isForWholeCluster = fix.target === null;
-  return isForWholeCluster || fix.target === change.target;
+export const isBeingFixed = ({ change }: Pick<ClusterView, 'change'>, { suggestedChange }: Finding) => {
+  if (suggestedChange === undefined || suggestedChange.kind !== change?.kind) return false;
+  const isForWholeCluster = suggestedChange.target === null;
+  return isForWholeCluster || suggestedChange.target === change.target;
 };
 
 /** Whether a finding means that addresses may be used twice. */
@@ -75,7 +75,10 @@ export const dangerDuringChange = (view: ClusterView): Finding | undefined =>
 /** The sort order of severities, worst first. */
 export const SEVERITY_RANK: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
 
-/** Returns, for each reason to suppress a finding, whether it applies to this one. */
+/**
+ * Returns, for each reason to suppress a finding, whether it applies to this one.
+ * Its `peers` are all hosts that it is about, and its `culprits` are those of them that cause the problem.
+ */
 const checkSuppressors = (
   context: FindingContext,
   { peers, suggestedChange, culprits = peers }: RawFinding<FindingId>,
@@ -154,8 +157,8 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
 });
 
 /**
- * Returns all findings in the order in which a person should work on them: worst first, but effects after all other
- * problems.
+ * Returns all findings in the order in which a person should work on them: first the problems with their own cause,
+ * then those that follow from another finding (`isEffect`), then notes. Each group has its worst first.
  */
 export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
   const rank = ({ severity, isEffect }: Finding) => {
@@ -165,7 +168,7 @@ export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
   return collectFindings(view).toSorted((a, b) => rank(a) - rank(b));
 };
 
-/** Whether two findings report the same problem: they have the same key, or the same symptom on the same peers. */
+/** Whether two findings report one problem: the same key, or the same symptom (such as `down`) on the same peers. */
 export const isSameProblem = (a: Finding, b: Finding): boolean =>
   a.key === b.key || (a.symptom !== undefined && a.symptom === b.symptom && `${a.peers}` === `${b.peers}`);
 
@@ -197,7 +200,7 @@ const MAX_HEADLINE = 40;
 /** The longest title in a narrow header. */
 const MAX_SHORT_HEADLINE = 18;
 
-/** The extra room for a title without host names, since "a peer" is a little longer than the shortest names. */
+/** Raises both limits for a title without host names, since "a peer" is longer than the shortest names. */
 const NAMELESS_ALLOWANCE = 5;
 
 /** The most hosts that a headline names. More are only counted. */
@@ -240,12 +243,29 @@ const describeWithoutProblems = (view: ClusterView): StatusText => {
     : { tone: 'good', text: 'healthy' };
 };
 
-/**
- * Returns the headline for the health of the cluster: its worst problem, or `healthy`.
- * `nameless` and `short` are versions of `text` for less room. `isCount` is set if the problem's title is too long, so
- * that `text` has a count instead, as in "2 findings" or "Weave failed on 3 peers".
- */
-export const describeHealth = (view: ClusterView): StatusText & { readonly isCount?: boolean } => {
+/** A headline. `nameless` and `short` are versions of its `text` for less room. */
+type Headline = StatusText & {
+  /** Set if the title was too long, so that `text` has a count, as in "2 findings" or "Weave failed on 3 peers". */
+  readonly isCount?: boolean;
+};
+
+/** Returns the headline with the title of the worst problem or, where that doesn't fit, the number of problems. */
+const describeWorstProblem = (worst: Finding, problemCount: number): Headline => {
+  const shownTitle = fittingTitle(worst, MAX_HEADLINE);
+  const count = plural(problemCount, 'finding');
+  const { namelessTitle } = worst;
+  const isNamelessShorter = shownTitle && namelessTitle && namelessTitle.length < shownTitle.length;
+  return {
+    tone: worst.severity,
+    text: shownTitle ?? count,
+    ...(isNamelessShorter && { nameless: namelessTitle }),
+    short: fittingTitle(worst, MAX_SHORT_HEADLINE) ?? count,
+    ...(shownTitle !== worst.title && { isCount: true }),
+  };
+};
+
+/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. */
+export const describeHealth = (view: ClusterView): Headline => {
   if (view.quorum.ipam.phase === 'split')
     return { tone: 'critical', text: `SPLIT: ${countSides(view)} clusters` };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
@@ -255,15 +275,5 @@ export const describeHealth = (view: ClusterView): StatusText & { readonly isCou
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
   const [mostSevere] = problems;
   if (mostSevere === undefined) return describeWithoutProblems(view);
-  const title = fittingTitle(mostSevere, MAX_HEADLINE);
-  const count = plural(problems.length, 'finding');
-  const { namelessTitle } = mostSevere;
-  const isNamelessShorter = title && namelessTitle && namelessTitle.length < title.length;
-  return {
-    tone: mostSevere.severity,
-    text: title ?? count,
-    ...(isNamelessShorter && { nameless: namelessTitle }),
-    short: fittingTitle(mostSevere, MAX_SHORT_HEADLINE) ?? count,
-    ...(title !== mostSevere.title && { isCount: true }),
-  };
+  return describeWorstProblem(mostSevere, problems.length);
 };

@@ -123,8 +123,8 @@ export const consentToSurvivors = (
   typed: string,
   cluster: string,
 ): SurvivorsConsent | string => {
-  const why = whyMajorityRequired(decision);
   if (decision.kind !== 'too-few') return NOTHING_TO_OVERRIDE;
+  const why = whyMajorityRequired(decision);
   if (why !== null) return why;
   if (typed.trim() !== cluster)
     return `type the cluster's name (${cluster}) to go on without the missing peers`;

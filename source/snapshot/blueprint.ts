@@ -62,6 +62,7 @@ export type HostBlueprint = {
     /** Whether it leads the election that first divides the address range. */
     readonly isPriming: boolean;
   } | null;
+  /** What the packets of its containers pass through: the bridge, the firewall and connection tracking. */
   readonly path: ReturnType<typeof pathBlueprint>;
   /** The MTU that most bridges of the cluster have, and so a new one; null if none is known. */
   readonly usualMtu: number | null;
@@ -149,7 +150,7 @@ const surveyCluster = (view: ClusterView): Cluster => {
     .toSorted((a, b) => a.drift.length - b.drift.length)
     .map(({ host }) => currentHost(host))
     .find(({ facts }) => facts !== null);
-  // Number its unit first, so that it becomes variant 1, the one whose copy has no number in its description.
+  // Numbers are given out on first use, so this call reserves variant 1 for the typical peer's unit.
   variantOf(typicalPeer?.unit?.digest ?? '');
   // Only the path is used here, and it depends on neither `range` nor `variant`.
   const { environmentPath } = typicalPeer?.facts

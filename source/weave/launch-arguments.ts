@@ -24,7 +24,7 @@ export const splitArguments = (list: string) =>
  * option `--iprange` is returned as `ipalloc-range`.
  */
 export const parseArguments = <Word extends { readonly text: string }>(all: readonly Word[]) => {
-  // An option takes its value from the same iterator, so that word is no argument of its own.
+  // In `--mtu 1376`, the callback consumes `1376` from this iterator, so `Array.from` skips that word.
   const words = all.values();
   return Array.from(words, (word): Omit<LaunchArgument, 'written'> & { readonly words: readonly Word[] } => {
     const [, name, inlineValue] = /^--?([^=]*)(?:=(.*))?$/s.exec(word.text) ?? [];
@@ -79,14 +79,14 @@ export const hasSpecialCharacters = (list: string): boolean =>
 
 const shownOption = new RegExp(SHOWN_OPTION);
 
-const isUnknown = (word: string): boolean => word.startsWith('-') && !shownOption.test(word);
+const mayTakeSecret = (word: string): boolean => word.startsWith('-') && !shownOption.test(word);
 
 /** Whether a list of arguments has `--password`, or any other option that is not known to be free of secrets. */
-export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'\\]+/).some(isUnknown);
+export const mayHoldPassword = (list: string): boolean => list.split(/[ \t\r\n"'\\]+/).some(mayTakeSecret);
 
 /**
  * Whether launch arguments have an option that this program doesn't know: neither `--password` nor one of those that
  * hold no secret (`SHOWN_OPTION`). The word after such an option may be its value, or a peer.
  */
 export const hasUnknownOption = (list: string): boolean =>
-  parseLaunchOptions(list).some(({ option }) => option !== 'password' && isUnknown(`--${option}`));
+  parseLaunchOptions(list).some(({ option }) => option !== 'password' && mayTakeSecret(`--${option}`));

@@ -118,7 +118,7 @@ export const findMissingAdditions = (
   before: Additions,
 ): MissingAdditions | null => {
   const now = containersOn(context, id);
-  // What the host has now need not be known if there is nothing to compare it with.
+  // Unreadable DNS entries matter only if there were names before. The same goes for the bridge's addresses.
   const entries = before.names.length === 0 ? [] : now?.dnsEntries;
   const onBridge = before.exposed.length === 0 ? [] : now?.bridgeAddresses;
   if (!now || !entries || !onBridge) return null;
@@ -135,10 +135,11 @@ export const findMissingAdditions = (
     const hasNewHolder = holders.some((current) => current.holder !== holder);
     if (hasNewHolder) return 'taken';
     if (takenAddresses.map(withoutPrefix).includes(address)) return 'taken';
-    if (isContainerId(owner) && !running.has(owner)) return 'waiting';
-    const willBeHeld = holders.length > 0 || toExpose.map(withoutPrefix).includes(address);
-    const isOutsideWeave = holder === null;
-    return isOutsideWeave || willBeHeld ? 'restorable' : 'waiting';
+    const isOwnerStopped = isContainerId(owner) && !running.has(owner);
+    if (isOwnerStopped) return 'waiting';
+    const willAddressExist = holders.length > 0 || toExpose.map(withoutPrefix).includes(address);
+    const pointsOutsideWeave = holder === null;
+    return pointsOutsideWeave || willAddressExist ? 'restorable' : 'waiting';
   };
   const keyOf = ({ name, address }: DnsEntry) => `${name.toLowerCase()} ${address}`;
   const present = new Set(entries.map(keyOf));

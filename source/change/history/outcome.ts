@@ -6,38 +6,54 @@ import { runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { stepHosts, stepUndo } from '../steps/step.ts';
+import { type Step, stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
 import { createLogReader } from './log-reader.ts';
 import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
 import { buildChangeRecord, type ChangeRecord, foreignHandovers } from './record.ts';
 
+// Sums up a change that is over: its outcome, and its "undo", the instructions by which a person can reverse it.
+// A change can be paused on one operator's machine and resumed on another. Each machine logs only its own part.
+
+/** Whether a part of the change ran on another machine, and so is missing from this log. */
+const ranPartlyElsewhere = (log: readonly JournalEntry[]): boolean => foreignHandovers(log).length > 0;
+
 /**
- * Returns how to undo a finished change as a whole, or undefined if the undo texts of the commands in its log are
- * enough. For a change that began on another machine the log is incomplete, so the run's steps are used.
+ * Returns the undo of one step. If it is computed from the host's state, which the step has changed since, the version
+ * in the step's `intent` is preferred: that entry was logged just before the command was sent.
  */
+const undoOfStep = (step: Step, run: Run, log: readonly JournalEntry[]) => {
+  const isComputed = typeof step.undo === 'function';
+  if (isComputed) {
+    const intents = log.filter((entry) => entry.kind === 'intent');
+    const logged = intents.find((intent) => intent.step === step.id && intent.undo);
+    if (logged) return createLogReader(log).undo(logged);
+  }
+  return stepUndo(step, run.context);
+};
+
+/** Returns how to undo a finished change as a whole; undefined if the undos of the logged commands are enough. */
 export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Message[] | undefined => {
   if (isRollingBack(run)) return [nothingToUndo('the change was rolled back').text];
   if (run.procedure.undo !== undefined) return [run.procedure.undo];
-  if (foreignHandovers(log).length === 0) return undefined;
-  const intents = log.filter((entry) => entry.kind === 'intent');
+  if (!ranPartlyElsewhere(log)) return undefined;
+  // The log is incomplete, so collect the undos from the run's steps.
   const undos = allSteps(run).flatMap((step, index) => {
     const phase = run.phases[index];
-    if (!run.sent.has(step.id) || (phase?.phase === 'done' && phase.already)) return [];
-    // An undo that depends on the host is best known from before the step.
-    const logged =
-      typeof step.undo === 'function'
-        ? intents.find((intent) => intent.step === step.id && intent.undo)
-        : undefined;
-    const undo = logged ? createLogReader(log).undo(logged) : stepUndo(step, run.context);
-    return stepHosts(step).map((on) => ({ ...undo, on }));
+    const hadNothingToDo = phase?.phase === 'done' && phase.already;
+    if (!run.sent.has(step.id) || hadNothingToDo) return [];
+    const undo = undoOfStep(step, run, log);
+    return stepHosts(step).map((host) => ({ ...undo, on: host }));
   });
   return undos.length === 0 ? [nothingToUndo().text] : mergeUndos(undos);
 };
 
-/** Returns the undo for the machine that began a change, as lines; undefined if this one did, or they are too long. */
-const sharedUndo = (run: Run, log: readonly JournalEntry[]): readonly string[] | undefined => {
-  if (foreignHandovers(log).length === 0) return undefined;
+/**
+ * Returns the undo as lines for the peers' audit log, where the other machines that worked on the change can read it.
+ * Returns undefined if the whole change ran on this machine, or if the lines are too long for that log.
+ */
+const undoForAuditLog = (run: Run, log: readonly JournalEntry[]): readonly string[] | undefined => {
+  if (!ranPartlyElsewhere(log)) return undefined;
   const names = { path: runNames(run).path, clusterOptions: ANY_CLUSTER_OPTIONS };
   const lines = wholeUndo(run, log)?.flatMap((text) => renderLines(text, names).map(formatLine));
   return JSON.stringify(lines ?? []).length <= MAX_NOTE_UNDO ? lines : undefined;
@@ -46,7 +62,7 @@ const sharedUndo = (run: Run, log: readonly JournalEntry[]): readonly string[] |
 /** Returns how a change ended by its log, as a key of `outcomeTexts`. */
 export const recordedOutcome = ({ problems, end }: ChangeRecord): string => problems?.kind ?? end;
 
-/** Returns what the audit log of the peers is told about a change that is over. `log` has its last entry. */
+/** Returns how a change ended, for the peers' audit log. `log` must already include the change's last entry. */
 export const changeEnding = (run: Run, log: readonly JournalEntry[]): ChangeEnding => {
   const record = buildChangeRecord(log);
   if (record === null) return {};
@@ -56,6 +72,6 @@ export const changeEnding = (run: Run, log: readonly JournalEntry[]): ChangeEndi
   return {
     title,
     outcome: recordedOutcome(record),
-    undo: end === 'finished' ? sharedUndo(run, log) : undefined,
+    undo: end === 'finished' ? undoForAuditLog(run, log) : undefined,
   };
 };

@@ -33,7 +33,8 @@ import { commandOf, finalCheck, hostAddresses, preCheck, type Step } from '../st
 import { type SettingsChange, setParams } from './params/set.ts';
 
 // `set` changes variables in the environment files of all peers. Its "rollout" is how the new values take effect: by
-// a restart or reboot of one peer after the other, or by a restart of all peers together.
+// a restart or reboot of one peer after the other, or by a restart of all peers together. The rollout `mtu` is a
+// restart together that also gives weave's bridges a new MTU.
 
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
 const setState = defineState({ hostsWithNewValues: listField('settled'), oldMtu: numberField('old-mtu') });
@@ -112,6 +113,7 @@ function writeSteps(
     title: msg`${what} on ${hostRef(peer.address)}`,
     label: lowerFirst(what),
     edit: () => assignVariables(params.values),
+    // These values are no secret, so the diff may show them.
     typed: params.values,
   });
 }
@@ -249,6 +251,7 @@ export const setSettings = defineProcedure({
   scope: 'cluster',
   params: setParams,
   key: { name: 'V' },
+  // If a cluster is named `set`, that word still opens the cluster, as in earlier releases.
   yieldsToCluster: true,
   effect: 'restarts-all',
   build: buildChecklist,

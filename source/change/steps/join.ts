@@ -52,10 +52,7 @@ type Joining = {
   /** The peers that the new hosts must link with. The first one that answers is the source of their files. */
   readonly members: readonly HostConfig[];
   readonly newHosts: readonly HostConfig[];
-  /**
-   * The peer that the same change removes. The new hosts list it only if it is among `members`, and only until
-   * then.
-   */
+  /** A peer that the same change removes. If it is among `members`, the new hosts list it until its removal. */
   readonly leaving?: HostAddress;
   readonly addressChoice: AddressChoice;
 };
@@ -80,8 +77,21 @@ const nextPeerList = (
 };
 
 /**
- * Returns the parts of a change in which hosts join the cluster. `configure` must come before every step that changes a
- * peer or starts weave, because a change that is resumed at a copy starts at its pre-check again.
+ * Returns a test for the one path in a member's unit that a new host doesn't need: that of the weave script, if the
+ * config gives the new host its own.
+ */
+const replacedScriptTest = (host: HostConfig, member: HostConfig | undefined) => {
+  // `detect` lists the settings that the config leaves open.
+  const hasOwnScriptPath = !host.detect?.includes('weave');
+  return (path: string) => hasOwnScriptPath && path === pathOnHost(member?.weave ?? '', member?.layout?.root);
+};
+
+/**
+ * Returns the checks and steps from which a procedure builds a change that adds hosts. Its first step, the pre-check,
+ * runs the checks and calls `saveState`. The later steps are built from that `saved` state.
+ *
+ * Put `configure` before every step that changes a peer or starts weave: a change that is interrupted before all files
+ * are copied starts from the beginning when it is resumed.
  */
 export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: Joining) => {
   // The new hosts get the same paths as a member that has a unit.
@@ -110,21 +120,13 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     hosts.flatMap((host) =>
       checksOf(host).map((check) => (isSingle ? check : checkOfHost(host.address, check))),
     );
-  /** Checks that a new host has all that the copied unit uses. A configured path of the script replaces the unit's. */
-  const hasDependencies = (host: HostConfig): Check => {
-    // `detect` lists the settings that the config leaves open.
-    const isScriptPathConfigured = !host.detect?.includes('weave');
-    const isReplaced = (path: string) =>
-      isScriptPathConfigured &&
-      path === pathOnHost(memberWithUnit?.weave ?? '', memberWithUnit?.layout?.root);
-    return hasUnitDependencies(chooseCopySource, host.address, isReplaced);
-  };
-  /**
-   * Returns the checks that the installed script is where the copied unit looks for it, which a plan can only
-   * assume.
-   */
+  /** Checks that a new host has the programs and files that the copied unit uses. */
+  const hasDependencies = (host: HostConfig): Check =>
+    hasUnitDependencies(chooseCopySource, host.address, replacedScriptTest(host, memberWithUnit));
+  /** Repeats `hasDependencies` after weave was installed: until then, the script's location was only assumed. */
   const scriptLocationChecks = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
     install.steps(saved).length > 0 && !host.siteUnit ? [hasDependencies(host)] : [];
+  /** Returns the checks that a new host can take the unit and the environment file that it will get. */
   const copyChecks = (host: HostConfig): readonly Check[] => {
     // A `siteUnit` is a unit from the config, which the host gets in place of a copied one.
     const unitChecks = host.siteUnit
@@ -132,7 +134,9 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       : [hasDependencies(host), copyHasClusterRange(chooseCopySource)];
     return [
       ...unitChecks,
+      // `precedesLookAhead`: if this fails, the plan omits the failures that it would cause in later steps.
       { ...onlyInPlan(hasHostSpecificValues(chooseCopySource, host, 'launch')), precedesLookAhead: true },
+      // With null as the source, only the new host's side of the copy is checked.
       canWriteCopiedFile(null, host.address, host.environmentFile),
     ];
   };
@@ -149,11 +153,11 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     const leavingEntries = memberIds
       .filter((id) => id === leaving)
       .map((id) => listEntryFor(context.view, id));
-    return [...finalList, ...leavingEntries].filter((entry) => {
-      const isHostItself = entry === savedEntry(saved, host.address);
-      if (!isHostItself || memberIds.length === 1) return true;
-      return !peerListOmitsSelf(context, source);
-    });
+    const isOmitted = (entry: string) => {
+      const isOwnEntry = entry === savedEntry(saved, host.address);
+      return isOwnEntry && memberIds.length !== 1 && peerListOmitsSelf(context, source);
+    };
+    return [...finalList, ...leavingEntries].filter((entry) => !isOmitted(entry));
   };
   /** Saves a new host's entry in PEERS, unless that is its address. Of several hosts, each has its own key. */
   const saveEntry = (id: HostAddress, entry: string): SavedState => {
@@ -220,7 +224,10 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
           ),
         ),
     ],
-    /** Returns the checks that the configured hosts will start and link, for an earlier step that can't be undone. */
+    /**
+     * Returns the checks that the configured hosts will start and link; warnings count as passed. They guard an
+     * irreversible step between `configure` and `start`, such as the removal of the dead peer that is being replaced.
+     */
     startChecks: (saved: SavedState): readonly Check[] =>
       onEachHost(({ address }) => [
         checkOfHost(address, hostsReachable([address])),

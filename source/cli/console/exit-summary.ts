@@ -26,7 +26,7 @@ type ExitState = {
   readonly lock?: ObservedLock;
   /** How the last change that was asked for differed from its reviewed plan. */
   readonly differences?: readonly string[];
-  /** The peers' audit logs, which tell if somebody else has ended the change. */
+  /** The peers' audit logs, which tell if somebody else has ended the change. The caller of `left` adds them. */
   readonly audits?: ChangeEvidence['audits'];
 };
 

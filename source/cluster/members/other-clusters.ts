@@ -17,28 +17,31 @@ type MemberList = readonly string[];
  * Equal lists are the very same array, so they compare quickly.
  */
 const createMemberListReader = (hostOf: EntryResolver) => {
-  const intern = memoizeByList((list) => list.toSorted());
+  const sharedSortedCopy = memoizeByList((list) => list.toSorted());
   const toMemberList = (ids: readonly string[]) =>
-    intern([...new Set(ids)].filter((id) => id !== 'localhost' && id !== '127.0.0.1'));
-  const resolve = memoizeByList((list) =>
+    sharedSortedCopy([...new Set(ids)].filter((id) => id !== 'localhost' && id !== '127.0.0.1'));
+  const resolveEntries = memoizeByList((list) =>
     toMemberList(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry))),
   );
   return ({ peer, lastReading, lastReport }: HostState): MemberList => {
     const listed = launchPeers(lastReading?.facts);
-    const members = resolve(listed?.length ? listed : (lastReport?.report.targets ?? []));
+    const members = resolveEntries(listed?.length ? listed : (lastReport?.report.targets ?? []));
     return members.includes(peer.address) ? members : toMemberList([peer.address, ...members]);
   };
 };
 
-/** Returns the members of the cluster that the config is about: the list that most of its hosts have and are in. */
+/**
+ * Returns the members of the cluster that the config is about, which is the list with the highest score. A list gets
+ * two points for each host that has it, and one for each of its members that is in the config.
+ */
 const findMainCluster = (
   lists: readonly MemberList[],
   configured: ReadonlySet<HostAddress>,
 ): ReadonlySet<string> => {
-  const weight = (equalLists: Group<MemberList>): number =>
+  const score = (equalLists: Group<MemberList>): number =>
     2 * equalLists.length + equalLists[0].filter((id) => configured.has(id)).length;
-  const [heaviest] = groupsBy(lists, (list) => list).sort((a, b) => weight(b) - weight(a));
-  return new Set(heaviest?.[0]);
+  const [best] = groupsBy(lists, (list) => list).sort((a, b) => score(b) - score(a));
+  return new Set(best?.[0]);
 };
 
 /** Returns the names of the other peers that the weave of a host knows, by gossip or as owners of addresses. */
@@ -64,17 +67,25 @@ export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResol
   );
   const mainHosts = hosts.filter(({ peer }) => main.has(peer.address));
   const mainNames = new Set(mainHosts.flatMap(({ lastReport }) => lastReport?.report.name || []));
-  // Hosts without addresses are no cluster that a primed peer could be foreign to: they are trying to join it.
-  const primed = mainHosts.filter(({ lastReport }) => lastReport !== null && hasRing(lastReport.report));
+  // The ring is weave's table of who owns which addresses. A host that has none is still trying to join a cluster.
+  const mainHostsWithRing = mainHosts.filter(
+    ({ lastReport }) => lastReport !== null && hasRing(lastReport.report),
+  );
 
   const isForeign = (host: HostState, list: MemberList): boolean => {
     const { peer, lastReport, lastReading } = host;
     if (list.some((id) => id !== peer.address && main.has(id))) return false;
     const knownNames = knownPeerNames(host);
     if (knownNames.some((name) => mainNames.has(name))) return false;
-    // A peer that is still listed here, and knows no other peer, may only have a wrong PEERS.
-    if (main.has(peer.address)) return knownNames.length > 0 && primed.some((other) => other.peer !== peer);
-    return lastReport !== null || lastReading?.facts.leftovers.volume !== false;
+    if (main.has(peer.address)) {
+      // The main cluster lists this host. If its weave knows no other peer, it may only have a wrong PEERS.
+      if (knownNames.length === 0) return false;
+      // If no other main host has a ring, they are not a separate cluster: they are trying to join this host's.
+      return mainHostsWithRing.some((other) => other.peer !== peer);
+    }
+    // PEERS alone doesn't make a host part of a cluster: weave must have run there.
+    const mayHaveWeaveData = lastReading?.facts.leftovers.volume !== false;
+    return lastReport !== null || mayHaveWeaveData;
   };
 
   const foreign = new Map<HostAddress, readonly string[]>();

@@ -1,7 +1,11 @@
 import type { Drop } from './drop.ts';
 import { type Exception, isLeaving } from './exceptions.ts';
 
-/** The commands that let certain packets pass a rule, and sentences on how that lasts over a reboot. */
+// Writes firewall repairs in the syntax of iptables and nft. A `Drop` is a rule that blocks packets which weave needs.
+// An `Exception` describes packets to accept, and becomes a rule at the top of the chain `drop.entry`.
+// `isLeaving(drop)` is true if the packets are dropped on their way out, in the hook output or postrouting.
+
+/** The commands that repair a firewall. `lasting` tells the user how the repair survives a reboot. */
 export type Repair = { readonly commands: readonly string[]; readonly lasting: string };
 
 /** The mark by which weave knows the packets that have arrived inside its IPsec. */
@@ -27,6 +31,7 @@ export const iptablesRule = (drop: Drop, exception: Exception): string => {
     protocol === 'tcp' && isReply && '! --syn',
     protocol === 'icmp' && `--icmp-type ${echoType(exception)}`,
     isEncrypted && (isLeaving(drop) ? '-m policy --dir out --pol ipsec' : `-m mark --mark ${IPSEC_MARK}`),
+    // `exceptHost` excludes the host's own packets from the exception.
     exceptHost && `-m addrtype ! --${isLeaving(drop) ? 'src' : 'dst'}-type LOCAL`,
     '-j ACCEPT',
   );
@@ -36,9 +41,11 @@ export const iptablesRule = (drop: Drop, exception: Exception): string => {
 export const iptablesInsertions = (drop: Drop, exceptions: readonly Exception[], chain = drop.entry) => {
   const insert = (rule: string) => words(drop.table !== 'filter' && `-t ${drop.table}`, `-I ${chain}`, rule);
   const rules = exceptions.map((exception) => iptablesRule(drop, exception));
-  const marksPackets = drop.hasIpsecRules && drop.table === 'mangle' && ['INPUT', 'OUTPUT'].includes(chain);
-  if (!marksPackets) return rules.map(insert);
-  // Weave encrypts only what these chains have marked, so they must come first at every moment.
+  const chainMarksForIpsec =
+    drop.hasIpsecRules && drop.table === 'mangle' && ['INPUT', 'OUTPUT'].includes(chain);
+  if (!chainMarksForIpsec) return rules.map(insert);
+  // Weave encrypts only packets that its WEAVE-IPSEC chains have marked, and an ACCEPT above them would skip that.
+  // So a jump to weave's chain is inserted first, and the exceptions go below it, at position 2.
   const jump = `-j WEAVE-IPSEC-${isLeaving(drop) ? 'OUT' : 'IN'}`;
   return [insert(jump), ...rules.map((rule) => insert(`2 ${rule}`))];
 };
@@ -56,6 +63,7 @@ export const nftCommand = (drop: Drop, exception: Exception): string => {
     protocol === 'arp' && 'ether type arp',
     sources && `${address('saddr')} ${nftSet(sources)}`,
     targets && `${address('daddr')} ${nftSet(targets)}`,
+    // Here the host's own packets are excluded by its addresses on weave.
     exceptHost.length > 0 && `${address(isLeaving(drop) ? 'saddr' : 'daddr')} != ${nftSet(exceptHost)}`,
     ports && `${protocol} ${portSide(exception)} ${ports.join('-')}`,
     protocol === 'tcp' && isReply && 'tcp flags & (syn | ack) != syn',

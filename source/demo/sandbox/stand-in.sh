@@ -16,6 +16,7 @@ case "$PROGRAM $*" in
   done
   exit ;;
 'systemctl show -p UnitPath') echo "UnitPath=$root/etc/systemd/system $root/run/systemd/system"; exit ;;
+# The demo leaves this file empty if the host has no tables for nft to list.
 'nft '*) read -r tables <"$root/proc/net/nftables"; [ -n "$tables" ] || exit 0 ;;
 # A traffic test asks which addresses containers use. The answer is empty.
 'docker inspect -f used '*) exit 0 ;;
@@ -25,6 +26,7 @@ case "$PROGRAM $*" in
   shift 9
   said=$("$0" traffic-script $$ start "$@") || exit
   echo "$said"
+  # A script that has started ends its first answer with `done`, and then takes one request a line.
   case $said in *done) ;; *) exit ;; esac
   while read -r line; do [ -z "$line" ] || "$0" traffic-script $$ "$line" || exit; done
   exit 0 ;;

@@ -18,6 +18,7 @@ import {
 
 // Edits the text of a systemd environment file. A variable such as PEERS holds arguments of `weave launch`, as in
 // PEERS="--mtu 1376 10.0.0.1 10.0.0.2". Parsed, an argument whose `option` is null is a peer.
+// The second half adapts one host's file for another host, which keeps its own settings, such as its nickname.
 
 /** A change to a list of peers: the entries to add, and those to remove. */
 export type ListChange = { readonly add?: readonly string[]; readonly remove?: readonly string[] };
@@ -172,17 +173,17 @@ const deriveMissingSettings = (
 const toLaunchArguments = ({ name, value }: Setting) =>
   parseLaunchArguments(`${name.replace('--H', '-H')} ${value}`);
 
-/** Replaces the host-specific launch options in the `variable` of `text` by those of the file `target`. */
+/** Replaces the host-specific launch options in the `variable` of `text` by those in `targetText`. */
 const withTargetOptions = (
   text: string,
-  target: string,
+  targetText: string,
   variable: string,
   rules: CopyRules,
 ): string | null => {
   const isHostOption = (argument: LaunchArgument) =>
     argument.option !== null && rules.isOwn(asSetting(argument));
   const all = parseLaunchArguments(listValue(text, variable));
-  const targetOptions = parseLaunchOptions(listValue(target, variable)).filter(isHostOption);
+  const targetOptions = parseLaunchOptions(listValue(targetText, variable)).filter(isHostOption);
   const derived = deriveMissingSettings(
     all.filter(isHostOption).map(asSetting),
     targetOptions.map(asSetting),

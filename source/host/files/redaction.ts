@@ -90,7 +90,7 @@ export const isHarmlessName = (name: string, { holders, names }: PassedVariables
 const UNNAMED = 'a variable with a hidden name';
 const variableInLine = (index: number): string => `the variable in line ${index + 1}`;
 
-/** Replaces each alias that a host sent for a hidden variable name by "a variable with a hidden name". */
+/** Replaces aliases such as `HIDDEN_NAME_123`, which hosts send for names that may be secret, by a description. */
 export const describeHiddenNames = (text: string): string =>
   text.replace(new RegExp(`${NAME_ALIAS}\\d+`, 'g'), UNNAMED);
 

@@ -8,6 +8,8 @@ import {
 import type { FileState } from '../host-facts.ts';
 import type { Argument, Startup, Variable } from './startup-model.ts';
 
+// Works out the arguments that a systemd unit gives to `weave launch`, by collecting and expanding its variables.
+
 /**
  * Collects the variables for weave. `hidden` has the digests of the secrets that were removed from the unit.
  * As in systemd, files override `Environment=`, and `NAME=VALUE weave` overrides both.
@@ -25,7 +27,7 @@ export const collectVariables = (
   };
   const addFile = (file: FileState) => {
     for (const [name, text] of Object.entries(file.settings)) {
-      // The variable with the list is stored in two parts: its options in `settings`, and its peers in `peers`.
+      // `file.variable`, usually PEERS, was read in two parts: its options are in `settings`, its peers in `peers`.
       const value = name === file.variable ? [text, ...(file.peers ?? [])].join(' ').trim() : text;
       const digest = name === 'WEAVE_PASSWORD' ? file.passwordDigest : file.hidden[name.toUpperCase()];
       variables.set(name, { value, digest: digest ?? null, file });
@@ -35,10 +37,11 @@ export const collectVariables = (
   for (const directive of directives)
     if (directive.key === 'Environment') addAssignments(directive, splitUnitWords(directive.value));
   for (const file of files) addFile(file);
-  // A variable that has only peers may be missing from `settings`.
+  // If PEERS has no options, it may be missing from `settings`, so that `addFile` has not seen it.
   for (const file of files)
     if (file.peers && !(file.variable in file.settings))
       variables.set(file.variable, { value: file.peers.join(' '), digest: null, file });
+  // `before` has the words in front of the weave script, such as `env NAME=VALUE`.
   if (launch) addAssignments(launch.directive, launch.before);
   return variables;
 };
@@ -48,6 +51,9 @@ type ExpandedWord = Pick<Argument, 'holder' | 'valueFrom'> & { readonly text: st
 /**
  * Expands the variables in the arguments of a launch. `$NAME` and `${NAME}` are treated alike: systemd splits only the
  * first into words, but the weave script then splits the second.
+ *
+ * Returns `all` arguments, each with the variable that it came from. In `--port $PORT $PEERS`, the option has PORT as
+ * its `valueFrom`, and each argument from PEERS has PEERS as its `holder`. `holders` is then `['PEERS']`.
  */
 export const expandArguments = (launch: WeaveCall, variables: Startup['variables']) => {
   const holders: string[] = [];

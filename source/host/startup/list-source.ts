@@ -5,6 +5,8 @@ import { type Argument, DEFAULT_VARIABLE, type ListSource, type Startup } from '
 
 // Finds where a host keeps its list of peers. If the unit runs a shell script, its lines are directives with made-up
 // keys: `Script` for a command, and `ScriptSets` for a line that may set the arguments of `weave launch`.
+// An argument's `holder` is the variable that it came from: in `weave launch $PEERS 10.0.0.9`, PEERS for all but the
+// last, which has none. `holders` are all variables used in that way. An argument whose `option` is null is a peer.
 
 /** Whether a peer argument is not literal: it still has `$` or a backtick after expansion, or was redacted. */
 const isComputed = ({ option, value }: Argument): boolean =>
@@ -13,20 +15,23 @@ const isComputed = ({ option, value }: Argument): boolean =>
 /** Returns why the unit's launch of weave is not understood; null if it is. */
 export const whyUnclear = (
   directives: readonly Directive[],
-  all: readonly Argument[],
-  path: string,
+  launchArguments: readonly Argument[],
+  unitPath: string,
 ): Extract<ListSource, { kind: 'unclear' }> | null => {
   const unclear = (place: FileLocation, why: string) => ({ kind: 'unclear', place, why }) as const;
   const [launch, second] = findWeaveCalls(directives, 'launch');
   const scriptAssignment = directives.find(({ key }) => key === 'ScriptSets');
-  const main = directives.find(({ key }) => key === 'ExecStart') ?? { path, line: 1 };
-  if (!launch) return unclear(main, "doesn't run weave launch");
+  const execStart = directives.find(({ key }) => key === 'ExecStart') ?? { path: unitPath, line: 1 };
+  if (!launch) return unclear(execStart, "doesn't run weave launch");
   if (second) return unclear(second.directive, 'runs weave launch a second time');
   if (scriptAssignment) return unclear(scriptAssignment, 'may set the arguments of weave launch in a script');
   const hasListInScript =
-    launch.directive.key === 'Script' && all.some((argument) => argument.option === null && !argument.holder);
-  // An odd word inside PEERS still leaves it clear where the list is.
-  const hasComputedPeer = all.filter(isComputed).some(({ holder }) => holder !== DEFAULT_VARIABLE);
+    launch.directive.key === 'Script' &&
+    launchArguments.some((argument) => argument.option === null && !argument.holder);
+  // A computed peer inside PEERS is tolerated: the list is still known to be in PEERS.
+  const hasComputedPeer = launchArguments
+    .filter(isComputed)
+    .some(({ holder }) => holder !== DEFAULT_VARIABLE);
   if (hasComputedPeer) return unclear(launch.directive, 'computes the arguments of weave launch');
   return hasListInScript ? unclear(launch.directive, 'has the list of peers in a script') : null;
 };
@@ -46,6 +51,7 @@ const findListVariable = (
 
 /** Chooses the environment file for a list variable that no readable file sets. `files` are those the unit reads. */
 const chooseListFile = (facts: HostFacts, files: readonly FileState[]): FileState | undefined => {
+  // If this console's config names an environment file, `facts.file` is that file.
   const isNamedByConfig = facts.setup?.isFileConfigured !== false;
   if (isNamedByConfig) return facts.file;
   // An unreadable file may set the variable.
@@ -60,17 +66,18 @@ export const findListSource = (
   facts: HostFacts,
   { files, variables, holders }: Pick<Startup, 'files' | 'variables' | 'holders'>,
   peers: readonly Argument[],
-  place: FileLocation,
+  launchPlace: FileLocation,
 ): ListSource => {
   const variable = findListVariable({ variables, holders }, peers);
-  if (variable === undefined) return { kind: 'unit', variable: null, place };
+  if (variable === undefined) return { kind: 'unit', variable: null, place: launchPlace };
   const definition = variables.get(variable);
+  const placeInUnit = definition?.place;
   const hasUnreadableFile = files.some(({ state }) => state === 'unreadable');
   // Files override `Environment=`, so peers that the unit sets count only if no unreadable file may replace them.
-  if (definition?.place && peers.length > 0 && !hasUnreadableFile)
-    return { kind: 'unit', variable, place: definition.place };
+  if (placeInUnit && peers.length > 0 && !hasUnreadableFile)
+    return { kind: 'unit', variable, place: placeInUnit };
   const file = definition?.file ?? chooseListFile(facts, files);
-  return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place };
+  return file ? { kind: 'file', variable, file } : { kind: 'unit', variable, place: launchPlace };
 };
 
 /** Returns the peers in the file that has the list, even if the unit doesn't read it. A missing file lists none. */
@@ -79,5 +86,6 @@ export const peersInFile = ({
   variable,
 }: Extract<ListSource, { kind: 'file' }>): readonly string[] | null => {
   if (file.state === 'unreadable') return null;
-  return file.variable === variable ? (file.peers ?? []) : parsePeers(file.settings[variable] ?? '');
+  const isAlreadyParsed = file.variable === variable;
+  return isAlreadyParsed ? (file.peers ?? []) : parsePeers(file.settings[variable] ?? '');
 };

@@ -74,7 +74,7 @@ case $parts in *past*) emit_boots; emit_contacts ;; esac
 case $parts in *changes*) emit_changes ;; esac
 case $parts in *unit*)
   emit_journal
-  # In a container, the uptime is that of the machine around it.
+  # The start of systemd counts as the boot: if the host is a container, its uptime is that of the machine around it.
   $timeout systemctl show -p UserspaceTimestampMonotonic | emit_lines systemd
   read -r uptime _ <"$uptime_file" && echo "= uptime $uptime"
 esac

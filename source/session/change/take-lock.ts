@@ -20,7 +20,10 @@ const sentence = (clause: string): string => endSentence(upperFirst(clause));
 /** The refusal for a lock that is no longer the one that was shown. */
 export const lockChangedMessage = 'The lock has changed in the meantime: check it again.';
 
-/** Says how many peers can be locked and how many are needed. `ofMembers` is set if current members are lacking. */
+/**
+ * Says how many peers can be locked and how many are needed. `ofMembers` is set if enough hosts can be locked, but too
+ * few of them are members already, as opposed to hosts that are being added.
+ */
 const describeShortage = ({ have, need, ofMembers }: TooFewDecision, { peers }: LockRequest): string => {
   if (ofMembers)
     return `${ofMembers.have} of its ${ofMembers.count} current peers can be locked, ${ofMembers.need} are needed`;
@@ -62,23 +65,26 @@ export const takeLock = async (
   { forbidden, consent }: MinorityPolicy,
   toLockView: (status: LockStatus) => LockView,
 ): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
-  const refuseNow = async (why: string, seen?: TooFewDecision): Promise<Refusal> => {
+  /** Refuses with the lock's current state. For a shortage of peers, it adds why consent can't overcome it, if so. */
+  const refuseNow = async (message: string, shortage?: TooFewDecision): Promise<Refusal> => {
     const view = toLockView(await lockClient.status(request.peers, request.members));
-    if (seen === undefined) return refuse(why, view);
-    const whyNot = forbidden ?? whyMajorityRequired(seen);
-    return refuse(why, view, { seen, whyNot: whyNot === null ? null : sentence(whyNot) });
+    if (shortage === undefined) return refuse(message, view);
+    const obstacle = forbidden ?? whyMajorityRequired(shortage);
+    return refuse(message, view, { seen: shortage, whyNot: obstacle === null ? null : sentence(obstacle) });
   };
   let wanted = request;
   if (consent !== undefined) {
-    const { seen, typed } = consent;
-    if (forbidden !== null) return refuseNow(sentence(forbidden), seen);
-    const consentOrProblem = consentToSurvivors(seen, typed, request.cluster);
-    if (typeof consentOrProblem === 'string') return refuseNow(sentence(consentOrProblem), seen);
+    // A person was shown the shortage, and typed the cluster's name to go on with the remaining peers (`survivors`).
+    const { seen: shortage, typed } = consent;
+    if (forbidden !== null) return refuseNow(sentence(forbidden), shortage);
+    const consentOrProblem = consentToSurvivors(shortage, typed, request.cluster);
+    if (typeof consentOrProblem === 'string') return refuseNow(sentence(consentOrProblem), shortage);
     wanted = { ...request, survivors: consentOrProblem };
   }
   const started = clock.now();
   for (;;) {
-    // The old lease was free all this time: a holder that came back would have ended the loop.
+    // A takeover waits until the previous holder has been silent for long enough. All time in this loop counts as
+    // silence, because the holder's return would have ended the loop with a refusal.
     const taken = await lockClient.acquire({ ...wanted, silentFor: clock.now() - started });
     if (taken.ok) return taken;
     const why = taken.result.kind === 'refused' ? taken.result.why : null;

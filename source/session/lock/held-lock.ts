@@ -136,9 +136,10 @@ export const startLock = (options: LockOptions, ports: LockPorts, clock: Clock):
     prove: (peers, limit = 5_000) => {
       const deadline = now() + limit;
       dispatch({ kind: 'prove' });
-      const { beat } = state;
+      const sentHeartbeat = state.beat;
       return waitUntil(transitions, () => {
-        if (peers.every((peer) => hasAnsweredHeartbeat(state, peer, beat))) return true;
+        // `hasAnsweredHeartbeat` also requires answers from enough peers to hold the lock.
+        if (peers.every((peer) => hasAnsweredHeartbeat(state, peer, sentHeartbeat))) return true;
         if (state.phase.kind !== 'held' || now() >= deadline) return false;
         return null; // Keep waiting.
       });

@@ -17,7 +17,10 @@ const requestFailure = 82;
 const channelOpen = 90;
 const channelOpenFailure = 92;
 
-/** The id and type of a channel that every server refuses. The refusal serves as a sign of life. */
+/**
+ * The id and type of the probe, a channel that every server refuses. ssh2's keepalives are global requests, on which
+ * `ssh` hangs up. So the probe is sent in their place, and ssh2 gets its refusal as the reply to the keepalive.
+ */
 const probeId = 0x7fffffff;
 const probeKind = 'probe@weave-console';
 
@@ -62,7 +65,7 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
       const isProbe = isRefusal && message.readUInt32BE(1) === probeId;
       if (isRefusal) refused += 1;
       transport.deliver(isProbe ? Buffer.from([requestFailure]) : message);
-      // A caller that asks again at once has opened its channel by then.
+      // Deferred, so that a caller who retries at once can open its channel first.
       if (refused > maxRefused) setImmediate(closeIfIdle);
     };
     const onMuxMessage = (type: number): void => {
@@ -89,7 +92,6 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
         }
       },
       send: (message) => {
-        // `ssh` hangs up on global requests. Here they only ask for a sign of life, and the probe does that, too.
         const sent = message[0] === globalRequest ? probe : message;
         // The zero is the length of the padding.
         if (socket.writable) socket.write(encodeSshString(Buffer.concat([Buffer.of(0), sent])));

@@ -64,10 +64,11 @@ const onlyIfQuestionWasRead = (decide: (current: StepKeyContext) => void) => (cu
   const { ui, snapshot } = current;
   const questionKey = pendingQuestionKey(snapshot, ui.context().panel);
   const shownQuestionKey = ui.shownFrame.shown.confirmationId;
-  if (ui.shownFrame.tooSoon) ui.say(tooSoonNotice);
-  else if (ui.drawing().cut) ui.say('Read to the end first: Space. Nothing was done.');
-  else if (questionKey === null || questionKey !== shownQuestionKey) ui.say(screenChangedNotice);
-  else decide(current);
+  if (ui.shownFrame.tooSoon) return ui.say(tooSoonNotice);
+  const isPartlyOffScreen = ui.drawing().cut;
+  if (isPartlyOffScreen) return ui.say('Read to the end first: Space. Nothing was done.');
+  if (questionKey === null || questionKey !== shownQuestionKey) return ui.say(screenChangedNotice);
+  decide(current);
 };
 
 /** Sends a decision about a step, unless that step is over or `isStillValid` is false for the newest state. */

@@ -34,11 +34,11 @@ export const openChangePlan = async (
   const reopen = (answers: Arguments) => void openChangePlan(ui, { ...request, args: answers });
   if (question) return askArguments(ui, procedures[kind], question, reopen);
   say('Checking the hosts.');
-  const host = procedures[kind].scope === 'cluster' ? null : target;
-  const hosts = { target: host, ...(newHosts.length > 0 && { newHosts }) };
-  const why = await maintenance.plan({ kind, ...hosts, reason, args, reviewed });
-  if (why === null) update(showChange);
-  else onRefused(why);
+  const isForWholeCluster = procedures[kind].scope === 'cluster';
+  const hostFields = { target: isForWholeCluster ? null : target, ...(newHosts.length > 0 && { newHosts }) };
+  const refusal = await maintenance.plan({ kind, ...hostFields, reason, args, reviewed });
+  if (refusal === null) update(showChange);
+  else onRefused(refusal);
 };
 
 /** Returns the hosts that a typed answer names. A name or label that a known host has stands for its address. */

@@ -21,6 +21,7 @@ import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../r
 
 // Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. Each peer has a copy of
 // the "ring", weave's table of address ranges and their owners. It knows an owner by its peer name, not by its host.
+// A check returns null to pass, and a plain message to block.
 
 /**
  * Checks that a peer other than `id` owns addresses, so that containers can still get one while `id` is stopped. It
@@ -133,8 +134,9 @@ function addressCountIssue(
   if (before === 0 || before === now) return null;
   if (!exactly && now > 0) return null;
   const text = msg`${hostRef(id)} owned ${before} addresses, and owns ${now} now.`;
-  if (unitResetsWeave(context, id)) return exactly ? warn(msg`${text} Its unit runs weave reset.`) : null;
-  return exactly ? warn(text) : block(text);
+  const isResetByUnit = unitResetsWeave(context, id);
+  if (exactly) return warn(isResetByUnit ? msg`${text} Its unit runs weave reset.` : text);
+  return isResetByUnit ? null : block(text);
 }
 
 /**

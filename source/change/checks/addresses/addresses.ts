@@ -121,17 +121,17 @@ export const ownersReachable = (ids: readonly HostAddress[], { exceptSilent = fa
     const oldNames = findOldNames(context.view).filter(({ isSure }) => isSure);
     const silent = exceptSilent ? findSilentPeers(context, ids) : [];
     const excusedHosts = [...new Set([...acceptedAbsentPeers(context), ...silent])];
-    const owners = findUnreachableOwners(reports).filter(
+    const unreachable = findUnreachableOwners(reports).filter(
       ({ name, size }) => size > 0 && !oldNames.some((oldName) => oldName.name === name),
     );
-    const unreachable = ownersOtherThan(context, excusedHosts, owners);
-    const notInConfig = ownersOtherThan(context, ids, unreachable);
+    const unexcused = ownersOtherThan(context, excusedHosts, unreachable);
+    const notInConfig = ownersOtherThan(context, ids, unexcused);
     if (notInConfig.length > 0) {
       const advice = msg`Bring it back, or add it to the config and use ${consoleCommand('remove-dead')}.`;
       return msg`${describeUnreachable(notInConfig)}, and is not in the config here. ${advice}`;
     }
     return mergeIssues([
-      unreachable.length === 0 ? null : warn(`${describeUnreachable(unreachable)}.`),
+      unexcused.length === 0 ? null : warn(`${describeUnreachable(unexcused)}.`),
       ...oldNames.map((oldName) => warn(describeOldName(oldName))),
     ]);
   });

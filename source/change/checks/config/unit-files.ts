@@ -41,14 +41,21 @@ import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-co
 import { unitReadsPeerList } from './startup.ts';
 
 // Checks of weave's systemd unit on a host that joins the cluster, or that gets a copy of another host's unit.
+// A check returns null to pass, and a plain message to block. `predictable` marks one that a plan can run in advance,
+// on the files as earlier steps will leave them.
 
 /** Whether the unit of a new host will be replaced, because it launches weave differently from the peers. */
 function willGetPeersUnit(context: CheckContext, id: HostAddress): boolean {
-  const [anyMember] = membersExcept(context);
+  const allReadMembers = membersExcept(context);
+  const [anyMember] = allReadMembers;
   const { facts, state } = lookUpHost(context, id);
   const hasUnitInConfig = Boolean(state?.peer.siteUnit);
   if (!anyMember || !facts || hasUnitInConfig) return false;
   return !haveSameUnit(anyMember.facts, withSecretsRevealed(facts), hostSpecificTestFor(context), 'launch');
+}
+
+function hasUnit(context: CheckContext, id: HostAddress): boolean {
+  return (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
 }
 
 /** Whether a host has exactly the unit that a host without one would get. */
@@ -56,6 +63,23 @@ function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
   const { facts, state } = lookUpHost(context, id);
   if (state === null || facts?.setup?.dropIns.length) return false;
   return facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
+}
+
+/** Whether the unit of a joining host will be replaced, or is the same as that of at least one other host. */
+function suitsExistingCluster(
+  context: CheckContext,
+  id: HostAddress,
+  isSameAsOthers: boolean,
+  hostsWithUnit: readonly HostAddress[],
+): boolean {
+  if (willGetPeersUnit(context, id)) return true;
+  const wasComparedWithNothing = hostsWithUnit.length === 1;
+  return isSameAsOthers && !wasComparedWithNothing;
+}
+
+/** Whether a host's unit suits a new cluster. If any host has none, it must be the standard unit that those get. */
+function suitsNewCluster(context: CheckContext, id: HostAddress, newHosts: readonly HostAddress[]): boolean {
+  return newHosts.every((host) => hasUnit(context, host)) || hasStandardUnit(context, id);
 }
 
 function differentUnitWarning(context: CheckContext, id: HostAddress): CheckIssue {
@@ -74,24 +98,19 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
   checkOn([...members, ...hosts], 'unit', 'The weave unit can be used as it is', (context) => {
     const newHosts = readableHosts(context, hosts);
     if (newHosts.length === 0) return unreadableHostIssue(lookUpHost(context, hosts[0] ?? UNKNOWN_HOST));
-    const hasUnit = (id: HostAddress) => (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
-    const withUnit = [...readableHosts(context, members), ...newHosts].filter(hasUnit);
-    const comparisons = unitRule.check(toRuleContext(context), withUnit);
-    const isJoining = members.length > 0;
-    const matchesOthers = (id: HostAddress): boolean => {
-      const passesComparison = comparisons.some(({ host, state }) => host === id && state === 'ok');
-      if (!passesComparison) return false;
-      // If only this host has a unit, it was compared with nothing.
-      if (isJoining) return withUnit.length !== 1;
-      // In a new cluster, the hosts without a unit get the standard one.
-      return newHosts.every(hasUnit) || hasStandardUnit(context, id);
-    };
+    const hostsWithUnit = [...readableHosts(context, members), ...newHosts].filter((id) =>
+      hasUnit(context, id),
+    );
+    const comparisons = unitRule.check(toRuleContext(context), hostsWithUnit);
     const unitIssue = (id: HostAddress, { load, enabled }: UnitFacts): CheckIssue => {
       if (load === 'not-found') return null;
       if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
-      if (isJoining && willGetPeersUnit(context, id)) return null;
-      if (matchesOthers(id)) return null;
-      return differentUnitWarning(context, id);
+      const isSameAsOthers = comparisons.some(({ host, state }) => host === id && state === 'ok');
+      const isUsable =
+        members.length > 0
+          ? suitsExistingCluster(context, id, isSameAsOthers, hostsWithUnit)
+          : isSameAsOthers && suitsNewCluster(context, id, newHosts);
+      return isUsable ? null : differentUnitWarning(context, id);
     };
     return mergeIssues(newHosts.map((id) => checkUnitFacts(context, id, (unit) => unitIssue(id, unit))));
   });
@@ -146,7 +165,7 @@ export const newUnitWorks = (host: HostConfig): Check =>
     return `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
   });
 
-/** Checks that the unit that each new host has, or will get, reads the environment file. The pre-check uses it. */
+/** Checks that the unit that each new host has, or will get, reads the environment file. */
 export const unitsReadEnvironmentFile = (hosts: readonly HostConfig[]): Check =>
   withReads(
     hosts.map(({ address }) => address),
@@ -176,7 +195,9 @@ export const copiedUnitIsPortable = (
         );
       const namesOnlySource = (line: string) =>
         mentions(line, addressAndHostname(context, from)) && !mentions(line, addressAndHostname(context, id));
-      const settingLines = redactUnit(text(context) ?? '').filter(({ sets }) => sets !== null);
+      const settingLines = redactUnit(text(context) ?? '').filter(
+        ({ sets: settingName }) => settingName !== null,
+      );
       const lineNamingSource = settingLines.find(
         (line) => namesOnlySource(line.text) && !isInOtherUnits(line.text),
       );

@@ -65,6 +65,7 @@ const movedPeerCheck = checkFactory<HostAddress, PeerReport>(
     if (reached.level !== 'pass') return reached;
     return report === null ? noAnswerIssue(context, id) : run(report);
   },
+  // The hosts to read before the check runs.
   (id) => [id],
 );
 
@@ -136,9 +137,12 @@ export const hasNewAddress = ({ host, to, others }: MovedPeer): Check =>
 export const targetsAt = (context: CheckContext, on: HostAddress, address: string): readonly string[] =>
   lookUpHost(context, on).report?.targets.filter((target) => hostPart(target) === address) ?? [];
 
+/** Creates a check of one peer that is inconclusive while its weave doesn't answer. */
+const answeringPeerCheck: ReturnType<typeof peerCheck> = (...given) => peerCheck(inconclusive)(...given);
+
 /** Checks that weave on `on` has the new address among its connection targets. */
 export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =>
-  peerCheck(inconclusive)(on, `dials-new:${on}`, msg`${hostRef(on)} dials the new address`, (_, context) => {
+  answeringPeerCheck(on, `dials-new:${on}`, msg`${hostRef(on)} dials the new address`, (_, context) => {
     if (targetsAt(context, on, to).length > 0) return null;
     return msg`${hostRef(on)} doesn't dial the new address ${to} yet.`;
   });
@@ -146,7 +150,7 @@ export const dialsNewAddress = (on: HostAddress, { to }: AddressChange): Check =
 /** Checks that weave on `on` no longer has the old address among its connection targets. */
 export const forgotOldAddress = (on: HostAddress, { from }: AddressChange): Check => {
   const title = msg`${hostRef(on)} no longer dials the old address`;
-  return peerCheck(inconclusive)(on, `forgot-old:${on}`, title, (_, context) => {
+  return answeringPeerCheck(on, `forgot-old:${on}`, title, (_, context) => {
     if (targetsAt(context, on, from).length === 0) return null;
     return msg`${hostRef(on)} still dials the old address ${from}.`;
   });

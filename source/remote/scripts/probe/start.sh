@@ -23,8 +23,8 @@ emit_systemd_version() {
   emit systemd "$2"
 }
 
-# Prints the version of iptables, and whether containers depend on weave's rules being in its tables: Docker's
-# policy drops the rest.
+# Prints the version of iptables. Some releases of weave write legacy rules, which don't override a DROP policy in
+# nf_tables. So with nf_tables, it also prints `needs-weave-rules`, unless the host forwards weave's packets anyway.
 emit_iptables() {
   version=$($timeout iptables -V)
   emit iptables "$version"
@@ -44,8 +44,9 @@ emit_images() {
   for image in $images; do case ${image##*/} in weave:* | weaveexec:*) emit image "${image##*/}" ;; esac; done
 }
 
-# image_owner SCRIPT: prints whose images a weave script takes without DOCKERHUB_USER.
+# image_owner SCRIPT: prints the Docker Hub account from which a weave script pulls its images by default.
 # Example: `weaveworks` for the line `DOCKERHUB_USER=${DOCKERHUB_USER:-weaveworks}`.
+# sed finds the first such line, and deletes everything up to `:-`, the closing brace and any quotes.
 image_owner() { $sudo sed -n '/^DOCKERHUB_USER=.*:-/{s///;s/[}"]//g;p;q;}' "$1"; }
 
 # Whether a call of the weave script would make Docker pull its image. A probe must change nothing.
@@ -83,25 +84,29 @@ emit_disks() {
   if [ $? != 1 ]; then emit_free_space "$folder"; fi
 }
 
-# Prints the log lines that tell why weave failed: those of known causes, and the last telling line of the unit's
-# latest start.
+# Prints why weave failed, from the unit's journal and the container's log:
+#   last-words  up to four lines with a known cause: an overlapping route, or a failed DNS lookup
+#   last-line   the last informative line of the unit's latest start
 emit_failure_log() {
   journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat)
   logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
   causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
   if [ -n "$causes" ]; then emit last-words "$causes"; fi
-  # Skip the lines that follow every failure, and prefer weave's to systemd's.
-  # If their wording changes, one of them is shown.
+
+  # Find the last informative line. The branches without a command skip lines that name no cause.
   last=
   IFS=$nl
   for line in $journal; do
     case $line in
     # A new start: forget the lines of earlier ones.
     'Starting '*) last= ;;
+    # Routine messages of journalctl and systemd.
     '-- '* | 'Started '* | Stopp* | 'Failed to start '* | *': Failed with result '* | *' process exited, '* | *': Consumed '*) ;;
+    # General hints that Docker and weave print after the real error.
     *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
     # The cause is then the last line of the container's log.
     'The weave container has died'*) last=${logs:-$line}; last=${last##*"$nl"} ;;
+    # A warning that didn't stop the start.
     *', ignoring'*) ;;
     *' timed out'*) last=$line ;;
     # Any other line of systemd counts only if there is nothing better.
@@ -127,10 +132,11 @@ emit_ports_in_use() {
 
   # Field 2 is ADDRESS:PORT, and field 4 the state: 0A for a listening TCP socket, 07 for an unconnected UDP socket.
   # Each socket is printed once, and at most 2000 of a table.
+  # Example: `00000000:1A7F` in the tcp table becomes `= port-in-use tcp 1A7F 00000000`.
   awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
     print "= port-in-use", protocol, end[2], end[1] }' "$@"
-  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss marks those that don't.
-  # Its field 1 is the protocol, and field 5 `[::]:PORT`.
+  # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss shows `v6only:1` if not.
+  # Example: `tcp` in field 1 and `[::]:6783` in field 5 become `= single-stack 6783/tcp`.
   [ ! -r "$root/proc/net/tcp6" ] || $timeout ss -6lntue |
     awk '/v6only:1/ && sub(/^.?::.?:/, "", $5) && ++count <= 2000 { print "= single-stack", $5 "/" $1 }'
 }
