@@ -227,8 +227,9 @@ export type HostFacts = {
    */
   readonly addresses?: readonly OwnAddress[];
   readonly start: StartFacts;
-  /** The path of the containers' traffic, and the containers. Older snapshots lack both. */
+  /** What the containers' packets pass on this host, such as the bridge and the firewall. Older snapshots lack it. */
   readonly path?: BridgeFacts;
+  /** The containers on this host. Older snapshots lack them. */
   readonly containers?: Known<HostContainers>;
 
   // The fields below are read only where weave doesn't run, or for a change.

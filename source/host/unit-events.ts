@@ -2,7 +2,10 @@
 export type UnitEvent = { readonly wall: number } & (
   | {
       readonly kind: 'started';
-      /** Set if the unit stays active, so that a clean shutdown logs its stop. */
+      /**
+       * Set if the unit stays active while weave runs, instead of only launching it. A clean shutdown then logs a stop,
+       * so a boot that directly follows this event means that the host crashed.
+       */
       readonly isOfUnit?: true;
     }
   | { readonly kind: 'stopped' }
@@ -28,6 +31,7 @@ const RESULTS: ReadonlyMap<string | undefined, string> = new Map([
 
 /** Describes how the main process ended. Only a number and the name of a signal are taken from the message. */
 function describeExit(text: string): string | null {
+  // Example: `Main process exited, code=killed, status=9/KILL`. The pattern omits the M to match either case.
   const [, how, code, signal] =
     /ain process exited, code=(\w+), status=(\d{1,3})(?:\/([A-Z]{3,6})\b)?/.exec(text) ?? [];
   if (code === undefined) return null;
@@ -53,12 +57,15 @@ function failureEvent({ wall, text }: UnitMessage, phase: Phase, exitCause: stri
   return { wall, kind: phase === 'starting' ? 'start-failed' : 'failed', cause };
 }
 
-/** Updates `events` for a unit that has ended without an error. */
+/**
+ * Updates `events` for a unit that has ended without an error. That counts as a stop of weave, unless the unit is only
+ * a launcher: one that ends while it is still starting, or within `LAUNCH_TIME` after its start.
+ */
 function recordDeactivation(events: UnitEvent[], wall: number, phase: Phase): void {
   if (phase === 'starting') return;
   const sinceStart = wall - (events.at(-1)?.wall ?? 0);
   if (phase === 'running' && sinceStart < LAUNCH_TIME) {
-    // The unit has only launched weave, so its start loses `isOfUnit`.
+    // The unit did not stay active after all, so replace its start event with one without `isOfUnit`.
     const start = events.pop();
     events.push({ wall: start?.wall ?? wall, kind: 'started' });
     return;

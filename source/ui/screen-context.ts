@@ -17,15 +17,16 @@ export type ScreenContext = {
   readonly columns: number;
   /** The lines to draw: one less than the terminal has, because a frame as tall as the screen flickers. */
   readonly height: number;
-  /**
-   * Whether this console may change the cluster, may test its traffic, has a demo to break, a cluster to
-   * save, and other clusters.
-   */
+  /** What this console can do. */
   readonly can: {
+    /** Change the cluster. */
     readonly change: boolean;
     readonly testTraffic: boolean;
+    /** Break the demo's cluster. */
     readonly faults: boolean;
+    /** Save the cluster. */
     readonly save: boolean;
+    /** Switch to another cluster. */
     readonly clusters: boolean;
   };
   /** The change in progress, a plan, or the change that ended last. */
@@ -63,6 +64,7 @@ export const watchedEvidence = ({ lock, model }: Pick<ScreenContext, 'lock' | 'm
 export const changeRecords = (context: ScreenContext): readonly ChangeRecord[] => {
   const { earlier, change } = context;
   const evidence = watchedEvidence(context);
+  // `isWatched` means that this console ran the change and has missed nothing since. That holds only for its last one.
   return withRecord(earlier, change?.log ?? []).map((record) =>
     reconcileRecord(record, { ...evidence, isWatched: record.opened.run === change?.run.id }),
   );

@@ -229,8 +229,8 @@ export const acceptedAbsentPeers = (context: CheckContext): readonly HostAddress
   changeState.read(context.saved).absentPeers ?? [];
 
 /**
- * Returns the hosts among `ids` whose absence nobody accepted for this change, whether they answer or not. If all were
- * accepted as absent, returns those whose weave answers now.
+ * Returns `ids` without the peers that a person has accepted as absent for this change. If that leaves none, returns
+ * the hosts whose weave answers now.
  */
 export const presentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] => {
   const notAbsent = ids.filter((id) => !acceptedAbsentPeers(context).includes(id));

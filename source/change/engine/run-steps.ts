@@ -21,6 +21,8 @@ import { canReuseReadings, readHostsEffect, unreadGroupHosts } from './step-read
 
 // Moves a run (a change in progress) from its current step, `run.at`, to the next. A group is several steps that the
 // operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time.
+// A step usually passes through the phases waiting, checking, ready, running, verifying and done. Nothing here does
+// I/O: each function returns a `RunUpdate`, the pair of the next state and the effects for the caller to perform.
 
 /**
  * Enters the step at `run.at`: records it in the lock record and reads its hosts. After the last step it ends the
@@ -43,7 +45,7 @@ export const enterStep = (run: Run, now: Millis): RunUpdate => {
 };
 
 /** Begins to check a step: with the readings that verified the previous one if possible, otherwise with new ones. */
-const arriveAtWaitingStep = (
+const beginChecking = (
   run: Run,
   step: Step,
   context: CheckContext,
@@ -60,12 +62,13 @@ const arriveAtWaitingStep = (
  * Goes on to the step at `run.at`, from one whose last phase was `previousPhase`. A step that was sent in a batch keeps
  * the phase that its outcome has given it.
  */
-const arriveAtStep = (run: Run, context: CheckContext, previousPhase: StepPhase | undefined): RunUpdate => {
+const continueRun = (run: Run, context: CheckContext, previousPhase: StepPhase | undefined): RunUpdate => {
   const { now } = context;
   const step = currentStep(run);
   const phase = run.phases[run.at];
+  // Past the last step, `enterStep` ends the run.
   if (step === undefined || phase === undefined) return enterStep(run, now);
-  if (phase.phase === 'waiting') return arriveAtWaitingStep(run, step, context, previousPhase);
+  if (phase.phase === 'waiting') return beginChecking(run, step, context, previousPhase);
   // This step was sent in a batch. If its timeout ran out while an earlier step held the run up, wait anew.
   if (phase.phase === 'verifying' && now - phase.since > step.wait.timeout)
     return withEffects(
@@ -77,27 +80,23 @@ const arriveAtStep = (run: Run, context: CheckContext, previousPhase: StepPhase 
 };
 
 /**
- * Ends the current step in this phase, saves its state and logs `entry`. Then enters the next step, or pauses if
+ * Ends the current step in `finalPhase`, saves its state and logs `entry`. Then enters the next step, or pauses if
  * that was requested.
  */
 export const completeStep = (
   run: Run,
   step: Step,
   context: CheckContext,
-  phase: StepPhase,
+  finalPhase: StepPhase,
   entry: RunJournalEntry,
 ): RunUpdate => {
   const saved = step.saveState === undefined ? run.saved : { ...run.saved, ...step.saveState(context) };
-  const currentPhases = withPhase(run, phase).phases;
-  // What the step has saved may add steps after it.
+  const knownPhases = withPhase(run, finalPhase).phases;
+  // The list of steps depends on the saved state, and may have grown. New steps begin as `waiting`.
   const phases = run.procedure
     .steps(saved)
-    .map((_, at): StepPhase => currentPhases[at] ?? { phase: 'waiting' });
-  const [next, effects] = arriveAtStep(
-    { ...run, phases, saved, at: run.at + 1 },
-    context,
-    run.phases[run.at],
-  );
+    .map((_, at): StepPhase => knownPhases[at] ?? { phase: 'waiting' });
+  const [next, effects] = continueRun({ ...run, phases, saved, at: run.at + 1 }, context, run.phases[run.at]);
   // A pause waits until the whole batch has been verified.
   const isInBatch = next.phases[next.at]?.phase === 'verifying';
   const pausesNow = run.pausing && !isInBatch && next.ended === null;

@@ -26,7 +26,7 @@ const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof
 export const summarizeProgress = (run: Run): Progress => {
   const all = allSteps(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
-  // The traffic tests in between are no work that somebody could take over.
+  // Traffic tests are left out, except for the final check: they are no work that somebody could take over.
   const stages = buildStages(run).filter(
     ({ steps: [first] }) => !first || !trafficOf(first) || first.id === FINAL_CHECK_ID,
   );
@@ -54,9 +54,10 @@ export const summarizeProgress = (run: Run): Progress => {
 /** Builds what whoever resumes a change must know: its progress, who worked on it, and the accepted warnings. */
 export const buildHandover = (run: Run, log: readonly JournalEntry[]): Handover => {
   const inherited = log.findLast((entry) => entry.kind === 'opened')?.handover;
+  const areHostsUnread = run.context === null;
   return {
     // Until the hosts are read, the progress that the previous operator handed over is more accurate.
-    ...(run.context === null && inherited !== undefined ? inherited : summarizeProgress(run)),
+    ...(areHostsUnread && inherited !== undefined ? inherited : summarizeProgress(run)),
     people: shortenForHandover(loggedOperators(log)),
     accepted: shortenForHandover(loggedAcceptances(log)),
   };

@@ -174,12 +174,12 @@ const canReadWithoutQuestions = async ({ inventory }: Cluster): Promise<boolean>
  * does so again under the lock.
  */
 const runApply = async (given: Options & { readonly words: readonly string[] }): Promise<number> => {
-  const { options: named, words } = splitClusterWord(given.words, given, { needed: 1 });
+  const { options: optionsWithCluster, words } = splitClusterWord(given.words, given, { needed: 1 });
   const [file, ...more] = words;
   if (file === undefined || more.length > 0)
     throw new UsageProblem('apply takes one plan file: weave-console apply [CLUSTER] FILE');
   const plan = loadPlan(file);
-  const { cluster: configuredCluster, options } = await loadPlannedCluster(plan, named);
+  const { cluster: configuredCluster, options } = await loadPlannedCluster(plan, optionsWithCluster);
   const typed = parseRequest(plan, options);
   const { kind, args } = typed;
   const [target = null, ...newHosts] = hostWords(typed, configuredCluster.inventory);

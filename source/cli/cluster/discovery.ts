@@ -41,12 +41,12 @@ const resolveHere = (name: string): Promise<readonly string[]> =>
     () => [],
   );
 
-/** Returns the questions that discovery asks of ssh_config. `given`: what the command line says about every host. */
-const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) => {
-  const resolvedLogin = (host: string) => sshConfig.settingsOf({ ...given, host });
+/** Returns the questions that discovery asks of ssh_config. `cliSettings` apply to every host. */
+const sshConfigQueries = (sshConfig: SshConfig, cliSettings: Omit<SshTarget, 'host'>) => {
+  const resolvedLogin = (host: string) => sshConfig.settingsOf({ ...cliSettings, host });
   const settingsOf = (host: string): Readonly<Record<string, unknown>> => {
     const { user, port, proxyJump, identity } = resolvedLogin(host) ?? {};
-    return { user, port, jump: given.jump ?? proxyJump, identity };
+    return { user, port, jump: cliSettings.jump ?? proxyJump, identity };
   };
   /** Returns the settings in which a host differs from `Host *`. */
   const specificSettings = (host: string): LoginSettings => {
@@ -62,7 +62,7 @@ const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) 
   return {
     /** Reads ssh_config for these hosts. It must have finished before any question about them is asked. */
     learn: (hosts: readonly string[]) =>
-      sshConfig.learn([...hosts, ANY_HOST].map((host) => ({ ...given, host }))),
+      sshConfig.learn([...hosts, ANY_HOST].map((host) => ({ ...cliSettings, host }))),
     specificSettings,
     hasSpecificSettings,
     /** Whether ssh_config says more about this host than about any other. */
@@ -76,13 +76,16 @@ const sshConfigQueries = (sshConfig: SshConfig, given: Omit<SshTarget, 'host'>) 
   };
 };
 
+/** Whether a text is a valid host name. `isAddress` accepts both host names and IP addresses. */
+const isHostName = (text: string): boolean => isAddress(text) && !isIp(text);
+
 /**
  * Returns the names by which ssh_config may know a peer. They come from the cluster, so a name is used only if the
  * user's ssh_config has an entry for it.
  */
-const possibleAliases = ({ entry, nickname }: ListedPeer): readonly string[] => {
-  const names = [nickname ?? entry, entry].flatMap((name) => [name, shortName(name)]);
-  return [...new Set(names)].filter((name) => name !== entry && isAddress(name) && !isIp(name));
+const possibleAliases = ({ entry: address, nickname }: ListedPeer): readonly string[] => {
+  const names = [nickname ?? address, address].flatMap((name) => [name, shortName(name)]);
+  return [...new Set(names)].filter((name) => name !== address && isHostName(name));
 };
 
 /** Whether the named host was reached at another address than the peers use for it. */
@@ -95,28 +98,29 @@ const hasSeparateLogin = async (named: HostState, listed: ListedMembers): Promis
 };
 
 /**
- * Plans the logins to the peers that the host `named` lists: at their addresses in PEERS, by their names in
- * ssh_config, or through that host.
+ * Plans the logins to all members of a cluster. `named` is the host from the command line, and `listed` is its PEERS
+ * list, in which `listed.itself` is its own address. Each other peer gets up to three routes: directly to its address
+ * in PEERS, by its alias in ssh_config, and with the named host as a jump host.
  */
 export const planLogins = async (
   named: HostState,
   listed: ListedMembers,
-  given: Omit<SshTarget, 'host'>,
+  cliSettings: Omit<SshTarget, 'host'>,
   sshConfig: SshConfig,
 ): Promise<Discovery> => {
   const { address: typedHost, user, port } = named.peer;
-  const ssh = sshConfigQueries(sshConfig, given);
-  const peers = describeListedPeers(named, listed).filter(({ entry }) => isAddress(entry));
+  const ssh = sshConfigQueries(sshConfig, cliSettings);
+  const peers = describeListedPeers(named, listed).filter(({ entry: address }) => isAddress(address));
   await ssh.learn([typedHost, ...peers.flatMap((peer) => [peer.entry, ...possibleAliases(peer)])]);
   // If ssh_config has settings for the other peers too, those of the named host are taken to be for it alone.
-  const arePeersInSshConfig = peers.some(({ entry }) => ssh.hasSpecificSettings(entry));
+  const arePeersInSshConfig = peers.some(({ entry: address }) => ssh.hasSpecificSettings(address));
   const inherited = arePeersInSshConfig ? {} : ssh.specificSettings(typedHost);
   const hasSeparateLoginAddress = await hasSeparateLogin(named, listed);
 
   // To go through the named host, it becomes the last jump host.
   const namedHop = `${user}@${formatHostPort({ host: typedHost, port })}`;
-  const hasJump = given.jump !== undefined && given.jump !== 'none';
-  const jump = hasJump ? `${given.jump},${namedHop}` : namedHop;
+  const hasJump = cliSettings.jump !== undefined && cliSettings.jump !== 'none';
+  const jump = hasJump ? `${cliSettings.jump},${namedHop}` : namedHop;
   const jumpRoutes = (address: string): readonly PlannedRoute[] => {
     if (!jumpSchema.safeParse(jump).success) return [];
     return [{ kind: 'jump', through: listed.itself ?? typedHost, entry: { address, ...inherited, jump } }];
@@ -138,7 +142,7 @@ export const planLogins = async (
   /** Plans the routes to another peer, the most promising first. */
   const planPeer = async (peer: ListedPeer): Promise<PlannedHost> => {
     const { entry: address, name, ip } = peer;
-    const entry = await directEntry(peer);
+    const entry: HostEntry = await directEntry(peer);
     if (ssh.hasEntry(address)) return { entry };
     // Weave's name for a peer is known only if the named host's report shows a link to it.
     const isLinked = name !== null;
@@ -160,7 +164,7 @@ export const planLogins = async (
   };
 
   const planMember = (address: string): PlannedHost | Promise<PlannedHost> => {
-    const peer = peers.find(({ entry }) => entry === address);
+    const peer = peers.find(({ entry: listedAddress }) => listedAddress === address);
     if (peer !== undefined) return planPeer(peer);
     // This is the named host itself, which keeps the login that was typed.
     return { entry: { address, ...(address !== typedHost && { host: typedHost }), ...inherited } };

@@ -73,22 +73,22 @@ function findPeerNames(
   endpoints: ReadonlyMap<string, HostAddress | null>,
 ): ReadonlyMap<HostAddress, PeerRef> {
   const currentRef = (host: HostState) => selfReportedRef(currentReport(host));
-  const needsGuesses = hosts.some((host) => currentRef(host) === null);
-  const refByOthers = needsGuesses ? createLookupByOthers(hosts, endpoints) : null;
-  const guessRef = (host: HostState) =>
+  const needsInference = hosts.some((host) => currentRef(host) === null);
+  const refByOthers = needsInference ? createLookupByOthers(hosts, endpoints) : null;
+  const inferRef = (host: HostState) =>
     refByOthers?.(host.peer.address) ??
     selfReportedRef(host.lastReport?.report) ??
     refByNickname(host, hosts);
 
-  const candidates: { id: HostAddress; ref: PeerRef; isGuess: boolean }[] = [];
+  const candidates: { id: HostAddress; ref: PeerRef; isInferred: boolean }[] = [];
   for (const host of hosts) {
     const reported = currentRef(host);
-    const ref = reported ?? guessRef(host);
-    if (ref) candidates.push({ id: host.peer.address, ref, isGuess: reported === null });
+    const ref = reported ?? inferRef(host);
+    if (ref) candidates.push({ id: host.peer.address, ref, isInferred: reported === null });
   }
-  // A guess counts only if no other host has that name.
+  // An inferred name counts only if no other host has it.
   const isUnique = (name: PeerName) => candidates.filter(({ ref }) => ref.name === name).length === 1;
-  const accepted = candidates.filter(({ ref, isGuess }) => !isGuess || isUnique(ref.name));
+  const accepted = candidates.filter(({ ref, isInferred }) => !isInferred || isUnique(ref.name));
   return new Map(accepted.map(({ id, ref }) => [id, ref]));
 }
 

@@ -22,6 +22,7 @@ const peer = z.object({
   name: z.string().nullable().describe('The weave peer name'),
   state: z.enum(peerStates).describe('How the peer stands, in one word'),
   hostname: z.string().nullable(),
+  // The result of the last poll: weave's report, no answer, or an unreadable answer.
   reach: z.enum(['report', 'silent', 'garbled']),
   facts: z
     .enum(['read', 'no-shell', 'none'])
@@ -29,6 +30,7 @@ const peer = z.object({
       'Whether the host itself could be read. If not, its unit and files are not known, and an empty drift means nothing.',
     ),
   trouble: trouble.nullable(),
+  // How the last poll got its answer.
   via: z.enum(['status-port', 'curl', 'weave-report', 'none']),
   ageMs: count.nullable().describe('Age of the newest look, whatever it gave; null before the first'),
   version: z.string().nullable(),
@@ -51,6 +53,7 @@ const peer = z.object({
     .describe('How this peer sends on each link that is established'),
   ipam: z.object({
     phase: z.enum([...ipamPhases, 'unknown']),
+    // The election that first divides the IP range needs `quorum` peers. This peer knows of `known` peers.
     quorum: count.nullable(),
     known: count.nullable(),
     owned: z

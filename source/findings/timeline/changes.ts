@@ -53,7 +53,7 @@ const HARMLESS: readonly string[] = ['untouched', 'resting', 'unwatched'];
 
 /** Returns the notes that a log on this machine implies. They stand in where the peers can't be read, or say less. */
 function localNotes(record: ChangeRecord): readonly LockNote[] {
-  const { opened, title, people, end, endedAt, epoch = 1 } = record;
+  const { opened, title, people, end, endedAt, epoch: lastEpoch = 1 } = record;
   const { lock: id, procedure, target, newHosts, reason, at } = opened;
   const about = { id, procedure, target, newHosts, reason, title, startedAt: at };
   const who = `${opened.who}@${opened.host}`;
@@ -61,15 +61,15 @@ function localNotes(record: ChangeRecord): readonly LockNote[] {
   const taken: LockNote = { ...about, did, epoch: opened.epoch ?? 1, who, at };
   const wasLockReleased = end === 'finished' || HARMLESS.includes(end);
   if (!wasLockReleased) return [taken];
-  const wasTakenOver = epoch !== taken.epoch;
+  const wasTakenOver = lastEpoch !== taken.epoch;
   const releasedBy = wasTakenOver ? (people.at(-1) ?? who) : who;
   const outcome = recordedOutcome(record);
-  return [taken, { ...about, did: 'released', epoch, who: releasedBy, at: endedAt, outcome }];
+  return [taken, { ...about, did: 'released', epoch: lastEpoch, who: releasedBy, at: endedAt, outcome }];
 }
 
 /**
  * Returns by how many ms the clock that dates the lock is ahead of ours. That is the clock of the peer whose address
- * sorts first. If that was not read, the most common skew stands in, for which skews are rounded to seconds.
+ * sorts first. If that peer was not read, the most common skew is used. Skews are rounded to seconds to compare them.
  */
 function lockClockSkew({ peers }: ClusterView): number {
   const sorted = peers.toSorted((a, b) => (a.id < b.id ? -1 : 1));

@@ -5,6 +5,9 @@ import type { Container, HostContainers } from '../../host/containers.ts';
 import { collectFindings } from '../index.ts';
 import type { FindingId } from '../table.ts';
 
+// Makes timeline events for containers that keep running, but lose a weave address or their DNS names.
+// A finding (a diagnosed problem) gets its own event when it first appears on a host, so its loss is not repeated here.
+
 /** A running container, and the addresses or DNS names that it has lost. */
 type Loss = { readonly name: string; readonly lost: readonly string[] };
 
@@ -17,7 +20,7 @@ const describeLosses = (losses: readonly Loss[], singular: string, plural: strin
   return [`${first.name} lost its ${noun} ${listNames(first.lost)}`];
 };
 
-/** Compares two readings of a host. `isNewFinding` says whether a finding with this id makes the event already. */
+/** Describes what containers have lost between two readings of a host, unless a new finding reports it. */
 const compareContainers = (
   before: HostContainers,
   now: HostContainers,
@@ -26,18 +29,25 @@ const compareContainers = (
   const attached = new Map(now.attached.map((container) => [container.id, container]));
   const lostAddresses = ({ id, addresses }: Container): readonly string[] => {
     const remaining = attached.get(id)?.addresses;
-    // A container that has another address was started again in between.
-    if (remaining?.some((address) => !addresses.includes(address))) return [];
-    if (remaining !== undefined) return addresses.filter((address) => !remaining.includes(address));
-    if (now.detached.some((container) => container.id === id))
-      return isNewFinding('container-detached') ? [] : addresses;
+    if (remaining !== undefined) {
+      // A new address means that the container was restarted, which is no loss.
+      const wasRestarted = remaining.some((address) => !addresses.includes(address));
+      return wasRestarted ? [] : addresses.filter((address) => !remaining.includes(address));
+    }
+    const hasLostLink = now.detached.some((container) => container.id === id);
+    if (hasLostLink) return isNewFinding('container-detached') ? [] : addresses;
+    // The container has stopped, or it runs outside the weave network (`otherIds`).
     const isStillRunning = now.otherIds.includes(id) && !now.stoppingIds?.includes(id);
     return isStillRunning ? addresses : [];
   };
   const lostNames = ({ id, dnsNames }: Container): readonly string[] => {
     const container = attached.get(id);
-    if (!dnsNames?.length || container?.dnsNames?.length !== 0) return [];
-    return container.removedDnsNames.length > 0 && isNewFinding('container-name-lost') ? [] : dnsNames;
+    if (container === undefined || !dnsNames?.length) return [];
+    // Null means that the names are not known, which is no loss.
+    const hasNoNameLeft = container.dnsNames?.length === 0;
+    if (!hasNoNameLeft) return [];
+    const isReportedByFinding = container.removedDnsNames.length > 0 && isNewFinding('container-name-lost');
+    return isReportedByFinding ? [] : dnsNames;
   };
   const losses = (lostBy: (container: Container) => readonly string[]): readonly Loss[] =>
     before.attached
@@ -55,12 +65,12 @@ const compareContainers = (
  */
 export const containerLosses = (previous: ClusterView, next: ClusterView) => {
   const earlier = new Map(previous.peers.map(({ id, host }) => [id, host.lastReading?.facts.containers]));
-  return trafficPaths(next).flatMap(({ id, facts: { containers } }) => {
+  const runningPeers = trafficPaths(next);
+  return runningPeers.flatMap(({ id, facts: { containers } }) => {
     const before = earlier.get(id);
     if (before === containers || !before?.known || !containers?.known) return [];
     const has = (view: ClusterView, kind: FindingId) =>
       collectFindings(view).some((finding) => finding.id === kind && finding.peers.includes(id));
-    // A finding makes an event only for the first such container of a host.
     const isNewFinding = (kind: FindingId) => has(next, kind) && !has(previous, kind);
     return compareContainers(before.value, containers.value, isNewFinding).map((text) => ({ id, text }));
   });

@@ -54,19 +54,18 @@ const acceptsHosts = (
 };
 
 /**
- * Returns the parameters of an unfinished change, and resolves again those that are not in its lock record: a secret,
- * and the host to copy from.
+ * Returns the parameters of an unfinished change: its saved state, and two values that the lock record doesn't store.
+ * `substitute` is a newly generated password, since the original is never saved. `sourceHost` is the host to copy from.
  */
 const resumedParams = async (
   { resolveParams }: ChangeServiceParts,
   kind: ChangeKind,
   saved: SavedState,
 ): Promise<StoredParams> => {
-  // Both give arguments for `resolveParams`: the first to get a secret in place of the original, the second the host.
-  const { substituteFrom, sourceHostFrom } = procedures[kind].params ?? {};
-  const substitute = substituteFrom && (await resolveParams(kind, substituteFrom))?.secret;
+  const { substituteFrom: newPasswordArgs, sourceHostFrom } = procedures[kind].params ?? {};
+  const substitute = newPasswordArgs && (await resolveParams(kind, newPasswordArgs))?.secret;
   const sourceArgs = sourceHostFrom?.(saved);
-  // The change may no longer need that host. If it does, its step says what is missing.
+  // A failure is ignored, since the change may be past the copying. If it isn't, the step reports what is missing.
   const source = sourceArgs && (await resolveParams(kind, sourceArgs).catch(() => undefined));
   return { saved, substitute, sourceHost: source?.sourceHost };
 };
@@ -105,7 +104,10 @@ const whyHostsDiffer = (
   );
 };
 
-/** Adds the peers that voted at the start of the change to a request for its lock. */
+/**
+ * Adds the peers that voted at the start of the change to a request for its lock. In a request, `peers` are all voters,
+ * and `members` are the voters that belong to the cluster already, so without a host that is being added.
+ */
 const withRecordedVoters = (request: LockRequest, kind: ChangeKind, record: LockRecord): LockRequest => {
   const { target, newHosts = [] } = record;
   // A peer that is being removed counts as it did at the start, although PEERS may lack it by now. That is safe for
@@ -121,12 +123,12 @@ const withRecordedVoters = (request: LockRequest, kind: ChangeKind, record: Lock
 
 /**
  * Takes over the lock of an unfinished change, and continues that change from its lock record. `shown`: the record that
- * the person saw. `consent`: theirs to go on without a majority of the peers.
+ * the person saw. `minorityConsent`: the person's consent to go on without a majority of the peers.
  */
 export const resumeUnfinishedChange = async (
   { parts, clusterLock, prepareHost, followMovedHost }: ResumeContext,
   shown: LockRecord,
-  consent?: TypedConsent,
+  minorityConsent?: TypedConsent,
 ): Promise<StartResult> => {
   const { session, clock } = parts;
 
@@ -169,9 +171,10 @@ export const resumeUnfinishedChange = async (
   // 4. Take the lock over, and go on at the recorded step.
   const request = withRecordedVoters(clusterLock.buildRequest(kind, hosts, record), kind, record);
   const whyMajorityIsRequired = majorityRequirement(kind, 'Force unlock, then remove the dead peers.');
+  const minorityPolicy = { forbidden: whyMajorityIsRequired, consent: minorityConsent };
   const taken = await clusterLock.take(
     { ...request, takeover: { consent: takeover, step: record.step } },
-    { forbidden: whyMajorityIsRequired, consent },
+    minorityPolicy,
   );
   if (!taken.ok) return taken;
   const change: ChangeRequest = { kind, target, newHosts, reason, params };

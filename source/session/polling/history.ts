@@ -104,8 +104,9 @@ export const watchHistories = (
   };
 
   /**
-   * Decides when a host's audit log is read again. `position`: its place among the hosts with a readable log, or null.
-   * The first few are read when the lock changes, the very first also periodically. All others keep their first key.
+   * Changes a host's audit key when its audit log is due. `position` numbers the hosts with a readable log from 0, and
+   * is null for the others. The first `maxAuditedHosts` are due when the lock changes, and host 0 also after each
+   * `auditInterval`. The keys of all other hosts stay the same.
    */
   const updateAuditKey = (id: HostAddress, position: number | null, lockChanges: number): void => {
     const followsLock = position !== null && position < maxAuditedHosts;

@@ -80,6 +80,7 @@ const watchHost = (
     },
     (result) => {
       emit({ kind: 'polled', id, result });
+      // A reading needs only SSH, which also works if the poll got through to the host and weave didn't answer.
       const doesSshWork = result.kind !== 'silent' || result.why.layer === 'weave';
       if (doesSshWork && lastAnswerKind !== answerKind(result)) readings.askSoon();
       lastAnswerKind = answerKind(result);

@@ -24,6 +24,9 @@ import { createAuth, wantsKerberos } from './auth.ts';
 import type { HostKeyProblem } from './host-keys.ts';
 import type { Ask } from './questions.ts';
 
+// Logs in to a host with the ssh2 library, and falls back to the system's `ssh` for what ssh2 lacks, such as Kerberos.
+// A `fallbackReason` says why `ssh` is needed. It comes from ssh_config, an earlier login, or ssh2's failed attempt.
+
 /** The ciphers to offer. AES comes first, since most processors have it built in. */
 const ciphers: CipherAlgorithm[] = [
   'aes128-gcm@openssh.com',
@@ -71,15 +74,16 @@ const chooseFailure = (
   fallbackReason: string,
 ): FailedLogin => {
   const { kind, text } = bySystemSsh.why;
-  // `closed` names no cause, so its text is only appended. `sharedText`, the wording for a list of hosts, would lack
-  // it.
+  // A closed connection explains little, so ssh2's problem is reported, with the text from `ssh` appended.
+  // `sharedText`, the variant of the text for lists of hosts, is dropped because it would hide the appended part.
   if (kind === 'closed')
     return { ...bySsh2, why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined } };
   // `ssh` may prompt for a key that ssh2 can't use, or for a one-time code after such a key.
   const sshHasPrompt = kind === 'auth' && bySystemSsh.needsPerson;
-  // Distributions turn Kerberos on by default. A password login then stays with ssh2, which needs no process per host.
-  const ssh2CanPrompt = fallbackReason === wantsKerberos && bySsh2.needsPerson;
-  if (sshHasPrompt && !ssh2CanPrompt) return bySystemSsh;
+  // Many distributions enable Kerberos by default. If only that led to `ssh`, and ssh2 can ask for a password too,
+  // ssh2 is preferred: it needs no process per host.
+  const prefersSsh2Prompt = fallbackReason === wantsKerberos && bySsh2.needsPerson;
+  if (sshHasPrompt && !prefersSsh2Prompt) return bySystemSsh;
   // If both fail in the same way, ssh2's problem has the better text.
   return kind === bySsh2.why.kind ? bySsh2 : bySystemSsh;
 };
@@ -124,7 +128,10 @@ const offeredAlgorithms = (peer: HostConfig, hostKeys: LoginParts['hostKeys']): 
   };
 };
 
-/** Runs the handshake, the host key check and the authentication of ssh2 on an open stream. */
+/**
+ * Runs the handshake, the host key check and the authentication of ssh2 on an open stream. Success, errors, the timeout
+ * and cancellation all end in `settle`, where the first result wins.
+ */
 const logInOver = (
   stream: Duplex,
   peer: HostConfig,
@@ -137,7 +144,7 @@ const logInOver = (
     const client = new ssh2.Client();
     const timeouts = loginTimeouts(peer);
     let phase: Phase = 'handshake';
-    let isOver = false;
+    let isSettled = false;
     /** The beginning of what the server has sent. */
     let greeting = '';
     let cancelTimer = () => {};
@@ -148,8 +155,8 @@ const logInOver = (
     const isUnattended = askPerson === undefined;
 
     const settle = (result: LoginResult) => {
-      if (isOver) return;
-      isOver = true;
+      if (isSettled) return;
+      isSettled = true;
       cancelTimer();
       if (result.kind === 'problem') stream.destroy();
       resolve(result);
@@ -181,7 +188,7 @@ const logInOver = (
       try {
         return await work;
       } finally {
-        if (!isOver) restartTimer(timeouts.login);
+        if (!isSettled) restartTimer(timeouts.login);
       }
     };
 
@@ -198,7 +205,7 @@ const logInOver = (
     const authHandler: AuthHandlerMiddleware = (allowed, partial, next) => {
       void auth.next(allowed, partial).then((method) => {
         if (method === false) fail(createProblem('auth', `${where} did not let us log in.`));
-        else if (!isOver) next(method);
+        else if (!isSettled) next(method);
       });
     };
 

@@ -20,6 +20,9 @@ import {
 import { type Line, line, paragraph, type Span, span, wrapWithLabel } from '../text/spans.ts';
 import { smallClusterSize } from './peer-list.ts';
 
+/** The key that shows the links for which the pane has no room. */
+const allLinksKey = 'm';
+
 /** Whether the matrix of all pairs fits into a pane. */
 const hasRoomForMatrix = (model: Model, width: number, room: number): boolean =>
   model.view.peers.length <= Math.min(smallClusterSize, room - 1) && matrixWidth(model) <= textWidth(width);
@@ -45,7 +48,7 @@ const matrixPane = (title: string, width: number, matrix: readonly Line[], signs
 export function linksPane({ model }: ScreenContext, width: number, room: number): PaneContent {
   const columns = textWidth(width);
   if (!hasRoomForMatrix(model, width, room))
-    return thinPane('links', width, firstLines(linkList(model.view, columns), room, 'm'));
+    return thinPane('links', width, firstLines(linkList(model.view, columns), room, allLinksKey));
   return matrixPane('links', width, peerMatrix(model, columns, signOfLink), linkLegend);
 }
 

@@ -43,11 +43,11 @@ function panelLines(source: PanelLine, index: number, room: number): readonly Li
   // Text after a label or a symbol wraps with a hanging indent. In a narrow pane a long label would leave it no room.
   const label = source.label && source.label.length <= room / 2 ? source.label : '';
   const head = span(indent + label, source.tone === 'warning' ? 'warning' : tone);
-  const text = source.text.slice(label.length);
+  const textAfterLabel = source.text.slice(label.length);
   const right = source.right ?? '';
   const hasRoomBeside = right.length < room / 2;
   const roomForText = right && hasRoomBeside ? room - right.length - 1 : room;
-  const lines = wrapWithLabel(head, text, roomForText, tone);
+  const lines = wrapWithLabel(head, textAfterLabel, roomForText, tone);
   if (!hasRoomBeside) return [...lines, ...wrapWithLabel(indent, right, room)];
   return lines.with(0, withRight(lines[0] ?? blank, right));
 }

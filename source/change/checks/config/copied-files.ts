@@ -43,6 +43,8 @@ import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 // Checks for copying an environment file from one host (the source, `from`) to another (the target, `id`). Shared
 // settings are copied. Host-specific ones, such as a peer's name, stay as the target has them.
 // `facts.file` is a host's environment file with the list of peers (PEERS).
+// A check returns null to pass, or a message to block. A plan can run a `predictable` check in advance, on the
+// predicted result of earlier steps.
 
 /** The values of settings, by name. */
 type Settings = ReadonlyMap<string, string>;
@@ -90,14 +92,15 @@ function copyIssue(
   id: HostAddress,
   targetFile: FileState,
 ): CheckIssue {
-  const source = from === null ? null : lookUpHost(context, from);
-  if (source !== null && source.facts === null) return unreadableHostIssue(source);
-  const fileToCopy = source?.facts?.file;
-  if (fileToCopy?.state === 'missing') return msg`${hostRef(from)} has no ${fileToCopy.path} to copy.`;
-  // The source is only read, so it need not be writable.
-  const sourceIssue = fileToCopy
-    ? whyNotEditable(from ?? UNKNOWN_HOST, { ...fileToCopy, writable: true })
-    : null;
+  let sourceIssue: CheckIssue = null;
+  if (from !== null) {
+    const source = lookUpHost(context, from);
+    if (source.facts === null) return unreadableHostIssue(source);
+    const fileToCopy = source.facts.file;
+    if (fileToCopy.state === 'missing') return msg`${hostRef(from)} has no ${fileToCopy.path} to copy.`;
+    // The source is only read, so it need not be writable.
+    sourceIssue = whyNotEditable(from, { ...fileToCopy, writable: true });
+  }
   // The target is replaced, so its content is no obstacle.
   const targetIssue = whyNotEditable(id, { ...targetFile, obstacle: null });
   return mergeIssues([sourceIssue, targetIssue]);
@@ -141,6 +144,7 @@ export const warnOfHiddenContent = (
         sentences.push(
           msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runPrograms.join(', ')}.`,
         );
+      // With `about`, a person who accepts the warning accepts exactly this text of the settings.
       return { ...warn(joinMessages(sentences)), about: unredactedText };
     }),
   );
@@ -183,15 +187,15 @@ function identitySettings(
 }
 
 /**
- * Whether the target's new text has the host-specific values of its old text: putting them in again must be possible,
- * and change nothing. `newText` is undefined if it is not known.
+ * Whether the target's new file keeps the host-specific values of its old file, such as its nickname. The test merges
+ * the old values into `newText`, which must leave it unchanged. If `newText` is not known, the merge need only succeed.
  */
 function keepsHostSpecificValues(
   { rules }: ConfigCopy,
   oldText: string,
   newText: string | undefined,
 ): boolean {
-  // The copy puts the host-specific values of `oldText` into `newText`. `derive` keeps those that only `newText` has.
+  // `derive` supplies the value of a host-specific setting that `oldText` lacks. Here it stays as `newText` has it.
   const withOldValues = copyEnvironmentFile(newText ?? '', oldText, {
     ...rules,
     derive: ({ value }) => value,
@@ -243,6 +247,8 @@ export const keepsOwnIdentity = (
         names
           .map((name) => clean(redactSettingName(name, passedVariables(copy.sourceFacts), file), 80))
           .join(', ');
+      // A setting that counts as shared may still identify one host. Copying it would give the target the identity of
+      // the source, or overwrite the target's own.
       const takenFromSource = listRedacted(identitySettings(context, copy, ofSource, ofTarget), sourceText);
       const lostByTarget = listRedacted(identitySettings(context, copy, ofTarget, ofSource), oldText);
       if (takenFromSource !== '')

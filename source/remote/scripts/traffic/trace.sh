@@ -1,10 +1,14 @@
-# Lets the kernel tell which rules drop certain packets: by a trace where the host has nft, and else by the counters of
-# iptables.
-# The trace needs a table that marks the packets, and accepts or drops none. The kernel removes it when the nft that
-# made it ends.
+# Finds the firewall rules that drop the packets of a traffic test. It runs in a container, started by start-trace.sh.
+# Where the host has nft, temporary tables mark the packets for the kernel's trace. They accept and drop nothing, and
+# vanish when the nft process ends. Otherwise the script reads the counters of iptables.
 #
-# Arguments: the addresses of the containers, their TCP port, the address from which they look names up, the port of
-#            weaveDNS, the addresses of the other peers, and weave's port. Lists have commas, and `-` is none.
+# Arguments: $1 ends        the addresses of the containers under test
+#            $2 tcp_port    their TCP port
+#            $3 asker       the source address of their DNS lookups
+#            $4 dns_port    the port of weaveDNS
+#            $5 peers       the addresses of the other peers
+#            $6 weave_port  weave's port
+#            Lists have commas, and `-` is none.
 # Input:     any word asks for the drops since the last answer, and an empty line is a keep-alive. The script ends with
 #            its input, or after 20 s without a line. $slowness multiplies all times.
 # Output:    `resolver LINK NETWORK` and that of traffic/trace.awk, or `failed PROGRAM TEXT`.
@@ -15,7 +19,6 @@
 
 rules_awk=$(cat ./lib/rules.awk)
 trace_awk=$(cat ./traffic/trace.awk)
-# $ends are the containers under test, and $asker is the source address of their DNS lookups.
 ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6 slowness=${slowness:-1}
 # The command prefix that leaves weave's container for the host's file system and network.
 host='busybox nsenter -t 1 -m -n --'
@@ -90,6 +93,7 @@ case $($host iptables -V) in
 *nf_tables*) modern=iptables legacy=iptables-legacy ;;
 *) modern=iptables-nft legacy=iptables ;;
 esac
+# $counted is the legacy iptables program if its counters must be read, and otherwise empty.
 counted=
 # This file is empty or missing unless legacy tables are loaded.
 if read -r _ </proc/net/ip_tables_names; then counted=$legacy; fi
@@ -99,7 +103,9 @@ if [ "$asker" != - ]; then
   $host ip -o route show match "$asker" | awk '$1 != "default" && $2 == "dev" { print "resolver", $3, $1 }'
 fi
 
-# Feed the trace and the console's requests to trace.awk.
+# Feed the trace and the console's requests to trace.awk. Lines with `@` are its commands: `start METHOD PROGRAM...`
+# names the programs whose counters it reads, `report` prints the drops, and `end` exits.
+# Every answer ends with the line `done`, so that line is also printed if awk fails.
 {
   if $host nft -v >/dev/null && start_trace; then
     echo "@ start trace $counted"
