@@ -71,7 +71,9 @@ export type EndpointFacts = {
   readonly hasTcp: boolean;
   /** The addresses that containers have or will get back, on weave and on Docker's bridge. */
   readonly used: readonly string[];
-  /** Whether weave has told which addresses it has given out. If not, none of this host's share is safe to borrow. */
+  /**
+   * Whether weave listed the addresses that it has given out. If not, any address that this peer owns may be in use.
+   */
   readonly isUseKnown: boolean;
   /** The address of Docker's bridge with its prefix length, if lookups go over it. */
   readonly gateway: string | undefined;
@@ -101,7 +103,7 @@ export type Reach = {
   readonly isPingOnly: boolean;
 };
 
-/** Parses the answer to `test`: the result for each address, and that of the lookup if there was one. */
+/** Parses an endpoint's answer to the request `test`: the result for each address, and for the DNS lookup, if any. */
 export const parseTestAnswer = (
   lines: readonly string[],
 ): { readonly reach: ReadonlyMap<string, Reach>; readonly dns: DnsResult | undefined } => {

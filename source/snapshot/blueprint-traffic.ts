@@ -3,12 +3,15 @@ import type { Container } from '../host/containers.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { isSafeWord } from './blueprint-startup.ts';
 
+// A blueprint describes how to build a simulated copy of a real host from a snapshot of its facts. This file covers the
+// containers and their traffic. DNS names are copied only if they are safe to write into the simulation's files.
+
 /** A running container of a simulated copy of a host. */
 export type ContainerBlueprint = Pick<
   Container,
   'id' | 'name' | 'method' | 'addresses' | 'removedDnsNames'
 > & {
-  /** `?` if the real one is not known. The console then doesn't know that of the copy either. */
+  /** Docker's restart policy, or `?` to simulate a container whose policy is unknown. */
   readonly restartPolicy: string;
   /** The state of its link to weave's bridge; null if it has lost the link. */
   readonly link: 'ok' | 'down' | 'off-bridge' | null;
@@ -16,7 +19,7 @@ export type ContainerBlueprint = Pick<
 };
 
 /**
- * Describes the bridge, the firewall and the connection tracking of a host.
+ * Describes the path of the containers' packets through a host: its bridge, firewall and connection tracking.
  * Facts that are missing, as in an older snapshot, get healthy defaults.
  */
 export const pathBlueprint = (facts: HostFacts | null) => {
@@ -51,6 +54,6 @@ export const containerBlueprints = (facts: HostFacts | null): readonly Container
     dnsNames: [],
     removedDnsNames: [],
   } as const;
-  // Docker lists the newest first.
+  // Docker lists the newest container first, while the simulation keeps the oldest first.
   return [...linked, ...detached.map((container) => ({ ...container, ...detachedDefaults }))].toReversed();
 };

@@ -18,8 +18,8 @@ import { createReportSchema, type WeaveIpam, type WeavePeer, type WeaveReport } 
 import { type ReportSummary, summarizeReport } from './report-summary.ts';
 
 /**
- * A parsed report, or why the answer is not a valid report. With `summary`, later summaries can stand in for the
- * report.
+ * A parsed status report of weave, or why the answer is not one. `summary` is a digest of the report, with which later
+ * polls find out whether they must fetch it again.
  */
 type ReadReport =
   | { readonly kind: 'report'; readonly report: PeerReport; readonly summary: ReportSummary | null }
@@ -61,48 +61,10 @@ export function readReport(text: string): ReadReport {
   if (!data.Router && !data.IPAM && typeof data.Version !== 'string')
     return garbled('JSON, but without Version, Router and IPAM');
   const withoutFlows = toPeerReport(data);
+  // The kernel's flows are kept only if a link uses the slow transport, sleeve, although the peer has fast datapath.
   const report = usesSleeveAnyway(withoutFlows) ? { ...withoutFlows, flows: readFlows(data) } : withoutFlows;
   return { kind: 'report', report, summary: summarizeReport(data, report) };
 }
-
-/** The lists of the short report that weave makes from Go maps, by the text around and between their rows. */
-const UNORDERED_LISTS = [
-  { begin: '"Targets":["', between: '","', end: '"],"Connections":' },
-  { begin: '"Connections":[{"Address":', between: '},{"Address":', end: '}],"Peers":' },
-  { begin: '"Peers":[{"Name":', between: '},{"Name":', end: '}]},"IPAM":' },
-];
-
-/**
- * Sorts the rows in the JSON text of a short report, so that equal reports have equal text.
- * Weave's own order is random. A short report has only the fields that the console reads, in a fixed layout.
- */
-export const sortReportRows = (text: string): string => {
-  const parts: string[] = [];
-  let copiedUpTo = 0;
-  for (const { begin, between, end } of UNORDERED_LISTS) {
-    const listStart = text.indexOf(begin, copiedUpTo);
-    const rowsStart = listStart + begin.length;
-    const rowsEnd = text.indexOf(end, rowsStart);
-    if (listStart < 0 || rowsEnd < 0) continue;
-    const rows = text.slice(rowsStart, rowsEnd).split(between, MAX_PEER_ROWS + 1);
-    if (rows.length > MAX_PEER_ROWS) return text;
-    parts.push(text.slice(copiedUpTo, rowsStart), rows.sort().join(between));
-    copiedUpTo = rowsEnd;
-  }
-  return [...parts, text.slice(copiedUpTo)].join('');
-};
-
-/**
- * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers.
- * Throws if the text is not a valid report.
- */
-export const stripUnusedFields = (text: string): string => {
-  const usedFields = reportSchema().parse(JSON.parse(quoteUids(text)));
-  // PendingClaims and PendingAllocates name containers, so they keep only their lengths.
-  return JSON.stringify(usedFields, (key, value) =>
-    key.startsWith('Pending') ? value?.map(() => ({})) : value,
-  );
-};
 
 const garbled = (why: string): ReadReport => ({ kind: 'garbled', why });
 
@@ -243,7 +205,7 @@ const toIpamReport = (raw: WeaveIpam): IpamReport => ({
 
 const MAX_WAITS = 1024;
 
-/** Reads an entry of `PendingAllocates`, which is `ID SUBNET`. */
+/** Reads which container waits for an address in which subnet, from an entry `ID SUBNET` of `PendingAllocates`. */
 function readWait(entry: unknown) {
   const text = typeof entry === 'string' ? entry : '';
   return {
@@ -251,3 +213,42 @@ function readWait(entry: unknown) {
     subnet: / ([\d.]{7,15}\/\d\d?)$/.exec(text)?.[1] ?? null,
   };
 }
+
+/** The lists of a report that weave prints in random order, each with the JSON text that delimits its rows. */
+const UNORDERED_LISTS = [
+  { begin: '"Targets":["', between: '","', end: '"],"Connections":' },
+  { begin: '"Connections":[{"Address":', between: '},{"Address":', end: '}],"Peers":' },
+  { begin: '"Peers":[{"Name":', between: '},{"Name":', end: '}]},"IPAM":' },
+];
+
+/**
+ * Sorts the lists in a report's JSON text, so that equal reports have equal text. It relies on the fixed layout of the
+ * short report, which has only the fields that the console reads.
+ */
+export const sortReportRows = (text: string): string => {
+  const parts: string[] = [];
+  let copiedUpTo = 0;
+  for (const { begin, between, end } of UNORDERED_LISTS) {
+    const listStart = text.indexOf(begin, copiedUpTo);
+    const rowsStart = listStart + begin.length;
+    const rowsEnd = text.indexOf(end, rowsStart);
+    if (listStart < 0 || rowsEnd < 0) continue;
+    const rows = text.slice(rowsStart, rowsEnd).split(between, MAX_PEER_ROWS + 1);
+    if (rows.length > MAX_PEER_ROWS) return text;
+    parts.push(text.slice(copiedUpTo, rowsStart), rows.sort().join(between));
+    copiedUpTo = rowsEnd;
+  }
+  return [...parts, text.slice(copiedUpTo)].join('');
+};
+
+/**
+ * Returns the JSON text of a report without the fields that `readReport` ignores, such as the names of containers.
+ * Throws if the text is not a valid report.
+ */
+export const stripUnusedFields = (text: string): string => {
+  const usedFields = reportSchema().parse(JSON.parse(quoteUids(text)));
+  // PendingClaims and PendingAllocates name containers, so they keep only their lengths.
+  return JSON.stringify(usedFields, (key, value) =>
+    key.startsWith('Pending') ? value?.map(() => ({})) : value,
+  );
+};

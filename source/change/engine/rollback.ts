@@ -6,6 +6,9 @@ import { enterStep } from './run-steps.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects } from './run-update.ts';
 import { hasChangedNothing } from './stop-rules.ts';
 
+// A procedure may have a `rollback`: a second list of steps, which undoes its unfinished work. This file switches a run
+// (a change in progress) over to that list.
+
 const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(commandOf(step)?.weave ?? '');
 
 /** Whether the run has switched to the steps of its procedure's `rollback`. */
@@ -23,11 +26,11 @@ export const canRestore = (run: Run): boolean =>
   run.lock.kind === 'held' &&
   run.phases[run.at]?.phase !== 'running';
 
-/** Returns what the log must say of the step at which a rollback begins. A failure is on record already. */
-const givenUpEntries = ({ sent, phases, at }: Run, { id: step }: Step): readonly RunJournalEntry[] => {
-  if (!sent.has(step)) return [{ kind: 'skipped', step, check: '', reason: 'the change is rolled back' }];
+/** Returns the log entries for the step that a rollback interrupts. A failed step needs none: it is logged already. */
+const givenUpEntries = ({ sent, phases, at }: Run, { id }: Step): readonly RunJournalEntry[] => {
+  if (!sent.has(id)) return [{ kind: 'skipped', step: id, check: '', reason: 'the change is rolled back' }];
   return phases[at]?.phase === 'verifying'
-    ? [{ kind: 'uncertain', step, why: 'The change was rolled back before the result was seen.' }]
+    ? [{ kind: 'uncertain', step: id, why: 'The change was rolled back before the result was seen.' }]
     : [];
 };
 
@@ -43,6 +46,8 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
     ...run.saved,
     ...changeState.write({ rollingBack: true, restartedPeers: [...new Set(restarted)] }),
   };
+  // With `rollingBack` saved, the procedure returns the rollback's steps. They begin with the change's own pre-check,
+  // which doesn't run again, so the run continues at the first command.
   const steps = run.procedure.steps(saved);
   const at = steps.findIndex(({ action }) => action.kind === 'command');
   const phases = steps.map(
@@ -53,9 +58,9 @@ export const startRollback = (run: Run, step: Step, now: Millis): RunUpdate => {
 };
 
 /**
- * Goes on to the question of the rollback if `step` has just failed and the procedure sees its new settings as the
- * cause. The network is down meanwhile, so nobody should have to look for the way back. Any other update stays as
- * it is.
+ * Switches to the rollback if `step` is the run's first start of weave, has failed, and the change itself may be the
+ * cause. The network is down then, so the operator is asked at once to confirm the rollback. Otherwise it returns the
+ * update unchanged.
  */
 export const offerRollback = ([run, effects]: RunUpdate, step: Step): RunUpdate => {
   const { context, procedure } = run;

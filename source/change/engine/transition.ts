@@ -66,7 +66,8 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
     maxReadingAge * waitFactor(run.context.view),
   );
   if (renewals.length > 0) return [run, renewals];
-  // `group` also confirms the rest of the step's group, and `rest` the later peers of a rolling change.
+  // One confirmation can cover more steps: the step's whole group (`event.group`), or also the steps of all later
+  // peers in a rolling change (`event.rest`).
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
   const confirmedGroup = event.group || event.rest ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);

@@ -113,6 +113,7 @@ function rejoinedChecks({ id, others }: ResetTarget) {
   return [
     unitRuns(id),
     linkedWithAllPeers(id, others),
+    // `byTokens` compares only who owns which addresses, and ignores the errors of connections.
     ...clusterSettled(all, sameRing(all, { byTokens: true })),
     ownersReachable(all),
   ];

@@ -48,6 +48,9 @@ import { commandAction } from './action.ts';
 import { type Step, type StepFields, step, waitUpTo } from './step.ts';
 import { nothingToUndo, undoByHand } from './undo.ts';
 
+// The steps that restart weave on one peer: stop it, optionally wait for a reboot, and start it again. `restartSteps`
+// puts them together. The single steps and their lists of checks are exported for other procedures, such as `reset`.
+
 /** The restart of one peer: its host, and the other peers that it must rejoin. */
 export type Restart = {
   readonly peer: HostConfig;
@@ -55,11 +58,14 @@ export type Restart = {
   readonly others: readonly HostAddress[];
   /** Further peers, which are down: PEERS (the hosts that weave connects to) must still name them. */
   readonly absent?: readonly HostAddress[];
-  /** Set if this is one of several restarts in a change. Its step ids are then `stop:ADDRESS` instead of `stop`. */
+  /** Set if several peers restart in turn. The step ids then name the peer: `stop:ADDRESS` instead of `stop`. */
   readonly isTurn?: true;
-  /** Set if the operator must reboot the host while weave is stopped, because restarting weave is not enough. */
+  /** Set if restarting weave is not enough. The manual step then asks for a reboot, and suggests no alternative. */
   readonly mustReboot?: boolean;
 };
+
+/** Checks that these peers agree on the ring, weave's table of who owns which addresses, or have no ring yet. */
+const sameRingIfAny = (ids: readonly HostAddress[]): Check => sameRing(ids, { orNone: true });
 
 /** Returns the id of a restart's step, with the peer's address if the change restarts several peers. */
 const stepId = (what: string, { peer, isTurn }: Restart): string =>
@@ -76,7 +82,7 @@ export const strictHealthChecks = (
 ): readonly Check[] => {
   const checks = [
     allPeersAnswer(ids, { strictly: true }),
-    ...clusterSettled(ids, sameRing(ids, { orNone: true })),
+    ...clusterSettled(ids, sameRingIfAny(ids)),
     ...more,
   ];
   return ids.length === 0 ? [] : [...checks.map((check) => warningsAs('block', check)), peerNamesUnique(ids)];
@@ -111,7 +117,9 @@ export function comeBackChecks(restart: Restart, { password = true } = {}): read
   const isInPartialMesh = (context: CheckContext) => rejoinsPartialMesh(context, id, [...others, ...absent]);
   const checks = [...canRunAsRoot(id), ...joinChecks(restart, isInPartialMesh)];
   if (password) {
-    checks.push(unlessOnlyPeer(others, onlyInPlan(restartsWithSamePassword(id, others))));
+    // `onlyInPlan` leaves the check out where only polled data is at hand.
+    const samePassword = onlyInPlan(restartsWithSamePassword(id, others));
+    checks.push(unlessOnlyPeer(others, samePassword));
     checks.push(dialsPortOfOthers(id, others));
   }
   return [...checks, hasWeaveData(id, others), notRemovedAsDead(id)];
@@ -163,6 +171,7 @@ export const restartSteps = (
     saveState: (context) => captureBootId(context, id),
     preconditions: [
       ...preconditions,
+      // This check warns only in a cluster of one or two peers, where every restart costs the majority.
       warningsAs('pass', majorityRemainsWithout(id, others)),
       ...stopChecks(restart),
       ...comeBackChecks(restart),
@@ -183,13 +192,13 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return startAndRejoinStep(restart, {
-    preconditions: [...comeBackChecks(restart), unlessOnlyPeer(others, sameRing(others, { orNone: true }))],
+    preconditions: [...comeBackChecks(restart), unlessOnlyPeer(others, sameRingIfAny(others))],
     postconditions: [
       unitRuns(id, { atBoot: false }),
       peerNameUnchanged(id),
       // A peer that doesn't recognise its own address in PEERS would count itself twice at its next `weave prime`.
       peersKnowOwnAddress([id]),
-      sameRing([...others, id], { orNone: true }),
+      sameRingIfAny([...others, id]),
       addressesRestored(id),
     ],
   });

@@ -4,6 +4,9 @@ import type { ContainerMatch } from '../containers.ts';
 import type { DropSearch } from '../traffic/drop.ts';
 import type { ConnectionRequest } from './request.ts';
 
+// A connection test finds out whether a container reaches a target. It looks up the target's name, and tries the
+// addresses: by TCP if the user gave a port, and otherwise by ping. These types hold what it observes.
+
 /**
  * How a lookup ends. `missing`: there is no such name. `failed`: the server answers with an error.
  * `silent`: it doesn't answer.
@@ -21,8 +24,10 @@ export type Lookup = {
 };
 
 /**
- * How an attempt to reach an address ends. `no-large`: it answered, but not to a large ping.
- * In a test without a port, `open`, `refused` and `lost` are the result of TCP after lost pings.
+ * How an attempt to reach an address ends:
+ * - `pinged`: a ping was answered.
+ * - `open`, `refused`, `lost`: the result of a TCP connection. A test without a port tries TCP only if its pings fail.
+ * - `no-large`: the address was reached, but large pings get lost.
  */
 export const attemptResults = ['pinged', 'open', 'no-large', 'refused', 'lost', 'unknown'] as const;
 
@@ -32,10 +37,11 @@ export type Attempt = {
   readonly result: (typeof attemptResults)[number];
   /** Null if ARP was not tried. No IP filter sees ARP, so an answer proves that there is a path. */
   readonly answersArp: boolean | null;
+  /** The address from which the container sent. */
   readonly source: string | null;
 };
 
-/** Whether the target accepted the TCP connection, or answered a small ping in a test without a port. */
+/** Whether the requested test passed, at least with small packets: TCP if there is a port, and otherwise the ping. */
 export const reachedTarget = (result: Attempt['result'], port: number | null): boolean =>
   result === 'no-large' || result === (port === null ? 'pinged' : 'open');
 
@@ -52,7 +58,8 @@ export type Suspect = Attempt & {
 type Count = { readonly sent: number; readonly lost: number };
 
 /**
- * How many packets to an address were lost. TCP connections are counted only after lost pings, in a test with a port.
+ * The packet loss to an address, measured with a series of pings. A firewall may limit pings alone, so a test with a
+ * port confirms their loss with a series of TCP `connections`.
  */
 export type Loss = { readonly address: string; readonly pings: Count; readonly connections?: Count };
 
@@ -63,9 +70,7 @@ export type ConnectionTest = {
   readonly notTested?: Message;
   readonly lookup?: Lookup;
   readonly attempts?: readonly Attempt[];
-  /**
-   * The addresses of the name that were not tried, because they are in other subnets, and the name has a nearer one.
-   */
+  /** The target's addresses in other subnets, which were skipped because it also has a nearer one. */
   readonly farAddresses?: readonly string[];
   readonly losses?: readonly Loss[];
   readonly suspect?: Suspect;

@@ -45,7 +45,7 @@ export type UnreachableOwner = PeerRef & {
 
 const unreachableEntriesByOwner = memoize((report: PeerReport) =>
   Map.groupBy(
-    ringEntries(report).filter(({ known }) => !known),
+    ringEntries(report).filter(({ known: isReachable }) => !isReachable),
     ({ owner }) => owner,
   ),
 );

@@ -7,7 +7,10 @@ import { type PeerName, ringEntries } from '../../weave/peer-report.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { groupByOwnership, type HostReport } from './owners.ts';
 
-/** The members of one of the clusters that were seeded apart, in the order of the config. */
+// New peers hold an election to create the ring, weave's table of who owns which addresses. Peers that held separate
+// elections are "seeded apart": they form separate clusters. This file finds which peer is on which side of the split.
+
+/** The peers on one side of a split, in the order of the config. */
 export type Side = readonly HostAddress[];
 
 type SplitView = Pick<ClusterView, 'peers' | 'reports' | 'faults' | 'quorum'>;
@@ -21,8 +24,9 @@ const shareAnOwner = (a: readonly HostReport[], b: readonly HostReport[]): boole
 };
 
 /**
- * Groups the reports by the election that their ring comes from. Rings of one election share an owner.
- * So does the ring of a peer that lost its data and started alone, but weave refuses the links to that one.
+ * Groups the reports by the election that created their ring. Two rings count as from one election if they share an
+ * owner, unless weave refuses a link between their peers. The exception covers a peer that lost its data and started
+ * alone: it is an owner in both the old ring and its new one.
  */
 const groupByElection = ({ reports, faults }: SplitView): readonly (readonly HostReport[])[] => {
   const refusals = faults.filter(({ fault }) => fault === 'seeded-apart');
@@ -32,7 +36,8 @@ const groupByElection = ({ reports, faults }: SplitView): readonly (readonly Hos
       return a.some(isEnd) && b.some(isEnd);
     });
   const groups: HostReport[][] = [];
-  for (const agreeing of groupByOwnership(reports).sides) {
+  const { sides: reportsByRing } = groupByOwnership(reports);
+  for (const agreeing of reportsByRing) {
     const sameElection = groups.find((group) => shareAnOwner(group, agreeing) && !isRefused(group, agreeing));
     if (sameElection) sameElection.push(...agreeing);
     else groups.push([...agreeing]);
@@ -41,8 +46,8 @@ const groupByElection = ({ reports, faults }: SplitView): readonly (readonly Hos
 };
 
 /**
- * Returns the side of a peer without a report: the only one that sees it or, if weave is stopped there, has it as
- * an owner.
+ * Finds the group of a peer that gave no report. A stopped peer belongs to the group in whose ring it owns addresses,
+ * and any other peer to the group that sees it. Returns undefined unless exactly one group fits.
  */
 const sideOfSilentPeer = (
   { seenBy, state, name }: PeerView,
@@ -74,7 +79,7 @@ export const findSides = memoize((view: SplitView): readonly Side[] => {
 /** Returns how many clusters a split has made. It is at least 2, even if only one side answers. */
 export const countSides = (view: SplitView): number => Math.max(2, findSides(view).length);
 
-/** Returns the side that is the largest even if all peers of no known side belong to the next one; null if none is. */
+/** Returns the largest side; null if the second could match it by gaining all peers whose side is unknown. */
 export const findLargestSide = (view: SplitView): Side | null => {
   const sides = findSides(view);
   const [first, second] = sides;

@@ -5,36 +5,36 @@ import { isLive } from '../../weave/peer-report.ts';
 import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
 import type { ListedMembers } from './listed-members.ts';
 
-/** What one host knows of another peer in its list, before that peer was reached. */
+/** A peer that the console has not reached yet, as described by a host that lists it as a member (usually in PEERS). */
 export type ListedPeer = ExpectedPeer & {
+  /** The host name or IP address by which it is listed. */
   readonly entry: string;
   /** Its nickname, which is mostly its host name. For a peer without a link it is a guess. */
   readonly nickname: string | null;
 };
 
+/** Returns the IP address of an entry as the listing host resolves it; null if it is unknown or a loopback address. */
 const ipOf = (entry: string, { resolved }: ListedMembers): string | null => {
-  const ip = isIp(entry)
-    ? entry
-    : Object.entries(resolved).find(([hostName]) => hostPart(hostName) === hostPart(entry))?.[1];
+  if (isIp(entry)) return isLoopback(entry) ? null : entry;
+  const [, ip] = Object.entries(resolved).find(([hostName]) => hostPart(hostName) === hostPart(entry)) ?? [];
   return ip === undefined || isLoopback(ip) ? null : ip;
 };
 
 /**
- * Returns what a host knows of the other members that it lists, from its own links and from those that the peers
- * tell of.
+ * Identifies the other members that a host lists, by matching their IP addresses with the links in its weave report.
  */
 export const describeListedPeers = (host: HostState, listed: ListedMembers): readonly ListedPeer[] => {
   const { connections = [], peers = [] } = host.lastReport?.report ?? {};
-  const links = [
-    ...peers.flatMap((peer) => peer.links?.filter(({ outbound }) => outbound) ?? []),
-    ...connections.flatMap((row) => (isLive(row) && row.peer ? { ...row.peer, address: row.address } : [])),
-  ];
-  const peerAt = new Map(links.map((link) => [hostPart(link.address), link]));
+  const dialedByAnyPeer = peers.flatMap((peer) => peer.links?.filter(({ outbound }) => outbound) ?? []);
+  const ownLinks = connections.flatMap((row) =>
+    isLive(row) && row.peer ? { ...row.peer, address: row.address } : [],
+  );
+  const linkByIp = new Map([...dialedByAnyPeer, ...ownLinks].map((link) => [hostPart(link.address), link]));
   const others = listed.members
     .filter((entry) => entry !== listed.itself)
     .map((entry): ListedPeer => {
       const ip = ipOf(entry, listed);
-      const link = ip === null ? undefined : peerAt.get(ip);
+      const link = ip === null ? undefined : linkByIp.get(ip);
       return { entry, ip, name: link?.name ?? null, nickname: link?.nickname ?? null };
     });
   // If just one peer has no link, and just one owner of addresses is unreachable, they are likely the same.
@@ -45,8 +45,8 @@ export const describeListedPeers = (host: HostState, listed: ListedMembers): rea
 };
 
 /**
- * Returns the IP addresses at which the other members may reach this host: that of its entry, and those in a subnet
- * with them.
+ * Returns the IP addresses at which the other members may reach this host: its addresses that share a subnet with
+ * another member or, if it has none, the address by which it lists itself.
  */
 export const ownClusterAddresses = (host: HostState, listed: ListedMembers): readonly string[] => {
   const others = listed.members.flatMap((entry) =>

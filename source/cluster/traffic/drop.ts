@@ -139,22 +139,22 @@ const nameRule = ({ tool, family, table, chain, rule }: Drop): string => {
 
 /**
  * Returns the sentences that quote a rule, and say what it drops and whose it is.
- * `packets` are the words for what it drops.
+ * `packetsText` names the packets, as in `TCP between containers`.
  */
-export const describeDrop = (drop: Drop, packets = PACKETS[drop.packets]): string => {
+export const describeDrop = (drop: Drop, packetsText = PACKETS[drop.packets]): string => {
   const rule = nameRule(drop);
   const owner = describeOwner(drop);
   if (drop.seenBy === 'reading') {
-    const sentence = `${rule} drops ${packets}.`;
+    const sentence = `${rule} drops ${packetsText}.`;
     return drop.owner ? `${sentence} ${owner}` : sentence;
   }
 
   const quotation = typeof drop.rule === 'string' ? `: “${drop.rule}”` : '';
   if (drop.seenBy === 'busy-counter') {
     const doubt = 'Its counter is the only one that rose, but other traffic raises it, too.';
-    return `${rule} probably drops ${packets}${quotation}. ${doubt} ${owner}`;
+    return `${rule} probably drops ${packetsText}${quotation}. ${doubt} ${owner}`;
   }
-  return `${rule} drops ${packets}${quotation}. ${owner}`;
+  return `${rule} drops ${packetsText}${quotation}. ${owner}`;
 };
 
 /** Returns a key that is equal for all drops by the same rule. */
@@ -167,8 +167,8 @@ const ruleKey = (drop: Drop): string => JSON.stringify({ ...drop, packets: undef
 export const describeDrops = (drops: readonly Drop[], tested?: string): string => {
   const descriptions = groupsBy(drops, ruleKey).map((group) => {
     const [drop] = group;
-    const packets = group.length > 1 ? 'the packets between containers' : PACKETS[drop.packets];
-    return describeDrop(drop, tested ?? packets);
+    const packetsText = group.length > 1 ? 'the packets between containers' : PACKETS[drop.packets];
+    return describeDrop(drop, tested ?? packetsText);
   });
   return descriptions.join(' ');
 };

@@ -5,6 +5,9 @@ import { formatGoTime } from './timeline.ts';
 import { listStaleFlows, usesFastdp } from './transport.ts';
 import type { World } from './world.ts';
 
+// Builds the status report of a `Weaver`, a simulated weave router. Its `ends` are its sides of the open links, and its
+// `targets` the addresses that it dials.
+
 const UNMEASURED_MTU = 65_535;
 
 /** Returns `Router.Connections` of the report (weave's `status.go`): open connections, then failed and waiting ones. */

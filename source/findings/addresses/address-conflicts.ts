@@ -29,8 +29,8 @@ const minorityAbout = (context: FindingContext, token: string): readonly HostAdd
 };
 
 /**
- * Whether gossip may still be spreading the news of a range's new owner. The minority then just has it first, and must
- * not be reset: soon the old owner will be the minority.
+ * Whether gossip may still be spreading the news of a range's new owner. If so, the peers in the minority are not wrong
+ * but the first to know, and must not be reset.
  */
 const isSpreading = (
   context: FindingContext,

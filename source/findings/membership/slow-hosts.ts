@@ -17,30 +17,36 @@ const describeSlowness = ({ id, host }: Member) => {
   return msg`${hostRef(id)} took ${(startTime / 1000).toFixed(1)} s to start a command${loadClause}.`;
 };
 
+const slowHostFields = (hosts: readonly Member[], consequence: string) => ({
+  id: 'host-slow' as const,
+  title: msg`${hostsWithVerb(hosts, 'is', 'are')} slow`,
+  because: msg`${joinMessages(hosts.slice(0, 3).map(describeSlowness))} ${consequence}`,
+});
+
 /** Reports slow hosts: as a note, or as a warning if weave's report did not come in time. */
 export const reportSlowHosts = ({ peers }: FindingContext) => {
-  const late = peers.filter(isOnlySlow);
-  const slow = peers.filter(({ host, report }) => report && (slownessOf(host)?.startTime ?? 0) >= NOTICEABLE);
-  const about = (some: readonly Member[], more: string) => ({
-    id: 'host-slow' as const,
-    title: msg`${hostsWithVerb(some, 'is', 'are')} slow`,
-    because: msg`${joinMessages(some.slice(0, 3).map(describeSlowness))} ${more}`,
+  const withoutReport = peers.filter(isOnlySlow);
+  const withReport = peers.filter(
+    ({ host, report }) => report && (slownessOf(host)?.startTime ?? 0) >= NOTICEABLE,
+  );
+  const warnings = findingAbout(withoutReport, {
+    ...slowHostFields(withoutReport, "Weave's report ran out of time, but other peers have links to it."),
+    // The subject identifies a finding over time. `late` tells this warning from the note about the same hosts.
+    subject: ['late', ...withoutReport.map(({ id }) => id)],
+    remedy: `Check load and memory there. ${WAIT_LONGER}`,
   });
-  return [
-    ...findingAbout(late, {
-      ...about(late, "Weave's report ran out of time, but other peers have links to it."),
-      subject: ['late', ...late.map(({ id }) => id)],
-      remedy: `Check load and memory there. ${WAIT_LONGER}`,
-    }),
-    ...findingAbout(slow, {
-      ...about(slow, 'Weave answers, and the time limits were raised.'),
-      severity: 'info',
-      remedy: 'Check load and memory there.',
-    }),
-  ];
+  const notes = findingAbout(withReport, {
+    ...slowHostFields(withReport, 'Weave answers, and the time limits were raised.'),
+    severity: 'info',
+    remedy: 'Check load and memory there.',
+  });
+  return [...warnings, ...notes];
 };
 
-/** Reports the hosts whose reading ran out of time, wholly or in part. */
+/**
+ * Reports the hosts whose setup could not be read in time, either at all or from single programs such as `docker`.
+ * Hosts on which the same programs timed out share a finding.
+ */
 export const reportTimedOutReadings = ({ peers }: FindingContext) =>
   groupsBy(
     peers.filter(({ host }) => timedOutReadings(host).length > 0),

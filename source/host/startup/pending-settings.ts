@@ -76,7 +76,7 @@ const runningOptions = (
   const all = parseLaunchOptions(containerArguments);
   // The weave script puts its own options first, and `--resolv-conf` is taken as the last of them.
   const lastOfScript = all.findIndex(({ option }) => option === 'resolv-conf');
-  const isFromHost = (option: string, value: string, at: number): boolean => {
+  const isComputedByScript = (option: string, value: string, at: number): boolean => {
     const isFromScript = at <= lastOfScript;
     if (option === PROXY_ADDRESS) return PROXY_DEFAULTS.includes(value);
     if (option === 'nickname') return isFromScript || value === hostname;
@@ -85,7 +85,7 @@ const runningOptions = (
   };
   return all.flatMap(({ option, value }, at) => {
     if (option === null) return [];
-    if (isFromHost(option, value, at) && !isGiven(next, option)) return [];
+    if (isComputedByScript(option, value, at) && !isGiven(next, option)) return [];
     return { option, value: literalValue(value) };
   });
 };

@@ -10,6 +10,7 @@ import { changeWithProgress } from '../transfer.ts';
 export type HostAccess = {
   readonly lock: HeldLock;
   readonly shellOf: (host: HostAddress) => ChangingShell;
+  /** Returns a host's shell for commands that only read. */
   readonly read: (host: HostAddress) => RemoteShell;
 };
 
@@ -56,6 +57,7 @@ export const sendCommands = async (
   if (!isAnnounced) return noneSent(commands, 'the step was not written to a majority of the peers.');
   const problem = logIntents();
   if (problem !== null) return noneSent(commands, problem);
+  // Ask the hosts themselves: if this machine was paused, it may have lost the lock without noticing.
   const isProven = await lock.prove(commands.map(({ on }) => on));
   if (!isProven) return noneSent(commands, 'the lock did not answer on a majority of the peers.');
   // Logging and proving the lock may have taken long.

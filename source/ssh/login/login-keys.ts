@@ -12,7 +12,7 @@ export type Sign = (data: Buffer, options: SigningRequestOptions) => Promise<Buf
 /** A key to log in by. Without `sign` it is a private key, and ssh2 signs. */
 type LoginKey = { readonly name: string; readonly key: ParsedKey; readonly sign?: Sign };
 
-type Parts = {
+type LoginContext = {
   /** `user@host:port` */
   readonly where: string;
   /** Asks for passphrases. */
@@ -59,16 +59,18 @@ const signAfterUnlocking =
 
 /** The places from which one login gets its keys. */
 type KeySources = {
+  /** All identity files. `key` is null for those that are also in `unusableFiles`. */
   readonly files: readonly { readonly path: string; readonly file: { readonly key: ParsedKey | null } }[];
-  /** The files that yield no private key. `locked` is the text of one that needs a passphrase. */
+  /** The identity files from which no private key could be read. */
   readonly unusableFiles: readonly {
     readonly path: string;
     readonly publicKey: Buffer | undefined;
+    /** The encrypted content of the file, if it needs a passphrase. */
     readonly locked?: string;
   }[];
   readonly fetchAgentKeys: () => Promise<LoginKey[]>;
   /** Opens a file by asking for its passphrase; undefined if nobody can be asked. */
-  readonly unlockFile: ((path: string, locked: string) => Promise<ParsedKey>) | undefined;
+  readonly unlockFile: ((path: string, encryptedKey: string) => Promise<ParsedKey>) | undefined;
 };
 
 /**
@@ -83,7 +85,7 @@ async function* offerKeys(
   const standsInForFile = ({ key }: LoginKey) =>
     unusableFiles.some(({ publicKey }) => publicKey?.equals(key.getPublicSSH()));
 
-  // The agent is asked as late as possible. `agentKeys` is null if that can wait.
+  // Ask the agent now only if it may hold the key of an unusable file. Otherwise the usable files are tried first.
   const mayHaveStandIns = unusableFiles.some(({ publicKey }) => publicKey);
   const agentKeys = mayHaveStandIns ? await fetchAgentKeys() : null;
   if (agentKeys !== null) yield* agentKeys.filter(standsInForFile);
@@ -98,6 +100,27 @@ async function* offerKeys(
   }
 }
 
+/** Asks for the passphrase of a key file until it is right, and caches the key. Throws if the user cancels. */
+const unlockKey = async (
+  unlocked: Map<string, ParsedKey>,
+  path: string,
+  encryptedKey: string,
+  where: string,
+  ask: Ask,
+): Promise<ParsedKey> => {
+  let about = '';
+  while (true) {
+    const cachedKey = unlocked.get(path);
+    if (cachedKey !== undefined) return cachedKey;
+    const text = `Passphrase for ${path}`;
+    const reply = await ask({ kind: 'text', where, text, about, hidden: true, sharable: false });
+    if (reply === null) throw new Error(`${path} was not opened`);
+    const key = parsePrivateKey(encryptedKey, reply.secret.reveal());
+    if (key !== null) unlocked.set(path, key);
+    about = 'That was not the right passphrase.';
+  }
+};
+
 /**
  * Creates the function that collects the keys for a login, from files and from the agent at this socket.
  * It remembers the keys that a passphrase has opened.
@@ -106,24 +129,9 @@ export const createKeyring = (agent?: string) => {
   /** Keys that a passphrase opened, by path. */
   const unlocked = new Map<string, ParsedKey>();
 
-  /** Asks for the passphrase of a key file until it is right. Throws if the user cancels. */
-  const unlock = async (path: string, encryptedKey: string, where: string, ask: Ask): Promise<ParsedKey> => {
-    let about = '';
-    while (true) {
-      const cachedKey = unlocked.get(path);
-      if (cachedKey !== undefined) return cachedKey;
-      const text = `Passphrase for ${path}`;
-      const reply = await ask({ kind: 'text', where, text, about, hidden: true, sharable: false });
-      if (reply === null) throw new Error(`${path} was not opened`);
-      const key = parsePrivateKey(encryptedKey, reply.secret.reveal());
-      if (key !== null) unlocked.set(path, key);
-      about = 'That was not the right passphrase.';
-    }
-  };
-
   return (
     { identity, ssh = {} }: Pick<HostConfig, 'identity' | 'ssh'>,
-    { where, ask, note }: Parts,
+    { where, ask, note }: LoginContext,
   ): LoginKeys => {
     const files = identity.map((path) => {
       const key = unlocked.get(path);
@@ -136,6 +144,8 @@ export const createKeyring = (agent?: string) => {
     for (const text of describeSkipped(skipped)) note(text);
 
     const certificates = identity.map((path) => readPublicKey(`${path}-cert.pub`));
+    // Why the system's `ssh` may succeed where ssh2 fails. The files may give a reason now. The agent may give one
+    // later, when it lists a key that ssh2 can't use, or refuses to sign.
     let fallbackReason = [...unusableFiles.map(({ publicKey }) => publicKey), ...certificates]
       .map((publicKey) => publicKey && fallbackReasonOfKey(publicKey))
       .find(Boolean);
@@ -144,6 +154,7 @@ export const createKeyring = (agent?: string) => {
       fallbackReason = 'the agent signs only for ssh';
       throw error;
     };
+
     if (!agent) note('there is no agent (SSH_AUTH_SOCK is not set)');
     const fetchAgentKeys = async (): Promise<LoginKey[]> => {
       if (!agent) return [];
@@ -164,7 +175,9 @@ export const createKeyring = (agent?: string) => {
         return [];
       }
     };
-    const unlockFile = ask && ((path: string, locked: string) => unlock(path, locked, where, ask));
+
+    const unlockFile =
+      ask && ((path: string, encryptedKey: string) => unlockKey(unlocked, path, encryptedKey, where, ask));
     return {
       offers: offerKeys({ files, unusableFiles, fetchAgentKeys, unlockFile }, ssh),
       needsPassphrase: unusableFiles.some(({ locked, publicKey }) => locked && publicKey),

@@ -19,7 +19,7 @@ export interface Passwords {
   refused(where: string, secret: Secret): void;
   /** Records that a host accepted its password. Only now other hosts get it, if the user allowed that. */
   accepted(where: string): void;
-  /** The answers that the system's `ssh` got about passphrases and host keys, by its question. */
+  /** The user's answers to the prompts of the system's `ssh` about passphrases and host keys, keyed by prompt. */
   readonly forSsh: Map<string, Secret>;
 }
 

@@ -6,6 +6,9 @@ import { homedir, tmpdir } from 'node:os';
 import { type Duplex, pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 
+// The console talks to the system's `ssh` through two pairs of named pipes: `ask` for prompts, and `way` for a
+// connection through a jump host. The side of `ssh` reads `NAME.in` and writes `NAME.out`.
+
 /** The SSH_ASKPASS program. It passes the prompt and the answer through the named pipes beside it. */
 const askpass = `#!/bin/sh
 exec <"$0.in"

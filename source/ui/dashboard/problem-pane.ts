@@ -8,13 +8,14 @@ import { findingLines } from '../screens/findings.ts';
 import { severityGlyph } from '../text/glyphs.ts';
 import { line, span } from '../text/spans.ts';
 
-/** The finding to work on first in its pane, and the key that the pane offers for it. */
+const FINDINGS_SCREEN_KEY = 'f';
+
+/** The dashboard's pane about the most urgent finding, and the key that starts its fix, if the pane offers one. */
 export type Problem = { readonly pane: PaneContent; readonly key: string | null };
 
 /**
- * Returns the finding to work on first in at most `room` lines of text, with the titles of the next ones if there is
- * room. Returns null if there are no findings, or only those of severity `info`.
- * `target` is the peer that keys act on.
+ * Builds the pane that explains the most urgent finding, followed by the titles of up to three more. Its text has at
+ * most `room` lines. `target` is the selected peer. Returns null if no finding is more severe than `info`.
  */
 export function findProblem(
   context: ScreenContext,
@@ -23,6 +24,7 @@ export function findProblem(
   target: HostAddress | null,
 ): Problem | null {
   const { view } = context.model;
+  // Causes come before their effects, so `first` need not be the most severe finding, which gives the pane its color.
   const [first, ...others] = findingsInWorkOrder(view).filter(({ severity }) => severity !== 'info');
   const [mostSevere] = collectFindings(view);
   if (first === undefined || mostSevere === undefined) return null;
@@ -31,7 +33,7 @@ export function findProblem(
     findingLines(context, first, textWidth(width), target, options);
   const spaced = draw({ isSpaced: true });
   const details = spaced.length <= room ? spaced : draw({ isSpaced: false });
-  const lines = [...firstLines(details, room, 'f')];
+  const lines = [...firstLines(details, room, FINDINGS_SCREEN_KEY)];
 
   const roomForOthers = Math.max(0, Math.min(3, room - details.length - 1));
   const otherTitles = others.slice(0, roomForOthers).map(({ severity, peers, title }) => {
@@ -42,11 +44,13 @@ export function findProblem(
 
   const fix = findFixKey(context, first);
   const isFixVisible = fix !== null && details.length <= room;
-  // A fix without a target works whichever peer is selected.
-  const offersFix = isFixVisible && (fix.target ?? target) === target;
+  // A key acts on the selected peer, so the key of a fix for another peer is not offered.
+  const fixTarget = fix?.target ?? target;
+  const offersFix = isFixVisible && fixTarget === target;
   return {
     pane: {
-      title: others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (f)`,
+      title:
+        others.length === 0 ? '1 finding' : `1 of ${others.length + 1} findings (${FINDINGS_SCREEN_KEY})`,
       frame: 'heavy',
       tone: shownSeverity(view, mostSevere.severity, mostSevere.peers),
       width,

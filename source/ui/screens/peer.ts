@@ -16,7 +16,7 @@ import { currentReading } from '../../host/host-state.ts';
 import type { Known } from '../../host/probe-fields.ts';
 import { describeStartup } from '../../host/startup/describe-startup.ts';
 import type { Model } from '../../session/model.ts';
-import type { Connection } from '../../weave/peer-report.ts';
+import type { Connection, PeerRef } from '../../weave/peer-report.ts';
 import type { Drawing } from '../drawing.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { severityGlyph } from '../text/glyphs.ts';
@@ -116,13 +116,17 @@ function factFields(facts: HostFacts): readonly Field[] {
   ];
 }
 
+/** Names a peer by its host if the console knows the host, and otherwise by its weave nickname. */
+function linkedPeerName(view: ClusterView, peer: PeerRef) {
+  const member = view.memory.directory.byRef(peer);
+  return member ? displayName(view, member) : labelOfName(view, peer.nickname);
+}
+
 /** Draws one row of `weave status connections`. A peer's connection to itself always fails, and is left out. */
 function connectionLines(view: ClusterView, connection: Connection, columns: number): readonly Line[] {
   const { state, address, peer, info, fault, outbound } = connection;
   if (fault === 'ourself') return [];
-  // The other end gets its host's name if the console knows that host, and otherwise goes by its weave nickname.
-  const member = peer && view.memory.directory.byRef(peer);
-  const name = member ? displayName(view, member) : peer && labelOfName(view, peer.nickname);
+  const name = peer && linkedPeerName(view, peer);
   const endpoint = outbound ? `to ${address}` : `from ${address}`;
   const other = name === null ? endpoint : `${endpoint}  ${name}`;
   const { tone } = linkSign[state === 'waiting' ? 'connecting' : state];

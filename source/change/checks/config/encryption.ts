@@ -52,6 +52,7 @@ export const encryptionKept = (from: HostAddress, members: readonly HostAddress[
     const advice = msg`Afterwards, run ${consoleCommand('restart', '--together')}.`;
     if (!encryptsNow)
       return warn(msg`The running peers do not encrypt, and all hosts get a WEAVE_PASSWORD. ${advice}`);
+    // The rule fails if weave on `from` runs with a password other than the one in its file.
     const isNewPassword = failedResults(passwordInUseRule.check(toRuleContext(context), [from])).length > 0;
     if (!isNewPassword) return null;
     return warn(

@@ -44,6 +44,7 @@ type Edited = {
 
 /** Returns why this assignment is wrong on any host, or undefined if it isn't. A null value unsets the variable. */
 const whyRefused = ([name, value]: readonly [string, string | null]): Message | undefined => {
+  // The only ignored variable is IPTABLES_BACKEND, so the advice is about iptables-legacy and iptables-nft.
   if (weaveSettings.get(name)?.isIgnored) {
     const advice = msg`For legacy, use weave ${LAST_WITH_LEGACY}: ${consoleCommand('upgrade', '--download', LAST_WITH_LEGACY)}. For a later one, switch the hosts to iptables-nft and reboot them.`;
     return msg`The router ignores ${name}: its release decides which iptables it uses. ${advice}`;

@@ -4,10 +4,10 @@ import { isHostIp, isIpv4Range } from '../../../host/address.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec } from '../../params.ts';
 import { defineState, listField, type SavedState, textField } from '../../saved-state.ts';
 
-/**
- * What a person has said about the addresses of new hosts in the cluster. Without either, the peers' network
- * decides.
- */
+// A new host may have several IP addresses. The options `--address` and `--network` choose which one goes into PEERS,
+// the list of hosts that weave connects to. The choice is saved with the change, so that it can be resumed.
+
+/** The values of `--address` and `--network`. If neither is given, the network of the existing peers is used. */
 export type AddressChoice = {
   /** One address for each new host, in their order. */
   readonly addresses?: readonly string[];
@@ -44,11 +44,14 @@ const parseAddresses = ({ address }: Arguments): readonly string[] | undefined =
   );
 };
 
-/** Returns `--address` and `--network` in their stored form. Throws UsageProblem. */
+/** Validates `--address` and `--network`, and returns them as state for the caller to save. Throws UsageProblem. */
 export const storeAddressChoice = (args: Arguments): SavedState =>
   choiceState.write({ addresses: parseAddresses(args), network: parseNetwork(args) });
 
-/** Returns the stored choice; undefined if it is not valid. Earlier releases stored none, which is valid. */
+/**
+ * Reads the choice from saved state; undefined if a value is malformed. Both values may be missing, as in a change that
+ * an earlier release began.
+ */
 export const restoreAddressChoice = (saved: SavedState): AddressChoice | undefined => {
   const { addresses, network } = choiceState.read(saved);
   if (addresses?.some((address) => !isHostIp(address)) || (network && !isIpv4Range(network)))
@@ -75,6 +78,7 @@ export const joinParams: ParamsSpec<AddressChoice> = {
         `--address needs one address for each new host: ${count}, not ${given}. Nothing was changed.`,
       );
   },
+  // The options need nothing from the hosts, so they resolve alike with and without access to them.
   resolve: (args) => ({ saved: storeAddressChoice(args) }),
   resolveFromView: (args) => ({ saved: storeAddressChoice(args) }),
   restore: ({ saved }) => restoreAddressChoice(saved),

@@ -66,9 +66,9 @@ const parseAssignment = (
 };
 
 /**
- * Returns the kind of restart that applies all these variables: a `restart` or `reboot` of one host at a time, a
- * restart of all `together`, or that with a new `mtu` for the bridges. A variable that weave doesn't read gets a
- * `restart`, since the unit may use it.
+ * Returns the kind of restart that applies all these variables. `restart` and `reboot` take one host at a time.
+ * `together` restarts all peers at once, and `mtu` also gives their bridges a new MTU. A variable that weave doesn't
+ * read gets a `restart`, since the unit may use it.
  */
 const chooseRollout = (names: readonly string[]): Rollout => {
   const variableNeeding = (rollout: Rollout) =>

@@ -1,11 +1,13 @@
 # Adds `write_file` to lib/edit.sh, to replace $file in one rename.
 # `refuse CODE REASON` ends the script: with 65 if the file is unchanged, and with 70 if it may have been replaced.
 #
-# $mode is for a new file. With `private`, the file gets mode 600 even if it exists, and keeps only its owner.
+# A new file gets the mode $mode, and an existing file keeps its attributes. If $mode is `private`, either gets mode
+# 600, and an existing file keeps only its owner and group.
 #
 # Input: after the line of lib/edit.sh, the number of bytes on one line, then the new content.
 # Uses:  from lib/edit.sh, $base (the expected sha256, or `missing`), $real (the file after symlinks), its $dir, $new
-#        (the temporary file) and $backup.
+#        (the temporary file) and $backup; `check_file` sets these paths, `is_unchanged` compares the file with
+#        $base, and `digest` prints a sha256.
 
 . ./lib/edit.sh
 
