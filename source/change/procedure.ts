@@ -43,8 +43,15 @@ export type Checklist = {
   readonly about?: readonly Message[];
   /** Returns further lines for the plan, which depend on what the hosts say. */
   readonly aboutHosts?: (context: CheckContext) => readonly Message[];
-  /** The choice that the plan offers. It opens the plan again with `args` in place of the same arguments. */
-  readonly choice?: { readonly does: string; readonly label: string; readonly args: Arguments };
+  /** An alternative that the plan offers, such as typing a password instead of generating one. */
+  readonly choice?: {
+    /** The description in the plan. */
+    readonly does: string;
+    /** The short text in the key bar. */
+    readonly label: string;
+    /** The arguments to override when the change is planned again. */
+    readonly args: Arguments;
+  };
   /**
    * The steps that undo the unfinished change, to which a person can switch at any step. They begin with the
    * same pre-check, which doesn't run again.
@@ -115,15 +122,15 @@ type Declaration<Kind extends string, Params> = {
   /** The flag that selects this procedure instead of the other one with the same command. */
   readonly variant?: { readonly flag: string } & Omit<ArgumentSpec, 'syntax'>;
   /**
-   * Whether this procedure runs instead of the first one with the same command, judged by its hosts, their
-   * state and its arguments.
+   * Whether to run this procedure instead of its command's default one. For example, `replace` has a separate
+   * procedure for a dead peer.
    */
   readonly isChosen?: (asked: NamedHosts & { readonly args?: Arguments }, view: ClusterView) => boolean;
   /** The command's name in earlier releases, which still works. */
   readonly alias?: string;
   /**
-   * Set if earlier releases took the command's name for that of a cluster. A cluster with this name still
-   * opens by it.
+   * Set if a cluster with the same name takes precedence over the command. If a cluster is named `move`,
+   * `weave-console move` opens it, as it did before that command existed.
    */
   readonly yieldsToCluster?: true;
   /** Which hosts it works with, if these are not the peers. */

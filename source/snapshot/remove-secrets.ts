@@ -9,7 +9,11 @@ import { rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
 const DIGEST = /\b[0-9a-f]{64}\b/g;
+/** Matches the checksum in `HIDDEN_NAME_123`, which a host sends in place of a name that may be secret. */
 const NAME_CHECKSUM = new RegExp(`(?<=${NAME_ALIAS})\\d+`, 'g');
+
+/** Matches the checksum of the lock record, in the line `sum CHECKSUM`. */
+const LOCK_CHECKSUM = /(?<=^sum ).+/;
 
 const safeText = (text: string): string => redactLabelledSecrets(text).replace(DIGEST, '(removed)');
 
@@ -47,7 +51,8 @@ const safeTestedHost = (host: TestedHost): TestedHost => ({
 export const removeSecrets = (snapshot: Snapshot): Snapshot => {
   const numberOf = createNumbering();
   const serial = (text: string) => String(numberOf(text)).padStart(text.length, '0');
-  const unresolved = snapshot.hosts.flatMap(({ facts }) =>
+  // Host names that failed to resolve are no secrets, and stay readable in log lines.
+  const unresolvedHostNames = snapshot.hosts.flatMap(({ facts }) =>
     'lines' in facts ? new ProbeFields(facts.lines).all('unresolved') : [],
   );
   const safeFact = (field: string, text: string): string => {
@@ -58,7 +63,7 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     // These fields hold only names. Redaction would mistake a name such as `auth-token` for the label of a secret.
     if (/^(?:attached-container|unlinked-container|foreign-name|firewall[a-z-]*)$/.test(field)) return text;
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
-    if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolved);
+    if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolvedHostNames);
     // The probe has redacted these already. A second pass would also remove peers from the list.
     const isRedacted = /^(?:environment|unit-line|(?:running|container)-arguments|\w+-secret)$/.test(field);
     return (isRedacted ? text : redactLabelledSecrets(text))
@@ -75,7 +80,7 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     lock:
       'lines' in lock
         ? {
-            lines: lock.lines.map((line) => line.replace(/(?<=^sum ).+/, serial)),
+            lines: lock.lines.map((line) => line.replace(LOCK_CHECKSUM, serial)),
             record: safeRecord(lock.record),
           }
         : { problem: { ...lock.problem, text: redactLabelledSecrets(lock.problem.text) } },

@@ -109,16 +109,17 @@ const askInBatch = async (
     if (sharedOutput === null) return askSsh();
     return sharedOutput.replace(HOSTNAME_LINE, `hostname ${profile.hostName}`);
   }
-  const freshOutput = askSsh();
-  // An answer stands for other hosts only if ssh agrees on the address of its own host.
-  const reusableOutput = freshOutput.then((output) =>
+  // This is the first host with its profile. Later ones reuse its output, but only if ssh prints the HostName that
+  // the profile predicts: otherwise the profile can't be trusted.
+  const ownOutput = askSsh();
+  const reusableOutput = ownOutput.then((output) =>
     HOSTNAME_LINE.exec(output ?? '')?.[1] === profile.hostName ? output : null,
   );
   outputByProfile.set(
     key,
     reusableOutput.catch(() => null),
   );
-  return freshOutput;
+  return ownOutput;
 };
 
 /**

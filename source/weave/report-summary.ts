@@ -60,13 +60,13 @@ export const renderSummary = ({ Ready, Version, Router, IPAM }: WeaveReport): st
   return summaryLines.join('\n');
 };
 
-/** The summary of a report, by which later summaries can stand in for the report. */
+/** A fetched report with its summary. Later summaries are compared with it, to avoid fetching the report again. */
 export type ReportSummary = {
   /** Whether it equals an earlier one, apart from the usage. */
   readonly repeats: (earlier: ReportSummary) => boolean;
   /**
-   * Returns the report as it is at a later summary; null if more than the usage has changed, and it must be fetched.
-   * While the usage stays the same, so does the object.
+   * Returns the report, updated with the usage line of a `later` summary; null if another line has changed, so that
+   * the report must be fetched. Successive calls with the same usage return the same object.
    */
   readonly reportAt: (later: string) => PeerReport | null;
 };

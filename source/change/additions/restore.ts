@@ -16,6 +16,7 @@ import { commandAction, parallelAction } from '../steps/action.ts';
 import { hostAddresses, type Step, step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import {
+  type AddedName,
   type Additions,
   countAdditions,
   findAdditions,
@@ -25,8 +26,9 @@ import {
 import { listAdditions, summarizeCommands } from './describe.ts';
 import { additionsState, crowdsLockRecord, saveAdditions, savedAdditions } from './saved-additions.ts';
 
-// The step that puts a host's additions (DNS names of `weave dns-add`, addresses of `weave expose`) back. They were saved
-// in the record of the maintenance lock, which has a size limit, and is "crowded" when it is more than half full.
+// The step that puts a host's additions (DNS names of `weave dns-add`, addresses of `weave expose`) back after weave
+// has lost them. They were saved in the record of the maintenance lock. A missing addition is `restorable` now,
+// `waiting` for its container to come back, or `taken`: somebody else has its address.
 
 /** Returns the saved additions that a host lacks now, or null if that could not be read. */
 const missingOn = (context: CheckContext, id: HostAddress) =>
@@ -51,8 +53,8 @@ const additionsAreBack = (ids: readonly HostAddress[]): Check =>
   );
 
 /**
- * Returns what to save after a host's restore step: whether names still wait for their containers. In a crowded
- * lock record, the host's additions also shrink to those that it still lacks.
+ * Returns what to save after a host's restore step: whether names still wait for their containers. If the lock record
+ * is over half of its size limit, this also makes room, by keeping only the additions that the host still lacks.
  */
 export const stateAfterRestore = (context: CheckContext, id: HostAddress): SavedState => {
   const missing = missingOn(context, id);
@@ -60,21 +62,21 @@ export const stateAfterRestore = (context: CheckContext, id: HostAddress): Saved
   const { restorable, waiting, taken } = missing;
   const waitingFlag = waiting.length > 0 ? additionsState.write({ isWaiting: true }, id) : {};
   if (!crowdsLockRecord(context.saved)) return waitingFlag;
-  // Saving again would forget how many additions the lock record had no room for.
+  // `dropped` counts the additions that never fitted into the record. Saving again would lose that count.
   if (savedAdditions(context.saved, id).dropped > 0) return waitingFlag;
-  const names = [...restorable.names, ...waiting, ...taken.names];
-  return {
-    ...waitingFlag,
-    ...saveAdditions({ names, exposed: [...restorable.exposed, ...taken.exposed] }, id),
+  const stillMissing: Additions = {
+    names: [...restorable.names, ...waiting, ...taken.names],
+    exposed: [...restorable.exposed, ...taken.exposed],
   };
+  return { ...waitingFlag, ...saveAdditions(stillMissing, id) };
 };
 
-/**
- * Whether an addition has a fixed address, which another peer may have taken by now. Only a name that is registered
- * for the container (`owner`) that also had its address (`holder`) has none: it follows that container.
- */
+/** Whether a DNS name points to the container that it is registered for, and so follows it to a new address. */
+const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner === holder;
+
+/** Whether any addition needs its old address back, which another peer may have taken by now. */
 const hasFixedAddress = ({ names, exposed }: Additions): boolean =>
-  exposed.length > 0 || names.some(({ owner, holder }) => owner !== holder);
+  exposed.length > 0 || !names.every(followsItsContainer);
 
 /** What a restore step shows in place of its commands if it has several hosts, or nothing to list. */
 const GENERIC_SUMMARY = 'weave dns-add, weave expose';
@@ -103,6 +105,7 @@ export const restoreStep = (
     why: 'Weave has forgotten them. No name goes to an address that another container has by now.',
     on: singleHost?.address ?? null,
     isRestore: true,
+    // The operator may skip the step, and is shown this reason.
     optional: 'the end of the change lists what is missing',
     reads: hasFixedAddresses ? readsOn(peers) : [],
     preconditions: [lockHeldOnAll(ids)],

@@ -36,8 +36,9 @@ import {
   unreadGroupHosts,
 } from './step-readings.ts';
 
-// Decides whether the current step of a change may start. A group is several steps that the operator confirms at once.
-// A batch is several confirmed steps whose commands are sent at the same time. The pre-check is a change's first step.
+// Decides whether the current step of a change may start: see `evaluateStep`, at the end. A group is several steps that
+// the operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time. The
+// pre-check is a change's first step.
 
 /** Returns the key `STEP/CHECK` under which a run stores an accepted warning or an overridden check. */
 export const stepCheckKey = (step: Step, check: string): string => `${step.id}/${check}`;
@@ -79,7 +80,7 @@ const isAccepted = (run: Run, step: Step, warning: CheckRecord): boolean => {
   const ownKey = stepCheckKey(step, check);
   const [preCheck = step] = allSteps(run);
   const sameCheckInPreCheck = stepCheckKey(preCheck, check);
-  // The pre-check shows a later step's warning under the name `STEP/CHECK`, so that key has three parts.
+  // A warning of this step that was accepted in advance is stored as `PRE-CHECK/STEP/CHECK`.
   const foreseenByPreCheck = stepCheckKey(preCheck, ownKey);
   const keys = mandatory ? [ownKey] : [ownKey, sameCheckInPreCheck, foreseenByPreCheck];
   return keys.some((key) => {

@@ -13,6 +13,7 @@ import type { StepOutcome } from './parallel-outcome.ts';
 
 // The types of the engine that carries out a change. The pure function `transition` takes a `Run` and a `RunEvent`, and
 // returns the next `Run` with the `RunEffect`s to perform. Their results come back as further events.
+// The operator confirms steps one by one, or a group of them at once, such as the same edit on every host.
 
 /** A phase with the time at which the step entered it, and the latest check results. */
 type CheckedPhase<Name> = {
@@ -34,7 +35,7 @@ export type StepPhase =
       readonly confirmationId: number;
       /** The command that was shown, and will be sent. Null if nothing is sent. */
       readonly command: Command<'changes'> | null;
-      /** The commands for the other hosts of a parallel step. */
+      /** If the step runs on several hosts at once: the commands for all hosts but the first. */
       readonly alongside?: readonly HostCommand[];
       /** What a person sees of this step and of the rest of its group, with secrets, by step id. */
       readonly shown: ReadonlyMap<string, Secret>;
@@ -90,9 +91,9 @@ export type Run = {
   readonly at: number;
   /** The phase of each step, by index. */
   readonly phases: readonly StepPhase[];
-  /** The accepted warnings, by `STEP/CHECK`. A warning must be accepted again if any of its parts changes. */
+  /** The warnings that the operator has accepted, by `STEP/CHECK`. A warning that changes must be accepted again. */
   readonly acknowledged: ReadonlyMap<string, CheckRecord>;
-  /** The file contents whose warning was accepted. The acceptance covers every host that gets the same bytes. */
+  /** Like `acknowledged`, for warnings about a file: each content is accepted once, for all hosts that get it. */
   readonly accepted: readonly Secret[];
   /** The overridden checks, by `STEP/CHECK`: the check's sentence (`because`) and the operator's `reason`. */
   readonly overridden: ReadonlyMap<string, { readonly because: Message; readonly reason: string }>;
@@ -114,10 +115,7 @@ export type Run = {
   readonly pausing: boolean;
   /** Set if the operator gave the run up for a rollback, which needs the lock itself. */
   readonly isGivenUp?: true;
-  /**
-   * The failure for which the engine itself has turned to the rollback. The question of the rollback begins with
-   * it.
-   */
+  /** The failure that made the engine switch to the rollback. It is shown when the operator is asked to confirm. */
   readonly rollbackCause?: Message;
   /** The latest check context, or null before the first one arrives. */
   readonly context: CheckContext | null;
@@ -143,7 +141,7 @@ export type RunEvent =
       readonly typed?: string;
       /** Also confirms the rest of its group. */
       readonly group?: boolean;
-      /** Also confirms the later turns of a rolling change, as far as they do the same. */
+      /** In a change that goes peer by peer, also confirms the remaining peers, as far as their steps do the same. */
       readonly rest?: boolean;
     }
   /** Accept the warning of this check. */
@@ -162,7 +160,7 @@ export type RunEvent =
   | { readonly kind: 'pause' }
   /** End the run and release the lock, so that a separate change can roll an upgrade back. */
   | { readonly kind: 'give-up' }
-  /** Go on with the steps of the procedure's `rollback` instead of its own. */
+  /** Undo the change within this run, by switching to the steps of the procedure's `rollback`. */
   | { readonly kind: 'roll-back' }
   | { readonly kind: 'progress'; readonly attempt: number; readonly progress: Progress }
   | { readonly kind: 'lock'; readonly lock: LockState };
@@ -172,14 +170,13 @@ export type EventOf<Kind extends RunEvent['kind']> = Extract<RunEvent, { kind: K
 
 /** A side effect that a transition asks for. The effect runner performs them in order. */
 export type RunEffect =
-  /**
-   * Read these hosts, and run the traffic test of the step `testsFor`. With `renews`, work that is in progress is
-   * enough.
-   */
+  /** Read these hosts. */
   | {
       readonly kind: 'inspect';
       readonly hosts: readonly HostAddress[];
+      /** A step whose traffic test must run, too. */
       readonly testsFor?: Step;
+      /** Set for a mere refresh: a reading or test that is already in progress is not repeated. */
       readonly renews?: true;
     }
   /**

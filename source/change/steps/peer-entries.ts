@@ -40,6 +40,15 @@ const describeAddresses = (view: ClusterView, host: HostConfig, entry: string): 
   return [`${hostDisplayName(view, host.address)}: SSH goes to ${host.host}, and PEERS gets ${entry}.`];
 };
 
+/** Finds the address at which peers will reach a new host: in `network` if given, else in the peers' own network. */
+const findNewHostAddress = (
+  view: ClusterView,
+  host: HostConfig,
+  network: AddressChoice['network'],
+  members?: readonly HostFacts[],
+): ClusterAddress =>
+  network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
+
 /**
  * Returns how PEERS will name the members and the hosts that join them. The entry of a new host is the one given in
  * `addresses`, else it is chosen by the host's address in `network`, or in the network that the members use.
@@ -51,18 +60,13 @@ export const entriesForJoining = (
 ): DescribedEntries => {
   const newIds = hostAddresses(newHosts);
   const givenAddress = (id: HostAddress) => addresses?.[newIds.indexOf(id)];
-  // A member that no list names yet may get its address on the network of the new hosts, which these stand for.
-  const newcomers = network ? [network] : (addresses ?? newIds);
-  const memberEntry = (view: ClusterView, id: HostAddress) => listEntryFor(view, id, newcomers);
-  const clusterAddressOf = (
-    view: ClusterView,
-    host: HostConfig,
-    members?: readonly HostFacts[],
-  ): ClusterAddress =>
-    network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
+  // If a member has several addresses and is not in PEERS yet, the subnet of the new hosts helps to choose one.
+  const subnetHints = network ? [network] : (addresses ?? newIds);
+  const memberEntry = (view: ClusterView, id: HostAddress) => listEntryFor(view, id, subnetHints);
   const candidatesFor = (view: ClusterView, host: HostConfig): readonly string[] => {
     const given = givenAddress(host.address);
-    return given ? [withListPort(view, given)] : possibleEntries(view, host, clusterAddressOf(view, host));
+    if (given) return [withListPort(view, given)];
+    return possibleEntries(view, host, findNewHostAddress(view, host, network));
   };
   const chooseForNewHost = (context: CheckContext, host: HostConfig): string => {
     const { view } = context;
@@ -70,7 +74,7 @@ export const entriesForJoining = (
     if (given) return withListPort(view, given);
     const members = factsOfHosts(context, memberIds);
     const hostFacts = lookUpHost(context, host.address).facts;
-    return chooseNewEntry(view, host, hostFacts, members, clusterAddressOf(view, host, members));
+    return chooseNewEntry(view, host, hostFacts, members, findNewHostAddress(view, host, network, members));
   };
   const newEntries = memoize(
     (context: CheckContext) =>
@@ -83,11 +87,8 @@ export const entriesForJoining = (
     issue: (context, id) => {
       const given = givenAddress(id);
       if (given) return givenAddressIssue(context, id, given);
-      const address = clusterAddressOf(
-        context.view,
-        requireHost(newHosts, id),
-        factsOfHosts(context, memberIds),
-      );
+      const host = requireHost(newHosts, id);
+      const address = findNewHostAddress(context.view, host, network, factsOfHosts(context, memberIds));
       return unclearAddressIssue(
         context,
         id,
@@ -95,17 +96,21 @@ export const entriesForJoining = (
         'start this change from the command line with --address IP',
       );
     },
-    candidates: (on, view) => {
+    // Returns the entries that `dialingHost` must try to connect to, each with its port.
+    candidates: (dialingHost, view) => {
       // Without a view of the cluster, the SSH addresses stand in for the entries.
       const portByMemberEntry = new Map(
         memberIds.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]),
       );
       const newHostEntries = view ? newHosts.flatMap((host) => candidatesFor(view, host)) : newIds;
       // A new host tries everybody, and a member only the new hosts.
-      const toTry = newIds.includes(on) ? [...portByMemberEntry.keys(), ...newHostEntries] : newHostEntries;
-      return new Map(
-        toTry.map((entry) => [entry, portByMemberEntry.get(entry) ?? portAfterCopy(view, newIds, memberIds)]),
-      );
+      const toTry = newIds.includes(dialingHost)
+        ? [...portByMemberEntry.keys(), ...newHostEntries]
+        : newHostEntries;
+      // New hosts get a copy of a member's settings, and with it that member's port.
+      const portOf = (entry: string) =>
+        portByMemberEntry.get(entry) ?? portAfterCopy(view, newIds, memberIds);
+      return new Map(toTry.map((entry) => [entry, portOf(entry)]));
     },
     describe: (context) =>
       newHosts.flatMap((host) => {

@@ -44,11 +44,43 @@ const isStandardUnit = (text: string | undefined, host: HostConfig): boolean =>
 const unitFileMode = (mode: string | null | undefined): FileMode =>
   mode === '600' || mode === '640' || mode === '400' ? '600' : '644';
 
+/** Returns the path to which a unit is written. A unit there overrides that of a package, which is never replaced. */
+const adminUnitPathOf = (host: HostConfig): string => `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
+
+/** A `UnitChange`, compared with the file that the host has now. */
+type PlannedWrite = UnitChange & {
+  /** The drop-in or target to write. Absent if the unit itself is written. */
+  readonly dropInOrTarget?: { readonly name: string };
+  readonly diff: ReturnType<typeof fileDiff>;
+  /** The digest that the file must still have, or `missing` for a new file. If it is unknown, nothing is written. */
+  readonly oldDigest: string | null;
+};
+
+/** Compares a change with the host's present file. Returns null if the host, drop-in or target was not read. */
+const compareWithHost = (
+  context: CheckContext,
+  host: HostConfig,
+  change: UnitChange | null,
+): PlannedWrite | null => {
+  const { facts, unit } = lookUpHost(context, host.address);
+  if (change === null || facts === null) return null;
+  const diffFrom = (oldText = '') => fileDiff(redactUnit(oldText), redactUnit(change.text));
+  if (change.path === null) {
+    const { unitFile } = facts;
+    const hasAdminUnit = unit?.load !== 'not-found' && unitFile.path.endsWith(adminUnitPathOf(host));
+    const oldDigest = hasAdminUnit ? unitFile.digest : 'missing';
+    return { ...change, diff: diffFrom(unitFile.content?.reveal()), oldDigest };
+  }
+  const dropInOrTarget = findFile(facts, change.path);
+  if (!dropInOrTarget || dropInOrTarget.state === 'unreadable') return null;
+  const oldDigest = dropInOrTarget.state === 'missing' ? 'missing' : dropInOrTarget.digest;
+  return { ...change, dropInOrTarget, diff: diffFrom(dropInOrTarget.content?.reveal()), oldDigest };
+};
+
 /**
- * Returns the `action`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`. A
- * package's unit is never replaced: the new one goes into the administrator's folder, which takes precedence.
- * `file` says how the plan shows the file; its default path is that of the new unit. `unitChange` returns null if
- * there is no text to write, and the step then has no command.
+ * Returns the `action`, `undo` and `diff` of a step that writes a unit, drop-in or target on `host`.
+ * @param file How the plan shows the file. Its path defaults to that of the new unit.
+ * @param unitChange Returns what to write. If it returns null, the step has no command.
  */
 export const unitFileEdit = (
   runId: string,
@@ -57,23 +89,8 @@ export const unitFileEdit = (
   unitChange: (context: CheckContext) => UnitChange | null,
 ) => {
   const id = host.address;
-  const adminUnitPath = `${ADMIN_UNIT_DIR}/${unitName(host.unit)}`;
-  /**
-   * Plans the write. `dropInOrTarget` is undefined for the unit itself. `oldDigest` is the
-   * digest that the file must still have, or `missing` for a new file. Without a digest, nothing is written.
-   */
-  const planWrite = memoize((context: CheckContext) => {
-    const change = unitChange(context);
-    const { facts, unit } = lookUpHost(context, id);
-    if (change === null || facts === null) return null;
-    const dropInOrTarget = change.path === null ? undefined : findFile(facts, change.path);
-    if (change.path !== null && (!dropInOrTarget || dropInOrTarget.state === 'unreadable')) return null;
-    const old = dropInOrTarget ?? facts.unitFile;
-    const hasAdminUnit = () => unit?.load !== 'not-found' && facts.unitFile.path.endsWith(adminUnitPath);
-    const isNew = dropInOrTarget ? dropInOrTarget.state === 'missing' : !hasAdminUnit();
-    const diff = fileDiff(redactUnit(old.content?.reveal() ?? ''), redactUnit(change.text));
-    return { ...change, dropInOrTarget, diff, oldDigest: isNew ? 'missing' : old.digest };
-  });
+  const adminUnitPath = adminUnitPathOf(host);
+  const planWrite = memoize((context: CheckContext) => compareWithHost(context, host, unitChange(context)));
   const command = (context: CheckContext): Command<'changes'> | null => {
     const planned = planWrite(context);
     if (!planned?.oldDigest) return null;
@@ -159,10 +176,11 @@ const copyUnitFileStep = (
     const text = copiedUnitFileText(copy, path, part);
     if (text !== null) return { path, text, mode: source?.mode };
     // A .target file that is missing in the source's administrator folder comes from a package, and is not copied.
-    // The host's own text is returned, so that the step finds nothing to change.
     const isFromPackage = source && 'state' in source && source.state === 'missing';
     if (!path || !isFromPackage) return null;
-    return { path, text: findFile(copy.targetFacts, path)?.content?.reveal() ?? '', mode: source.mode };
+    // Null would block the step. With the text that the host already has, the step finds nothing to change.
+    const unchangedText = findFile(copy.targetFacts, path)?.content?.reveal() ?? '';
+    return { path, text: unchangedText, mode: source.mode };
   };
   const knownAs = (context: CheckContext) =>
     isStandardUnit(unitChange(context)?.text, host) ? STANDARD_UNIT_LABEL : null;

@@ -33,19 +33,23 @@ function changeUnderLock(lock: LockView): RunningChange | null {
 }
 
 /**
- * Returns the running change as far as it adds hosts, so that these aren't reported as unknown peers. What
- * other changes do is real, and stays in the status.
+ * Returns an `add` change for the hosts that are joining the cluster, such as the new host of a running `replace`.
+ * Null if no host is joining.
  */
 export const runningAdd = (lock: LockView): RunningChange | null => {
   const [target, ...newHosts] = addedHosts(changeUnderLock(lock));
   return target === undefined ? null : runningChange(addPeer.kind, target, newHosts);
 };
 
-/** Returns the view with what findings must know of the change that holds the lock. */
+/**
+ * Tells the view about the running change, to avoid two false alarms: a joining host as an unknown peer, and peer lists
+ * that disagree about a host that is being added or removed. Other effects, such as a stopped peer, are still reported.
+ */
 export const withRunningChange = (view: ClusterView, lock: LockView): ClusterView => {
-  const change = changeUnderLock(lock);
-  const rewritesPeerLists = change?.effect === 'adds' || change?.effect === 'removes';
-  return { ...view, change: runningAdd(lock), relistedHosts: rewritesPeerLists ? changedHosts(change) : [] };
+  const running = changeUnderLock(lock);
+  const rewritesPeerLists = running?.effect === 'adds' || running?.effect === 'removes';
+  const addedOrRemovedHosts = rewritesPeerLists ? changedHosts(running) : [];
+  return { ...view, change: runningAdd(lock), relistedHosts: addedOrRemovedHosts };
 };
 
 /** Throws UsageProblem if this cluster may not be tested. */
@@ -63,10 +67,9 @@ export const refuseTestIfReadOnly = ({ readOnly, cluster }: Inventory): void => 
 export const readStatus = (connections: Connections, test?: TrafficRequest): Promise<Status> =>
   withPoll(connections, async (polled, read) => {
     const { inventory, clock, lastTraffic } = connections.parts;
-    let view = {
-      ...polled,
-      traffic: (inventory.copy ? lastTraffic : loadLastTraffic(inventory)) ?? undefined,
-    };
+    // The traffic test saved on this machine is of the real hosts. A copy, such as a snapshot, doesn't use it.
+    const previousTest = inventory.copy ? lastTraffic : loadLastTraffic(inventory);
+    let view = { ...polled, traffic: previousTest ?? undefined };
     if (test) {
       // The hosts were read a moment ago.
       const traffic = await testTraffic(

@@ -5,7 +5,7 @@ import { allHosts, type ClusterView, type HostLabels } from '../cluster-view.ts'
 
 // A label is what people see and type for a host: a short form of its name, or else its address.
 
-/** The length up to which names are easier to read listed one by one than folded into a range. */
+/** Names up to this length are listed one by one (`h1 h2 h3`). In a view with labels, longer ones fold into ranges. */
 export const MAX_UNFOLDED_NAME = 4;
 
 type Hosts = Pick<ClusterView, 'peers' | 'outside'>;
@@ -38,15 +38,18 @@ const chooseLabels = (hosts: Hosts, names: ReadonlyMap<HostAddress, string>): Ho
   const hostsByWord = Map.groupBy(hostWords, ({ word }) => word);
   const labelOf = (id: HostAddress, name: string): string => {
     const label = short.get(nameIfUnique(id, name)) ?? id;
-    const isTaken =
-      label === name ? names.has(label) : hostsByWord.get(label)?.some(({ address }) => address !== id);
-    return isTaken ? id : label;
+    const isShortened = label !== name;
+    const isHostAddress = names.has(label);
+    if (!isShortened) return isHostAddress ? id : label;
+    const meansAnotherHost = hostsByWord.get(label)?.some(({ address }) => address !== id);
+    return meansAnotherHost ? id : label;
   };
   return new Map([...names].map(([id, name]) => [id, { name, label: labelOf(id, name) }]));
 };
 
 /** Gives each host the label that it had `before`. Any other gets its fresh label, or its address if that is taken. */
 const keepEarlierLabels = (fresh: HostLabels, before: HostLabels): HostLabels => {
+  // A label that is only the host's address is not kept, so that the host can still get a name.
   const kept = new Map([...before].filter(([id, { label }]) => label !== id));
   const taken = new Set([...kept.values()].map(({ label }) => label));
   return new Map(
@@ -73,19 +76,19 @@ export const hostLabels = (hosts: Hosts, before?: HostLabels, isFrozen = false):
   return keepEarlierLabels(fresh, before);
 };
 
-/** Returns the view for people, in whose texts hosts go by their labels. */
+/** Adds labels to a view, so that messages name its hosts by them. */
 export const withLabels = (view: ClusterView): ClusterView => {
   const labels = hostLabels(view);
-  // What is cached for the view, such as its findings, is still good if no text would differ.
-  const isSame = [...labels.values()].every(
+  // If no name is shortened or folded, return the same object, so that its cached findings stay valid.
+  const changesNoText = [...labels.values()].every(
     ({ name, label }) => label === name && name.length <= MAX_UNFOLDED_NAME,
   );
-  return isSame ? view : { ...view, labels };
+  return changesNoText ? view : { ...view, labels };
 };
 
 /**
- * Returns the label of the one host with this name, as reports and logs have it.
- * A former host is shortened like the others.
+ * Returns the label for a full host name from a report or log. A name that no host has any more is shortened like the
+ * others. If the result would be ambiguous, the name is returned unchanged.
  */
 export const labelOfName = ({ labels }: Pick<ClusterView, 'labels'>, name: string): string => {
   if (labels === undefined || isIp(name)) return name;

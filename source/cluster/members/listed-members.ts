@@ -33,15 +33,15 @@ const isListTooShort = (
   return peersInMesh > listedWithItself;
 };
 
-/** The addresses of the peers that a host is linked with, and that none of these entries means. */
+/** Returns the addresses of a host's linked peers that `entries` list neither by address nor by name. */
 const unlistedLinks = ({ lastReport, lastReading }: HostState, entries: readonly string[]) => {
   const resolved = Object.values(lastReading?.facts.file.resolved ?? {});
-  const words = new Set(
+  const listedHosts = new Set(
     [...entries, ...resolved].flatMap((entry) => [hostPart(entry), shortName(hostPart(entry))]),
   );
   return (lastReport?.report.connections ?? []).flatMap(({ state, address, peer }) => {
     if (state !== 'established' || !peer) return [];
-    const isListed = words.has(hostPart(address)) || words.has(shortName(peer.nickname));
+    const isListed = listedHosts.has(hostPart(address)) || listedHosts.has(shortName(peer.nickname));
     return isListed ? [] : hostPart(address);
   });
 };
@@ -61,7 +61,7 @@ export const listedMembers = (host: HostState): ListedMembers | null => {
   const members = [...new Set([...list, ...linked])];
   if (members.length === 0) return null;
   const resolved = lastReading?.facts.file.resolved ?? {};
-  // A running weave reports a connection to itself if its list names it, so `itself` would have been found.
+  // Weave's report reveals a host's own entry as a connection to itself. Without a report, `itself` is just unknown.
   const isMissingFromOwnList = itself === null && lastReport !== null;
   if (isMissingFromOwnList)
     return { members: [...members, id].sort(compareNumerically), itself: id, resolved };

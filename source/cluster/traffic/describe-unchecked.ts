@@ -32,7 +32,10 @@ export const describeFilters = (facts: BridgeFacts, hostCount: number): string =
   return [...running, ...unread].join(', and ');
 };
 
-/** Returns a sentence for each reason why the path of traffic on some peers is not checked. */
+/**
+ * Returns sentences about the peers whose firewall may or may not let containers talk: first those that could not be
+ * checked, say for lack of root, then those with a packet filter that only a traffic test can judge.
+ */
 export const describeUnchecked = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => {
   const unchecked = groupsBy(uncheckedPeers(view), ({ because }) => because).map((group) => {
     const hosts = listHosts(group);
@@ -41,8 +44,8 @@ export const describeUnchecked = (view: Pick<ClusterView, 'peers' | 'traffic'>):
       msg`Not checked on ${hosts}: whether the firewall lets containers talk, because ${because}`,
     );
   });
-  // Hosts are grouped by the words that each would get alone.
-  const untested = groupsBy(untestedFilters(view), (path) => describeFilters(path, 1)).map((group) => {
+  // Hosts with the same filters share one sentence.
+  const untested = groupsBy(untestedFilters(view), (facts) => describeFilters(facts, 1)).map((group) => {
     const filters = msg`${listHosts(group)} ${describeFilters(group[0], group.length)}`;
     return msg`${filters}; only a test can tell whether containers can talk: ${consoleCommand('traffic')}`;
   });

@@ -182,8 +182,9 @@ const diagnoseSuspect = (view: ClusterView, test: ConnectionTest, suspect: Suspe
   const tcpRule = result === 'open' ? null : blameRule(view, test, 'tcp');
   const isPingTest = port === null;
   const pingRule = isPingTest ? blameRule(view, test, 'ping') : null;
-  // A refusal is an answer too, unless a firewall rule sent it. That is ruled out only if the test saw all rules.
+  // A refusal counts as an answer, unless a firewall rule is known to have sent it.
   const isTcpAnswered = result === 'open' || (result === 'refused' && tcpRule === null);
+  // If the test could not watch all rules, an unseen one may still have sent the refusal.
   const isAnswerFromTarget = result === 'open' || sawAllRules(view, test);
   if (isPingTest && isTcpAnswered)
     return isAnswerFromTarget
@@ -240,9 +241,10 @@ export const diagnoseConnection = (view: ClusterView, test: ConnectionTest): Dia
     const diagnosis = softenIfAnotherAddressAnswers(test, suspect, diagnoseSuspect(view, test, suspect));
     // Only `onlyPingsFail` and `refusedByTargetOrFirewall` set `answer`, to say that the connection works or may work.
     const onlyPingsAreAffected = diagnosis.answer !== undefined;
-    const hasLookupFailed = lookup !== undefined && lookup.result !== 'found';
-    const doesLookupMatterMore = onlyPingsAreAffected && hasLookupFailed;
-    if (!doesLookupMatterMore) return diagnosis;
+    // A failed DNS lookup matters more than lost pings.
+    if (onlyPingsAreAffected && lookup && lookup.result !== 'found')
+      return diagnoseLookup(view, test, lookup);
+    return diagnosis;
   }
   if (lookup && lookup.result !== 'found') return diagnoseLookup(view, test, lookup);
   const loss = diagnoseLoss(test);

@@ -37,6 +37,7 @@ function analyzeUnit(facts: HostFacts): { unit: UnitAnalysis; launchArguments: r
   const { directives, files } = resolveUnit(facts);
   const launch = findWeaveCalls(directives, 'launch')[0] ?? null;
   const variables = collectVariables({ directives, files, launch }, facts.setup?.hidden ?? {});
+  // `holders` are the variables that hold whole arguments: PEERS, but not PORT, in `--port $PORT $PEERS`.
   const { holders, all } = launch ? expandArguments(launch, variables) : { holders: [], all: [] };
   const options = all.filter((argument) => argument.option !== null);
   const unit = {
@@ -128,7 +129,10 @@ export const launchOption = (facts: Facts, name: string): string | null => {
 export const launchVariable = (facts: HostFacts, name: string): string | null =>
   analyzeStartup(facts).variables.get(name)?.value || facts.start.unitVariables[name] || null;
 
-/** Returns the variables that the unit of a host passes to weave. They decide what may be shown of its files. */
+/**
+ * Returns the variables that the unit of a host passes to weave, which decide what may be shown of its files.
+ * For `--mtu $MTU $PEERS`, `names` has both variables, `holders` has PEERS, and `values` has MTU.
+ */
 export const passedVariables = (facts: HostFacts): PassedVariables => {
   const { holders, options, directives } = analyzeStartup(facts);
   const isHarmless = (name: string) =>

@@ -7,8 +7,8 @@
 #   match that.
 #
 # Needs:      $file, $id (of the change), $mode (for a new file), $backup_kind (`hidden` for the second name).
-# Input:      $base on one line. As an argument, all users of the host could read it, and guess the password in the file
-#             by it.
+# Input:      $base on one line. It is not an argument, because every user of the host can see those, and could test
+#             guesses of the file's password against the checksum.
 # Output:     a reason, if it fails.
 # Exit codes: 65 if the file is unchanged, 70 if it may have been replaced.
 

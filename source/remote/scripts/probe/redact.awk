@@ -105,6 +105,7 @@ function redact_positional(word) {
 
 # Returns what may be shown of `--option=value`.
 function redact_joined_option(option, value) {
+  # This only records a hidden name in `removed_words`. Its placeholder comes from shown_option below.
   if (shown_option(option) != option) remove(option)
   if (is_password_option(option)) list_password = value
   if (value != "") value = is_password_option(option) ? "(removed)" : redact_value(option, value)
@@ -119,6 +120,7 @@ function redact_lone_option(option) {
 }
 
 # Returns what may be shown of one word of the list, and sets `list_option` for the next one.
+# `previous` is the preceding word, unredacted. It is needed when `list_option` is only the stand-in "-?".
 function redact_list_word(word, previous,  option, name) {
   option = list_option
   list_option = ""
@@ -129,14 +131,17 @@ function redact_list_word(word, previous,  option, name) {
   if (option != "") {
     # An address after an option that is not known to take a value is a peer.
     if (!takes_value(option) && is_address(word)) return word
+    # The word is the option's value if it has no leading dash, or is a lone `-` after an option that takes a value.
     if (word !~ /^-/ || (takes_value(option) && word !~ /^-./)) return redact_value(option, word)
     # An unknown option after another one may really be a secret value that begins with a dash.
     if (is_unknown_option(option) && is_unknown_option(word)) {
       if (word !~ /=/) list_option = "-?"
+      # Show it as a value, `(removed)`, where one is expected, and otherwise as an option, `--(removed)`.
       if (takes_value(previous)) return remove(word)
       return "--" remove(word)
     }
   }
+  # The word is no option's value, so it is a positional argument, `--option=value` or `--option`.
   if (word !~ /^-/) return redact_positional(word)
   name = before_equals(word)
   if (name != word) return redact_joined_option(name, substr(word, length(name) + 2))
