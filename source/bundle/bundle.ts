@@ -47,8 +47,8 @@ const requireBuiltins: Plugin = {
 };
 
 /**
- * Bundles the program as it ships, and returns esbuild's list of what went into it. `program.js` is one function, because
- * V8 can save the compiled code of a script at any time. `cli.js` is the launcher that calls it.
+ * Bundles the program as it ships, and returns esbuild's list of its inputs. `program.js` is a script with one function
+ * rather than a module, so that the launcher, `cli.js`, can call it and later cache all the code that V8 has compiled.
  */
 export const bundleProgram = async (outdir: string): Promise<Metafile> => {
   const { metafile } = await build({

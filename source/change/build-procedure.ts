@@ -46,23 +46,39 @@ const withLookAhead = (first: Step, stepsOf: Checklist['steps']): Step => {
   };
 };
 
+/** Returns the steps with a pre-check that reads every host, and that looks ahead if a later step writes a file. */
+const withExtendedPreCheck = (
+  stepsOf: Checklist['steps'],
+  saved: SavedState,
+  hosts: readonly HostConfig[],
+): readonly Step[] => {
+  const [first, ...rest] = stepsOf(saved);
+  if (!first) return [];
+  // The saved state and the later steps rely on a reading of every host.
+  const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
+  const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
+  return [writesFiles ? withLookAhead(preCheck, stepsOf) : preCheck, ...rest];
+};
+
 /**
  * Returns the hosts whose traffic a change tests. A host that joins, leaves or is reset has no traffic to
  * compare with.
  */
 const trafficScope = (
-  { effect, members: selection }: ProcedureSpec,
+  spec: ProcedureSpec,
   members: readonly HostAddress[],
   named: NamedHosts,
+  resetHosts: Checklist['resetHosts'],
 ): TrafficScope => {
+  const { effect } = spec;
   const others = members.filter((id) => !changedHosts(named).includes(id));
   const joining = addedHosts({ effect, ...named });
   const changesMembers = effect === 'adds' || effect === 'removes';
   const resets = effect === 'resets';
-  const areAllHostsNew = selection === 'new';
+  const areAllHostsNew = spec.members === 'new';
   const existing = changesMembers || resets ? others : members;
   return {
-    before: areAllHostsNew ? [] : existing,
+    before: areAllHostsNew ? [] : existing.filter((host) => !resetHosts?.includes(host)),
     after: changesMembers ? [...others, ...joining] : members,
     joining,
     resets,
@@ -121,12 +137,9 @@ export const buildProcedure = (
   const newIds = hostAddresses(newHosts);
   const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
   const initialState = spec.params ? stored.saved : {};
+
   const named = { target: checklist.target ?? null, newHosts: newIds };
-  const trafficHosts = trafficScope(spec, hostAddresses(members), named);
-  const testedHosts = {
-    ...trafficHosts,
-    before: trafficHosts.before.filter((host) => !checklist.resetHosts?.includes(host)),
-  };
+  const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
   const stepsWithTests: Checklist['steps'] = (saved) => {
     const { rollback } = checklist;
     const baseSteps = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
@@ -135,17 +148,12 @@ export const buildProcedure = (
       : withTrafficTests(withRestoreSteps(baseSteps, saved, hosts), saved, testedHosts);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
-  const steps = memoize((saved: SavedState): readonly Step[] => {
-    const [first, ...rest] = stepsWithTests(saved);
-    if (!first) return [];
-    // The saved state and the later steps rely on a reading of every host.
-    const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
-    const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
-    return [writesFiles ? withLookAhead(preCheck, stepsWithTests) : preCheck, ...rest];
-  });
+  const steps = memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));
+
   const readHost: Procedure['readHost'] = (host, { at: stepIndex = 0, saved = initialState, view } = {}) =>
     readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, stepIndex, view));
   return {
+    // The checklist overrides this if it has a target.
     target: null,
     ...checklist,
     aboutHosts: (context) => [

@@ -40,7 +40,7 @@ export type SshOptions = {
   /** All algorithms that may be used. */
   readonly algorithms?: readonly string[];
   readonly minRsaBits?: number;
-  /** Options for `ssh` in place of settings that the console can't work with. */
+  /** Options for `ssh` that override unusable settings of ssh_config, such as `StrictHostKeyChecking no`. */
   readonly replaced?: readonly string[];
   /** Whether this `ssh` puts `(user@host)` before the prompts of a host, so they can't pass for its own. */
   readonly marksQuestions?: boolean;
@@ -188,8 +188,8 @@ export const afterAddressChange = <Host extends { readonly address: string }>(
   });
 
 /**
- * Returns the hosts with a new peer. If PEERS lists it at `clusterAddress`, that becomes its `address`, and the one
- * that people log in to becomes its `host`. A spare keeps its place and its settings.
+ * Returns the hosts with `peer` added. If it was a spare, its entry keeps its position and settings.
+ * `clusterAddress` is its address in PEERS. If that differs, it becomes `address`, and `host` keeps the SSH address.
  */
 export const withNewPeer = <Host extends { readonly address: string; readonly host?: string | undefined }>(
   hosts: readonly Host[],

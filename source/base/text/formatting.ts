@@ -4,8 +4,8 @@ import { hostRef, joinMessages, type Message, msg, partsOf } from './message.ts'
 type SameKind<Text extends Message> = Text extends string ? string : Message;
 
 /**
- * Changes the first (`at` 0) or last (`at` -1) part of a message. A host or command there stays as it is, but a
- * suffix that `change` adds, such as a full stop, is still appended to the last part.
+ * Applies `change` to the first (`at` 0) or last (`at` -1) part of a message. A part that is a host or a command can't
+ * be edited. If the message ends in one, `change('')` is appended instead, which lets `endSentence` add its full stop.
  */
 const changeEnd = <Text extends Message>(text: Text, at: 0 | -1, change: (words: string) => string) => {
   const parts = partsOf(text);

@@ -307,7 +307,7 @@ export const checkName = ({ check }: CheckRecord): string => check.replace(/:.*/
 /** Returns all that a result says: its explanation, then its details. */
 export const resultTexts = ({ because, details = [] }: CheckResult) => [because, ...details];
 
-/** Returns a string that is equal for results that say the same in all their parts. */
+/** Returns a key for comparing the texts of results. It omits `exceptHost`, so results of different hosts can match. */
 export const resultKey = (result: CheckResult, exceptHost?: HostAddress): string =>
   messageKey(resultTexts(result), exceptHost);
 

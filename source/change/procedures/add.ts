@@ -14,13 +14,13 @@ import { type AddressChoice, joinParams } from './params/cluster-address.ts';
 const buildChecklist = ({
   id: run,
   target,
-  newHosts,
+  newHosts: furtherNewHosts,
   others: members,
   params,
 }: TargetedInput<AddressChoice>): Checklist => {
-  const join = joinCluster({ run, members, newHosts: [target, ...newHosts], addressChoice: params });
+  const join = joinCluster({ run, members, newHosts: [target, ...furtherNewHosts], addressChoice: params });
   const ids = hostAddresses(join.hosts);
-  const isSingle = newHosts.length === 0;
+  const isSingle = furtherNewHosts.length === 0;
   return {
     title: msg`Add ${listHosts(ids)}`,
     aboutHosts: join.describe,

@@ -23,8 +23,8 @@ import { tidyUp } from '../steps/tidy-up.ts';
  */
 const buildChecklist = (plan: TargetedInput): Checklist => {
   const id = plan.target.address;
-  const ids = hostAddresses(plan.others);
-  const leave = leaveCluster(plan.target, ids);
+  const others = hostAddresses(plan.others);
+  const leave = leaveCluster(plan.target, others);
   return {
     title: msg`Remove ${hostRef(id)}`,
     steps: (saved) => [
@@ -32,17 +32,17 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         why: msg`The other peers must be able to take over the addresses of ${hostRef(id)}.`,
         preconditions: [
           ...leave.handoverChecks,
-          ...warnOfAbsentPeers(ids),
-          ...clusterHealthy([...ids, id]),
-          peersComeFromFile(ids),
-          peerListsComplete(ids, { leaving: id }),
-          allPeerListsEditable(ids),
+          ...warnOfAbsentPeers(others),
+          ...clusterHealthy([...others, id]),
+          peersComeFromFile(others),
+          peerListsComplete(others, { leaving: id }),
+          allPeerListsEditable(others),
           ...leave.hostChecks,
         ],
         saveState: (context) => ({
           ...changeState.write({
-            absentPeers: findSilentPeers(context, ids),
-            peerList: peerListWithout(context, ids, id),
+            absentPeers: findSilentPeers(context, others),
+            peerList: peerListWithout(context, others, id),
           }),
           ...leave.saveState(context),
         }),
@@ -51,7 +51,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ...unlistSteps(plan, saved),
       ...tidyUp(forgetSteps(plan, saved), [retireEnvironmentFileStep(plan)]),
       finalCheck({
-        preconditions: [...leave.finalChecks, ...clusterSettled(ids), warnOfOutdatedPeerLists()],
+        preconditions: [...leave.finalChecks, ...clusterSettled(others), warnOfOutdatedPeerLists()],
       }),
     ],
   };

@@ -60,8 +60,8 @@ type FileEditOptions = {
    */
   readonly typed?: Assignments;
   /**
-   * Returns what the new file is modelled on, such as the source of a copy. The unit in its `facts` says which
-   * variables go to weave, which decides what the diff may show. A new file may inherit the mode of its `file`.
+   * Returns the original that the new text is based on, such as the source of a copy, with the facts of its host.
+   * The facts decide which variables the diff may show. A new file may inherit the mode of the original `file`.
    */
   readonly model?: (context: CheckContext) => { readonly facts: HostFacts; readonly file?: FileState } | null;
 };
@@ -89,8 +89,9 @@ function modeOfNewFile(file: WrittenFile, model: FileState | undefined) {
 }
 
 /**
- * Returns the `action` and `undo` of a step that writes an environment file on a host, and the new file as
- * `written`. All come from the same bytes. `runId` names the backup.
+ * Returns the parts of a step that writes an environment file on `peer`. `written` computes the new file once per
+ * context, so the `diff` that a person reviews shows the same bytes that `action` writes. `undo` tells how to restore
+ * the backup, which is named after `runId`.
  */
 export const environmentFileEdit = (
   runId: string,
@@ -102,22 +103,26 @@ export const environmentFileEdit = (
     const { facts } = lookUpHost(context, id);
     return path === undefined ? facts?.file : findFile(facts, path);
   };
+
+  /** Returns the new text and its diff; null if the current file or the new text is not known. */
   const written = memoize((context: CheckContext): WrittenFile | null => {
     const current = currentFile(context);
     const facts = model?.(context)?.facts ?? lookUpHost(context, id).facts;
     if (current === undefined || current.state === 'unreadable') return null;
     const text = buildText(context);
     if (text === null || !facts) return null;
-    const file = { text: new Secret(text), diff: redactedDiff(current, text, facts, typed) };
-    const isUnchanged = file.diff.lines.length === 0;
-    if (isUnchanged || !current.mode || current.mode === '600') return file;
-    return isPrivate?.(file, context) ? withModeChangeShown(file, current.mode) : file;
+    const newFile = { text: new Secret(text), diff: redactedDiff(current, text, facts, typed) };
+    const isUnchanged = newFile.diff.lines.length === 0;
+    if (isUnchanged || !current.mode || current.mode === '600') return newFile;
+    return isPrivate?.(newFile, context) ? withModeChangeShown(newFile, current.mode) : newFile;
   });
+
   /** Whether the backup must be hidden, because a wildcard in a unit's `EnvironmentFile=` would match it. */
   const hidesBackup = (context: CheckContext, file: FileState) =>
     [lookUpHost(context, id).facts, model?.(context)?.facts].some((facts) =>
       mustHideBackup(facts, file, runId),
     );
+
   const command = (context: CheckContext): Command<'changes'> | null => {
     const newFile = written(context);
     const current = currentFile(context);
@@ -133,31 +138,38 @@ export const environmentFileEdit = (
       mode,
     );
   };
+
+  /** Returns the host's facts as they will be after the write, so that a plan can check later steps. */
   const predict: CommandAction['predict'] = (facts, context) => {
     const newFile = written(context);
     const current = currentFile(context);
     return newFile && current ? withEnvironmentFile(facts, current.name, newFile.text.reveal()) : null;
   };
+
   const undo = (context: CheckContext): Undo => {
     const current = currentFile(context);
-    const name = current?.path ?? path;
-    if (name === undefined)
+    const resolvedPath = current?.path ?? path;
+    if (resolvedPath === undefined)
       return undoByHand(
         msg`On ${hostRef(id)}, copy back the file whose name ends in .weave-console-${runId}.`,
       );
-    if (current?.state === 'missing') return undoByCommands(id, deleteFileCommand(peer, name));
+    if (current?.state === 'missing') return undoByCommands(id, deleteFileCommand(peer, resolvedPath));
     return undoByCommands(
       id,
-      ...restoreFileCommands(peer, name, runId, current && hidesBackup(context, current)),
+      ...restoreFileCommands(peer, resolvedPath, runId, current && hidesBackup(context, current)),
     );
   };
+
   const diff = (context: CheckContext) => written(context)?.diff ?? null;
-  const file = { path: path ?? environmentFile, diff, isCopy };
   return {
     written,
     diff,
     undo,
-    action: commandAction(command, { unchanged: fileUnchangedCodes, file, predict }),
+    action: commandAction(command, {
+      unchanged: fileUnchangedCodes,
+      file: { path: path ?? environmentFile, diff, isCopy },
+      predict,
+    }),
   };
 };
 

@@ -106,6 +106,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         ],
         action: commandAction(() => weaveReset(peer), { unchanged: [EXIT_WOULD_RESTART], weave: 'resets' }),
         postconditions: [...finalChecks, weaveFullyRemoved(id), unitDisabled(id)],
+        // The postconditions must keep passing for a round of gossip, or for just 5 s once the handover is final.
         wait: waitUpTo(60_000, {
           stableFor: gossipInterval,
           whenFinal: { isFinal: (context) => isHandoverFinal(context, id, others), stableFor: 5_000 },

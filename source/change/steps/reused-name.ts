@@ -11,9 +11,10 @@ import { commandAction } from './action.ts';
 import { perPeerFields, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-// A host that takes the place of a dead peer may get the same peer name, as with the same machine id or
-// --name. Nobody knows that before weave runs there. It is safe once rmpeer has run, because the name then
-// owns nothing and the host has no data.
+// Handles a replacement host that gets the peer name of the dead peer, because it has the same machine id or --name.
+// This only shows once weave runs there. Reusing the name is safe: `weave rmpeer` has taken away its addresses, and the
+// new host has no old data. But the other peers still have a tombstone that marks the name as removed, and causes
+// warnings about the new peer. The "unmark" step deletes that tombstone.
 
 const state = defineState({ isReused: flagField('name-reused') });
 const isReused = ({ saved }: CheckContext): boolean => state.read(saved).isReused === true;
@@ -24,13 +25,13 @@ export const captureReusedName = (context: CheckContext, id: HostAddress): Saved
   return peerName && lookUpHost(context, id).report?.name === peerName ? state.write({ isReused: true }) : {};
 };
 
-/** Returns the check, changed so that it passes once a new peer has the removed name. */
+/** Wraps a check so that it is skipped, and passes, if the new peer has reused the name. */
 export const unlessNameReused = (original: Check): Check =>
   passesIf(isReused, original, 'The new peer has the removed peer name');
 
-/** Returns the check, changed so that it passes until a new peer has the removed name. */
-const ifNameReused = (original: Check): Check =>
-  passesIf((context) => !isReused(context), original, 'The new peer has another peer name');
+/** Checks that `host` has no tombstone for a reused name. If the name was not reused, there is nothing to delete. */
+const reusedNameUnmarked = (host: HostAddress): Check =>
+  passesIf((context) => !isReused(context), removedNameUnmarked(host), 'The new peer has another peer name');
 
 const unmarkCommand = (peer: HostConfig) => (context: CheckContext) => {
   const { peerName } = removalState.read(context.saved);
@@ -49,7 +50,8 @@ export const unmarkReusedNameStep = (peer: HostConfig, id: HostAddress): Step =>
     why: msg`${hostRef(id)} got the peer name that was removed, and has no old data.`,
     optional: msg`a peer with the mark keeps warning of ${hostRef(id)}`,
     preconditions: canRunAsRoot(peer.address),
+    // `isRare` hides the step while its postcondition passes, as it does if the name was not reused.
     action: commandAction(unmarkCommand(peer), { unchanged: tombstonesUnchangedCodes, isRare: true }),
-    postconditions: [ifNameReused(removedNameUnmarked(peer.address))],
+    postconditions: [reusedNameUnmarked(peer.address)],
     undo: nothingToUndo('the mark is only a warning'),
   });

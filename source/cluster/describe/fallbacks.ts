@@ -12,6 +12,7 @@ import { findWeavePort } from '../weave-port.ts';
 type FallbackGroup = {
   readonly host: HostAddress;
   readonly partners: readonly HostAddress[];
+  /** The ends of these links that use sleeve. Each end of a link falls back by itself. */
   readonly ends: readonly Fallback[];
 };
 
@@ -34,7 +35,7 @@ export const groupFallbacks = (all: readonly Fallback[]): readonly FallbackGroup
   ];
 };
 
-/** Groups the fallbacks over which stale flows send. */
+/** Groups the fallbacks with stale flows: cached kernel rules that still send containers' packets by fast datapath. */
 export const groupStaleLinks = (view: Pick<ClusterView, 'peers'>): readonly FallbackGroup[] =>
   groupFallbacks(fallbacks(view).filter((end) => hasStaleFlows(view, end)));
 
@@ -65,7 +66,7 @@ const pathMtuAdvice = ({ from, address }: Fallback, size: number): Message => {
 
 /**
  * Returns the likely reason why these links don't use fast datapath, and its cure.
- * Sleeve has measured the MTU of their path, but it learns of a smaller one only when it carries large packets itself.
+ * Sleeve's measurement of the path MTU may be outdated: it notices a smaller MTU only when it carries large packets.
  */
 export const diagnoseFallback = (
   view: Pick<ClusterView, 'peers'>,

@@ -21,35 +21,42 @@ import { createRuleContext, type Rule } from './rule.ts';
 /** Rules that judge each host by itself, not by the majority. */
 const PER_HOST_RULES: readonly Rule[] = [startAtBootRule, passwordInUseRule];
 
-/** Checks the consistency rules on the members. It reuses the previous results while the hosts answer the same. */
+/** Whether a rule applies now. Weave need not start at boot while the cluster is still to be created (`isFresh`). */
+const isApplicable = (rule: Rule, hosts: ClassifiedHosts): boolean =>
+  rule === startAtBootRule ? !isFresh(hosts.ours) : true;
+
+/**
+ * Checks that the members of the cluster are set up consistently, for example with the same IP range and password.
+ * The results of the `previous` view are reused if neither the hosts' answers nor the running change differ.
+ */
 export function checkRules(
-  { hostOf, ours, members, outside }: ClassifiedHosts,
-  { ids }: PeerDirectory,
+  hosts: ClassifiedHosts,
+  { ids: memberIds }: PeerDirectory,
   reports: readonly HostReport[],
   previous: ClusterView | undefined,
   change: RunningChange | null,
 ): Pick<ClusterView, 'results' | 'missingInConfig'> {
-  // A host that joins or leaves differs for a while, so rules know nothing about it.
+  const { members, outside: nonMembers, hostOf: findHostOfPeerListEntry } = hosts;
+  // A host that is joining or leaving is expected to differ, so it is left out.
   const changing = changesMembers(change) ? changedHosts(change) : [];
   const stable = members.filter(({ peer }) => !changing.includes(peer.address));
-  const context = createRuleContext(stable, hostOf, changing);
-  // Most rules take the majority to be right. Peers that have not joined yet must not outvote those that have.
+  const context = createRuleContext(stable, findHostOfPeerListEntry, changing);
   const newcomers = findNewcomers(reports);
   const reusableView =
-    previous?.change === change && haveSameAnswers(previous, members, outside) ? previous : undefined;
+    previous?.change === change && haveSameAnswers(previous, members, nonMembers) ? previous : undefined;
 
   const resultsOf = (rule: Rule) => {
     // Clocks drift even if nothing else changes.
     const earlier = rule === clockRule ? undefined : reusableView?.results.get(rule.id);
     if (earlier) return earlier;
-    const results = rule.check(context, ids);
+    const results = rule.check(context, memberIds);
+    // Most rules take the majority to be right. Peers that have not joined yet must not outvote those that have.
     return PER_HOST_RULES.includes(rule) ? results : overruleNewcomers(results, newcomers);
   };
-  // While the cluster is still to be created (`isFresh`), it is no fault that weave doesn't start at boot.
-  const rules = consistencyRules.filter((rule) => rule !== startAtBootRule || !isFresh(ours));
+  const rules = consistencyRules.filter((rule) => isApplicable(rule, hosts));
   return {
     results: new Map(rules.map((rule) => [rule.id, resultsOf(rule)])),
-    missingInConfig: reusableView?.missingInConfig ?? findUnconfiguredPeers(context, ids),
+    missingInConfig: reusableView?.missingInConfig ?? findUnconfiguredPeers(context, memberIds),
   };
 }
 
@@ -62,7 +69,9 @@ const isSameForRules = (before: HostState | undefined, now: HostState): boolean 
   const oldFacts = before.lastReading?.facts;
   const newFacts = now.lastReading?.facts;
   return (
-    (oldFacts && newFacts ? haveSameFields(oldFacts, newFacts, 'containers') : oldFacts === newFacts) &&
+    (oldFacts && newFacts
+      ? haveSameFields(oldFacts, newFacts, /* except */ 'containers')
+      : oldFacts === newFacts) &&
     differsOnlyInUsage(currentReport(before), currentReport(now)) &&
     differsOnlyInUsage(before.lastReport?.report, now.lastReport?.report)
   );
@@ -72,10 +81,10 @@ const isSameForRules = (before: HostState | undefined, now: HostState): boolean 
 const haveSameAnswers = (
   view: ClusterView,
   members: readonly HostState[],
-  outside: readonly HostState[],
+  nonMembers: readonly HostState[],
 ): boolean => {
   const before = allHosts(view);
-  const now = [...members, ...outside];
+  const now = [...members, ...nonMembers];
   return (
     members.length === view.peers.length &&
     before.length === now.length &&

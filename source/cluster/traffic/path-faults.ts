@@ -10,10 +10,11 @@ import { staleFlows } from '../transport.ts';
 import { deadNames } from './dead-names.ts';
 import type { PathFault, TestedHost } from './traffic-test.ts';
 
-/**
- * A peer whose weave runs, with the state of what the packets of containers cross on its host, such as weave's bridge
- * and the firewall. That state is read without sending packets. A traffic test, which sends some, can overrule it.
- */
+// Finds faults that block containers' traffic by inspecting each host, without sending packets. The last traffic test,
+// which did send packets, can overrule a suspected firewall fault. This file also lists the peers that remain in doubt:
+// those that can't be inspected, that still need a test, or that have changed since the test.
+
+/** The state of what containers' packets pass through on the host `id`, such as weave's bridge and the firewall. */
 export type TrafficPath = BridgeFacts & { readonly id: HostAddress; readonly facts: HostFacts };
 
 type Peers = Pick<ClusterView, 'peers'>;
@@ -81,8 +82,10 @@ export const testOfRules = (view: Tested, { id, rulesDigest }: TrafficPath): Tes
 };
 
 /** Whether packets have got through rules that seem to drop them: a test of the same rules ended without this fault. */
-const isDisprovedByTest = (view: Tested, path: TrafficPath, fault: PathFault): boolean =>
-  testOfRules(view, path)?.faults.includes(fault) === false;
+const isDisprovedByTest = (view: Tested, path: TrafficPath, fault: PathFault): boolean => {
+  const tested = testOfRules(view, path);
+  return tested !== undefined && !tested.faults.includes(fault);
+};
 
 /** The check for each kind of fault that a host shows without a traffic test. */
 const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => boolean>> = {
@@ -125,7 +128,8 @@ const whyPathIsUnknown = ({ container, setup, timedOut, path }: HostFacts): stri
   const { bridge, firewall } = path ?? {};
   const wasFirewallSkipped = firewall === null;
   if (wasFirewallSkipped) {
-    if (!container.known && timedOut?.includes('docker')) return container.because;
+    const hasDockerTimedOut = timedOut?.includes('docker');
+    if (!container.known && hasDockerTimedOut) return container.because;
     const runsAsPodOrPlugin = setup?.platform === 'kubernetes' || setup?.platform === 'plugin';
     if (!container.known || runsAsPodOrPlugin) return "weave's container was not found";
   }
@@ -148,8 +152,8 @@ export const uncheckedPeers = memoize(
 );
 
 /**
- * Returns the peers with a packet filter whose effect can't be read from its rules, and that no test has settled. A
- * test from a stand-in, which has an address outside weave's range, misses rules for the containers' addresses.
+ * Returns the peers that need a traffic test, because their packet filter can't be judged from its rules. A test sent
+ * from an address outside weave's range (`isStandIn`) doesn't count: rules for container addresses don't match it.
  */
 export const untestedFilters = memoize((view: Tested): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => {

@@ -62,6 +62,7 @@ const imagesOn = ({ images, scriptVersion, wasBare }: Machine): readonly string[
  */
 const imageVerbs: Readonly<Record<string, StandIn>> = {
   images: (machine) => result(0, lines(imagesOn(machine))),
+  // `docker image inspect -f FORMAT NAME...` prints the architecture and the name of each image.
   image: (_, [_inspect, _f, _format, ...names]) => result(0, lines(names.map((name) => `amd64 ${name}`))),
   pull: async (machine, [name = '']) => {
     await machine.sleep(500);

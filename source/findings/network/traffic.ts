@@ -52,29 +52,32 @@ export const lacksLink = (
 ): boolean =>
   test.pairs.some(({ from, to, result }) => result === 'none' && findMissingLink(missingLinks, from, to));
 
+/** Removes the flag `isUnlinked`, which would make `groupFailures` skip the pair. */
+const withoutUnlinkedFlag = ({ isUnlinked: _, ...pair }: TestedPair): TestedPair => pair;
+
 /**
- * Groups the failures of a test. A failure between hosts that have no weave link now is marked as an effect of that,
- * even if weave noticed the dead link only after the test.
+ * Groups the failures of a test. Failures between hosts that have no weave link now get separate groups, marked with
+ * `isEffect`: they only follow from the missing link, even if weave noticed its loss after the test.
  */
 const groupAndMarkFailures = (
   context: FindingContext,
   test: TrafficTest,
 ): readonly (FailureGroup & { isEffect?: true })[] => {
   if (!lacksLink(context, test)) return groupFailures(test);
-  const isEffect = ({ from, to, result }: TestedPair) =>
+  const isDueToMissingLink = ({ from, to, result }: TestedPair) =>
     result === 'none' && findMissingLink(context.missingLinks, from, to) !== undefined;
-  const others = test.pairs.filter((pair) => !isEffect(pair));
-  // The working pairs stay in, so that `groupFailures` can tell whether a host fails with all others.
-  // The mark `isUnlinked` is removed, because it would make `groupFailures` skip the pair.
-  const effects = test.pairs
-    .filter((pair) => isEffect(pair) || pair.result === 'ok')
-    .map(({ isUnlinked: _, ...pair }) => pair);
+  const otherGroups = groupFailures({
+    ...test,
+    pairs: test.pairs.filter((pair) => !isDueToMissingLink(pair)),
+  });
+
+  // `groupFailures` needs the working pairs, too, to tell whether a host fails with all others.
+  const unlinkedOrWorking = test.pairs.filter((pair) => isDueToMissingLink(pair) || pair.result === 'ok');
+  const missingLinkGroups = groupFailures({ ...test, pairs: unlinkedOrWorking.map(withoutUnlinkedFlag) });
   return [
-    ...groupFailures({ ...test, pairs: others }),
-    // A rule against weave's ports is a better explanation than the missing link itself.
-    ...groupFailures({ ...test, pairs: effects }).map((group) =>
-      group.drops ? group : { ...group, isEffect: true as const },
-    ),
+    ...otherGroups,
+    // A firewall rule that drops weave's own packets is the cause of the missing link, so its group is not marked.
+    ...missingLinkGroups.map((group) => (group.drops ? group : { ...group, isEffect: true as const })),
   ];
 };
 
@@ -105,7 +108,7 @@ const describeSearchOn = ({ hosts }: TrafficTest, ids: readonly HostAddress[]): 
 };
 
 /** Returns the evidence and the advice for failed pairs on whose hosts no cause was found. */
-const diagnose = (context: FindingContext, group: FailureGroup): [because: string, remedy: string] => {
+const generalAdvice = (context: FindingContext, group: FailureGroup): [because: string, remedy: string] => {
   switch (group.failure) {
     case 'none':
       return [
@@ -160,7 +163,7 @@ const explainFailures = (
     const remedy = msg`Repair that link first. Another finding names the cause. ${TEST_AGAIN}`;
     return [{ hosts, advice: { because, remedy, isEffect: true } }];
   }
-  const [because, remedy] = diagnose(context, group);
+  const [because, remedy] = generalAdvice(context, group);
   const search = describeSearchOn(test, [...group.hosts, ...(partners ?? [])]);
   return [{ hosts, advice: { because: msg`${because}${search}`, remedy: msg`${remedy} ${TEST_AGAIN}` } }];
 };
@@ -235,6 +238,7 @@ const reportBlockedPings = (context: FindingContext, { hosts, pairs }: TrafficTe
   const ends = new Set(pairs.flatMap(({ from, to, isPingBlocked }) => (isPingBlocked ? [from, to] : [])));
   const filtering = hosts.filter((host) => ends.has(host.id) && dropsOf(host, 'ping').length > 0);
   const [first] = filtering;
+  // Name the hosts with a rule that drops pings. If none was found, name both ends of each blocked pair.
   const ids = withUnchangedFirewall(context, first ? filtering.map(({ id }) => id) : [...ends]);
   return findingAbout(ids, {
     id: 'traffic-ping-blocked',
@@ -246,6 +250,18 @@ const reportBlockedPings = (context: FindingContext, { hosts, pairs }: TrafficTe
   });
 };
 
+/** Returns the warning about a failed test whose cause is no longer seen. Only a new test can prove the repair. */
+const unprovedRepair = (traffic: TrafficTest): RawFinding<'traffic-unproved'> => ({
+  id: 'traffic-unproved',
+  severity: 'warning',
+  peers: [],
+  title: `${traffic.failedBefore ? 'An earlier' : 'The last'} traffic test failed`,
+  because: traffic.failedBefore
+    ? msg`The last test could not test ${listHosts(traffic.failedBefore)}, where an earlier one failed.`
+    : 'The hosts have changed since, and only a new test can tell whether that has helped.',
+  remedy: msg`Test again: ${consoleCommand('traffic')}`,
+});
+
 /** Reports what the last traffic test found, apart from the faults that hosts show at every reading. */
 export const reportTrafficFailures = (context: FindingContext) => {
   const { traffic } = context;
@@ -256,17 +272,7 @@ export const reportTrafficFailures = (context: FindingContext) => {
     found.length > 0 ||
     lacksLink(context, traffic) ||
     pathFaults.some((fault) => hostsWithFault(context, fault).length > 0);
-  // A failed test stays a warning even if its cause seems gone, until a new test proves the repair.
-  const unproved: RawFinding<'traffic-unproved'> = {
-    id: 'traffic-unproved',
-    severity: 'warning',
-    peers: [],
-    title: `${traffic.failedBefore ? 'An earlier' : 'The last'} traffic test failed`,
-    because: traffic.failedBefore
-      ? msg`The last test could not test ${listHosts(traffic.failedBefore)}, where an earlier one failed.`
-      : 'The hosts have changed since, and only a new test can tell whether that has helped.',
-    remedy: msg`Test again: ${consoleCommand('traffic')}`,
-  };
+  const unproved = unprovedRepair(traffic);
   return [
     ...found,
     ...(failed.length > 0 && !isExplained() ? [unproved] : []),

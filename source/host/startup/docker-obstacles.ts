@@ -91,18 +91,18 @@ const oldApiObstacle = (
   const { version, oldestApi } = docker;
   const accepts = (api: string) => !isOlderVersion(api, oldestApi);
   if (accepts(OLD_WEAVE_API)) return null;
-  const weave = nextVersion(facts);
-  // Such a release starts only with DOCKER_API_VERSION, which the unreadable file may or may not set.
+  const weaveVersion = nextVersion(facts);
+  // If Docker refuses the default API, a newer weave needs DOCKER_API_VERSION, which an unreadable file may set.
   const dependsOnUnreadableFile = (release: string) =>
     facts.file.state === 'unreadable' && !isOlderVersion(release, NEWER_API_SINCE) && !accepts(DEFAULT_API);
-  if (!isVersion(weave) || dependsOnUnreadableFile(weave))
+  if (!isVersion(weaveVersion) || dependsOnUnreadableFile(weaveVersion))
     return possibleObstacle(
       (on) => msg`Whether weave starts with Docker ${version} on ${on} is not known.`,
       `It must speak API ${oldestApi}.`,
     );
   const refuses = (api: string) => (on: Message) =>
-    msg`Weave ${weave} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
-  if (isOlderVersion(weave, NEWER_API_SINCE))
+    msg`Weave ${weaveVersion} can't start with Docker ${version} on ${on}: client version ${api} is too old.`;
+  if (isOlderVersion(weaveVersion, NEWER_API_SINCE))
     return fatalObstacle(
       refuses(OLD_WEAVE_API),
       msg`Install weave ${NEWER_API_SINCE} or later first: ${consoleCommand('upgrade', '--download', NEWEST_VERSION)}.`,

@@ -38,11 +38,11 @@ const TRANSPARENT_WORD = /^(?:[-@:+!]*(?:\S*\/)?(?:env|exec|(?:ba|da)?sh)|-e?c|\
  * Whether nothing runs between systemd and the weave script that could set or drop a variable, such as sudo or a
  * script.
  */
-const isDirect = ({ directive, verb }: WeaveCall): boolean => {
+const isDirect = ({ directive, verb: subcommand }: WeaveCall): boolean => {
   const isInWrapperScript = directive.key === 'Script';
   if (isInWrapperScript) return false;
-  const wordsBeforeVerb = directive.value.slice(0, verb.start).match(/[^\s"']+/g) ?? [];
-  const wordsBeforeScript = wordsBeforeVerb.slice(0, -1);
+  const wordsBeforeSubcommand = directive.value.slice(0, subcommand.start).match(/[^\s"']+/g) ?? [];
+  const wordsBeforeScript = wordsBeforeSubcommand.slice(0, -1);
   return wordsBeforeScript.every((word) => TRANSPARENT_WORD.test(word));
 };
 
@@ -74,45 +74,51 @@ const optionsFromVariables = (facts: HostFacts): readonly GivenOption[] => {
   return options;
 };
 
-/** Works out what weave gets at its next start on a host; null if its unit is missing, unreadable or not understood. */
-export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
-  const {
-    launch,
-    list: peerSource,
-    files,
-    variables,
-    holders: argumentVariables,
-    options,
-    peers,
-    directives,
-  } = analyzeStartup(facts);
-  if (!facts.setup?.directives || launch === null) return null;
-  if (peerSource.kind === 'unclear' || peerSource.kind === 'no-unit') return null;
-  if (files.some(({ state }) => state === 'unreadable')) return null;
-  // A script without a version may be the site's own wrapper.
-  const isOriginalScript = facts.scriptVersion.known;
-  const getsUnitVariables =
-    isOriginalScript &&
-    isDirect(launch) &&
-    !directives.some(({ key }) => /^(?:Pass|Unset)Environment$/.test(key));
+/** Returns the options on the launch line. `getsUnitVariables`: the script gets exactly the unit's variables. */
+const optionsFromLine = (
+  launch: WeaveCall,
+  { options, variables }: Startup,
+  getsUnitVariables: boolean,
+): readonly GivenOption[] => {
   const unresolvedOptions = optionsWithUnsetVariables(launch, variables);
-  const fromVariables = getsUnitVariables ? optionsFromVariables(facts) : [];
-  const fromLine = options.flatMap(({ option, value }) => {
+  return options.flatMap(({ option, value }) => {
     if (option === null) return [];
-    // An empty range turns address allocation off, so it is kept as known even if it comes from an unset variable.
+    // `--ipalloc-range=$RANGE` with RANGE unset turns address allocation off, so this empty value counts as known.
     const isEmptyRange = option === 'ipalloc-range' && value === '' && getsUnitVariables;
     const isValueUnknown = unresolvedOptions.includes(option) && !isEmptyRange;
     return { option, value: isValueUnknown ? null : literalValue(value) };
   });
-  const words = [...(peers ?? []), ...fromLine.map(({ option }) => option)];
-  // A word that a shell computes, or a variable like $PEERS with an unknown value, may stand for further options.
-  const hasComputedWord = words.some((word) => /[$`(]/.test(word));
-  const areArgumentVariablesKnown =
-    getsUnitVariables || argumentVariables.every((name) => variables.has(name));
-  const hasAllOptions = isOriginalScript && areArgumentVariablesKnown && !hasComputedWord;
+};
+
+/** Whether a shell computes a peer or the name of an option, as in `$(cat peers)`. The result may contain options. */
+const hasComputedWord = ({ peers }: Startup, options: readonly GivenOption[]): boolean =>
+  [...(peers ?? []), ...options.map(({ option }) => option)].some((word) => /[$`(]/.test(word));
+
+/** Whether every variable that stands for whole arguments, such as $PEERS, is set by the unit or its files. */
+const setsArgumentVariables = ({ holders: argumentVariables, variables }: Startup): boolean =>
+  argumentVariables.every((name) => variables.has(name));
+
+const passesOrUnsetsVariables = ({ directives }: Startup): boolean =>
+  directives.some(({ key }) => /^(?:Pass|Unset)Environment$/.test(key));
+
+/** Works out what weave gets at its next start on a host; null if its unit is missing, unreadable or not understood. */
+export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
+  const startup = analyzeStartup(facts);
+  const { launch, list: peerSource, files } = startup;
+  if (!facts.setup?.directives || launch === null) return null;
+  if (peerSource.kind === 'unclear' || peerSource.kind === 'no-unit') return null;
+  if (files.some(({ state }) => state === 'unreadable')) return null;
+
+  // A script without a version may be the site's own wrapper.
+  const isOriginalScript = facts.scriptVersion.known;
+  const getsUnitVariables = isOriginalScript && isDirect(launch) && !passesOrUnsetsVariables(startup);
+  const fromVariables = getsUnitVariables ? optionsFromVariables(facts) : [];
+  const fromLine = optionsFromLine(launch, startup, getsUnitVariables);
+  const areWordsLiteral = !hasComputedWord(startup, fromLine);
+  const areArgumentVariablesKnown = getsUnitVariables || setsArgumentVariables(startup);
   return {
     options: [...fromVariables, ...fromLine],
-    hasAllOptions,
+    hasAllOptions: isOriginalScript && areArgumentVariablesKnown && areWordsLiteral,
     // These are arguments for the script's own `docker run`, which may set further variables.
     hasAllVariables: getsUnitVariables && launchVariable(facts, 'WEAVEEXEC_DOCKER_ARGS') === null,
   };

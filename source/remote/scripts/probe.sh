@@ -30,7 +30,7 @@
 # Output:    between a first and a last line, `= FIELD TEXT`, or `! FIELD REASON` if a fact is unknown. Every line of
 #            remote content gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted
 #            digests, which are enough to compare hosts. Some facts are only read if weave doesn't run.
-#            Before all that comes `= pace`, which tells how slow the host is.
+#            Before all that, common.sh prints `= pace`, which tells how slow the host is.
 # Exit code: 0.
 #
 # This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text,

@@ -100,7 +100,7 @@ export const createStepTraffic = ({
    * Gets a result for the test of a step. If another test is running, this one replaces any that is queued.
    * With `isRefresh`, the call is a periodic refresh: it is never queued, and never reuses an earlier result.
    */
-  const test = async (step: Step, isRefresh = false, askedAt = clock.now()): Promise<void> => {
+  const testStep = async (step: Step, isRefresh = false, askedAt = clock.now()): Promise<void> => {
     const traffic = trafficOf(step);
     if (tester === undefined || traffic === undefined) return;
     if (isRunning) {
@@ -114,12 +114,12 @@ export const createStepTraffic = ({
     isRunning = false;
     const waiting = queued;
     queued = null;
-    if (waiting !== null) void test(waiting.step, /* isRefresh */ false, waiting.askedAt);
+    if (waiting !== null) void testStep(waiting.step, /* isRefresh */ false, waiting.askedAt);
     onResult();
   };
 
   return {
-    test,
+    test: testStep,
     last: () => last,
     /** Notes that traffic may have changed, so that no test that has begun until now is used again. */
     invalidate: () => {

@@ -2,9 +2,9 @@ import { createQueue, type Queue } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 
-/** How long the first readings wait until all hosts were polled. They would compete with the other logins. */
+/** How long readings wait for any host's first poll. Starting earlier, they would compete with the SSH logins. */
 const readingsWait: Millis = 1500;
-/** What that wait is reset to after each host's first answer. Hosts that are later than this probably hang. */
+/** How long readings wait for the next host once one was polled. Hosts that take longer probably hang. */
 const stragglersWait: Millis = 500;
 /** The pause between the starts of two readings. */
 const readingsGap: Millis = 20;

@@ -11,6 +11,9 @@ import { type Field, fieldLines, hostFields, weaveFields } from '../screens/peer
 import { type Line, line, paragraph } from '../text/spans.ts';
 import { eventLine, timeline } from '../timeline.ts';
 
+/** The key that a pane names when its text is cut off, as in `4 more lines (Enter)`. */
+const SHOW_MORE_KEY = 'Enter';
+
 /** Returns the title of a pane about a peer: its address, after its full name if that fits, or else after its label. */
 function peerTitle({ model: { view } }: ScreenContext, { id }: PeerView, width: number): string {
   const full = nameWithAddress(view, id);
@@ -43,7 +46,7 @@ export function containersPane(
 ): PaneContent {
   const containers = currentContainers(peer.host);
   const count = containers.known ? plural(countContainers(containers.value), 'container') : 'containers';
-  const lines = firstLines(containerLines(peer, textWidth(width)), room, 'Enter');
+  const lines = firstLines(containerLines(peer, textWidth(width)), room, SHOW_MORE_KEY);
   return thinPane(`${displayName(model.view, peer.id)}: ${count}`, width, lines);
 }
 
@@ -52,7 +55,7 @@ export const factsPane = (context: ScreenContext, peer: PeerView, width: number,
   thinPane(
     peerTitle(context, peer, width),
     width,
-    firstLines(factLines(context, peer, textWidth(width)), room, 'Enter'),
+    firstLines(factLines(context, peer, textWidth(width)), room, SHOW_MORE_KEY),
   );
 
 /**
@@ -62,11 +65,13 @@ export const factsPane = (context: ScreenContext, peer: PeerView, width: number,
 export function peerPane(context: ScreenContext, peer: PeerView, width: number, room: number): PaneContent {
   const columns = textWidth(width);
   const facts = factLines(context, peer, columns);
-  const containerRoom = Math.max(Math.floor(room / 2), room - facts.length - 1, 3);
+  const roomLeftByFacts = room - facts.length - 1;
+  const guaranteedRoom = Math.max(Math.floor(room / 2), 3);
+  const containerRoom = Math.max(roomLeftByFacts, guaranteedRoom);
   const containers = currentContainers(peer.host).known
-    ? firstLines(containerLines(peer, columns), containerRoom, 'Enter')
+    ? firstLines(containerLines(peer, columns), containerRoom, SHOW_MORE_KEY)
     : [];
-  const lines = firstLines(separated(containers, facts), room, 'Enter');
+  const lines = firstLines(separated(containers, facts), room, SHOW_MORE_KEY);
   return thinPane(peerTitle(context, peer, width), width, lines);
 }
 

@@ -121,7 +121,7 @@ export const stoppedPeerGoneFromMesh = (id: HostAddress, others: readonly HostAd
 /** Checks that the host is linked in both directions with every other peer that is present. */
 export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress[]): Check => {
   const title = msg`${hostRef(id)} and the other peers are linked both ways`;
-  return peerCheck(block)(id, 'joined', title, (report, context) =>
+  return peerCheck(/* ifSilent */ block)(id, 'joined', title, (report, context) =>
     checkAllReports(context, others, (reports) => {
       const unlinked = reports.filter(
         (other) => !areLinked(report, other.report) && !areIndirect(context, id, other.id),
@@ -174,7 +174,7 @@ export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddre
 /** Checks that the peer `on` has the addresses among its targets, which it connects to automatically. */
 export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[]): Check => {
   const title = msg`${hostRef(on)} connects to ${listHosts(addresses)}`;
-  return peerCheck(inconclusive)(on, `target:${on}`, title, ({ targets }) => {
+  return peerCheck(/* ifSilent */ inconclusive)(on, `target:${on}`, title, ({ targets }) => {
     const missing = addresses.filter((address) => !targets.includes(address));
     if (missing.length === 0) return null;
     return msg`${hostRef(on)} doesn't connect to ${listHosts(missing)} by itself yet.`;
@@ -187,7 +187,7 @@ export const hasConnectTarget = (on: HostAddress, ...addresses: readonly string[
  */
 export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: readonly string[]): Check => {
   const title = msg`${hostRef(on)} doesn't connect to ${hostRef(id)}`;
-  return peerCheck(inconclusive)(on, `forgotten:${on}`, title, (report, context) => {
+  return peerCheck(/* ifSilent */ inconclusive)(on, `forgotten:${on}`, title, (report, context) => {
     const left = report.targets.filter((target) => itsTargets.includes(target));
     if (left.length > 0) return msg`${hostRef(on)} still connects to ${listHosts(left)}.`;
     const name = removedPeerName(context, id);
