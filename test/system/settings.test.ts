@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { hostRef, msg } from '../../source/base/text/message.ts';
 import { Secret } from '../../source/base/text/secret.ts';
 import { currentUnresolvedChecks } from '../../source/change/engine/evaluate-step.ts';
-import { canRestore } from '../../source/change/engine/rollback.ts';
+import { canRollBack } from '../../source/change/engine/rollback.ts';
 import type { Arguments } from '../../source/change/params.ts';
 import type { ChangeKind } from '../../source/change/procedures/index.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
@@ -127,7 +127,7 @@ describe('password', fullOnly, () => {
     );
     expect('why' in failure && textOf(failure.why)).toContain(`Weave did not start on ${h3}`);
 
-    await waitUntil(change, () => canRestore(change.snapshot().run) || null);
+    await waitUntil(change, () => canRollBack(change.snapshot().run) || null);
     change.send({ kind: 'roll-back' });
     await confirm(change, `restore:${h1}`, { group: true });
     await change.ended;

@@ -2,10 +2,10 @@ import { hasPart, hostRef, type Message, msg } from '../../base/text/message.ts'
 import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/check.ts';
-import { canRestore } from '../engine/rollback.ts';
+import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../engine/step-groups.ts';
-import { canRollBack, hasChangedNothing, isSafeToAbandon, needsNoResume } from '../engine/stop-rules.ts';
+import { canGiveUp, hasChangedNothing, isSafeToAbandon, needsNoResume } from '../engine/stop-rules.ts';
 import type { Step } from '../steps/step.ts';
 import { runNames } from './titles.ts';
 
@@ -161,12 +161,12 @@ export const leaveAction = (run: Run): PanelAction => {
 };
 /**
  * Returns the action that rolls back; empty if that isn't possible. Some changes restore the old state within the same
- * run (`canRestore`). An upgrade ends instead, and a new change rolls back the step's host (`canRollBack`).
+ * run (`canRollBack`). An upgrade ends instead, and a new change rolls back the step's host (`canGiveUp`).
  */
 export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] => {
-  if (canRestore(run))
+  if (canRollBack(run))
     return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
-  if (!canRollBack(run)) return [];
+  if (!canGiveUp(run)) return [];
   return [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')];
 };
 /**

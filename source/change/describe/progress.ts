@@ -5,7 +5,7 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { succeeded } from '../../remote/command.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
-import { canRestore } from '../engine/rollback.ts';
+import { canRollBack } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
@@ -169,7 +169,7 @@ function verifyingActions(
   // Nothing was sent for a manual step, so it can still be skipped.
   if (step.action.kind === 'human') actions.push(...skipAction(run, step));
   const affectsWeave = Boolean(commandOf(step)?.weave);
-  if (affectsWeave && canRestore(run)) actions.push(...rollbackAction(run, step));
+  if (affectsWeave && canRollBack(run)) actions.push(...rollbackAction(run, step));
   if (peerToStart !== undefined) actions.push(startAction(peerToStart));
   // While the operator has nothing to do, an empty `does` hides the action from the panel. The key bar still has it.
   actions.push(help === null ? { ...leaveAction(run), does: '' } : leaveAction(run));

@@ -19,7 +19,7 @@ export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>
  * Whether the operator may switch to the procedure's `rollback`: something was changed, the lock is held, and no
  * command runs.
  */
-export const canRestore = (run: Run): boolean =>
+export const canRollBack = (run: Run): boolean =>
   run.procedure.rollback?.isPossible(run.saved) === true &&
   !isRollingBack(run) &&
   !hasChangedNothing(run) &&
@@ -68,7 +68,7 @@ export const offerRollback = ([run, effects]: RunUpdate, step: Step): RunUpdate 
   const hasStartedBefore = allSteps(run).some(
     (earlier, at) => at < run.at && run.sent.has(earlier.id) && startsWeave(earlier),
   );
-  if (phase?.phase !== 'failed' || !startsWeave(step) || hasStartedBefore || !canRestore(run))
+  if (phase?.phase !== 'failed' || !startsWeave(step) || hasStartedBefore || !canRollBack(run))
     return [run, effects];
   if (!context || !procedure.rollback?.isCalledFor(context, stepHosts(step))) return [run, effects];
   const [next, more] = startRollback({ ...run, rollbackCause: phase.why }, step, context.now);

@@ -29,7 +29,7 @@ export const isSafeToAbandon = (run: Run): boolean => {
  * Whether the operator may end the run in order to roll back an upgrade: the step allows it, the lock is held, and no
  * command is running.
  */
-export const canRollBack = (run: Run): boolean => {
+export const canGiveUp = (run: Run): boolean => {
   const step = currentStep(run);
   if (!step?.abandon?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running')
     return false;

@@ -7,7 +7,7 @@ import { buildConfirmation } from '../describe/question.ts';
 import { optionalReason, type Step } from '../steps/step.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
 import { evaluateStep, executeStep, skipStep, stepCheckKey } from './evaluate-step.ts';
-import { canRestore, offerRollback, startRollback } from './rollback.ts';
+import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import {
@@ -21,7 +21,7 @@ import {
 } from './run-update.ts';
 import { stepsSkippedTogether } from './step-groups.ts';
 import { maxContextAge, maxReadingAge, readHostsEffect, renewReadingsEffects } from './step-readings.ts';
-import { canRollBack } from './stop-rules.ts';
+import { canGiveUp } from './stop-rules.ts';
 import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
 
 // The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,
@@ -173,9 +173,9 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
         : endRun(run, now, 'paused');
     // `give-up` ends the run so that a separate change can roll back. `roll-back` undoes the work within this run.
     case 'give-up':
-      return canRollBack(run) ? endRun({ ...run, isGivenUp: true }, now, 'paused') : ignoreEvent(run);
+      return canGiveUp(run) ? endRun({ ...run, isGivenUp: true }, now, 'paused') : ignoreEvent(run);
     case 'roll-back':
-      return canRestore(run) ? startRollback(run, step, now) : ignoreEvent(run);
+      return canRollBack(run) ? startRollback(run, step, now) : ignoreEvent(run);
     case 'progress': {
       const phase = run.phases[run.at];
       const isCurrent = phase?.phase === 'running' && phase.attempt === event.attempt;

@@ -71,6 +71,7 @@ export const EXIT_FENCED = 73;
  * in `ps`. Throws RangeError if a value contains a newline.
  */
 export const inputLines = (...lines: readonly string[]): Secret => {
-  if (lines.some((line) => line.includes('\n'))) throw new RangeError('a line has no line end');
+  if (lines.some((line) => line.includes('\n')))
+    throw new RangeError('A value must not contain a line break.');
   return new Secret(lines.map((line) => `${line}\n`).join(''));
 };
