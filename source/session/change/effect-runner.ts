@@ -112,9 +112,10 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
     const outcome = await sendStep(effect, { access: changing, log, announcer, clock, onProgress });
     if (step && !leavesTrafficAlone(step)) inspector.invalidateTraffic();
     dispatch(outcome);
-    // `dispatch` has updated `run`. If the step is not in `run.sent` now, its command certainly did not run. Note that
-    // in the lock records, so that whoever resumes knows that only the commands of earlier steps were sent.
-    if (run.ended === null && !run.sent.has(effect.step)) announcer.announceLater(effect.step, 'earlier');
+    // The engine takes a step out of `run.sent` if the outcome proves that its command never ran. The lock records
+    // still say that it may have, so correct them for whoever resumes.
+    const neverRan = !run.sent.has(effect.step);
+    if (run.ended === null && neverRan) announcer.announceLater(effect.step, 'earlier');
   };
 
   const close = async (effect: EffectOf<'close'>): Promise<void> => {
@@ -134,10 +135,12 @@ export const runEffects = ([firstRun, firstEffects]: RunUpdate, parts: EffectRun
         inspector.inspect(effect, isRetry);
         return;
       case 'evaluate':
+        // The engine evaluates its step whenever it is told the cluster's state: now, or by a poll in `after` ms.
         if (effect.after === undefined) inspector.report();
         else inspector.pollAfter(effect.after);
         return;
       case 'record':
+        // Unlike a `journal` entry, the current step also goes into the lock records on the peers.
         log.writeEffect(effect);
         announcer.announceLater(effect.step, sentSoFar(run, effect.step));
         return;

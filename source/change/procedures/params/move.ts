@@ -106,16 +106,17 @@ const findOldAddress = (
 };
 
 /** Throws UsageProblem unless the config will lead to the host after its move. */
-function requireConfigEntry(view: ClusterView, host: HostAddress, { from, to }: AddressChange): void {
-  const entry = allHosts(view).find(({ peer }) => peer.address === host || peer.address === from)?.peer;
+function requireConfigEntry(view: ClusterView, id: HostAddress, { from, to }: AddressChange): void {
+  const entry = allHosts(view).find(({ peer }) => peer.address === id || peer.address === from)?.peer;
   if (entry === undefined)
     throw new UsageProblem(
       `The config has neither ${from} nor ${to}. Add ${to} first: weave-console config edit`,
     );
-  // `address` identifies the entry, and `host` is where SSH connects. A move only rewrites an entry named `from`.
-  if (entry.address !== from && entry.host === from) {
+  const isRewrittenByMove = entry.address === from;
+  const sshGoesToOldAddress = entry.host === from;
+  if (sshGoesToOldAddress && !isRewrittenByMove) {
     const advice = 'Correct that first, in your ssh_config or with: weave-console config edit';
-    throw new UsageProblem(`SSH reaches ${host} at its old address ${from}. ${advice}`);
+    throw new UsageProblem(`SSH reaches ${id} at its old address ${from}. ${advice}`);
   }
 }
 
@@ -193,6 +194,7 @@ export const moveParams: ParamsSpec<MoveParams> = {
   example: { host: '127.77.0.15', address: '127.78.0.15' },
   validate: readArguments,
   resolve: (args, { view, findHost }) => resolveMove(args, view, (typedHost) => findHost(typedHost).address),
+  // For a move that a finding suggests. That names the host by its address, which needs no lookup.
   resolveFromView: (args, view) => resolveMove(args, view, (typedHost) => typedHost),
   restore: restoreMove,
   addressChange: (stored) => {
