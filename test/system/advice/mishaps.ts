@@ -139,9 +139,11 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
   },
   'a connection that a rule drops': {
     ...breaksConnection('drop-rule'),
-    row: ['connection-rule', 'forward-blocked'].map(
-      (id) => `${id}: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT`,
-    ),
+    row: [
+      'connection-rule: iptables -I DOCKER-USER -i weave -o weave -s 10.40.0.1 -d 10.46.0.0 -p tcp --dport 80 -j ACCEPT; ' +
+        'iptables -I DOCKER-USER -i weave -o weave -s 10.46.0.0 -d 10.40.0.1 -p tcp --sport 80 ! --syn -j ACCEPT',
+      'forward-blocked: iptables -I DOCKER-USER -i weave -o weave -j ACCEPT',
+    ],
   },
   'a connection over a bridge that is down': {
     ...breaksConnection('bridge-down'),

@@ -17,6 +17,9 @@ const findContainer = ({ host }: Machine, name: string): Container => {
 const attach: Effect = (machine, name = '') =>
   attachContainer(machine.world, machine.host, findContainer(machine, name));
 
+const openChain: Effect = ({ host: { path } }, chain) =>
+  path.blockingRule?.chain === chain && Object.assign(path, { blockingRule: null });
+
 /** What the commands in advice do to a simulated host, where the demo's own programs don't know them. */
 const effects: readonly (readonly [RegExp, Effect])[] = [
   [/^systemctl start docker$/, (machine) => Object.assign(machine, { dockerRuns: true })],
@@ -29,11 +32,10 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
     /^ip link set (vethw\w+) master weave up$/,
     (machine, link) => Object.assign(findContainer(machine, link), { link: 'ok' }),
   ],
-  [
-    /^iptables -I (\S+) -i weave -o weave -j ACCEPT$/,
-    ({ host: { path } }, chain) =>
-      path.blockingRule?.chain === chain && Object.assign(path, { blockingRule: null }),
-  ],
+  [/^iptables -I (\S+) -i weave -o weave -j ACCEPT$/, openChain],
+  // A simulated rule drops all packets or none, so the last rule of a connection's repair lifts it. That the repair
+  // opens this connection and no other is proved on a real kernel, in rulesets.test.ts.
+  [/^iptables -I (\S+) -i weave -o weave -s \S+ -d \S+ -p tcp --sport \d+ ! --syn -j ACCEPT$/, openChain],
   [
     /^sysctl -w net\.netfilter\.nf_conntrack_max=(\d+)$/,
     ({ host: { path } }, max) => Object.assign(path, { conntrack: { ...path.conntrack, max: Number(max) } }),
