@@ -43,6 +43,13 @@ export const waitForLinks = (host: Host, count: number): Promise<void> =>
     return connections?.filter((line) => line.includes(' established ')).length === count;
   });
 
+/** Waits until a peer knows this many peers, itself included. A dead one stays known for a while after its links end. */
+export const waitForKnownPeers = (host: Host, count: number): Promise<void> =>
+  waitUntil(`weave on ${host.name} knows ${count} peers`, async () => {
+    const { code, stdout } = await host.attempt('curl -fsS -m 10 127.0.0.1:6784/status');
+    return code === 0 && Number(/^ *Peers: (\d+)/m.exec(stdout)?.[1]) === count;
+  });
+
 /** Waits until each of these peers has a link to all others, and the IP range is divided. */
 export const waitForCluster = async (peers: readonly Host[]): Promise<void> => {
   await onAll(peers, (host) => waitForLinks(host, peers.length - 1));

@@ -3,7 +3,13 @@ import type { Host, HostSpec } from '../../scripts/lab/host.ts';
 import { Lab } from '../../scripts/lab/lab.ts';
 import { addressOn } from '../../scripts/lab/network.ts';
 import { onAll } from '../../scripts/lab/processes.ts';
-import { fileOf, labVariables, unitFile, waitForCluster } from '../../scripts/lab/weave.ts';
+import {
+  fileOf,
+  labVariables,
+  unitFile,
+  waitForCluster,
+  waitForKnownPeers,
+} from '../../scripts/lab/weave.ts';
 import { quote } from '../../source/remote/quote.ts';
 import type { Layout } from './layout.ts';
 import { Operator } from './operator.ts';
@@ -99,6 +105,7 @@ export class Site {
     await this.workload.discard(this.workload.on(host));
     await host.crash();
     await waitForCluster(this.runningPeers);
+    await onAll(this.runningPeers, (peer) => waitForKnownPeers(peer, this.runningPeers.length));
   }
 
   async reboot(hosts: readonly Host[]): Promise<void> {
