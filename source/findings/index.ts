@@ -94,6 +94,7 @@ const checkSuppressors = (
     down: areAllCulpritsIn(down) && suggestedChange?.kind !== movePeer.kind,
     change: isAboutChangingHosts,
     'member-change': isAboutChangingHosts && changesMembers(context.change),
+    // A cluster is fresh if weave has never run on any of its hosts.
     'no-cluster': context.isFresh && suggestedChange?.kind !== createCluster.kind,
   };
 };

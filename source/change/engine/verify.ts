@@ -31,7 +31,8 @@ import {
   renewReadingsEffects,
 } from './step-readings.ts';
 
-// What happens to a step after its command was sent: its outcome is judged, and then its postconditions are watched.
+// What happens to a step after its command was sent: `onOutcome` judges how the command ended, and then `verifyStep`
+// watches the step's postconditions. If nobody knows whether the command worked, `recheckUncertain` watches them.
 // Each function returns the next state of the run, with effects for the caller to perform, such as reading hosts.
 // A `context` is the latest state of the hosts, against which checks run.
 // The fence is a wrapper on the host that runs a command only while the cluster's lock there is ours.
@@ -76,6 +77,9 @@ export const onOutcome = (run: Run, step: Step, event: EventOf<'outcome'>, now: 
   return next.lock.kind === 'lost' ? endAfter(update, now, 'lost-lock') : update;
 };
 
+/** Withdraws the confirmation that the operator gave for several steps at once, so that they are asked again. */
+const withoutConfirmation = (run: Run): Run => ({ ...run, confirmedGroup: null });
+
 /** Merges the effects that read hosts, since each of them also polls all peers. */
 const withOneReading = (effects: readonly RunEffect[]): readonly RunEffect[] => {
   const hosts = effects.flatMap((effect) => (effect.kind === 'inspect' ? effect.hosts : []));
@@ -83,24 +87,24 @@ const withOneReading = (effects: readonly RunEffect[]): readonly RunEffect[] => 
 };
 
 /**
- * Applies the outcome of a later step whose command was to be sent in one batch with that of the current step. If it
- * was not sent, that step waits for its turn again.
+ * Applies the outcome of another step of a batch: later steps whose commands go out together with the current one.
+ * A step whose command could not be sent goes back to waiting.
  */
 const addBatchOutcome = (
   [run, effects]: RunUpdate,
   { step: id, outcome }: BatchOutcome,
-  began: Millis,
+  sentAt: Millis,
   now: Millis,
 ): RunUpdate => {
-  // The helpers act on the current step, so point `at` to the later step for now.
+  // `withPhase` and `applyOutcome` act on the step at index `at`. Move it to the later step, and back at the end.
   const atLaterStep = { ...run, at: allSteps(run).findIndex((step) => step.id === id) };
   const step = currentStep(atLaterStep);
   if (step === undefined) return [run, effects];
-  const [next, more] =
+  const [next, laterEffects] =
     outcome.kind === 'unsent'
-      ? withEffects(withPhase({ ...atLaterStep, confirmedGroup: null }, { phase: 'waiting' }))
-      : applyOutcome(atLaterStep, step, outcome, began, now);
-  return [{ ...next, at: run.at }, withOneReading([...effects, ...more])];
+      ? withEffects(withPhase(withoutConfirmation(atLaterStep), { phase: 'waiting' }))
+      : applyOutcome(atLaterStep, step, outcome, sentAt, now);
+  return [{ ...next, at: run.at }, withOneReading([...effects, ...laterEffects])];
 };
 
 /** Fails a step whose command changed nothing. If the fence did not find our lock record, the lock is lost as well. */
@@ -123,12 +127,13 @@ const applyOutcome = (
   before: Run,
   step: Step,
   outcome: StepOutcome,
-  began: Millis,
+  sentAt: Millis,
   now: Millis,
 ): RunUpdate => {
   const why = unchangedReason(outcome, step, before.context);
   if (why !== null) return failUnchanged(before, step, outcome, why, now);
   const run = { ...before, sent: new Set(before.sent).add(step.id) };
+  // The connection was lost, so the command may or may not have run.
   if (outcome.kind === 'lost')
     return markStepUncertain(run, step, now, {
       // A step on several hosts has `doubts`, which say where its command may not have run.
@@ -145,10 +150,14 @@ const applyOutcome = (
   if (noEffectReason) return markStepFailed(run, step, now, { why: noEffectReason, changed: 'maybe' });
   // The postconditions decide even after an error. But then the operator must confirm the later steps again.
   return withEffects(
-    withPhase(
-      { ...run, confirmedGroup: hasSucceeded ? run.confirmedGroup : null },
-      { phase: 'verifying', since: now, began, outcome, checks: [], heldSince: null },
-    ),
+    withPhase(hasSucceeded ? run : withoutConfirmation(run), {
+      phase: 'verifying',
+      since: now,
+      began: sentAt,
+      outcome,
+      checks: [],
+      heldSince: null,
+    }),
     readHostsEffect(step),
   );
 };
@@ -178,8 +187,8 @@ const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Mi
 };
 
 /**
- * Saves time if `step` starts weave on a host whose traffic a later step will test. Returns the effect that begins the
- * test now, while the start is still being verified, provided that the later step accepts an earlier result.
+ * Returns the effect that begins the next traffic test ahead of its step, to save time. There is none unless `step`
+ * starts weave on the one host to be tested, and the testing step may reuse an earlier result.
  */
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   const nextTestStep = allSteps(run).slice(run.at).find(trafficOf);
@@ -187,7 +196,7 @@ const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   const startsWeave = commandOf(step)?.weave === 'starts';
   const isReusableTestOfHost = test?.mayReuse && test.only === step.on;
   if (!startsWeave || !isReusableTestOfHost) return [];
-  // `renews` avoids a second test if one is in progress.
+  // Read no hosts, only test. With `renews`, a test that is already in progress is not repeated.
   return [{ kind: 'inspect', hosts: [], testsFor: nextTestStep, renews: true }];
 };
 
@@ -204,20 +213,22 @@ function finishOnceStable(
   readEffects: readonly RunEffect[],
 ): RunUpdate {
   const { now } = context;
-  // `heldSince` is when the checks began to pass. They may have failed unseen during a long gap, so a gap resets it.
-  const passingSinceEarlier = timeSinceLastContext > maxContextAge ? null : phase.heldSince;
-  const heldSince = passingSinceEarlier ?? now;
-  const remaining = heldSince + stableTime(step, context) - now;
+  // During a long gap between two contexts the checks may have failed unseen, so the wait starts over.
+  const hasLongGap = timeSinceLastContext > maxContextAge;
+  const startsWaiting = hasLongGap || phase.heldSince === null;
+  const passingSince = hasLongGap ? now : (phase.heldSince ?? now);
+  const remaining = passingSince + stableTime(step, context) - now;
   const isStable = remaining <= 0;
   if (isStable && run.lock.kind === 'held') {
     const wasAlreadyDone = false;
     return markStepVerified(run, step, context, wasAlreadyDone, phase.checks);
   }
-  const watching = withPhase(run, { ...phase, heldSince });
-  if (passingSinceEarlier !== null || isStable) return [watching, readEffects];
-  // The checks have just begun to pass.
-  const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
-  return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);
+  const watching = withPhase(run, { ...phase, heldSince: passingSince });
+  if (startsWaiting && !isStable) {
+    const evaluateWhenStable: RunEffect = { kind: 'evaluate', after: remaining };
+    return withEffects(watching, ...readEffects, ...earlyTestEffects(run, step), evaluateWhenStable);
+  }
+  return [watching, readEffects];
 }
 
 /**

@@ -39,7 +39,8 @@ export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 
  * else the peers'. Undefined if no note is known, or if the console that wrote the log ended the change itself.
  */
 export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeEvidence) => {
-  if (!endsEarly(record) || record.release) return record.release;
+  if (record.release) return record.release;
+  if (!endsEarly(record)) return undefined;
   const { lock: id } = record.opened;
   // A release from an earlier epoch is not the end, since the change was resumed after it.
   const epochInLog = record.epoch ?? 1;

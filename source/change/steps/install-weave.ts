@@ -40,6 +40,9 @@ import { copyImagesStep, donorReads, pullImagesStep, scriptFromDonor } from './u
 
 // Installs weave on new hosts: the `weave` shell script, and the Docker images that it launches. The pre-check, which
 // is the first step of a change, saves what each host lacks (`Needs`). The later steps are built from these needs.
+// A `Release` identifies a script by its version, its sha256 and the Docker Hub account (`owner`) of its images.
+// A new host also gets a copy of another host's settings, which may override the account and version of the images.
+// Installing shares code with upgrading, so the scripts and images that a host has are in `facts.upgrade`.
 
 /** Which hosts need weave, and where it comes from. `run` is the id of the run. */
 type InstallOptions = {
@@ -83,19 +86,24 @@ const savedNeeds = (saved: SavedState): Needs | null => {
   return release && { release, needScript, needImages, imageSettings };
 };
 
-/** Returns the images that a host will start weave from, once it has its script and the copied settings. */
-const imagesFor = (id: HostAddress, needs: Omit<Needs, 'needImages'>): ImageSet => {
-  // An image's owner is its Docker Hub account. The settings take precedence over the script's defaults.
-  const [ownerSetting, versionSetting] = needs.imageSettings;
+/** Returns the images that a host will launch. The copied settings take precedence over the defaults of its script. */
+const imagesToLaunch = (
+  release: Release,
+  imageSettings: Needs['imageSettings'],
+  getsNewScript: boolean,
+): ImageSet => {
+  const [dockerHubUser, weaveVersion] = imageSettings;
   return {
-    version: versionSetting || needs.release.version,
-    names: (upgradeFacts) => {
-      const keptScript = needs.needScript.includes(id) ? undefined : upgradeFacts?.scripts.installed;
-      const script = keptScript ?? needs.release;
-      return imageNames(ownerSetting || script.owner, versionSetting || script.version);
+    version: weaveVersion || release.version,
+    names: (onHost) => {
+      const script = getsNewScript ? release : (onHost?.scripts.installed ?? release);
+      return imageNames(dockerHubUser || script.owner, weaveVersion || script.version);
     },
   };
 };
+
+const imagesFor = (id: HostAddress, { release, imageSettings, needScript }: Needs): ImageSet =>
+  imagesToLaunch(release, imageSettings, needScript.includes(id));
 
 /** Returns the `imageSettings` of the host whose settings are copied. An invalid value counts as not set. */
 function imageSettingsOf(source: HostFacts | null): readonly string[] {
@@ -127,10 +135,10 @@ const findNeeds = (
     if (!facts?.upgrade) continue;
 
     const script = usableScript(host, facts);
-    const hasRightScript = scripts.some(({ digest }) => digest === script?.digest);
-    if (!hasRightScript) needScript.push(id);
+    const getsNewScript = !scripts.some(({ digest }) => digest === script?.digest);
+    if (getsNewScript) needScript.push(id);
 
-    const images = imagesFor(id, { release, needScript, imageSettings });
+    const images = imagesToLaunch(release, imageSettings, getsNewScript);
     if (imagesMissingOnHost(facts.upgrade, images).length > 0) needImages.push(id);
   }
   if (needScript.length === 0 && needImages.length === 0) return null;
@@ -140,7 +148,7 @@ const findNeeds = (
 /** Returns the facts of a host as they will be with the script of this release. */
 const withScript = (host: HostConfig, facts: HostFacts, { version }: Release): HostFacts => {
   const destination = scriptDestination(host, facts);
-  // `detect` lists the settings that the config leaves open.
+  // `detect` has 'weave' if the config gives no path for the script, so that it must be detected on the host.
   const isPathConfigured = !host.detect?.includes('weave');
   // The unit may reach a configured path through a symlink, as /bin/weave is /usr/bin/weave.
   const mayBeLinked = (path: string) => isPathConfigured && path.endsWith('/weave');
@@ -155,6 +163,7 @@ const installScriptStep = (host: HostConfig, release: Release, options: InstallO
   const source = (context: CheckContext) => {
     // The script's text is used if this console has it. A copy from a host comes next, and a download last.
     if (given?.input) return given;
+    // With `place: 'new'`, a donor may supply its installed script, or a `weave.new` that an upgrade has staged.
     return scriptFromDonor(context, donors, { ...release, place: 'new' }) ?? given;
   };
   const command = (context: CheckContext) => {
@@ -197,8 +206,7 @@ const installSteps = (needs: Needs, options: InstallOptions): readonly Step[] =>
   /** Returns the images that a host still lacks, and the hosts (`donors`) from which they may be copied. */
   const imageSupplyFor = ({ address }: HostConfig) => {
     const images = imagesFor(address, needs);
-    const missing: ImageSet['names'] = (upgradeFacts) =>
-      upgradeFacts ? imagesMissingOnHost(upgradeFacts, images) : [];
+    const missing: ImageSet['names'] = (onHost) => (onHost ? imagesMissingOnHost(onHost, images) : []);
     return { images: { ...images, names: missing }, donors: [...peers, ...hosts] };
   };
   const names = listHosts(hostAddresses(hostsAmong([...needScript, ...needImages])));

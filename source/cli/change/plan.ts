@@ -47,6 +47,10 @@ import {
 } from './arguments.ts';
 import { resolveParams } from './resolve-params.ts';
 
+// The `plan` command shows what a change (a maintenance procedure, such as `restart h2`) would do.
+// `runPlanCommand` parses the command line, `withPlan` reads the cluster and builds the plan, and `outputPlan` prints
+// and saves it. A `TypedChange` is a change as the user typed it: its kind, hosts and arguments.
+
 const changeCommandNames = commandKinds.map((kind) => procedures[kind].command);
 
 /** Maps the command name of each change, and its former name, to its kind. */
@@ -64,8 +68,11 @@ type Options = CommonOptions & {
   readonly out?: string;
 };
 
-/** A planned change: its `procedure`, the `context` for its checks, and the state of the cluster's lock. */
-type PlanWithLock = Awaited<ReturnType<typeof preparePlan>> & {
+/** A planned change: its steps, and the state of the hosts against which its checks run. */
+type Plan = { readonly procedure: Procedure; readonly context: CheckContext };
+
+/** A plan with the state of the cluster's lock. */
+type PlanWithLock = Plan & {
   readonly lock: LockView;
   /** The command line of the change, with addresses for the hosts: `['restart', '10.0.0.12']`. */
   readonly request: string[];
@@ -189,10 +196,43 @@ function closingAdvice(
   };
 }
 
+/** Saves the plan if `--out` is given, and prints it if `--json` is. Returns the lines that say where it is saved. */
+function outputDocument(plan: PlanWithLock, { json, out }: Options): readonly string[] {
+  if (!json && out === undefined) return [];
+  const document = planDocument(plan);
+  if (out !== undefined) savePlan(out, document);
+  if (json) print(formatPlan(document));
+  return out === undefined ? [] : [`The plan is saved in ${out}.`, `Checksum: ${document.checksum}`, ''];
+}
+
+type OutputRequest = {
+  readonly typed: TypedChange;
+  readonly inventory: Inventory;
+  readonly options: Options;
+  /** The snapshot that `--since` names. */
+  readonly snapshot: ReturnType<typeof loadSnapshot> | null;
+};
+
+/** Saves and prints a plan as the options ask: as JSON, as its scripts, or as text for people. */
+async function outputPlan(
+  plan: PlanWithLock,
+  { typed, inventory, options, snapshot }: OutputRequest,
+): Promise<void> {
+  const savedLines = outputDocument(plan, options);
+  if (options.json) return;
+
+  if (snapshot) print(...(await differencesSince(snapshot, plan.context.view)), '');
+  if (options.commands) {
+    print(...planScripts(plan.procedure, plan.context));
+    return;
+  }
+  const { advice, line } = closingAdvice(plan, typed, inventory, options);
+  print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
+}
+
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   const { commandName, commandKind, options, words: changeWords } = readPlanWords(given);
-  const { commands, json, out } = options;
   refuseForeignOptions(commandKind, options);
   const parsed = parseChange(commandKind, changeWords, options);
   const snapshot = options.since === undefined ? null : loadSnapshot(options.since);
@@ -204,26 +244,7 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
 
   return withPlan(typed, cluster, async (plan) => {
     const code = planExitCode(plan);
-    const savedLines: string[] = [];
-    if (json || out !== undefined) {
-      const document = planDocument(plan);
-      if (out !== undefined) {
-        savePlan(out, document);
-        savedLines.push(`The plan is saved in ${out}.`, `Checksum: ${document.checksum}`, '');
-      }
-      if (json) {
-        print(formatPlan(document));
-        return code;
-      }
-    }
-
-    if (snapshot) print(...(await differencesSince(snapshot, plan.context.view)), '');
-    if (commands) {
-      print(...planScripts(plan.procedure, plan.context));
-      return code;
-    }
-    const { advice, line } = closingAdvice(plan, typed, cluster.inventory, options);
-    print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
+    await outputPlan(plan, { typed, inventory: cluster.inventory, options, snapshot });
     return code;
   });
 };
@@ -246,26 +267,28 @@ export const withPlan = async <T>(
   cluster: Cluster,
   work: (plan: PlanWithLock) => T | Promise<T>,
 ): Promise<T> => {
-  const { kind, hosts, args } = typed;
-  const words = hostWords(typed, cluster.inventory);
-  const clusterWithNewHosts = await clusterForChange(kind, hosts, cluster);
+  const { kind, hosts: typedHosts, args } = typed;
+  // The target and the new hosts, without any `USER@`.
+  const hostNames = hostWords(typed, cluster.inventory);
+  const clusterWithNewHosts = await clusterForChange(kind, typedHosts, cluster);
   const { inventory, params } = await followMovedHost(kind, args, clusterWithNewHosts);
   const connections = await connect(inventory);
   const planAndWork = async (view: ClusterView, read: PlanParts['read']) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
     const prepared = await preparePlan(inventory, view, {
       kind,
-      words,
+      words: hostNames,
       args,
       params,
       read,
       reachHost: outsideHostReacher(connections, cluster.hostAt),
       clock: systemClock,
     });
-    const addresses = withAddresses(hosts, resolveHosts(kind, words, inventory, view));
+    const addresses = withAddresses(typedHosts, resolveHosts(kind, hostNames, inventory, view));
     return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
   };
-  return withPoll(connections, planAndWork, ...words);
+  // Passing the names makes the poll wait for these hosts, even if they are not peers yet.
+  return withPoll(connections, planAndWork, ...hostNames);
 };
 
 /**
@@ -313,7 +336,7 @@ export const preparePlan = async (
   inventory: Inventory,
   view: ClusterView,
   { kind, words, args, params: resolvedParams, read, reachHost, clock }: PlanParts,
-): Promise<{ readonly procedure: Procedure; readonly context: CheckContext }> => {
+): Promise<Plan> => {
   const hosts = resolveHosts(kind, words, inventory, view);
   const params = resolvedParams ?? (await resolveParams(kind, args, { inventory, view, read, reachHost }));
   const chosen = chooseKind(kind, { ...hosts, args }, view);

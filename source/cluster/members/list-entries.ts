@@ -18,15 +18,20 @@ import { createEntryResolver } from './entry-resolver.ts';
 import { findPeerNetwork } from './peer-network.ts';
 
 // Decides how a host is written in PEERS, the list of peers with which each host launches weave.
+// An entry is a host name or an IP address, perhaps with a port. For a member, `listEntryFor` finds the entry in use.
+// For a new host, `possibleEntries` lists the candidates, the hosts try to resolve them, `chooseNewEntry` picks one,
+// and `matchListStyle` may turn it into an IP address.
 // In a `HostConfig`, `address` is the name or IP address that identifies the host, and `host` is what SSH connects to.
 
 /** Returns the entry that PEERS has for each host. The key null has the first entry that matches no host. */
-const entriesByHost = memoize(({ peers, outside }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
-  const hostOf = createEntryResolver([...peers.map(({ host }) => host), ...outside]);
-  const entries = new Set(peers.flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? []));
-  // Reversed, so that the first entry for a host wins.
-  return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
-});
+const entriesByHost = memoize(
+  ({ peers, outside: nonMembers }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
+    const hostOf = createEntryResolver([...peers.map(({ host }) => host), ...nonMembers]);
+    const entries = new Set(peers.flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? []));
+    // Reversed, so that the first entry for a host wins.
+    return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));
+  },
+);
 
 /** Returns the address of a multi-homed peer that shares a subnet with `neighbours`, if there is exactly one. */
 const addressInSubnetOf = (
@@ -75,7 +80,14 @@ const usualDomain = (entries: readonly string[]): string | null => {
   return usual === IP_ADDRESS ? null : usual;
 };
 
-/** Returns the names or addresses of a new host that have the style of the existing `entries`. */
+/** Whether the entry of some member is the address at which SSH reaches it. */
+const listsSshAddresses = (view: ClusterView): boolean =>
+  view.peers.some((member) => {
+    const { host: sshHost } = member.host.peer;
+    return hostPart(listEntryFor(view, member.id)) === sshHost;
+  });
+
+/** Returns the names or addresses of a new host in the style of `entries`: beside `h1.lan`, `h6` becomes `h6.lan`. */
 const entriesInListStyle = (
   view: ClusterView,
   { address, host: sshHost }: HostConfig,
@@ -89,10 +101,7 @@ const entriesInListStyle = (
   }
   if (isIp(address) || !isIp(sshHost)) return [];
   // SSH may use another network than weave. So offer the SSH address only if PEERS has the SSH address of a member.
-  const listsSshAddresses = view.peers.some(
-    ({ id, host: { peer: config } }) => hostPart(listEntryFor(view, id)) === config.host,
-  );
-  return listsSshAddresses ? [sshHost] : [];
+  return listsSshAddresses(view) ? [sshHost] : [];
 };
 
 /**
@@ -104,18 +113,38 @@ export const possibleEntries = (
   target: HostConfig,
   clusterAddress: ClusterAddress = { kind: 'as-named' },
 ): readonly string[] => {
-  const { address, host } = target;
+  const { address, host: sshHost } = target;
   const listed = entriesByHost(view).get(address);
   if (listed !== undefined) return [listed];
 
   const entries = view.peers.map(({ id }) => listEntryFor(view, id));
   const candidates = [...entriesInListStyle(view, target, entries), address];
-  if (!isIp(address) && !isLoopback(host)) candidates.push(host);
+  // The peers may be unable to resolve a name, so the host that SSH connects to is a candidate too.
+  if (!isIp(address) && !isLoopback(sshHost)) candidates.push(sshHost);
   candidates.push(...possibleIps(clusterAddress));
   const port = portSuffix(address) || (mostCommon(entries.map(portSuffix)) ?? '');
-  return [
-    ...new Set(candidates.map((candidate) => (candidate.includes(':') ? candidate : candidate + port))),
-  ];
+  const addMissingPort = (entry: string) => (entry.includes(':') ? entry : entry + port);
+  return [...new Set(candidates.map(addMissingPort))];
+};
+
+/** Whether one of these hosts has tried to resolve the entry, and failed. */
+const failsToResolve = (entry: string, hosts: readonly (HostFacts | null)[]): boolean =>
+  hosts.some((facts) => facts?.resolves.get(entry) === false);
+
+/** A new host: the names or IP addresses that are known to be its own, and its possible entries. */
+type NewHost = { readonly knownAddresses: readonly string[]; readonly candidates: readonly string[] };
+
+const isKnownAddress = (entry: string, { knownAddresses }: NewHost): boolean =>
+  knownAddresses.includes(hostPart(entry));
+
+/** Whether `member` resolves the entry to an IP address of the new host. */
+const resolvesToHost = (entry: string, newHost: NewHost, member: HostFacts): boolean => {
+  const ipByName = member.file.resolved;
+  const ip = ipByName[entry];
+  if (ip === undefined) return false;
+  if (isKnownAddress(ip, newHost)) return true;
+  // The host may be known only by a name. Then the entry must resolve to the same IP address as that name.
+  return newHost.candidates.some((name) => isKnownAddress(name, newHost) && ipByName[name] === ip);
 };
 
 /**
@@ -129,24 +158,15 @@ export const chooseNewEntry = (
   members: readonly HostFacts[],
   clusterAddress: ClusterAddress = { kind: 'as-named' },
 ): string => {
-  const possible = possibleEntries(view, target, clusterAddress);
-  const targetAddresses =
+  const candidates = possibleEntries(view, target, clusterAddress);
+  const knownAddresses =
     clusterAddress.kind === 'found' ? [clusterAddress.ip] : [target.address, target.host].map(hostPart);
-  const isTargetAddress = (entry: string): boolean => targetAddresses.includes(hostPart(entry));
-  const resolvesToTarget = (entry: string, { file: { resolved: ipByName } }: HostFacts): boolean => {
-    const ip = ipByName[entry];
-    if (ip === undefined) return false;
-    if (isTargetAddress(ip)) return true;
-    // The config may have only a name for the target. Then both names must resolve to the same address.
-    return possible.some((other) => isTargetAddress(other) && ipByName[other] === ip);
-  };
-  const leadsToTarget = (entry: string): boolean => {
-    const failsToResolve = [targetFacts, ...members].some((facts) => facts?.resolves.get(entry) === false);
-    if (failsToResolve) return false;
-    if (isTargetAddress(entry)) return true;
-    return members.length > 0 && members.every((facts) => resolvesToTarget(entry, facts));
-  };
-  const working = possible.find(leadsToTarget);
+  const newHost = { knownAddresses, candidates };
+  const working = candidates.find((entry) => {
+    if (failsToResolve(entry, [targetFacts, ...members])) return false;
+    if (isKnownAddress(entry, newHost)) return true;
+    return members.length > 0 && members.every((member) => resolvesToHost(entry, newHost, member));
+  });
   if (working !== undefined) return working;
   return clusterAddress.kind === 'found' ? withListPort(view, clusterAddress.ip) : target.address;
 };

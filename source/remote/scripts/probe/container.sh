@@ -14,14 +14,16 @@
 # called as the unit calls them. $plain_docker is that command without sudo and a time limit.
 use_unit_settings() {
   settings= container=weave
-  # These filters of lib/weave-settings.sh pick the variables for Docker and weave. They start several programs, so run
-  # them only if either text may set such a variable.
+  # `unit_variables` and `weave_settings` (lib/weave-settings.sh) extract the settings as NAME=VALUE words. They start
+  # several programs, so skip them if no setting is mentioned. WEAVE_[VHC] is short for WEAVE_VERSION, WEAVE_HTTP_ADDR
+  # and WEAVE_CONTAINER_NAME.
   case $unit_text$env_text in
   *DOCKER* | *IPTABLES_* | *WEAVE_[VHC]* | *WEAVE_PORT*)
     settings=$({ printf %s "$unit_text" | unit_variables; printf %s "$env_text"; } | weave_settings) ;;
   esac
 
-  # Pick out the container's name, and the variables that say how to reach Docker.
+  # Pick out the container's name, and the variables that say how to reach Docker: DOCKER_HOST, DOCKER_CONTEXT,
+  # DOCKER_CERT_PATH and DOCKER_TLS_VERIFY.
   docker_variables=
   for word in $settings; do
     case $word in
@@ -29,11 +31,12 @@ use_unit_settings() {
     DOCKER_[HCT]*) docker_variables="$docker_variables $word" ;;
     esac
   done
-  # An ordinary user may have chosen another Docker than the unit's.
-  # So use the default context, unless Docker is called as root or by sudo, or the unit sets DOCKER_HOST.
+  # An ordinary user's Docker context may point to another daemon than the unit's, so force the default context.
+  # The three patterns are the exceptions: $uid is 0 (root), $sudo is in use, or $settings has DOCKER_HOST.
   case $uid$sudo$settings in 0* | *sudo* | *DOCKER_HOST=*) ;; *) export DOCKER_CONTEXT=default ;; esac
   # For example `env DOCKER_HOST=... docker`, or just `docker`.
   plain_docker="${docker_variables:+env}$docker_variables docker"
+  # `timed LABEL COMMAND...` runs the command, and emits `timed-out LABEL` if it runs out of time.
   docker="timed docker $sudo $timeout $plain_docker"
 }
 
@@ -44,7 +47,8 @@ emit_container() {
   if ! has docker; then emit_unknown container no-tool docker; emit_platform; return; fi
   # Without `--type`, a missing container makes Docker wait for the plugin of a stopped weave.
   state=$($docker inspect -f "$CONTAINER_FORMAT" --type container "$container")
-  # The first line of the output is the state, and the others are the config.
+  # Save the exit code, and split the output: its first line is the state, and the rest is the config.
+  # $config begins with a newline, so that a pattern can match the start of any line with $nl.
   code=$? config=$nl${state#*"$nl"}
   state=${state%%"$nl"*}
 
@@ -87,7 +91,9 @@ emit_running_password() {
 #   container-arguments  if weave runs. The console compares them with the host's files.
 #   running-arguments    if the unit doesn't show the list of peers. The arguments are then also added to $peers,
 #                        whose host names probe.sh resolves later.
+# Also prints `container-debug` if weave runs with a WEAVE_DEBUG that is not empty.
 emit_running_arguments() {
+  # Stop if the container has no arguments.
   case $config in *"$nl- "*) ;; *) return ;; esac
 
   # $tells_peers is set if only the container can tell the list of peers. That is so if the unit runs a wrapper (a
@@ -95,12 +101,14 @@ emit_running_arguments() {
   case $launcher$parsed in *Script* | *\$\(* | *'program '*) tells_peers=yes ;; *) tells_peers= ;; esac
   if [ -z "$launcher" ]; then tells_peers=yes; fi
   if [ -z "$tells_peers" ] && ! is_running; then return; fi
-  # redact_list is in redact.awk. An empty argument becomes `-`, so that it still counts as an option's value.
+  # Join the `- WORD` lines into one line `arguments WORD...`, and hide its secrets with redact_list (redact.awk).
+  # An empty argument becomes `-`, so that it still counts as an option's value.
   line=$(printf '%s\n' "$config" | awk -v salt="$salt" "$redact_awk"'
     /^- / { word = substr($0, 3); all = all " " (word == "" ? "-" : word) }
     END { print "arguments " redact_list(all) }')
   # Keep only the last line: if redact_list finds a password, it first prints it on a line of its own.
   line=${line##*"$nl"}
+  # Remove the prefix `arguments`. A line without it is not the redacted list, and must not be printed.
   case $line in 'arguments '*) line=${line#* } ;; *) return ;; esac
   if is_running; then
     emit container-arguments "$line"
