@@ -8,6 +8,8 @@ import { buildWeaveReport } from './world/report.ts';
 import { usesFastdp } from './world/transport.ts';
 import type { World } from './world/world.ts';
 
+// Simulates weave's HTTP status port for the demo. A `Weaver` is the simulated weave process of a host.
+
 /** For each Go template that the console sends as `/report?format=`, a function with the same output. */
 const renderersByFormat = new Map([
   [PROJECTION, JSON.stringify],

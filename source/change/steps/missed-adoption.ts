@@ -11,31 +11,39 @@ import { changeState, defineState, listField, type SavedState } from '../saved-s
 import type { Step } from './step.ts';
 import { takeOverStep } from './take-over.ts';
 
-// The files of an adopted peer are not enough for one that missed `adopt`: Docker would go on starting its old
-// container at boot, with the old list of peers. So `sync` also hands weave over to the unit there, as `adopt` does.
+// The `adopt` command makes each host start weave from a systemd unit, with the list of peers in an environment file.
+// A peer that was away at the time gets these files later, when `sync` copies them from an adopted peer.
+// Copying is not enough: Docker would still start the old container at boot, with the old list of peers. So this file
+// gives `sync` a step that hands weave over from Docker to systemd.
 
 const state = defineState({ unadoptedPeers: listField('unadopted') });
 
-/** Returns, as saved state, which hosts are not adopted. Once their files are copied, these no longer show it. */
+/**
+ * Records which of `ids` are not adopted, as state to save with the change. This must be done before the files of
+ * `from` are copied, because a host with those files looks adopted.
+ */
 export const captureUnadoptedPeers = (
   context: CheckContext,
   from: HostAddress,
   ids: readonly HostAddress[],
 ): SavedState => {
-  // Only the files of an adopted source can adopt another host.
+  // If the source is not adopted either, copying its files adopts nobody.
   if (needsAdoption(lookUpHost(context, from).facts)) return {};
   const unadoptedPeers = ids.filter((id) => needsAdoption(lookUpHost(context, id).facts));
   return unadoptedPeers.length === 0 ? {} : state.write({ unadoptedPeers });
 };
 
-/** Makes a step that copies a file refuse an unadopted peer that comes back in the middle of the change. */
+/** Adds a precondition to a copy step whose host was away when the sync began: the host must already be adopted. */
 export const guardReturnedPeer = (copyStep: Step, saved: SavedState): Step => {
-  const { on, preconditions } = copyStep;
-  const wasAway = on !== null && changeState.read(saved).absentPeers?.includes(on);
-  return wasAway ? { ...copyStep, preconditions: [...preconditions, returnedPeerIsAdopted(on)] } : copyStep;
+  const { on: id, preconditions } = copyStep;
+  const wasAway = id !== null && changeState.read(saved).absentPeers?.includes(id);
+  return wasAway ? { ...copyStep, preconditions: [...preconditions, returnedPeerIsAdopted(id)] } : copyStep;
 };
 
-/** Returns the step that hands weave over to the unit that `copySteps` bring from `from`. An adopted host needs none. */
+/**
+ * Returns the step that hands weave over to systemd on `host`, after `copySteps` have copied the files of `from`.
+ * Returns no step unless the host was recorded as unadopted.
+ */
 export const finishAdoptionSteps = (
   host: HostConfig,
   from: HostAddress,
@@ -54,11 +62,14 @@ export const finishAdoptionSteps = (
     msg`${hostRef(id)} has all files of ${hostRef(from)}`,
     copySteps.filter(({ on }) => on === id).flatMap(({ postconditions }) => postconditions),
   );
+  // The list of peers need not be complete. `predictable` lets the plan run this check in advance, on predicted files.
+  const readsPeersFromFile = predictable(peersComeFromFile([id], { isComplete: false }));
+  const riskIfSkipped = msg`Docker may start weave on ${hostRef(id)} with its old list until you run ${ADOPT_COMMAND}`;
   return [
     takeOverStep(host, factsAfterCopy, {
       reads: readsOn([from]),
-      preconditions: [hasAllCopies, predictable(peersComeFromFile([id], { isComplete: false }))],
-      optional: msg`Docker may start weave on ${hostRef(id)} with its old list until you run ${ADOPT_COMMAND}`,
+      preconditions: [hasAllCopies, readsPeersFromFile],
+      optional: riskIfSkipped,
     }),
   ];
 };

@@ -16,6 +16,8 @@ import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
 import { isDnsFailure, type TrafficTest } from '../traffic/traffic-test.ts';
 import { groupStaleLinks } from './fallbacks.ts';
 
+// The texts that describe peers on the screens and in `status`: names, states, the quorum line and the table's rows.
+
 /** How serious a problem is. `info`: good to know. `warning`: fix it. `critical`: fix it before any change. */
 export type Severity = 'info' | 'warning' | 'critical';
 

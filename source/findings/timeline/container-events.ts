@@ -6,7 +6,7 @@ import { collectFindings } from '../index.ts';
 import type { FindingId } from '../table.ts';
 
 // Makes timeline events for containers that keep running, but lose a weave address or their DNS names.
-// A finding (a diagnosed problem) gets its own event when it first appears on a host, so its loss is not repeated here.
+// A loss that a new finding (a diagnosed problem) reports is left out, because each new finding gets its own event.
 
 /** A running container, and the addresses or DNS names that it has lost. */
 type Loss = { readonly name: string; readonly lost: readonly string[] };

@@ -2,8 +2,8 @@ import { clean } from '../../../base/text/clean.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import { ADMIN_UNIT_DIR, correspondingPath, findFile } from '../../../cluster/host-layout.ts';
 import {
-  isHostSpecific,
   isHostSpecificListener,
+  isHostSpecific as isNameOrAddress,
   type Setting,
 } from '../../../host/files/host-specific-settings.ts';
 import { redactSettingName } from '../../../host/files/redaction.ts';
@@ -36,14 +36,19 @@ import {
   prepareConfigCopy,
 } from './config-copy.ts';
 
-// A host-specific setting, such as a peer's name or a listen address, is left out when one host's files are copied
-// to another. The target must then have a value of its own.
+// When weave's config files are copied from a source host to a target, the source's host-specific settings are left
+// out. These are its names and addresses, and any other setting whose value differs on every member. `rules.isOwn`
+// recognises both kinds. The check at the end of this file reports those that the target would lack after the copy.
+// An issue that is a plain message blocks the change; one wrapped in `warn` doesn't.
 
 /**
- * What must match the source's unit for the target to keep its own: `all` settings when the config is synced, or
- * only those that reach weave's `launch` when a new host joins.
+ * The target's unit is only replaced if it differs from the source's. This says which settings are compared:
+ * `all` when the config is synced, or only those of weave's `launch` when a new host joins.
  */
 type ComparedPart = 'all' | 'launch';
+
+const KEEP_SOURCE_PEERS = null;
+const MAIN_UNIT_FILE = null;
 
 /** Returns the facts that the target will have once all of its new files are written. */
 export const predictFactsAfterCopy = (copy: ConfigCopy, part: ComparedPart): HostFacts => {
@@ -51,10 +56,10 @@ export const predictFactsAfterCopy = (copy: ConfigCopy, part: ComparedPart): Hos
   const { environmentFiles = [], unitFiles = [] } = to.layout ?? {};
   let facts = targetFacts;
   for (const path of [to.environmentFile, ...environmentFiles]) {
-    const text = copiedEnvironmentText(copy, path, null);
+    const text = copiedEnvironmentText(copy, path, KEEP_SOURCE_PEERS);
     if (text !== null) facts = withEnvironmentFile(facts, findFile(targetFacts, path)?.name ?? path, text);
   }
-  const unit = copiedUnitFileText(copy, null, part);
+  const unit = copiedUnitFileText(copy, MAIN_UNIT_FILE, part);
   if (unit !== null) facts = withUnitFile(facts, `${ADMIN_UNIT_DIR}/${to.unit}`, unit);
   for (const path of unitFiles) {
     const text = copiedUnitFileText(copy, path, part);
@@ -70,13 +75,13 @@ const shownName = (facts: HostFacts, setting: Setting): string => {
 };
 
 /**
- * Whether the target needs its own value. It can do without a name, an address or a `weave expose`, unless the unit
- * refers to it as a variable. It needs any other setting, which is host-specific because each member's value differs.
+ * Whether the target must have a value for one of the source's host-specific settings. Names, addresses and
+ * `weave expose` are optional, except for a variable that the unit uses, as in `--nickname $NAME`.
  */
 const needsOwnValue = (sourceFacts: HostFacts, setting: Setting): boolean => {
-  const isReferenced = findVariableUse(sourceFacts, setting.name) !== undefined;
-  const isNameOrAddress = isHostSpecific(setting) || shownName(sourceFacts, setting).startsWith(EXPOSE);
-  return isReferenced || !isNameOrAddress;
+  const isUsedByUnit = findVariableUse(sourceFacts, setting.name) !== undefined;
+  const isOptional = isNameOrAddress(setting) || shownName(sourceFacts, setting).startsWith(EXPOSE);
+  return isUsedByUnit || !isOptional;
 };
 
 /** Returns the issue for a setting that the source has in its unit, and not in an environment file. */
@@ -107,7 +112,7 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
   const containingVariable = options.find(({ option }) => `--${option}` === setting.name)?.holder;
   const file = variables.get(containingVariable ?? setting.name)?.file;
   if (!file) return missingUnitSettingIssue(copy, setting);
-  // `keepsOwnIdentity` warns of the settings that are not needed.
+  // Another check, `keepsOwnIdentity`, warns of the optional settings.
   if (!needsOwnValue(sourceFacts, setting)) return null;
 
   const id = to.address;
@@ -119,6 +124,40 @@ const missingSettingIssue = (copy: ConfigCopy, setting: Setting): CheckIssue => 
   const advice = msg`Write ${line} with its own value into ${displayPath(path)} on ${hostRef(id)}: this change keeps it.`;
   return msg`${name} differs on every host, and ${hostRef(id)} has none. ${advice}`;
 };
+
+/** Returns the issues for the source's host-specific settings for which the target will have no value. */
+const issuesForMissingSettings = (
+  copy: ConfigCopy,
+  settingsAfterCopy: ReadonlyMap<string, string>,
+  part: ComparedPart,
+): readonly CheckIssue[] => {
+  const { sourceFacts, targetFacts, rules } = copy;
+  // An option that takes its value from a variable is reported under the name of that variable.
+  const comesFromVariable = ({ name }: Setting) =>
+    analyzeStartup(sourceFacts).options.some(
+      (argument) => `--${argument.option}` === name && argument.valueFrom,
+    );
+  const issues = hostSpecificSettings(sourceFacts, rules.isOwn)
+    .filter((setting) => !settingsAfterCopy.get(setting.name) && !comesFromVariable(setting))
+    .map((setting) => missingSettingIssue(copy, setting));
+  // A configured peer already does without these settings, so drop the warnings and keep the blocking messages.
+  const currentSettings = settingsOfHost(targetFacts);
+  const isConfiguredPeer = part === 'all' && targetFacts.unitFile.content && currentSettings.size > 0;
+  return isConfiguredPeer ? issues.filter(isSentence) : issues;
+};
+
+/** Returns an issue for each host-specific setting in the target's unit that the copy would remove. */
+const issuesForLostSettings = (
+  { to, targetFacts, rules }: ConfigCopy,
+  settingsAfterCopy: ReadonlyMap<string, string>,
+): readonly CheckIssue[] =>
+  settingsInUnit(targetFacts)
+    .filter((setting) => rules.isOwn(setting) && !settingsAfterCopy.has(setting.name))
+    .map(({ name, directive }) => {
+      const redactedName = clean(redactSettingName(name, passedVariables(targetFacts)), 80);
+      const advice = 'Edit the unit there by hand.';
+      return msg`The copy would lose ${redactedName} in ${formatLocation(directive)} on ${hostRef(to.address)}. ${advice}`;
+    });
 
 /**
  * Checks that a host that gets the files of `from` has its own value for each host-specific setting, and loses none.
@@ -134,31 +173,10 @@ export const hasHostSpecificValues = (
     if (copy === null) return null;
     const getsUnitFromConfig = to.siteUnit !== null && part === 'launch';
     if (getsUnitFromConfig) return null;
-    const { sourceFacts, targetFacts, rules } = copy;
-    const facts = predictFactsAfterCopy(copy, part);
-    const before = settingsOfHost(targetFacts);
-    const after = settingsOfHost(facts);
-    const lost = settingsInUnit(targetFacts).filter(
-      (setting) => rules.isOwn(setting) && !after.has(setting.name),
-    );
-    // An option that takes its value from a variable is reported under the name of that variable.
-    const comesFromVariable = ({ name }: Setting) =>
-      analyzeStartup(sourceFacts).options.some(
-        (argument) => `--${argument.option}` === name && argument.valueFrom,
-      );
-    const missing = hostSpecificSettings(sourceFacts, rules.isOwn).filter(
-      (setting) => !after.get(setting.name) && !comesFromVariable(setting),
-    );
-    const missingIssues = missing.map((setting) => missingSettingIssue(copy, setting));
-    // A peer that already does without a setting needs no warning. Only issues that block, the plain sentences, stay.
-    const isConfiguredPeer = part === 'all' && targetFacts.unitFile.content && before.size > 0;
-    const issues = isConfiguredPeer ? missingIssues.filter(isSentence) : missingIssues;
-
-    const lostIssues = lost.map(({ name, directive }) => {
-      const shownName = clean(redactSettingName(name, passedVariables(targetFacts)), 80);
-      const advice = 'Edit the unit there by hand.';
-      return msg`The copy would lose ${shownName} in ${formatLocation(directive)} on ${hostRef(to.address)}. ${advice}`;
-    });
-    return mergeIssues([...issues, ...lostIssues]);
+    const settingsAfterCopy = settingsOfHost(predictFactsAfterCopy(copy, part));
+    return mergeIssues([
+      ...issuesForMissingSettings(copy, settingsAfterCopy, part),
+      ...issuesForLostSettings(copy, settingsAfterCopy),
+    ]);
   });
 };

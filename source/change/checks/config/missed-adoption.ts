@@ -15,7 +15,9 @@ import { type ConfigCopy, prepareConfigCopy } from './config-copy.ts';
 import { predictFactsAfterCopy } from './host-specific-values.ts';
 import { hasUnitDependencies } from './startup.ts';
 
-// The checks of `sync` for a peer that missed `adopt`, and now gets the files of an adopted one.
+// The `adopt` command makes each host start weave from a systemd unit, with the list of peers in an environment file.
+// A peer that was away at the time keeps its old setup: it may have no unit, and rely on Docker to restart weave's
+// container. The `sync` command repairs this by copying the files of an adopted peer. These are the checks for that.
 
 /** Returns the options and variables that weave's container was launched with. */
 const settingsOfContainer = (facts: HostFacts): readonly Setting[] => {
@@ -32,23 +34,32 @@ const lostValuesIssue = (copy: ConfigCopy): Message | null => {
   const after = predictFactsAfterCopy(copy, 'all');
   const valueAfterCopy = (name: string) =>
     name.startsWith('--') ? launchOption(after, name.slice(2)) : launchVariable(after, name);
+  const isHostSpecific = (setting: Setting) => rules.isOwn(setting);
   const lost = settingsOfContainer(targetFacts).filter(
-    (setting) => rules.isOwn(setting) && valueAfterCopy(setting.name) !== setting.value,
+    (setting) => isHostSpecific(setting) && valueAfterCopy(setting.name) !== setting.value,
   );
   if (lost.length === 0) return null;
   const names = lost.map(({ name }) => clean(name, 80)).join(', ');
-  // `adopt` needs all links, so there must be a way without it.
+  // `adopt` refuses to run in a partitioned cluster, so the advice includes a manual fix.
   const byHand = `If the peer is cut off, write that into ${displayPath(to.environmentFile)} there instead, with options in ${sourceFacts.file.variable}.`;
   return msg`The copy would lose ${names}, which only weave's container on ${hostRef(to.address)} has. To keep that, first run ${ADOPT_COMMAND}. ${byHand}`;
 };
 
-/** Checks that the unit of `from` can take the place of Docker on a host that runs weave without a unit. */
+/** Whether `path` is the source's weave script, and the copied unit will run the target's configured script instead. */
+const isReplacedWeaveScript = (path: string, from: HostConfig, to: HostConfig): boolean => {
+  // `detect` lists the settings that the config leaves open.
+  const hasConfiguredScript = !to.detect?.includes('weave');
+  return hasConfiguredScript && path === pathOnHost(from.weave, from.layout?.root);
+};
+
+/**
+ * Checks that a copy of the unit of `from` can start weave on `to`, where Docker has started it so far.
+ * Passes if `to` already has a unit.
+ */
 export const copyCanReplaceDocker = (from: HostConfig, to: HostConfig): Check => {
   const id = to.address;
-  // If the config names the host's own weave script, the copied unit runs that one.
-  const isReplacedInCopy = (path: string) =>
-    !to.detect?.includes('weave') && path === pathOnHost(from.weave, from.layout?.root);
-  const hasPrograms = hasUnitDependencies(() => from.address, id, isReplacedInCopy);
+  const isNotNeeded = (path: string) => isReplacedWeaveScript(path, from, to);
+  const dependencyCheck = hasUnitDependencies(() => from.address, id, isNotNeeded);
   const title = msg`A copied unit can start weave on ${hostRef(id)} in place of Docker`;
   return checkOn(readsOn([id], 'launch'), `replaces-docker:${id}`, title, (context) => {
     const copy = prepareConfigCopy(context, from.address, to);
@@ -56,16 +67,22 @@ export const copyCanReplaceDocker = (from: HostConfig, to: HostConfig): Check =>
     return mergeIssues([
       competingStarterIssue(id, copy.targetFacts),
       lostValuesIssue(copy),
-      hasPrograms.run(context),
+      dependencyCheck.run(context),
     ]);
   });
 };
 
-/** Whether a host was read, and has its list of peers in its unit or only in its container. */
+/**
+ * Whether a host has the obstacle that `adopt` removes: its list of peers is in its unit or only in its container,
+ * where changes can't edit it. False if the host was not read.
+ */
 export const needsAdoption = (facts: HostFacts | null): boolean =>
   facts !== null && adoptionObstacle(facts) !== null;
 
-/** Checks that a peer that was away when the sync began needs no adoption, for which that sync has no step. */
+/**
+ * Checks that a peer that comes back in the middle of a sync is already adopted. A sync plans adoption steps only for
+ * the peers that it could read at its start.
+ */
 export const returnedPeerIsAdopted = (id: HostAddress): Check =>
   checkOn([id], 'adopted', msg`${hostRef(id)} needs no adoption`, (context) => {
     if (!needsAdoption(lookUpHost(context, id).facts)) return null;

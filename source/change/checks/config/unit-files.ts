@@ -40,14 +40,15 @@ import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service
 import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 
-// Checks of weave's systemd unit on a host that joins the cluster, or that gets a copy of another host's unit.
+// Checks of weave's systemd unit on a host that joins the cluster or has its config synced. The host either keeps its
+// unit, gets a copy of a member's, or gets the standard unit: the config's `siteUnit`, or the one in weave's guide.
 // A check returns null to pass, and a plain message to block. `predictable` marks one that a plan can run in advance,
 // on the files as earlier steps will leave them.
 
-/** Whether the unit of a new host will be replaced, because it launches weave differently from the peers. */
-function willGetPeersUnit(context: CheckContext, id: HostAddress): boolean {
-  const allReadMembers = membersExcept(context);
-  const [anyMember] = allReadMembers;
+/** Whether a new host's unit will be replaced by a member's, because their settings for `weave launch` differ. */
+function willUnitBeReplaced(context: CheckContext, id: HostAddress): boolean {
+  // No host is excepted, so this is the first of all members whose files were read.
+  const [anyMember] = membersExcept(context);
   const { facts, state } = lookUpHost(context, id);
   const hasUnitInConfig = Boolean(state?.peer.siteUnit);
   if (!anyMember || !facts || hasUnitInConfig) return false;
@@ -58,28 +59,11 @@ function hasUnit(context: CheckContext, id: HostAddress): boolean {
   return (lookUpHost(context, id).unit?.load ?? 'not-found') !== 'not-found';
 }
 
-/** Whether a host has exactly the unit that a host without one would get. */
+/** Whether a host has exactly the standard unit, without drop-ins. */
 function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
   const { facts, state } = lookUpHost(context, id);
   if (state === null || facts?.setup?.dropIns.length) return false;
   return facts?.unitFile.content?.reveal().trimEnd() === unitText(state.peer).trimEnd();
-}
-
-/** Whether the unit of a joining host will be replaced, or is the same as that of at least one other host. */
-function suitsExistingCluster(
-  context: CheckContext,
-  id: HostAddress,
-  isSameAsOthers: boolean,
-  hostsWithUnit: readonly HostAddress[],
-): boolean {
-  if (willGetPeersUnit(context, id)) return true;
-  const wasComparedWithNothing = hostsWithUnit.length === 1;
-  return isSameAsOthers && !wasComparedWithNothing;
-}
-
-/** Whether a host's unit suits a new cluster. If any host has none, it must be the standard unit that those get. */
-function suitsNewCluster(context: CheckContext, id: HostAddress, newHosts: readonly HostAddress[]): boolean {
-  return newHosts.every((host) => hasUnit(context, host)) || hasStandardUnit(context, id);
 }
 
 function differentUnitWarning(context: CheckContext, id: HostAddress): CheckIssue {
@@ -90,9 +74,8 @@ function differentUnitWarning(context: CheckContext, id: HostAddress): CheckIssu
 }
 
 /**
- * Checks the weave units that the new `hosts` already have. A masked unit blocks. A unit that will be kept warns if it
- * differs from the others. A unit that launches weave differently from the `members` passes, because it will be
- * replaced.
+ * Checks the weave units that the new `hosts` already have. It blocks if a unit is masked, and warns if a host will
+ * keep a unit that differs from the others. `members` is empty when a cluster is being created.
  */
 export const existingUnitsUsable = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkOn([...members, ...hosts], 'unit', 'The weave unit can be used as it is', (context) => {
@@ -102,15 +85,21 @@ export const existingUnitsUsable = (hosts: readonly HostAddress[], members: read
       hasUnit(context, id),
     );
     const comparisons = unitRule.check(toRuleContext(context), hostsWithUnit);
+    const willMatchOthers = (id: HostAddress): boolean => {
+      const matchesNow = comparisons.some(({ host, state }) => host === id && state === 'ok');
+      if (members.length > 0) {
+        // A match proves nothing if there was no second unit to compare with.
+        const isOnlyUnit = hostsWithUnit.length === 1;
+        return willUnitBeReplaced(context, id) || (matchesNow && !isOnlyUnit);
+      }
+      if (!matchesNow) return false;
+      // In a new cluster, hosts without a unit get the standard one, so this unit must then match that, too.
+      return newHosts.every((host) => hasUnit(context, host)) || hasStandardUnit(context, id);
+    };
     const unitIssue = (id: HostAddress, { load, enabled }: UnitFacts): CheckIssue => {
       if (load === 'not-found') return null;
       if (load === 'masked' || enabled === 'masked') return maskedUnitMessage(id);
-      const isSameAsOthers = comparisons.some(({ host, state }) => host === id && state === 'ok');
-      const isUsable =
-        members.length > 0
-          ? suitsExistingCluster(context, id, isSameAsOthers, hostsWithUnit)
-          : isSameAsOthers && suitsNewCluster(context, id, newHosts);
-      return isUsable ? null : differentUnitWarning(context, id);
+      return willMatchOthers(id) ? null : differentUnitWarning(context, id);
     };
     return mergeIssues(newHosts.map((id) => checkUnitFacts(context, id, (unit) => unitIssue(id, unit))));
   });
@@ -162,6 +151,7 @@ export const newUnitWorks = (host: HostConfig): Check =>
       text.includes(host.environmentFile) ||
       files.some(({ path }) => matchesFilePattern(path, host.environmentFile));
     if (readsEnvironmentFile) return null;
+    // The guide's unit is generated with this file in it, so the fault is in the config's `siteUnit`.
     return `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
   });
 
