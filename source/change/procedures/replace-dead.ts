@@ -111,7 +111,7 @@ export const replaceDeadPeer = defineProcedure({
   description: 'replace a dead peer with another host',
   phrase: (host, [newHost]) =>
     host === null ? 'replace a dead peer' : `replace dead peer ${host} with ${newHost}`,
-  // The empty list ignores peers that still see the target. The pre-check waits until none does.
+  // Judge the target as if no peer saw it (`[]`). If one still does, the pre-check waits for that to end.
   isChosen: ({ target, newHosts }, { peers }) =>
     newHosts?.[0] !== target &&
     peers.some(({ id, host }) => id === target && polledLiveness(host, []).state === 'dead'),

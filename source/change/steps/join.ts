@@ -46,8 +46,9 @@ import { asBatch, hostAddresses, requireHost, type Step } from './step.ts';
 // New hosts join a cluster by getting weave and a copy of one member's unit and environment files, and then starting.
 // PEERS, the list of peers in those files, has an "entry" for each host, which may differ from its SSH address.
 
-/** Who joins whom. `run` is the id of the run. */
-type Joining = {
+/** The input of `joinCluster`: which hosts join which cluster. */
+type JoinRequest = {
+  /** The id of the run. */
   readonly run: string;
   /** The peers that the new hosts must link with. The first one that answers is the source of their files. */
   readonly members: readonly HostConfig[];
@@ -55,6 +56,34 @@ type Joining = {
   /** A peer that the same change removes. If it is among `members`, the new hosts list it until its removal. */
   readonly leaving?: HostAddress;
   readonly addressChoice: AddressChoice;
+};
+
+/** The hosts that take part in a join, as worked out from a `JoinRequest`. */
+type Join = {
+  /** The new hosts, with the paths that they will have. */
+  readonly hosts: readonly HostConfig[];
+  readonly memberIds: readonly HostAddress[];
+  /** The peers after the change: the members and the new hosts, without `leaving`. */
+  readonly finalIds: readonly HostAddress[];
+  readonly leaving: HostAddress | undefined;
+  /** The member whose paths the new hosts get. */
+  readonly memberWithUnit: HostConfig | undefined;
+  /** Returns the member whose files are copied. Checks call it when they run, since it depends on who answers. */
+  readonly chooseCopySource: (context: CheckContext) => HostAddress | null;
+};
+
+/** Returns the first member whose weave answers and that has an environment file. */
+const findCopySource = (context: CheckContext, memberIds: readonly HostAddress[]): HostAddress | null =>
+  memberIds.find((id) => {
+    const { report, facts } = lookUpHost(context, id);
+    return report !== null && facts?.file.state === 'there';
+  }) ?? null;
+
+/** Returns a new host with the member whose files it gets: the one that the pre-check saved, or else the first. */
+const joinerFor = ({ hosts, memberIds }: Join, id: HostAddress, saved: SavedState): NewHost => {
+  const savedSource = memberIds.find((member) => member === changeState.read(saved).copySource);
+  const source = savedSource ?? memberIds[0] ?? UNKNOWN_HOST;
+  return { host: requireHost(hosts, id), source, isOneOfSeveral: hosts.length !== 1 };
 };
 
 /**
@@ -77,13 +106,63 @@ const nextPeerList = (
 };
 
 /**
- * Returns a test for the one path in a member's unit that a new host doesn't need: that of the weave script, if the
- * config gives the new host its own.
+ * Returns the PEERS that a new host starts with. The host omits itself if the cluster has several members, and the
+ * member whose files it gets omits itself, too.
  */
-const replacedScriptTest = (host: HostConfig, member: HostConfig | undefined) => {
+const initialPeerList = (
+  { memberIds, finalIds, leaving }: Join,
+  context: CheckContext,
+  { host, source }: NewHost,
+  saved: SavedState,
+) => {
+  const finalList = changeState.read(saved).peerList ?? finalIds;
+  // A leaving member still runs when the new host starts, so it is listed for now.
+  const leavingEntries = memberIds.filter((id) => id === leaving).map((id) => listEntryFor(context.view, id));
+  const isOmitted = (entry: string) => {
+    const isOwnEntry = entry === savedEntry(saved, host.address);
+    return isOwnEntry && memberIds.length !== 1 && peerListOmitsSelf(context, source);
+  };
+  return [...finalList, ...leavingEntries].filter((entry) => !isOmitted(entry));
+};
+
+/** Returns a new host's PEERS entry as saved state, unless it equals the address. Several hosts get a key each. */
+const saveEntry = ({ hosts }: Join, id: HostAddress, entry: string): SavedState => {
+  const newEntry = entry === id ? undefined : entry;
+  return hosts.length === 1 ? changeState.write({ newEntry }) : changeState.write({ newEntry }, id);
+};
+
+/** Returns the checks of all new hosts. With several hosts, the id of each check includes its host. */
+const onEachHost = ({ hosts }: Join, checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
+  hosts.flatMap((host) =>
+    checksOf(host).map((check) => (hosts.length === 1 ? check : checkOfHost(host.address, check))),
+  );
+
+/**
+ * Checks that a new host has the programs and files that the copied unit uses. If the config gives the host its own
+ * path for the weave script, the member's path is not required.
+ */
+const dependencyCheck = ({ memberWithUnit, chooseCopySource }: Join, host: HostConfig): Check => {
   // `detect` lists the settings that the config leaves open.
   const hasOwnScriptPath = !host.detect?.includes('weave');
-  return (path: string) => hasOwnScriptPath && path === pathOnHost(member?.weave ?? '', member?.layout?.root);
+  const isNotRequired = (path: string) =>
+    hasOwnScriptPath && path === pathOnHost(memberWithUnit?.weave ?? '', memberWithUnit?.layout?.root);
+  return hasUnitDependencies(chooseCopySource, host.address, isNotRequired);
+};
+
+/** Returns the checks that a new host can take the unit and the environment file that it will get. */
+const copyChecks = (join: Join, host: HostConfig): readonly Check[] => {
+  const { chooseCopySource } = join;
+  // A `siteUnit` is a unit from the config, which the host gets in place of a copied one.
+  const unitChecks = host.siteUnit
+    ? [unitsReadEnvironmentFile([host])]
+    : [dependencyCheck(join, host), copyHasClusterRange(chooseCopySource)];
+  return [
+    ...unitChecks,
+    // `precedesLookAhead`: if this fails, the plan omits the failures that it would cause in later steps.
+    { ...onlyInPlan(hasHostSpecificValues(chooseCopySource, host, 'launch')), precedesLookAhead: true },
+    // With null as the source, only the new host's side of the copy is checked.
+    canWriteCopiedFile(null, host.address, host.environmentFile),
+  ];
 };
 
 /**
@@ -93,21 +172,15 @@ const replacedScriptTest = (host: HostConfig, member: HostConfig | undefined) =>
  * Put `configure` before every step that changes a peer or starts weave: a change that is interrupted before all files
  * are copied starts from the beginning when it is resumed.
  */
-export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: Joining) => {
+export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: JoinRequest) => {
   // The new hosts get the same paths as a member that has a unit.
   const memberWithUnit = members.find(({ layout }) => layout?.hasUnit);
   const hosts = newHosts.map((host) => withLayoutOf(host, memberWithUnit));
   const memberIds = hostAddresses(members);
   const newIds = hostAddresses(hosts);
   const finalIds = [...memberIds, ...newIds].filter((id) => id !== leaving);
-  const isSingle = hosts.length === 1;
   const peerEntries = entriesForJoining(memberIds, hosts, addressChoice);
-  /** Returns the first member whose weave answers and that has an environment file. Its files are copied. */
-  const chooseCopySource = (context: CheckContext) =>
-    memberIds.find((id) => {
-      const { report, facts } = lookUpHost(context, id);
-      return report !== null && facts?.file.state === 'there';
-    }) ?? null;
+  const chooseCopySource = (context: CheckContext) => findCopySource(context, memberIds);
   const install = installWeave({
     run,
     hosts,
@@ -115,55 +188,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     rightScripts: scriptsInUse(memberIds),
     chooseCopySource,
   });
-  /** Returns the checks of all new hosts. With several hosts, each check gets its host into its id. */
-  const onEachHost = (checksOf: (host: HostConfig) => readonly Check[]): readonly Check[] =>
-    hosts.flatMap((host) =>
-      checksOf(host).map((check) => (isSingle ? check : checkOfHost(host.address, check))),
-    );
-  /** Checks that a new host has the programs and files that the copied unit uses. */
-  const hasDependencies = (host: HostConfig): Check =>
-    hasUnitDependencies(chooseCopySource, host.address, replacedScriptTest(host, memberWithUnit));
-  /** Repeats `hasDependencies` after weave was installed: until then, the script's location was only assumed. */
-  const scriptLocationChecks = ({ host }: NewHost, saved: SavedState): readonly Check[] =>
-    install.steps(saved).length > 0 && !host.siteUnit ? [hasDependencies(host)] : [];
-  /** Returns the checks that a new host can take the unit and the environment file that it will get. */
-  const copyChecks = (host: HostConfig): readonly Check[] => {
-    // A `siteUnit` is a unit from the config, which the host gets in place of a copied one.
-    const unitChecks = host.siteUnit
-      ? [unitsReadEnvironmentFile([host])]
-      : [hasDependencies(host), copyHasClusterRange(chooseCopySource)];
-    return [
-      ...unitChecks,
-      // `precedesLookAhead`: if this fails, the plan omits the failures that it would cause in later steps.
-      { ...onlyInPlan(hasHostSpecificValues(chooseCopySource, host, 'launch')), precedesLookAhead: true },
-      // With null as the source, only the new host's side of the copy is checked.
-      canWriteCopiedFile(null, host.address, host.environmentFile),
-    ];
-  };
-  /** Returns a new host with the member whose files it gets: the one that the pre-check saved, or else the first. */
-  const joinerFor = (id: HostAddress, saved: SavedState): NewHost => {
-    const savedSource = memberIds.find((member) => member === changeState.read(saved).copySource);
-    const source = savedSource ?? memberIds[0] ?? UNKNOWN_HOST;
-    return { host: requireHost(hosts, id), source, isOneOfSeveral: !isSingle };
-  };
-  /** Returns the PEERS that a new host starts with. It omits the host itself if that is the style of the cluster. */
-  const initialPeerList = (context: CheckContext, { host, source }: NewHost, saved: SavedState) => {
-    const finalList = changeState.read(saved).peerList ?? finalIds;
-    // A leaving member still runs when the new host starts, so it is listed for now.
-    const leavingEntries = memberIds
-      .filter((id) => id === leaving)
-      .map((id) => listEntryFor(context.view, id));
-    const isOmitted = (entry: string) => {
-      const isOwnEntry = entry === savedEntry(saved, host.address);
-      return isOwnEntry && memberIds.length !== 1 && peerListOmitsSelf(context, source);
-    };
-    return [...finalList, ...leavingEntries].filter((entry) => !isOmitted(entry));
-  };
-  /** Saves a new host's entry in PEERS, unless that is its address. Of several hosts, each has its own key. */
-  const saveEntry = (id: HostAddress, entry: string): SavedState => {
-    const newEntry = entry === id ? undefined : entry;
-    return isSingle ? changeState.write({ newEntry }) : changeState.write({ newEntry }, id);
-  };
+  const join: Join = { hosts, memberIds, finalIds, leaving, memberWithUnit, chooseCopySource };
   const configureGroup = {
     id: 'configure',
     title: () => msg`Configure ${listHosts(newIds)}`,
@@ -186,7 +211,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       copyHasClusterPassword(chooseCopySource, memberIds),
       copyHasRunningSettings(chooseCopySource, memberIds),
       ...readyForWeave(newIds, chooseCopySource, memberIds, peerEntries),
-      ...onEachHost(copyChecks),
+      ...onEachHost(join, (host) => copyChecks(join, host)),
       allPeerListsEditable(memberIds),
     ]),
     /** Returns the lines of the plan that say which addresses the new hosts have, and what is installed. */
@@ -204,7 +229,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
           copySource: chooseCopySource(context),
         }),
         install.saveState(context),
-        ...[...added].map(([id, entry]) => saveEntry(id, entry)),
+        ...[...added].map(([id, entry]) => saveEntry(join, id, entry)),
       );
     },
     /**
@@ -214,12 +239,12 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     configure: (saved: SavedState): readonly Step[] => [
       ...install.steps(saved),
       ...newIds
-        .map((id) => joinerFor(id, saved))
+        .map((id) => joinerFor(join, id, saved))
         .flatMap((joiner) =>
           configureNewHostSteps(
             run,
             joiner,
-            (context) => initialPeerList(context, joiner, saved),
+            (context) => initialPeerList(join, context, joiner, saved),
             configureGroup,
           ),
         ),
@@ -229,24 +254,24 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
      * irreversible step between `configure` and `start`, such as the removal of the dead peer that is being replaced.
      */
     startChecks: (saved: SavedState): readonly Check[] =>
-      onEachHost(({ address }) => [
+      onEachHost(join, ({ address }) => [
         checkOfHost(address, hostsReachable([address])),
-        ...newHostStarts(joinerFor(address, saved), memberIds),
+        ...newHostStarts(joinerFor(join, address, saved), memberIds),
       ]).map((check) => warningsAs('pass', check)),
     /** Returns the steps that start the new hosts one after the other. Each must link with the earlier ones, too. */
     start: (
       saved: SavedState,
-      more: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
+      extraFields: Partial<Pick<Step, 'preconditions' | 'saveState'>> = {},
     ): readonly Step[] =>
-      newIds.flatMap((id, index) =>
-        startNewHostSteps(joinerFor(id, saved), [...memberIds, ...newIds.slice(0, index)], {
-          ...more,
-          preconditions: [
-            ...(more.preconditions ?? []),
-            ...scriptLocationChecks(joinerFor(id, saved), saved),
-          ],
-        }),
-      ),
+      newIds.flatMap((id, index) => {
+        const joiner = joinerFor(join, id, saved);
+        const peersToLinkWith = [...memberIds, ...newIds.slice(0, index)];
+        const preconditions = [...(extraFields.preconditions ?? [])];
+        // Until weave is installed, the location of its script is only assumed. So check the copied unit again.
+        const installsWeave = install.steps(saved).length > 0;
+        if (installsWeave && !joiner.host.siteUnit) preconditions.push(dependencyCheck(join, joiner.host));
+        return startNewHostSteps(joiner, peersToLinkWith, { ...extraFields, preconditions });
+      }),
     /** Returns the steps that make the peers that stay connect to the new hosts. */
     connect: (saved: SavedState): readonly Step[] => {
       const newEntries = newIds.map((id) => savedEntry(saved, id));
@@ -258,7 +283,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     },
     /** The checks that the new hosts and the peers that stay are one cluster. */
     finalChecks: [
-      ...onEachHost(({ address }) => {
+      ...onEachHost(join, ({ address }) => {
         const others = finalIds.filter((id) => id !== address);
         return [unitRuns(address), unlessOnlyPeer(others, linkedWithAllPeers(address, others))];
       }),

@@ -17,6 +17,8 @@ import type { SavedState } from '../saved-state.ts';
 import { commandOf, isAlreadyDone, type Step } from './step.ts';
 
 // Tries a change on predicted facts before its first command, so that a foreseeable failure doesn't stop it halfway.
+// A change is a list of steps. The first one, the pre-check, only runs checks and saves the state from which the later
+// steps are built. Facts are what was read from a host, such as its files. A command may `predict` its effect on them.
 
 /** Returns the context with the facts of some hosts replaced by predicted ones. */
 export const withPredictedFacts = (
@@ -57,10 +59,25 @@ const runPredictableChecks = (checks: readonly Check[], context: CheckContext): 
 /** The steps after the pre-check, and the context with the state that the pre-check would save now. */
 type PlannedSteps = { readonly steps: readonly Step[]; readonly context: CheckContext };
 
-/** What the steps would meet: failed checks, and the warnings of their preconditions, each with the id of its step. */
+/** A warning of a precondition, with the id of its step. */
+type StepWarning = CheckRecord & { readonly step: string };
+
+/** The problems that the steps would run into. `refusals` are the failed checks that would stop the change. */
 type Forecast = {
   readonly refusals: readonly CheckRecord[];
-  readonly warnings: readonly (CheckRecord & { readonly step: string })[];
+  readonly warnings: readonly StepWarning[];
+};
+
+/** A simulation in progress, which collects the refusals and warnings for a `Forecast`. */
+type Simulation = {
+  /** The context before the first step, without any predictions. */
+  readonly initialContext: CheckContext;
+  /** The peers whose absence the user accepts. Their steps may be skipped, so a failure there is no refusal. */
+  readonly absentPeers: readonly HostAddress[];
+  /** The host (`step.on`) of each step that has failed; null for a step without a host. */
+  readonly failedHosts: Set<HostAddress | null>;
+  readonly refusals: CheckRecord[];
+  readonly warnings: StepWarning[];
 };
 
 /** Returns the result for a step whose effect on its host can't be predicted. */
@@ -69,77 +86,92 @@ function unpredictableResult({ title, on }: Step): CheckRecord {
   return { check: 'command', title, mandatory: true, level: 'unknown', because };
 }
 
-/**
- * Simulates the steps batch by batch: runs their preconditions, predicts the facts after their commands, and runs their
- * postconditions on those facts. After a failure, the later steps on that host are skipped, since they may fail for the
- * same cause. A host that can't be read is left to other checks.
- */
-const tryAhead = memoize(({ steps, context: initialContext }: PlannedSteps): Forecast => {
-  const refusals: CheckRecord[] = [];
-  const warnings: Forecast['warnings'][number][] = [];
-  const failedHosts = new Set<HostAddress | null>();
-  const absent = acceptedAbsentPeers(initialContext);
-  // The helpers below read this context, which the loop at the end advances after each batch.
-  let context = initialContext;
+/** Records the blocking results of a step's checks, and marks its host as failed if there are any. */
+function recordFailures(simulation: Simulation, step: Step, results: readonly CheckRecord[]): void {
+  const failures = results.filter(isBlocking);
+  const isAbsent = simulation.absentPeers.includes(step.on ?? UNKNOWN_HOST);
+  if (!isAbsent) simulation.refusals.push(...failures);
+  if (failures.length > 0) simulation.failedHosts.add(step.on);
+}
 
-  const needsTrying = (step: Step): boolean => {
-    const { on } = step;
-    if (failedHosts.has(on)) return false;
-    // A step without a host depends on all hosts.
-    if (on === null && refusals.length > 0) return false;
-    if (on !== null && lookUpHost(initialContext, on).facts === null) return false;
-    const hasNothingToChange = commandOf(step)?.predict && isAlreadyDone(step, context);
-    return !hasNothingToChange;
-  };
-  const recordFailures = ({ on }: Step, results: readonly CheckRecord[]): void => {
-    const refused = results.filter(isBlocking);
-    // The steps of a peer that is away may be skipped, so they stop nothing.
-    const isAbsent = absent.includes(on ?? UNKNOWN_HOST);
-    if (!isAbsent) refusals.push(...refused);
-    if (refused.length > 0) failedHosts.add(on);
-  };
-  const recordWarnings = (step: Step, results: readonly CheckRecord[]): void => {
-    if (step.autoSkipReason?.(context.saved) != null) return;
-    for (const result of results) {
-      if (result.level === 'warn') warnings.push({ ...result, step: step.id });
-    }
-  };
-  /** Runs the preconditions of a batch, and returns the steps that pass them. */
-  const tryPreconditions = (batch: readonly Step[]): readonly Step[] => {
-    const ready: Step[] = [];
-    for (const step of batch) {
-      if (!needsTrying(step)) continue;
-      const results = runPredictableChecks(step.preconditions, context);
-      recordWarnings(step, results);
-      recordFailures(step, results);
-      if (!results.some(isBlocking)) ready.push(step);
-    }
-    return ready;
-  };
-  /** Returns the facts that the hosts will have after these steps. */
-  const predictFacts = (ready: readonly Step[]): ReadonlyMap<HostAddress, HostFacts> => {
-    const changed = new Map<HostAddress, HostFacts>();
-    for (const step of ready) {
-      const predict = commandOf(step)?.predict;
-      const { facts } = lookUpHost(context, step.on ?? UNKNOWN_HOST);
-      if (step.on === null || !predict || !facts) continue;
-      const next = predict(facts, context);
-      if (next) changed.set(step.on, next);
-      else recordFailures(step, [unpredictableResult(step)]);
-    }
-    return changed;
-  };
-
-  for (const batch of splitIntoBatches(steps)) {
-    const ready = tryPreconditions(batch);
-    const changed = predictFacts(ready);
-    context = withPredictedFacts(context, changed);
-    for (const step of ready) {
-      if (step.on !== null && changed.has(step.on))
-        recordFailures(step, runPredictableChecks(step.postconditions, context));
-    }
+function recordWarnings(simulation: Simulation, step: Step, results: readonly CheckRecord[]): void {
+  for (const result of results) {
+    if (result.level === 'warn') simulation.warnings.push({ ...result, step: step.id });
   }
-  return { refusals, warnings };
+}
+
+function shouldSimulate(simulation: Simulation, step: Step, context: CheckContext): boolean {
+  const host = step.on;
+  // After one failure on a host, its later steps may fail for the same cause.
+  if (simulation.failedHosts.has(host)) return false;
+  // A step without a host depends on all hosts.
+  if (host === null && simulation.refusals.length > 0) return false;
+  // A host that can't be read is left to other checks.
+  if (host !== null && lookUpHost(simulation.initialContext, host).facts === null) return false;
+  const hasNothingToChange = commandOf(step)?.predict && isAlreadyDone(step, context);
+  return !hasNothingToChange;
+}
+
+/** Runs the preconditions of a batch, records their problems, and returns the steps that pass. */
+function tryPreconditions(
+  simulation: Simulation,
+  batch: readonly Step[],
+  context: CheckContext,
+): readonly Step[] {
+  const ready: Step[] = [];
+  for (const step of batch) {
+    if (!shouldSimulate(simulation, step, context)) continue;
+    const results = runPredictableChecks(step.preconditions, context);
+    const willBeSkipped = step.autoSkipReason?.(context.saved) != null;
+    if (!willBeSkipped) recordWarnings(simulation, step, results);
+    recordFailures(simulation, step, results);
+    if (!results.some(isBlocking)) ready.push(step);
+  }
+  return ready;
+}
+
+/** Returns the facts that the hosts will have after these steps. A prediction that fails is recorded as a failure. */
+function predictFacts(
+  simulation: Simulation,
+  steps: readonly Step[],
+  context: CheckContext,
+): ReadonlyMap<HostAddress, HostFacts> {
+  const changed = new Map<HostAddress, HostFacts>();
+  for (const step of steps) {
+    const predict = commandOf(step)?.predict;
+    const { facts } = lookUpHost(context, step.on ?? UNKNOWN_HOST);
+    if (step.on === null || !predict || !facts) continue;
+    const next = predict(facts, context);
+    if (next) changed.set(step.on, next);
+    else recordFailures(simulation, step, [unpredictableResult(step)]);
+  }
+  return changed;
+}
+
+/** Simulates the preconditions, commands and postconditions of a batch, and returns the context after it. */
+function simulateBatch(simulation: Simulation, batch: readonly Step[], before: CheckContext): CheckContext {
+  const ready = tryPreconditions(simulation, batch, before);
+  const changed = predictFacts(simulation, ready, before);
+  const after = withPredictedFacts(before, changed);
+  for (const step of ready) {
+    if (step.on !== null && changed.has(step.on))
+      recordFailures(simulation, step, runPredictableChecks(step.postconditions, after));
+  }
+  return after;
+}
+
+/** Simulates all planned steps. Each batch sees the facts that the earlier batches have predicted. */
+const tryAhead = memoize(({ steps, context: initialContext }: PlannedSteps): Forecast => {
+  const simulation: Simulation = {
+    initialContext,
+    absentPeers: acceptedAbsentPeers(initialContext),
+    failedHosts: new Set(),
+    refusals: [],
+    warnings: [],
+  };
+  let context = initialContext;
+  for (const batch of splitIntoBatches(steps)) context = simulateBatch(simulation, batch, context);
+  return { refusals: simulation.refusals, warnings: simulation.warnings };
 });
 
 /** A function that plans the steps after the pre-check from the current state of the cluster. */
@@ -155,7 +187,8 @@ export const createStepPlanner = (
 ): StepPlanner =>
   memoize((context: CheckContext) => {
     const saved = { ...context.saved, ...preCheck.saveState?.(context) };
-    return { steps: buildSteps(saved).slice(1), context: { ...context, saved } };
+    const stepsAfterPreCheck = buildSteps(saved).slice(1);
+    return { steps: stepsAfterPreCheck, context: { ...context, saved } };
   });
 
 /** Returns a comparable key for each explanation in a result. A result that was merged from others has several. */

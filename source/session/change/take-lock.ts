@@ -65,7 +65,7 @@ export const takeLock = async (
   { forbidden, consent }: MinorityPolicy,
   toLockView: (status: LockStatus) => LockView,
 ): Promise<{ readonly ok: true; readonly lock: HeldLock } | Refusal> => {
-  /** Refuses with the lock's current state. For a shortage of peers, it adds why consent can't overcome it, if so. */
+  /** Refuses with the lock's current state. With a shortage of peers, `whyNot` is set if consent would not help. */
   const refuseNow = async (message: string, shortage?: TooFewDecision): Promise<Refusal> => {
     const view = toLockView(await lockClient.status(request.peers, request.members));
     if (shortage === undefined) return refuse(message, view);

@@ -15,6 +15,8 @@ const groupTime: Millis = 50;
 const loginPause: Millis = 150;
 /** The pause before the next view, as a multiple of the time that the last one took. Keys are handled in between. */
 const restFactor = 3;
+/** A reading counts as on schedule if more than this share of the interval has passed since the previous one. */
+const onScheduleShare = 0.8;
 
 type Answer = Exclude<HostEvent, { kind: 'polling' }>;
 
@@ -39,7 +41,7 @@ const isRoutine = ({ poll, reading }: HostState, answer: Answer, readInterval: M
     return answer.result.kind === 'report' && differsOnlyInUsage(answer.result.report, poll.report);
   if (!reading || reading.kind !== answer.reading.kind) return false;
   const sincePreviousReading = answer.reading.at - reading.at;
-  return sincePreviousReading > readInterval * 0.8;
+  return sincePreviousReading > readInterval * onScheduleShare;
 };
 
 /** Decides when a session builds its next view, which is costly in a large cluster. */

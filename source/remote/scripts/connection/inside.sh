@@ -71,8 +71,9 @@ query() { nslookup -type=a "-timeout=$((seconds * slowness))" "-retry=$tries" "$
 connect() {
   reply=$(curl -q -gsv --noproxy '*' -m $((seconds * tries * slowness)) -t HANG=UP -w 'took %{time_connect}' "telnet://$1:$2" 2>&1 </dev/null)
 
-  # Match "EXIT_CODE CONNECT_TIME", such as "48 0.0012". Code 48 (unknown option) or a time above zero means connected.
-  # Code 7 means that curl could not connect, and 28 that it timed out.
+  # Match curl's exit code and connect time together, such as "48 0.0012":
+  #   code 48 (unknown option), or a time with a digit 1-9   it has connected
+  #   code 7 (could not connect) or 28 (timed out)           refused or lost, as curl's message says
   case "$? ${reply##*took }" in
   '48 '* | *' '*[1-9]*) echo open ;;
   '7 '* | '28 '*) case $reply in *'Connection refused'*) echo refused ;; *) echo lost ;; esac ;;
@@ -97,18 +98,18 @@ reach() {
   # Pings may be filtered, so try TCP on the discard port: even a refusal is an answer.
   else result=$(connect "$1" 9); fi
   if [ "$result" = unknown ]; then program_failed curl; fi
-  # Also try large packets if the ping was answered, or if the requested port (not the discard port) is open.
+  # Match "RESULT PORT". After "pinged -" or, say, "open 80", small packets get through, so try large ones, too.
   case "$result $2" in 'pinged -' | 'open '[0-9]*) if loses_large "$1"; then result=no-large; fi ;; esac
   case $result in lost | refused) arp=$(answers_arp "$1") ;; *) arp=- ;; esac
   echo "to $1 $result $arp $(source_for "$1")"
 }
 
-# count_lost LANES ROUNDS COMMAND...: prints `LOST/SENT`.
-# A lost packet takes a second to notice, so LANES background jobs each run the command ROUNDS times.
-# Each job counts down its own copy of $rounds.
+# count_lost LANES ROUNDS COMMAND...: runs the command LANES * ROUNDS times, and prints `LOST/SENT`, such as `7/60`.
+# A lost packet takes a second to notice, so the lanes run in parallel.
 count_lost() {
   lanes=$1 rounds=$2
   shift 2
+  # Start a background job for each lane. It counts down its own copy of $rounds, and prints `ok` or `lost` each time.
   while [ $((lanes -= 1)) -ge 0 ]; do
     while [ $((rounds -= 1)) -ge 0 ]; do if "$@"; then echo ok; else echo lost; fi; done &
   done | awk '$0 == "lost" { lost++ } $0 == "lost" || $0 == "ok" { sent++ } END { printf "%d/%d\n", lost, sent }'
@@ -117,7 +118,7 @@ count_lost() {
 # connects_at_once ADDRESS PORT: whether TCP connects within a second, which is when it would repeat a lost packet.
 connects_at_once() {
   took=$(curl -q -gs --noproxy '*' -m 1 -t HANG=UP -w '%{time_connect}' "telnet://$1:$2" 2>/dev/null </dev/null)
-  # Match "EXIT_CODE CONNECT_TIME": the time must be 0.x seconds, and either the code is 48 or the time is above zero.
+  # As in `connect`, code 48 or a time above zero means connected. Here the time must also be 0.x, as in "48 0.0012".
   case "$? $took" in '48 0'* | *' 0'*[1-9]*) ;; *) return 1 ;; esac
 }
 
@@ -127,7 +128,8 @@ measure_loss() {
   link_to "$1" >/dev/null || return
   pings=$(count_lost 20 3 ping_once "$1") connections=
 
-  # Match "PORT LOST/SENT", such as "80 7/60". Skip TCP if PORT is `-`, if 0 or 1 pings were lost, or if all 60 were.
+  # Match "PORT LOST/SENT". TCP is tried for a partial loss, such as "80 7/60". The three patterns skip it if there is
+  # no port ("- 7/60"), hardly any loss ("80 0/60", "80 1/60"), or total loss ("80 60/60").
   case "$2 $pings" in '- '* | *' '[01]/* | *' 60/60') ;; *) connections=$(count_lost 4 10 connects_at_once "$1" "$2") ;; esac
   echo "loss $1 $pings $connections"
 }
@@ -135,10 +137,13 @@ measure_loss() {
 # read_file NAME: prints a file of the container's /etc. The container controls it, so it may be endless, or a pipe.
 read_file() { if [ -f "$etc/$1" ]; then head -c 1000000 "$etc/$1"; fi; }
 
-# candidates NAME: prints the names that a resolver tries, in its order.
-# Without a search list it takes the domain of the host name. A name with at least `ndots` dots is tried as it is
-# first, and any other last. At most six search domains count.
+# candidates NAME: prints the names that a resolver tries, in its order. With `search weave.local` in resolv.conf:
+#   db     db.weave.local, then db         (fewer dots than `ndots`, which defaults to 1)
+#   db.eu  db.eu, then db.eu.weave.local
+#   db.    only db
 candidates() {
+  # sed turns the host name `web.weave.local` into `domain weave.local`, a default that resolv.conf may override.
+  # In awk, domains[1] is the word `search` or `domain`, so 2 to 7 are the six domains that count.
   { read_file hostname | sed -n 's/^[^.]*\./domain /p'; read_file resolv.conf; } | awk -v name="$1" '
     $1 == "search" || $1 == "domain" { count = split($0, domains) }
     $1 == "options" && match($0, /ndots:[0-9]+/) { ndots = substr($0, RSTART + 6, RLENGTH - 6) }
@@ -154,7 +159,7 @@ candidates() {
 # look_up NAME: resolves a name as the container would, by /etc/hosts and then DNS, and prints the `lookup` line.
 # If a server is silent or fails, the next one is asked. If none has the name, the first one's result is printed.
 look_up() {
-  # $found collects the IPv4 addresses of the name, each with a blank in front.
+  # $found has a blank before each IPv4 address, so the line reads `lookup found - - 10.32.0.5`: no SERVER, no SOURCE.
   found=$(read_file hosts | awk -v name="$1" '{ sub(/#.*/, "") } $1 ~ /^[0-9.]+$/ { for (i = 2; i <= NF; i++) if (tolower($i) == name) printf " %s", $1 }')
   if [ -n "$found" ]; then echo "lookup found - -$found"; return; fi
   needs nslookup

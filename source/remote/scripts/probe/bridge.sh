@@ -20,8 +20,8 @@ rules_awk=$(cat ./lib/rules.awk)
 firewall_awk=$(cat ./probe/firewall.awk)
 list_rules=$(cat ./probe/rules.sh)
 
-# running_option NAME: sets $value to the value of an option that the weave script has given to the router.
-# The last one counts.
+# running_option NAME: looks up an option of the running weave router, and returns it in the global $value.
+# After `running_option port`, $value is 6783 for `--port=6783`, or empty without that option. The last one counts.
 running_option() {
   value=
 
@@ -46,6 +46,7 @@ emit_firewall() {
   weave_port=${value:-6783}
   # This leaves weave's IP range in $value, for awk.
   running_option ipalloc-range
+  # rules.sh lists the firewall's rules, and firewall.awk turns them into facts.
   text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
@@ -69,6 +70,7 @@ list_plugin_networks() {
   if [ $code = 0 ]; then printf '@ networks\n%s\n@ networks-known\n' "$networks"; fi
   contains "$links" ' vethwl' || return
   echo '@ endpoints'
+  # If `docker network ls` has failed, the section stays incomplete: it gets no `@ endpoints-known`.
   [ $code = 0 ] || return
   if [ -n "$networks" ]; then $docker network inspect -f "$ENDPOINTS_FORMAT" $networks || return; fi
   printf '\n@ endpoints-known\n'
@@ -81,7 +83,7 @@ list_links_and_containers() {
   links=$(ip -o link show) && printf '%s\n@ links-known\n' "$links"
   if is_running; then
     echo '@ names'
-    # Ask for the DNS names and, only if that works, for the allocated addresses.
+    # Print two sections, weave's DNS names and its allocated addresses. A request that fails ends the chain.
     names=$(ask_router "$DNS_NAMES_PATH") && printf '%s\n@ names-known\n@ allocated\n' "$names" &&
       ask_router /ip && printf '\n@ allocated-known'
     echo
@@ -125,22 +127,23 @@ let_settle() {
 }
 
 # confirm_link FAULT:LINK_NAME ID NAME METHOD LINK_STATE MORE...: prints a new container whose link looked faulty.
-# A link is down until weave has finished attaching it, so the fault counts only if a second listing still shows it.
+# A link is down until weave has finished attaching it, so LINK_STATE is replaced by what a second listing shows:
+# `ok` if the link is fine by now, `?` if it is gone, and otherwise FAULT:LINK_NAME.
 confirm_link() {
   let_settle
-  # $link_line is the listing from after ` NAME@` on. If the link is gone, nothing is cut and it equals the listing.
   link_state=$1 link_name=${1#*:}
+  # The listing has lines like `9: LINK_NAME@if8: <BROADCAST,UP> mtu 1376 master weave ...`. Cut up to this link's `@`.
   link_line=${later_links#*" $link_name@"}
 
   case $later_links in
   # The second listing failed, so the fault stands.
   unknown) ;;
-  # The link is gone.
+  # Nothing was cut, so the link is no longer listed.
   "$link_line") link_state='?' ;;
   # The link is fine if it is up and on weave's bridge by now.
   *) case ${link_line%%"$nl"*} in *[\<,]UP[,\>]*' master weave '*) link_state=ok ;; esac ;;
   esac
-  # Print ID NAME METHOD, the confirmed state in place of LINK_STATE, and MORE.
+  # Keep ID NAME METHOD, and drop five arguments so that $* is MORE.
   first_words="$2 $3 $4"
   shift 5
   emit attached-container "$first_words $link_state $*"
@@ -194,7 +197,7 @@ emit_failures() {
 # Prints where weaveDNS listens, its domain, and whether the proxy gives it to containers.
 emit_weave_dns() {
   running_option dns-listen-address
-  # `-` means that weaveDNS is off.
+  # $dns is the listen address, or `-` if weaveDNS is off: without an address, or with --no-dns.
   dns=${value:--} by_proxy=yes
   case $config in *"$nl- --no-dns$nl"*) dns=- ;; esac
   case $dns in -*) by_proxy=no ;; esac
@@ -216,7 +219,7 @@ emit_bridge() {
   *) has_plugin=0 ;;
   esac
   if is_running; then emit_weave_dns; else has_plugin=0; fi
-  # Cut the JSON before the router's pid. What follows the digits is cut off below.
+  # $pid is the JSON after `"Pid":`, such as `812,"ExitCode":0...`. Only its leading digits go to awk.
   pid=${state#*'"Pid":'}
   text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
     -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=

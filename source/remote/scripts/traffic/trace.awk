@@ -39,7 +39,7 @@ function is_name(text) { return text ~ /^[A-Za-z0-9_][A-Za-z0-9_.\/+-]*$/ }
 function is_listed(items, item) { return index("," items ",", "," item ",") > 0 }
 function or_none(text) { return text == "" ? "-" : text }
 
-# Returns the name of the program that has made a rule of iptables, with a comma, or "". See SIGNS above.
+# Recognizes the manager of a table by a typical rule: `ufw,` for `-A ufw-before-input ...`. Returns "" for other rules.
 function sign_of(line) {
   line = without_texts(line)
   if (line ~ /-A (IN|OUT)PUT -j WEAVE-IPSEC-/) return "ipsec,"
@@ -48,11 +48,11 @@ function sign_of(line) {
   return line ~ /-A FORWARD .*-j DOCKER-USER/ ? "docker," : ""
 }
 
-# Returns the list `signs` with the program that has made this rule, unless it is listed already.
-# For a rule of no known program, the list stays as it is.
+# Appends the sign of a rule to the list `signs`, unless it is empty or listed already: `ufw,` may become `ufw,docker,`.
 function add_sign(signs, line) { return index(signs, sign_of(line)) ? signs : signs sign_of(line) }
 
-# Prints a drop that a counter shows. It follows the jumps in `parent` back to the built-in chain.
+# Prints the `drop` line for a rule whose counter has risen. To find ENTRY and HOOK, `top` climbs from the rule's chain
+# through `parent` up to the built-in chain, for example from DOCKER-USER to FORWARD.
 # The global `jumps_followed`, which report_counters resets, guards against an endless loop.
 function print_counted_drop(tool, table, chain, rule, dropped, signs, parent,  top, entry) {
   for (top = chain; (table, top) in parent && jumps_followed++ < 1000; top = parent[table, top])
@@ -61,11 +61,12 @@ function print_counted_drop(tool, table, chain, rule, dropped, signs, parent,  t
   print "drop ?", dropped, tool, "ip", table, chain, entry, tolower(top), or_none(signs), "-", rule
 }
 
-# Prints the rules of a tool that drop packets, and whose counters have risen since the last call.
-# With `is_first` it only records the counters. A rule's key is TABLE, CHAIN, its text, and a number for duplicates.
-#   counter[TOOL, KEY]    the rule's packet count at the last call
-#   drops[KEY]            how many packets the rule has dropped since
-#   parent[TABLE, CHAIN]  the chain from which packets have jumped to this one since
+# Reads the packet counters from `TOOL-save -c`, and prints each dropping rule whose counter has risen since the last
+# call. With `is_first` it only records the counters. KEY is a rule's table, chain, text, and a number for duplicates.
+#   counter[TOOL, KEY]    the rule's packet count at the last call (global)
+#   drops[KEY]            how many packets the rule has dropped since then
+#   parent[TABLE, CHAIN]  the chain from which packets have jumped to CHAIN since then
+#   signs[TABLE]          the SIGNS field for the table
 function report_counters(tool, is_first,  line, count, at, table, word, rule, key, seen, total, rise, parent, drops, signs, chain) {
   split("", parent)
   count = read_lines(tool "-save -c 2>/dev/null; echo $?", line)
@@ -74,7 +75,7 @@ function report_counters(tool, is_first,  line, count, at, table, word, rule, ke
   for (at = 1; at <= count; at++) {
     if (line[at] ~ /^\*/) table = substr(line[at], 2)
     split(line[at], word)
-    # A line is a policy, `:CHAIN DROP [PACKETS:BYTES]`, or a rule, `[PACKETS:BYTES] -A CHAIN ...`.
+    # 1. Parse a policy, `:FORWARD DROP [12:720]`, or a rule, `[12:720] -A FORWARD ...`. Here `total` is 12 packets.
     if (line[at] ~ /^:/ && word[2] == "DROP") {
       chain = substr(word[1], 2)
       rule = "policy"
@@ -85,7 +86,7 @@ function report_counters(tool, is_first,  line, count, at, table, word, rule, ke
       total = substr(word[1], 2) + 0
     } else continue
     signs[table] = add_sign(signs[table], rule)
-    # Compare the rule's counter with that of the last call. `seen` numbers identical rules.
+    # 2. Compare the rule's counter with that of the last call. `seen` numbers identical rules.
     key = table SUBSEP chain SUBSEP rule
     # These are two statements, since busybox before 1.34 takes `SUBSEP (...)` for a function call.
     seen[key]++
@@ -93,11 +94,12 @@ function report_counters(tool, is_first,  line, count, at, table, word, rule, ke
     rise = total - counter[tool, key]
     counter[tool, key] = total
     if (rise <= 0 || is_first) continue
-    # Note a drop, or a jump by which packets have reached another chain.
+    # 3. The counter has risen: the rule has either dropped packets, or may have sent them on by `-j` or `-g CHAIN`.
     if (line[at] ~ /^:| -j (DROP|REJECT)( --reject-with [a-z-]*)?$/) drops[key] = rise
     else if (match(line[at], / -[jg] [^ ]*$/)) parent[table, substr(line[at], RSTART + 4)] = chain
   }
 
+  # 4. Print the drops, now that all jumps and signs are known. word[1] to word[3] are table, chain and rule.
   jumps_followed = 0
   for (key in drops) {
     split(key, word, SUBSEP)
@@ -123,6 +125,7 @@ function position_of(table, chain, handle,  line, count, at, is_inside, position
 # Returns the file that defines a table of nftables. The backups of editors and package managers define nothing.
 function file_of(table,  file, count, at) {
   count = read_lines("grep -rlsE '^[^#]*table +([a-z]+ +)?" table "( |$)' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables /etc/nftables.d", file)
+  # Stop at the first file that is no backup. If there is none, `at` ends past the list, where file[at] is "".
   for (at = 1; at <= count; at++) if (file[at] !~ /([~#]|\.(bak|old|orig|sw[op]|rpm[a-z]+|dpkg-[a-z]+))$/) break
   gsub(/ /, "%20", file[at])
   return file[at]
@@ -132,6 +135,7 @@ function file_of(table,  file, count, at) {
 # instead the rule at the same position in `iptables -S`.
 # `base` is the base chain that the packet was passing, and `handle` is nft's id of the rule, or 0 for a policy.
 function report_trace(packets, family, table, chain, base, entry, handle, rule,  line, count, at, position, signs, hook) {
+  # Case 1: the base chain has a name that iptables uses, so look the rule up in iptables.
   if (family == "ip" && base ~ /^(PREROUTING|INPUT|FORWARD|OUTPUT|POSTROUTING)$/) {
     position = position_of(table, chain, handle)
     count = read_lines(modern " -t " table " -S", line)
@@ -149,9 +153,10 @@ function report_trace(packets, family, table, chain, base, entry, handle, rule, 
     }
   }
 
-  # A rule of nftables: find the hook of its base chain, and firewalld's active zones.
+  # Case 2: a rule of nftables itself. Find the hook of its base chain: `input` in `type filter hook input ...`.
   count = read_lines("nft -t list chain " family " " table " " base, line)
   for (at = 1; at <= count && hook == ""; at++) if (match(line[at], / hook [a-z]+/)) hook = substr(line[at], RSTART + 6, RLENGTH - 6)
+  # For firewalld, SIGNS are the active zones: the first word of each line that is not indented.
   count = table == "firewalld" ? read_lines("firewall-cmd --get-active-zones", line) : 0
   for (at = 1; at <= count; at++) if (match(line[at], /^[^ ]+/)) signs = signs substr(line[at], 1, RLENGTH) ","
   print "drop", packets, 1, "nft", family, table, chain, entry, or_none(hook), or_none(signs), or_none(file_of(table)), rule
@@ -173,7 +178,8 @@ function packets_of(  at, of_ends, of_peers) {
   return of_peers ? "link" : ""
 }
 
-# A line break in a comment continues a rule of the trace, up to its verdict.
+# The main program starts by joining broken lines: a traced rule spans several if its comment has a line break.
+# Until `(verdict ...)` ends the rule, its text is held in `unfinished`, and put in front of the next line.
 unfinished != "" && !/^(trace id |@ (report|end)$)/ { $0 = unfinished " " $0 }
 { unfinished = "" }
 $1 == "trace" && $7 == "rule" && !/\(verdict [^ ]+( [^ ]+)?\) *$/ { unfinished = $0; next }
