@@ -27,9 +27,10 @@ import type { PeerEntries } from '../checks/network/network.ts';
 import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { hostAddresses, requireHost } from './step.ts';
 
-// PEERS is the list of hosts that weave connects to. A host's "entry" in it may differ from its SSH address. The
-// choice has two stages. When the hosts are read, they resolve and connect to all `candidates`. From these results,
-// `chosen` picks one entry for each host, and `issue` says what speaks against it.
+// Chooses the "entry" of a host: its name or address in PEERS, the list of hosts that weave connects to. The entry may
+// differ from the SSH address, as when we log in to `web3` but the peers reach it at 10.0.1.13. There are two stages:
+// 1. `candidates` lists the possible entries, which the hosts then try to resolve and connect to.
+// 2. `chosen` picks one entry for each host from the results, and `issue` reports any problem with it.
 
 /** How PEERS will name each host of a change (its "entry"), with the lines that the plan shows about that. */
 type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };
@@ -49,6 +50,76 @@ const findNewHostAddress = (
 ): ClusterAddress =>
   network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
 
+/** The hosts that join a cluster, its present members, and the values of `--address` and `--network`. */
+type Joining = AddressChoice & {
+  readonly memberIds: readonly HostAddress[];
+  readonly newHosts: readonly HostConfig[];
+  readonly newIds: readonly HostAddress[];
+};
+
+/** Returns the address that `--address` gives for a new host. */
+const givenAddress = ({ addresses, newIds }: Joining, id: HostAddress): string | undefined =>
+  addresses?.[newIds.indexOf(id)];
+
+/** Returns the entry of a present member. */
+const memberEntry = ({ network, addresses, newIds }: Joining, view: ClusterView, id: HostAddress): string => {
+  // A member that PEERS lacks may have several addresses. Where the new hosts are helps to choose one.
+  const newHostLocations = network ? [network] : (addresses ?? newIds);
+  return listEntryFor(view, id, newHostLocations);
+};
+
+/** Returns all entries that a new host could get. */
+const newHostCandidates = (joining: Joining, view: ClusterView, host: HostConfig): readonly string[] => {
+  const given = givenAddress(joining, host.address);
+  if (given) return [withListPort(view, given)];
+  return possibleEntries(view, host, findNewHostAddress(view, host, joining.network));
+};
+
+/**
+ * Returns the entries that `dialingHost` must try to connect to, each with its port. Without a `view` of the cluster's
+ * state, the SSH addresses stand in for the entries.
+ */
+const entriesToTry = (
+  joining: Joining,
+  dialingHost: HostAddress,
+  view: ClusterView | undefined,
+): ReadonlyMap<string, number> => {
+  const { memberIds, newHosts, newIds } = joining;
+  const portByMemberEntry = new Map(
+    memberIds.map((id) => [view ? memberEntry(joining, view, id) : id, findWeavePort(view, id)]),
+  );
+  const newHostEntries = view ? newHosts.flatMap((host) => newHostCandidates(joining, view, host)) : newIds;
+  // A new host tries everybody, and a member only the new hosts.
+  const toTry = newIds.includes(dialingHost)
+    ? [...portByMemberEntry.keys(), ...newHostEntries]
+    : newHostEntries;
+  // New hosts get a copy of a member's settings, and with it that member's port.
+  const portOf = (entry: string) => portByMemberEntry.get(entry) ?? portAfterCopy(view, newIds, memberIds);
+  return new Map(toTry.map((entry) => [entry, portOf(entry)]));
+};
+
+/** Returns the entry that a new host gets, after the hosts have tried its candidates. */
+const newHostEntry = (joining: Joining, context: CheckContext, host: HostConfig): string => {
+  const { view } = context;
+  const given = givenAddress(joining, host.address);
+  if (given) return withListPort(view, given);
+  const members = factsOfHosts(context, joining.memberIds);
+  const hostFacts = lookUpHost(context, host.address).facts;
+  const address = findNewHostAddress(view, host, joining.network, members);
+  return chooseNewEntry(view, host, hostFacts, members, address);
+};
+
+/** Returns what is wrong or unclear about the address of a new host, if anything. */
+const newHostIssue = (joining: Joining, context: CheckContext, id: HostAddress) => {
+  const given = givenAddress(joining, id);
+  if (given) return givenAddressIssue(context, id, given);
+  const host = requireHost(joining.newHosts, id);
+  const members = factsOfHosts(context, joining.memberIds);
+  const address = findNewHostAddress(context.view, host, joining.network, members);
+  const advice = 'start this change from the command line with --address IP';
+  return unclearAddressIssue(context, id, address, advice);
+};
+
 /**
  * Returns how PEERS will name the members and the hosts that join them. The entry of a new host is the one given in
  * `addresses`, else it is chosen by the host's address in `network`, or in the network that the members use.
@@ -58,68 +129,23 @@ export const entriesForJoining = (
   newHosts: readonly HostConfig[],
   { addresses, network }: AddressChoice = {},
 ): DescribedEntries => {
-  const newIds = hostAddresses(newHosts);
-  const givenAddress = (id: HostAddress) => addresses?.[newIds.indexOf(id)];
-  // If a member has several addresses and is not in PEERS yet, the subnet of the new hosts helps to choose one.
-  const subnetHints = network ? [network] : (addresses ?? newIds);
-  const memberEntry = (view: ClusterView, id: HostAddress) => listEntryFor(view, id, subnetHints);
-  const candidatesFor = (view: ClusterView, host: HostConfig): readonly string[] => {
-    const given = givenAddress(host.address);
-    if (given) return [withListPort(view, given)];
-    return possibleEntries(view, host, findNewHostAddress(view, host, network));
-  };
-  const chooseForNewHost = (context: CheckContext, host: HostConfig): string => {
-    const { view } = context;
-    const given = givenAddress(host.address);
-    if (given) return withListPort(view, given);
-    const members = factsOfHosts(context, memberIds);
-    const hostFacts = lookUpHost(context, host.address).facts;
-    return chooseNewEntry(view, host, hostFacts, members, findNewHostAddress(view, host, network, members));
-  };
-  const newEntries = memoize(
+  const joining: Joining = { memberIds, newHosts, newIds: hostAddresses(newHosts), addresses, network };
+  const entryByNewHost = memoize(
     (context: CheckContext) =>
-      new Map(newHosts.map((host) => [host.address, chooseForNewHost(context, host)])),
+      new Map(newHosts.map((host) => [host.address, newHostEntry(joining, context, host)])),
   );
   const chosen: PeerEntries['chosen'] = (context, id) =>
-    newEntries(context).get(id) ?? memberEntry(context.view, id);
+    entryByNewHost(context).get(id) ?? memberEntry(joining, context.view, id);
   return {
     chosen,
-    issue: (context, id) => {
-      const given = givenAddress(id);
-      if (given) return givenAddressIssue(context, id, given);
-      const host = requireHost(newHosts, id);
-      const address = findNewHostAddress(context.view, host, network, factsOfHosts(context, memberIds));
-      return unclearAddressIssue(
-        context,
-        id,
-        address,
-        'start this change from the command line with --address IP',
-      );
-    },
-    // Returns the entries that `dialingHost` must try to connect to, each with its port.
-    candidates: (dialingHost, view) => {
-      // Without a view of the cluster, the SSH addresses stand in for the entries.
-      const portByMemberEntry = new Map(
-        memberIds.map((id) => [view ? memberEntry(view, id) : id, findWeavePort(view, id)]),
-      );
-      const newHostEntries = view ? newHosts.flatMap((host) => candidatesFor(view, host)) : newIds;
-      // A new host tries everybody, and a member only the new hosts.
-      const toTry = newIds.includes(dialingHost)
-        ? [...portByMemberEntry.keys(), ...newHostEntries]
-        : newHostEntries;
-      // New hosts get a copy of a member's settings, and with it that member's port.
-      const portOf = (entry: string) =>
-        portByMemberEntry.get(entry) ?? portAfterCopy(view, newIds, memberIds);
-      return new Map(toTry.map((entry) => [entry, portOf(entry)]));
-    },
+    issue: (context, id) => newHostIssue(joining, context, id),
+    candidates: (dialingHost, view) => entriesToTry(joining, dialingHost, view),
     describe: (context) =>
       newHosts.flatMap((host) => {
-        const entry = matchListStyle(
-          context.view,
-          chosen(context, host.address),
-          factsOfHosts(context, memberIds),
-        );
-        return describeAddresses(context.view, host, entry);
+        const entry = chosen(context, host.address);
+        // If PEERS has only IP addresses, a host name is shown as the address that it resolves to.
+        const shownEntry = matchListStyle(context.view, entry, factsOfHosts(context, memberIds));
+        return describeAddresses(context.view, host, shownEntry);
       }),
   };
 };

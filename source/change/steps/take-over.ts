@@ -11,7 +11,10 @@ import { commandAction } from './action.ts';
 import { perPeerFields, type Step, step, waitUpTo } from './step.ts';
 import { nothingToUndo, undoByCommands } from './undo.ts';
 
-/** Returns the step that makes systemd, instead of Docker, responsible for starting the running weave. */
+/**
+ * Returns the step that makes systemd, instead of Docker, responsible for starting the running weave.
+ * @param plannedFacts Predicts the state of the host once its new unit and environment file are written.
+ */
 export const takeOverStep = (
   host: HostConfig,
   plannedFacts: PlannedFacts,

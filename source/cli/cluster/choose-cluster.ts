@@ -54,6 +54,11 @@ export const requireClusters = ({ config }: Pick<CommonOptions, 'config'>): Conf
   return loaded;
 };
 
+/** Whether a cluster's name hides a command: with a cluster `traffic`, `weave-console traffic` opens the cluster. */
+const shadowsCommand = (name: string): boolean =>
+  ['traffic', 'find'].includes(name) ||
+  Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
+
 /** Builds the `Cluster` for an entry of the config file at `path`. Throws UsageProblem if it or ssh_config is wrong. */
 export const clusterFromEntry = async (
   path: string,
@@ -62,12 +67,8 @@ export const clusterFromEntry = async (
 ): Promise<Cluster> => {
   if (entry.problem !== undefined) throw new UsageProblem(entry.problem);
   const { name, config, spares } = entry;
-  // If a cluster is named `traffic`, then `weave-console traffic` opens it instead of running that command. So the
-  // commands that the console suggests must include `--cluster traffic`, which makes the word a command again.
-  const hasNameOfCommand =
-    ['traffic', 'find'].includes(name) ||
-    Object.values(procedures).some(({ command, yieldsToCluster }) => yieldsToCluster && command === name);
-  const overrides = configOverrides(hasNameOfCommand ? { ...options, cluster: name } : options);
+  // A shadowed command still runs if `--cluster` is given, so the commands that we suggest must include that option.
+  const overrides = configOverrides(shadowsCommand(name) ? { ...options, cluster: name } : options);
   return { ...(await configuredCluster(path, name, config, overrides)), spares };
 };
 
@@ -91,8 +92,8 @@ export const chooseCluster = async (options: CommonOptions): Promise<Choice> => 
 };
 
 /**
- * Whether the name of the first host resolves. Behind a jump host or proxy it is assumed to, since only that
- * one can tell. The same goes for a host whose ssh_config is not read yet (`unresolved`).
+ * Whether the name of the cluster's first host resolves. Also returns true if we can't tell: the host is behind a jump
+ * host or proxy, or its ssh_config is not read yet (`unresolved`).
  */
 export const canResolveHost = async (options: CommonOptions): Promise<boolean> => {
   const choice = await chooseCluster(options);
@@ -103,10 +104,18 @@ export const canResolveHost = async (options: CommonOptions): Promise<boolean> =
   return lookup(host.host).then(Boolean, () => false);
 };
 
+const unknownTargetProblem = (quotedTarget: string, options: CommonOptions, hint: string): UsageProblem => {
+  const names = listClusterNames(configuredEntries(options));
+  const sentences = [`${quotedTarget} is neither a cluster of the config nor a host that can be found.`];
+  if (names !== '') sentences.push(`The config has: ${names}.`);
+  if (hint !== '') sentences.push(hint);
+  return new UsageProblem(sentences.join(' '));
+};
+
 /**
- * Returns the options of a command with its argument `target` added: a cluster of the config, or any peer.
- * Throws UsageProblem if it is neither, so that a mistyped name isn't reported as a cluster that doesn't
- * answer. `hint` ends that error.
+ * Turns the positional argument `target` into an option: `prod` into `--cluster prod` if the config has that cluster,
+ * and a host into `--peers HOST`. Throws UsageProblem, ending in `hint`, if it is neither. Otherwise a typo would be
+ * reported as a cluster that doesn't answer.
  */
 export const withClusterArgument = async <Options extends CommonOptions & { readonly target?: string }>(
   options: Options,
@@ -115,24 +124,35 @@ export const withClusterArgument = async <Options extends CommonOptions & { read
   // Only a typed `--cluster` conflicts with the argument. WEAVE_CONSOLE_CLUSTER does not.
   const { target, cluster } = typedOptions(options);
   if (target === undefined || target === cluster) return options;
-  const word = JSON.stringify(clean(target, 100));
-  if (cluster !== undefined) throw new UsageProblem(`Name either ${word} or --cluster, not both.`);
-  const named = withNamedTarget(target, options);
-  // The word has become either `cluster`, or else `peers`.
-  if (named.peers === undefined) return named;
-  const isResolvableHost = named.peers.every(isAddress) && (await canResolveHost(named));
-  if (isResolvableHost) return named;
-  const names = listClusterNames(configuredEntries(options));
-  const sentences = [`${word} is neither a cluster of the config nor a host that can be found.`];
-  if (names !== '') sentences.push(`The config has: ${names}.`);
-  if (hint !== '') sentences.push(hint);
-  throw new UsageProblem(sentences.join(' '));
+  const quotedTarget = JSON.stringify(clean(target, 100));
+  if (cluster !== undefined) throw new UsageProblem(`Name either ${quotedTarget} or --cluster, not both.`);
+  const withTarget = withNamedTarget(target, options);
+  // Without `peers`, the target is a cluster of the config.
+  if (withTarget.peers === undefined) return withTarget;
+  const isResolvableHost = withTarget.peers.every(isAddress) && (await canResolveHost(withTarget));
+  if (isResolvableHost) return withTarget;
+  throw unknownTargetProblem(quotedTarget, options, hint);
 };
 
-/**
- * Loads the one cluster that the options name, and waits until ssh_config is read. If `--peers` names a single host,
- * asks that host for its peers over SSH. Throws UsageProblem if the options name no cluster, or leave a choice.
- */
+/** Returns the cluster once the ssh_config of all hosts is read. `late` lists the hosts that are still being read. */
+const waitForSshConfig = async (cluster: Cluster): Promise<Cluster> => {
+  if (cluster.late.length > 0) printWaitNotice('Still reading ssh_config.');
+  return { ...cluster, inventory: await cluster.whole(), late: [] };
+};
+
+/** Asks the cluster's host for its peers over SSH. Only a cluster that was named by a single host has `discover`. */
+const withDiscoveredPeers = async (cluster: Cluster): Promise<Cluster> => {
+  const [host] = cluster.inventory.hosts;
+  if (cluster.discover === undefined || host === undefined) return cluster;
+  const { parts: connection } = await connect(cluster.inventory);
+  const hostState = await pollHostOnce(host, connection.pollerOf(host)).finally(connection.close);
+  const inventory = await cluster.discover(hostState);
+  if (inventory === null) return cluster;
+  // `discover` is removed, because a second discovery would drop any host that a change has added to the inventory.
+  return { ...cluster, inventory, discover: undefined };
+};
+
+/** Loads the cluster that the options name, with all its hosts. Throws UsageProblem unless they name exactly one. */
 export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
   const choice = await chooseCluster(options);
   if (choice.kind === 'several')
@@ -140,23 +160,10 @@ export const loadCluster = async (options: CommonOptions): Promise<Cluster> => {
       `Which cluster? Add --cluster NAME: ${listClusterNames(choice.config.entries)}. ` +
         `To see the state of all: ${formatCommandLine(['status', '--all'], options)}`,
     );
-  const hasUnresolvedHosts = choice.cluster.late.length > 0;
-  if (hasUnresolvedHosts) printWaitNotice('Still reading ssh_config.');
-  // `late` has the hosts whose ssh_config is still being read, and `whole` waits for them.
-  const cluster = { ...choice.cluster, inventory: await choice.cluster.whole(), late: [] };
-  const [host] = cluster.inventory.hosts;
-  if (cluster.discover === undefined || host === undefined) return cluster;
-  const { parts } = await connect(cluster.inventory);
-  const state = await pollHostOnce(host, parts.pollerOf(host)).finally(parts.close);
-  const found = await cluster.discover(state);
-  // `discover` is removed, because a second discovery would drop any host that a change has added to the inventory.
-  return found === null ? cluster : { ...cluster, inventory: found, discover: undefined };
+  return withDiscoveredPeers(await waitForSshConfig(choice.cluster));
 };
 
-/**
- * Returns the options that select the cluster of a change. Without a config, the named hosts are enough to
- * create one.
- */
+/** Returns the options for a change. If it creates a cluster and none is configured, its `hosts` become `--peers`. */
 export const optionsForChange = <Options extends CommonOptions>(
   kind: ChangeKind,
   hosts: readonly string[],
@@ -166,7 +173,7 @@ export const optionsForChange = <Options extends CommonOptions>(
   return needsNoConfig && configuredEntries(options).length === 0 ? { ...options, peers: hosts } : options;
 };
 
-/** Adds the host `[USER@]HOST`, or gives it that user if the cluster has it. */
+/** Adds the host `[USER@]HOST`, or updates its login user if the cluster already has the host. */
 const addOrUpdateHost = async (cluster: Cluster, destination: string): Promise<Cluster> => {
   const { inventory } = cluster;
   if (inventory.hosts.some((host) => host.address === destination)) return cluster;
@@ -182,7 +189,7 @@ const addHostUnlessAlias = async (cluster: Cluster, word: string): Promise<Clust
   if (wasAlreadyListed) return extended;
   const [existingHost, secondMatch] = await findHostsNamed(host, cluster.inventory);
   if (existingHost === undefined) return extended;
-  // The word is another name of a listed host, so at most its user is new.
+  // The word is an alias, so no host is added. `admin@h1` still changes the login user of 10.0.0.11.
   const isAmbiguous = secondMatch !== undefined;
   if (user === undefined || isAmbiguous) return cluster;
   return addOrUpdateHost(cluster, `${user}@${existingHost.address}`);
@@ -214,7 +221,7 @@ export const clusterForChange = async (
   const { scope, members } = procedures[kind];
   const createsCluster = members === 'new';
   if (createsCluster) return clusterToCreate(cluster, addresses);
-  // The first word names a peer, unless the change only adds hosts.
+  // Unless the change only adds hosts, the first address is the existing peer to work on, and only the rest are new.
   const onlyAddsHosts = scope === 'spare';
   const added = onlyAddsHosts ? addresses : addresses.slice(1);
   // IP addresses are added first, so that a name for one of these hosts is recognised and not added again.

@@ -1,7 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { joinMessages, msg } from '../../base/text/message.ts';
+import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
@@ -35,9 +35,11 @@ import {
 // Findings about the way in which the peers start weave. To "adopt" a cluster is to move each host's list of peers
 // into an environment file, where the console's changes (maintenance procedures) can edit it.
 
+const unsupportedPlatformOf = ({ facts }: Member) => facts?.setup?.platform;
+
 /** Reports peers that this program can only watch, such as those where Kubernetes runs weave. */
 export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
-  [...Map.groupBy(peers, ({ facts }) => facts?.setup?.platform)].flatMap(([platform, group]) =>
+  [...Map.groupBy(peers, unsupportedPlatformOf)].flatMap(([platform, group]) =>
     platform
       ? findingAbout(group, {
           id: 'unsupported-setup',
@@ -50,58 +52,72 @@ export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
   );
 
 /**
- * Whether an existing cluster has no host whose PEERS names all running peers. Weave then finds the rest by discovery,
- * so differences between the lists are no fault. It is false unless PEERS is known on most members.
+ * Whether every host's list of peers (the variable PEERS) is incomplete, so that weave relies on discovery to find the
+ * other peers. Returns false if too few lists are known to tell.
  */
 export const lacksFullList = memoize((context: FindingContext): boolean => {
-  const { peers, directory, changing, isFresh } = context;
+  const { peers, directory, changing, isFresh: hasWeaveNeverRun } = context;
   const members = peers.map(({ host }) => host);
   const cluster = createRuleContext(members, createEntryResolver(allHosts(context)), changing);
-  // In a partial mesh, hosts have discovery turned off and leave each other out, so short lists are meant.
+  // In a partial mesh, hosts have discovery turned off and leave each other out, so short lists are intended.
   if (isPartialMesh(cluster, directory.ids)) return false;
-  if (isFresh) return false;
+  if (hasWeaveNeverRun) return false;
   const isAnySetupKnown = peers.some(({ facts }) => facts?.setup);
   return isAnySetupKnown && hasNoFullList(cluster, directory.ids);
 });
 
-/** The most reasons for adoption that the finding explains. */
-const MAX_EXPLAINED = 3;
+/** Reasons why the console can't edit a list of peers, each with the hosts to which it applies. */
+type Obstacles = readonly {
+  readonly hosts: readonly HostAddress[];
+  readonly because: Message;
+  readonly remedy: Message;
+}[];
+
+/** Returns one finding for each obstacle that the operator must remove by hand. */
+const adviseManualFixes = (obstacles: Obstacles) =>
+  obstacles.flatMap(({ hosts, because, remedy }) =>
+    findingAbout(hosts, {
+      id: 'setup-unclear',
+      severity: 'info',
+      title: msg`Changes can't edit the list of peers on ${listHosts(hosts)}`,
+      because,
+      remedy,
+    }),
+  );
+
+const MAX_EXPLAINED_OBSTACLES = 3;
+
+/** Returns a single finding for all obstacles that `adopt` removes, or none if there are no obstacles. */
+const adviseAdoption = (obstacles: Obstacles) => {
+  const hostsToAdopt = obstacles.flatMap(({ hosts }) => hosts);
+  return findingAbout(hostsToAdopt, {
+    id: 'not-uniform',
+    subject: [],
+    severity: 'info',
+    title: 'Adopt this cluster before you add or remove a peer',
+    because: joinMessages(obstacles.slice(0, MAX_EXPLAINED_OBSTACLES).map(({ because }) => because)),
+    remedy: obstacles[0]?.remedy ?? '',
+    suggestedChange: suggestChange(adoptCluster.kind, null),
+  });
+};
 
 /** Reports peers whose list of peers a change can't edit, and clusters that must be adopted first. */
 export const reportUneditableLists = (context: FindingContext) => {
   const { peers } = context;
-  // Both list obstacles to editing the list, each with the hosts that have it.
-  const fixedByHand = groupObstacles(peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]));
-  const fixedByAdoption = groupObstacles(
+  const manualObstacles = groupObstacles(
+    peers.map(({ id, facts }) => [id, facts && manualFixObstacle(facts)]),
+  );
+  const adoptionObstacles = groupObstacles(
     peers.map(({ id, facts }) => [id, facts && adoptionObstacle(facts)]),
   );
-  const hasObstacle = fixedByAdoption.length > 0 || fixedByHand.length > 0;
-  const hasUnsupportedPlatform = peers.some(({ facts }) => facts?.setup?.platform);
-  const onlyLacksFullList = !hasObstacle && !hasUnsupportedPlatform && lacksFullList(context);
-  const reasons = onlyLacksFullList
-    ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }]
-    : fixedByAdoption;
-  const toAdopt = reasons.flatMap(({ hosts }) => hosts);
-  return [
-    ...fixedByHand.flatMap(({ hosts, because, remedy }) =>
-      findingAbout(hosts, {
-        id: 'setup-unclear',
-        severity: 'info',
-        title: msg`Changes can't edit the list of peers on ${listHosts(hosts)}`,
-        because,
-        remedy,
-      }),
-    ),
-    ...findingAbout(toAdopt, {
-      id: 'not-uniform',
-      subject: [],
-      severity: 'info',
-      title: 'Adopt this cluster before you add or remove a peer',
-      because: joinMessages(reasons.slice(0, MAX_EXPLAINED).map(({ because }) => because)),
-      remedy: reasons[0]?.remedy ?? '',
-      suggestedChange: suggestChange(adoptCluster.kind, null),
-    }),
-  ];
+  const areAllEditable =
+    adoptionObstacles.length === 0 && manualObstacles.length === 0 && !peers.some(unsupportedPlatformOf);
+  // Even editable lists need `adopt` if none of them is complete.
+  const reasonsToAdopt =
+    areAllEditable && lacksFullList(context)
+      ? [{ ...NO_FULL_LIST, hosts: peers.map(({ id }) => id) }]
+      : adoptionObstacles;
+  return [...adviseManualFixes(manualObstacles), ...adviseAdoption(reasonsToAdopt)];
 };
 
 const hasUnit = ({ unit }: Member): boolean => unit?.load === 'loaded';
@@ -112,17 +128,17 @@ const hasDockerRestartPolicy = ({ container }: Member): boolean =>
 const unitOmitsNoRestart = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
-/** Whether weave runs although its unit doesn't, and the way in which the host starts weave doesn't explain that. */
+/** Whether somebody ran `weave launch` by hand, judging by weave running while its systemd unit is not active. */
 const wasLaunchedByHand = (peer: Member): boolean => {
   const { unit, facts } = peer;
   const isUnitOff = unit?.active === 'inactive' || unit?.active === 'failed';
   if (!isUnitOff || !isRunning(peer)) return false;
-  // Docker may have started the container again that the unit once launched.
+  // The unit may have launched the container earlier, and Docker restarted it since.
   if (hasDockerRestartPolicy(peer) && unitOmitsNoRestart(peer)) return false;
   const startup = facts && analyzeStartup(facts);
-  const doesUnitEndAfterLaunch = startup?.mode === 'ended';
-  const hasNoUnit = startup?.list.kind === 'no-unit';
-  return !doesUnitEndAfterLaunch && !hasNoUnit;
+  // An inactive unit is normal if it exits after launching weave, or if no unit launches weave at all.
+  const isInactiveByDesign = startup?.mode === 'ended' || startup?.list.kind === 'no-unit';
+  return !isInactiveByDesign;
 };
 
 const isUnitEnabled = (context: FindingContext, id: HostAddress | undefined): boolean =>

@@ -45,43 +45,43 @@ const FAILURE_IDS = {
   'no-tcp': 'traffic-tcp-blocked',
 } as const satisfies Record<TrafficFailure, string>;
 
-/** Whether weave has no link between two hosts that lost all test packets. That link has its own finding. */
-export const lacksLink = (
-  { missingLinks }: Pick<FindingContext, 'missingLinks'>,
-  test: TrafficTest,
-): boolean =>
-  test.pairs.some(({ from, to, result }) => result === 'none' && findMissingLink(missingLinks, from, to));
+type MissingLinks = Pick<FindingContext, 'missingLinks'>;
+
+/** Whether a pair lost all test packets, and weave now has no link between its two hosts. */
+const isDueToMissingLink = ({ missingLinks }: MissingLinks, { from, to, result }: TestedPair): boolean =>
+  result === 'none' && findMissingLink(missingLinks, from, to) !== undefined;
+
+/** Whether a missing weave link explains any failure of the test. The link has its own finding. */
+export const lacksLink = (context: MissingLinks, test: TrafficTest): boolean =>
+  test.pairs.some((pair) => isDueToMissingLink(context, pair));
+
+/** A group of failures, which is marked if its only known cause is a missing weave link. */
+type MarkedGroup = FailureGroup & { readonly isLinkMissing?: true };
 
 /** Removes the flag `isUnlinked`, which would make `groupFailures` skip the pair. */
 const withoutUnlinkedFlag = ({ isUnlinked: _, ...pair }: TestedPair): TestedPair => pair;
 
-/**
- * Groups the failures of a test. Failures between hosts that have no weave link now get separate groups, marked with
- * `isEffect`: they only follow from the missing link, even if weave noticed its loss after the test.
- */
-const groupAndMarkFailures = (
-  context: FindingContext,
-  test: TrafficTest,
-): readonly (FailureGroup & { isEffect?: true })[] => {
-  if (!lacksLink(context, test)) return groupFailures(test);
-  const isDueToMissingLink = ({ from, to, result }: TestedPair) =>
-    result === 'none' && findMissingLink(context.missingLinks, from, to) !== undefined;
-  const otherGroups = groupFailures({
-    ...test,
-    pairs: test.pairs.filter((pair) => !isDueToMissingLink(pair)),
-  });
-
+/** Groups the failures between hosts that have no weave link. */
+const groupUnlinkedFailures = (context: FindingContext, test: TrafficTest): readonly MarkedGroup[] => {
   // `groupFailures` needs the working pairs, too, to tell whether a host fails with all others.
-  const unlinkedOrWorking = test.pairs.filter((pair) => isDueToMissingLink(pair) || pair.result === 'ok');
-  const missingLinkGroups = groupFailures({ ...test, pairs: unlinkedOrWorking.map(withoutUnlinkedFlag) });
-  return [
-    ...otherGroups,
-    // A firewall rule that drops weave's own packets is the cause of the missing link, so its group is not marked.
-    ...missingLinkGroups.map((group) => (group.drops ? group : { ...group, isEffect: true as const })),
-  ];
+  const pairs = test.pairs
+    .filter((pair) => isDueToMissingLink(context, pair) || pair.result === 'ok')
+    .map(withoutUnlinkedFlag);
+  return groupFailures({ ...test, pairs }).map((group): MarkedGroup => {
+    // If a firewall rule was found, it is the real cause, and the missing link only a symptom.
+    if (group.drops) return group;
+    return { ...group, isLinkMissing: true };
+  });
 };
 
-/** Returns those of the hosts that are peers, and whose firewall has not changed since the test. */
+/** Groups all failures of a test. Hosts without a weave link get separate groups, since they need different advice. */
+const groupAllFailures = (context: FindingContext, test: TrafficTest): readonly MarkedGroup[] => {
+  if (!lacksLink(context, test)) return groupFailures(test);
+  const otherPairs = test.pairs.filter((pair) => !isDueToMissingLink(context, pair));
+  return [...groupFailures({ ...test, pairs: otherPairs }), ...groupUnlinkedFailures(context, test)];
+};
+
+/** Keeps the peers whose firewall is unchanged since the test. On the others, a rule that it found may be gone. */
 const withUnchangedFirewall = (
   context: FindingContext,
   ids: readonly HostAddress[],
@@ -90,7 +90,7 @@ const withUnchangedFirewall = (
     (id) => !trafficPaths(context).some((path) => path.id === id && hasNewRules(context, path)),
   );
 
-/** Returns the cause and the repair for rules that these hosts share, once for each group with the same advice. */
+/** Explains how to repair the firewall rules `drops` on these hosts. Hosts that need the same repair are grouped. */
 const adviseOnDrops = (context: FindingContext, hosts: readonly HostAddress[], drops: readonly Drop[]) =>
   groupsBy(hosts, (id) => JSON.stringify(diagnoseDrops(context, id, drops))).map((hostGroup) => {
     const diagnosis = diagnoseDrops(context, hostGroup[0], drops);
@@ -141,12 +141,12 @@ type Explanation = {
 
 /**
  * Explains a group of failures by the firewall rules that drop its packets, else by a missing link, else in general
- * terms. `partners` are the hosts with which the group fails; null if it fails with all.
+ * terms. `partners` are the group's partners that are still in the cluster; null if it fails with all hosts.
  */
 const explainFailures = (
   context: FindingContext,
   test: TrafficTest,
-  group: FailureGroup & { isEffect?: true },
+  group: MarkedGroup,
   partners: readonly HostAddress[] | null,
 ): readonly Explanation[] => {
   if (group.drops)
@@ -158,7 +158,7 @@ const explainFailures = (
     );
 
   const hosts = inConfigOrder(context, group.hosts);
-  if (group.isEffect) {
+  if (group.isLinkMissing) {
     const because = 'No test packet came back, and weave has no working link between these hosts.';
     const remedy = msg`Repair that link first. Another finding names the cause. ${TEST_AGAIN}`;
     return [{ hosts, advice: { because, remedy, isEffect: true } }];
@@ -170,7 +170,7 @@ const explainFailures = (
 
 /** Reports the hosts between which test traffic has failed. */
 const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
-  groupAndMarkFailures(context, test).flatMap((group) => {
+  groupAllFailures(context, test).flatMap((group) => {
     const { failure, drops } = group;
     const partners = group.partners && inConfigOrder(context, group.partners);
     const isTotalLoss = failure === 'none';
@@ -194,6 +194,19 @@ const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
 const dropsOf = ({ search }: TestedHost, kind: Drop['packets']) =>
   search?.drops.filter(({ packets }) => packets === kind) ?? [];
 
+const dnsFinding = (
+  id: 'dns-blocked' | 'dns-fails',
+  hosts: readonly HostAddress[],
+  advice: Pick<RawFinding, 'because' | 'remedy' | 'suggestedChange'>,
+) =>
+  findingAbout(hosts, {
+    id,
+    severity: 'critical',
+    symptom: 'no-dns',
+    title: dnsFailureTitle(hosts),
+    ...advice,
+  });
+
 /**
  * Reports hosts where lookups fail.
  * Faults that show without a test have their own findings: a full conntrack table, and rules that plainly drop lookups.
@@ -207,22 +220,11 @@ const reportDnsFailures = (context: FindingContext, test: TrafficTest) => {
     const [first] = group;
     const drops = dropsOf(first, 'lookup');
     const ids = group.map(({ id }) => id);
-    const report = (
-      hosts: readonly HostAddress[],
-      advice: Pick<RawFinding, 'because' | 'remedy' | 'suggestedChange'>,
-    ) =>
-      findingAbout(hosts, {
-        id: drops.length > 0 ? 'dns-blocked' : 'dns-fails',
-        severity: 'critical',
-        symptom: 'no-dns',
-        title: dnsFailureTitle(hosts),
-        ...advice,
-      });
     if (drops.length > 0)
       return adviseOnDrops(context, withUnchangedFirewall(context, ids), drops).flatMap(
-        ({ hostGroup, advice }) => report(hostGroup, advice),
+        ({ hostGroup, advice }) => dnsFinding('dns-blocked', hostGroup, advice),
       );
-    return report(inConfigOrder(context, ids), {
+    return dnsFinding('dns-fails', inConfigOrder(context, ids), {
       because:
         first.dns === 'silent'
           ? msg`weaveDNS does not answer a lookup there.${describeSearchOn(test, ids)}`

@@ -1,16 +1,26 @@
 import { Secret } from '../../base/text/secret.ts';
 
-/**
- * The two lock folders of a peer. Only the account that runs the scripts (in practice root) can enter them.
- * - `RUNTIMEDIR/lock`: the lease, flocked while its holder is alive. First line: token, last line: last heartbeat.
- * - `STATEDIR/lock.json`: the lock file (in code: record).
- * - `STATEDIR/lock.guard`: flocked during compare-and-swap of the record.
- * - `STATEDIR/lock.running`: flocked while a command runs behind the fence, a wrapper that first checks that the
- *   sender still holds the lock.
- * - `STATEDIR/lock.before`: the record that the last takeover replaced.
- * - `STATEDIR/lock.log`: who held the lock, and how each change ended.
- */
-export type LockFolders = { readonly runtimeDir: string; readonly stateDir: string };
+// The maintenance lock lets only one console change a cluster at a time. Shell scripts keep it in files on the peers.
+// This module has what the console and those scripts must agree on: paths, markers in the output, and the input format.
+
+/** The folders that hold the lock on a peer. Only the account that runs the scripts (usually root) can enter them. */
+export type LockFolders = {
+  /**
+   * Holds the lease: the file `lock`, which stays flocked while the console that holds the lock is alive. Its first
+   * line is that console's token, and its last line the latest heartbeat.
+   */
+  readonly runtimeDir: string;
+  /**
+   * Holds the files that outlive a console:
+   * - `lock.json`: the lock record.
+   * - `lock.guard`: flocked during compare-and-swap of the record.
+   * - `lock.running`: flocked while a command runs behind the fence, a wrapper that first checks that the sender still
+   *   holds the lock.
+   * - `lock.before`: the record that the last takeover replaced.
+   * - `lock.log`: who held the lock, and how each change ended.
+   */
+  readonly stateDir: string;
+};
 
 /** The folder of our lease, and the lease files that other releases of the console use instead of it. */
 type LeasePlaces = { readonly folder: string; readonly others: readonly string[] };
@@ -21,31 +31,37 @@ const SYSTEM_LOCK_FOLDER = /(?:\/run|^\/var)\/lock$/;
 const SHARED_FOLDER = /^(?:\/var)?\/(?:run|tmp)$|^\/dev\/shm$/;
 const TRAILING_SLASHES = /(?<=.)\/+$/;
 
-/** Returns the folder for our lease. It gets mode 700, so it can't be one that other programs share. */
+/**
+ * Returns the folder for our lease. It gets mode 700, so a folder that other programs share is replaced by our own:
+ * /run/lock by /run/weave-console, and /tmp by /tmp/weave-console.
+ */
 const privateFolder = (runtimeDir: string): string =>
   runtimeDir
     .replace(SYSTEM_LOCK_FOLDER, '/run/weave-console')
     .replace(SHARED_FOLDER, (shared) => `${shared}/weave-console`);
 
+/** Returns the lease files of old releases (lock format 1), which had another file name and another default folder. */
+const oldFormatLeases = (configuredFolder: string, ownFolder: string): readonly string[] => {
+  const inConfiguredFolder = `${configuredFolder}/weave-console.lock`;
+  const usesDefaultFolder = ownFolder.endsWith('/run/weave-console');
+  if (!usesDefaultFolder) return [inConfiguredFolder];
+  // The old default was /run/lock.
+  const oldDefaultFolder = ownFolder.replace(/weave-console$/, 'lock');
+  return [`${oldDefaultFolder}/weave-console.lock`, inConfiguredFolder];
+};
+
 /**
  * Returns the folder of our lease, and the files where other releases of the console may keep theirs, so that two
- * releases never hold the lock at once. The lease has moved between the two formats of the lock:
- *
- *     format 1   RUNTIMEDIR/weave-console.lock   by default in /run/lock
- *     format 2   RUNTIMEDIR/lock                 by default in /run/weave-console
+ * releases never hold the lock at once. For /tmp, our folder is /tmp/weave-console, and the other files are
+ * /tmp/weave-console.lock and /tmp/lock.
  */
 export const leasePaths = (runtimeDir: string): LeasePlaces => {
-  const configured = runtimeDir.replace(TRAILING_SLASHES, '');
-  const folder = privateFolder(configured);
-  const isDefault = folder.endsWith('/run/weave-console');
-  // Where we use our default folder, a console of format 1 may use its own default.
-  const format1Folder = isDefault ? folder.replace(/weave-console$/, 'lock') : configured;
-  const format1Leases = [`${format1Folder}/weave-console.lock`, `${configured}/weave-console.lock`];
-  const format2Lease = `${configured}/lock`;
-  const ownLease = `${folder}/lock`;
-  const files = new Set([...format1Leases, format2Lease]);
-  files.delete(ownLease);
-  return { folder, others: [...files] };
+  const configuredFolder = runtimeDir.replace(TRAILING_SLASHES, '');
+  const ownFolder = privateFolder(configuredFolder);
+  const others = new Set(oldFormatLeases(configuredFolder, ownFolder));
+  // Another release may use the configured folder as it is, even if it is shared.
+  if (configuredFolder !== ownFolder) others.add(`${configuredFolder}/lock`);
+  return { folder: ownFolder, others: [...others] };
 };
 
 /**

@@ -164,10 +164,14 @@ function judge(chain, on_link, from, to, by_protocol, port_number,  verdict) {
 function drops_all(verdict) { return verdict ~ /^(rule|policy)/ }
 function report_drop(what, verdict) { if (drops_all(verdict)) print "= firewall-drops-" what, verdict }
 
-# `filter` is the firewall whose rules are being read. Lines that are piped to `digest` go into the checksum.
+# The rest of the file reads the input. Each line passes through five stages, and END then runs the simulation.
+#   filter   the firewall that the line belongs to: "iptables" (the host's default), "iptables-legacy", "iptables-nft",
+#            "firewalld" or "nftables FAMILY TABLE". So `filter ~ /^ip/` means any kind of iptables.
+#   table    the iptables table that the line belongs to, such as "nat" or "filter"
+#   digest   the command that prints the checksum of all lines piped to it
 BEGIN { state = "NEW"; filter = "iptables"; digest = "echo = firewall-digest $(cksum)" }
 
-# Join a rule that spans lines.
+# Stage 1: join a rule that spans lines, and track the current firewall and table.
 unfinished != "" { $0 = unfinished " " $0; unfinished = "" }
 is_unfinished($0) { unfinished = $0; next }
 
@@ -180,7 +184,8 @@ $1 == "@" && $2 ~ /^iptables-/ { other = $2 }
 $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 # A line such as `*filter` begins a table.
 /^\*/ { table = substr($1, 2) }
-# Skip comments, and the rules that Docker changes with each container that starts, to keep the checksum stable.
+# Stage 2: skip lines that change in normal operation, to keep the checksum stable. These are comments, and what Docker
+# edits when a container starts: NAT, its own chains, and its PREROUTING rule for the container's address.
 /^#/ { next }
 table == "nat" && filter ~ /^ip/ { next }
 /^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / { next }
@@ -189,26 +194,29 @@ table == "nat" && filter ~ /^ip/ { next }
 /^(:|-A )WEAVE-IPSEC-/ { next }
 /^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }
 
-# The checksum covers iptables' rules (except jumps to WEAVE-IPSEC), its DROP policies, and all lines of nftables.
-# The packet counters in a line such as `:FORWARD DROP [12:720]` are removed first.
+# Stage 3: feed the checksum. First remove the packet counters from a policy line such as `:FORWARD DROP [12:720]`.
 /^:/ { $3 = "" }
+# From iptables, take the rules and DROP policies, except jumps to WEAVE-IPSEC. From nftables, take every line.
 /^-A|^:.* DROP/ && !/^-A (IN|OUT)PUT -j WEAVE-IPSEC-/ || filter !~ /^ip/ { print | digest }
 # Remove comments, whose words could be mistaken for options. Keep the one that identifies weave's own rule below.
 /^-A/ && !/Weave Net control port/ { $0 = without_texts($0) }
 
-# Note the signs of weave's rules in the other iptables, of firewalld, and of untracked connections.
+# Stage 4: note three facts for later.
+# Weave has put its rules into the non-default iptables. `other_has` is the suffix of the line `firewall-other`.
 filter == other && /^-A FORWARD .*-o weave .*-j (WEAVE-|ACCEPT)/ && !/-i weave -o weave/ { other_has = " weave" }
+# firewalld manages iptables: INPUT_direct is one of its chains.
 filter == "iptables" && /^-A INPUT .*-j INPUT_direct$/ { has_firewalld = 1 }
+# Some packets bypass connection tracking.
 / -j (NOTRACK|CT --notrack)/ { has_notrack = 1 }
 
-# Keep the policies and rules of the table `filter` for `judge`.
+# Stage 5: store what `judge` simulates: the table "filter" of the default iptables, without the chain OUTPUT.
 filter == "iptables" && table == "filter" && $1 != ":OUTPUT" && $2 != "OUTPUT" {
   if (/^:/) policy[$1] = $2
   if ($1 == "-A") rules[$2, ++size[$2]] = without_texts($0)
   next
 }
-# Any other rule that drops makes its firewall "unjudged". Weave's own rules don't count: they keep containers from its
-# ports and from Docker's bridge.
+# All other rules are not simulated, so a DROP or REJECT among them marks its firewall as "unjudged". The second pattern
+# exempts weave's own rules, which only protect its ports and block traffic from docker0 to the weave bridge.
 tolower($0) ~ /[ \t](drop|reject)([ ;]|$)/ && !/ -i docker0 .*(--dport 678[34]|-o weave) -j DROP|Weave Net control port/ { unjudged[filter] = 1 }
 
 END {

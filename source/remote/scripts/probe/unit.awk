@@ -23,6 +23,9 @@
 # Example: `ExecStart=/usr/bin/weave launch --password abc $PEERS` is shown with `(removed)` in place of `abc`, and
 # also yields `launches /usr/bin/weave`, `secret --password abc`, `name PEERS` and `list PEERS`.
 #
+# Start reading at the end: the pattern rules collect the directives, and END redacts and prints them. A command goes
+# through redact_commands (the line), redact_command_word (each word) and, after `weave launch`, redact_launch_argument.
+#
 # Parameters after two blanks are local variables. \047 is the single quote, and \140 the backtick. The globals are:
 #   keys, values, rows, sources  for directive 1..count: its key, value, line number and file
 #   weave_variables[NAME]        the set of variables that weave's commands use
@@ -32,10 +35,10 @@
 # These hold the state within one command line:
 #   expects_program  whether the next word stands where the name of a program does
 #   verb             the subcommand of weave that is being read, such as "launch"; "comment" after a `#`; or empty
-#   open_option      the previous word, if it is an option whose value may follow. After a hidden word it can be "-?",
-#                    a made-up unknown option, so that the next word is treated as a possible secret too.
+#   open_option      the option whose value the next word may be, such as "--port"; or empty
 #   controls_weave   whether the line runs weave, or a command such as `docker stop`
 
+# --- Splitting and classifying words ---
 # Splits a command line into the array `words`, and returns their number. `syntax` is "sh" or "systemd".
 # In sh, each of `;`, `&` and `|` becomes the word ";".
 function split_words(text, words, syntax,  is_sh, n, at, ch, open_quote, open_parentheses, word, in_word) {
@@ -106,6 +109,7 @@ function quote(word) {
   return word
 }
 
+# --- Redacting single words and values ---
 # Adds a word to `rest`, and returns its placeholder. That of a computed word keeps the last path in it:
 # `$(cat /etc/peers)` becomes `$(/etc/peers)`.
 function hide(word,  n, part) {
@@ -196,12 +200,14 @@ function redact_directive(key, text,  words, n, at, out, word) {
   return out
 }
 
+# --- Redacting command lines ---
 # Returns what may be shown of an argument of `weave launch`, and sets `open_option` for the next one.
-# The word is tried as the value of the previous option, then as a peer, then as an option. An "unknown" option is one
-# that is not known to be harmless, so its value may be a secret.
+# An "unknown" option is one that is not known to be harmless, so the word after it may be a secret. To treat the next
+# word with the same caution after other suspicious words, `open_option` is set to "-?", a made-up unknown option.
 function redact_launch_argument(word, previous,  option, name) {
   option = open_option
   open_option = ""
+  # Case 1: the word follows an option, and may be its value, as in `--port 6783`.
   if (option != "") {
     # An address after an option that is not known to take a value is a peer.
     if (!takes_value(option) && is_address(word)) return word
@@ -215,15 +221,16 @@ function redact_launch_argument(word, previous,  option, name) {
       return "--" hide(word)
     }
   }
+  # Case 2: the word has no dash, so it should be a peer, such as `10.0.0.1` or `$PEERS`.
   if (word !~ /^-/) {
-    # A word without a dash should be a peer. Anything else may be a mistyped option with a secret in the next word,
-    # unless it is complete in itself, like `a=b`, `a@b` or `$(...)`.
+    # Anything else may be a mistyped option before a secret. Words such as `a=b`, `a@b` and
+    # `$(...)` are complete in themselves, so no value is expected after them.
     if (!is_peer(word) && word !~ /[=@]./ && !is_computed(word)) open_option = "-?"
     word = shown_argument(word, "list", is_peer(word))
     peers = peers " " word
     return word
   }
-  # An option: `--name=value`, or else a lone `--name`.
+  # Case 3: the word is an option, either `--name=value` or a lone `--name`.
   name = before_equals(word)
   if (name != word) return option_name(name) "=" option_value(name, substr(word, length(name) + 2))
   if (is_unknown_option(word) || takes_value(word)) open_option = word
@@ -330,6 +337,7 @@ function redact_variables(text,  words, n, at, out) {
   return out
 }
 
+# --- Collecting and printing the directives ---
 # Whether a line of a script may set a variable that `weave launch` uses.
 function sets_argument(text,  name) {
   # Sourcing a file or `eval` may set any variable. Otherwise look for `NAME=`, `read NAME` and `for NAME`.
@@ -411,6 +419,7 @@ END {
     if (keys[at] == "Script") {
       controls_weave = 0
       shown_commands[at] = redact_commands(values[at], "sh")
+      # A script line that doesn't control weave matters only if it sets an argument, which the next loop checks.
       if (!controls_weave) keys[at] = "ScriptSets"
     }
   }

@@ -10,7 +10,9 @@
 #   is_for_change          whether the probe runs for a maintenance operation (a change), and not for polling
 #   $sudo, $timeout        command prefixes, which may be empty
 #   $redact_awk, $salt     awk functions that remove secrets, and the salt for digests of what was removed
-#   $nl, $root             a newline, and a prefix for paths that is empty except in the demo
+#   $nl                    a newline. `IFS=$nl` before a `for` makes it loop over lines. The list is split only once,
+#                          so the body may `unset IFS` to get normal word splitting back.
+#   $root                  a prefix for all paths. It is empty on real hosts; a simulated host of the demo is a folder.
 
 unit_awk=$(cat ./probe/unit.awk)
 # systemd's folders for units, once they were asked for.
@@ -27,7 +29,7 @@ launcher=
 #   used_vars   all that `weave launch` or `weave expose` uses
 list_vars= value_vars= used_vars=
 
-# Sets $unit_dirs, and $root to whatever precedes /etc/systemd/system there: nothing, except on a host of the demo.
+# Asks systemd once for $unit_dirs. Also sets $root: if one of them is /demo/h1/etc/systemd/system, to /demo/h1.
 find_unit_dirs() {
   [ -z "$unit_dirs" ] || return
   unit_dirs=$(timed systemctl $timeout systemctl show -p UnitPath)
@@ -35,18 +37,20 @@ find_unit_dirs() {
   for dir in $unit_dirs; do case $dir in */etc/systemd/system) root=${dir%/etc/systemd/system}; break ;; esac; done
 }
 
-# Runs unit.awk on $unit_text. Sets $parsed to its output, and $launcher. If awk fails, the unit counts as not read.
+# Runs unit.awk on $unit_text, and sets $parsed to its output. If awk fails, both are emptied, as if nothing was read.
 parse_unit() {
   parsed=$(printf %s "$unit_text" | awk -v host="${host_name%%.*}" -v salt="$salt" "$redact_awk$unit_awk") || parsed= unit_text=
-  # Take the rest of the line `launches SCRIPT`.
+  # If the output has a line `launches SCRIPT`, set $launcher to SCRIPT.
   case $nl$parsed in *"${nl}launches "*) launcher=${parsed#*launches }; launcher=${launcher%%"$nl"*} ;; esac
 }
 
 # read_unit NAME: reads a unit with its drop-ins and, if it doesn't launch weave itself, the scripts that it runs.
-# Sets $unit, $unit_state, $unit_text, $parsed, $launcher, and $rank, by which the best of several units is chosen:
-#   0 doesn't launch weave    1 launches weave    3 and is enabled    5 and is active    7 and is both
+# Sets $unit, $unit_state, $unit_text, $parsed, $launcher and $rank.
+# $rank is a score for choosing among units: 4 for being active, plus 2 for being enabled, plus 1 for launching weave.
+# It is reset to 0 if the unit turns out not to launch weave.
 read_unit() {
   unit=$1 fragment= dropins= needs_reload= parsed= unit_text= launcher= rank=0
+  # 1. Ask systemd for the unit's state, the path of its file ($fragment), and the paths of its drop-ins.
   unit_state=$(timed systemctl $timeout systemctl show "$unit" -p LoadState,ActiveState,SubState,UnitFileState,Result,ExecMainStatus,Restart,FragmentPath,DropInPaths,NeedDaemonReload,EnvironmentFiles)
   show_code=$?
   IFS=$nl
@@ -60,13 +64,13 @@ read_unit() {
     esac
   done
   unset IFS
-  # $fragment is the path of the unit file. If it is missing or unusual, this may be a demo host, so find $root.
+  # If the unit file is not in a usual place, this may be a demo host, so find $root.
   case $fragment in /etc/* | /run/* | /usr/* | /lib/*) ;; *) find_unit_dirs ;; esac
   [ -n "$fragment" ] && has awk || { rank=0; return; }
 
-  # Read the unit file and its drop-ins.
+  # 2. Read the unit file and its drop-ins, and stop if they launch weave.
   for file in $fragment $dropins; do
-    # Of the drop-ins for all services, only the administrator's count.
+    # Drop-ins in a folder named just `service.d` apply to every service. Skip them unless they are under /etc.
     case $file in */service.d/*) case $file in "$root"/etc/*) ;; *) continue ;; esac ;; esac
     text=$($sudo cat -- "$file") || { unit_text=; return; }
     unit_text="$unit_text=> $file$nl$text$nl"
@@ -74,14 +78,14 @@ read_unit() {
   parse_unit
   if [ -n "$launcher" ]; then rank=$((rank + 1)); return; fi
 
-  # The unit doesn't launch weave itself. Read the programs that it runs, except binaries and the weave script.
+  # 3. Look for a wrapper script that launches weave. unit.awk lists what the unit runs in lines `program PATH`.
   IFS=$nl
   for line in $parsed; do
     case $line in 'program '*) unset IFS; file=$root${line#* } ;; *) continue ;; esac
     $sudo test -f "$file" || continue
     text=$($sudo head -c 65536 -- "$file" | tr -d '\000')
     case $text in
-    # The weave script has a SCRIPT_VERSION, and a binary begins with the ELF mark.
+    # Skip the weave script itself, which sets SCRIPT_VERSION, and ELF binaries.
     *SCRIPT_VERSION=* | ?ELF*) ;;
     *[Ww][Ee][Aa][Vv][Ee]*' launch'*) unit_text="$unit_text=! $file$nl$text$nl"; parse_unit ;;
     esac
@@ -90,7 +94,7 @@ read_unit() {
   if [ -n "$launcher" ]; then rank=$((rank + 1)); else rank=0; fi
 }
 
-# Whether the unit that was read last has the rank of one that launches weave, and is enabled or active.
+# Whether the unit that was read last scores at least as much as launching weave (1) and being enabled (2).
 is_unit_in_use() { [ "$rank" -ge 3 ]; }
 
 # Looks through systemd's folders for units that launch weave, and reads the one with the highest rank.
@@ -100,7 +104,7 @@ search_units() {
   best=$unit best_rank=$rank tried=" $unit " in_use=
   if is_unit_in_use; then in_use=$unit; fi
 
-  # Collect all unit files and drop-ins in "$@".
+  # Collect all unit files and drop-ins in "$@". Globbing is turned on just for this.
   set +f; set --
   for dir in $unit_dirs; do
     [ ! -d "$dir" ] || set -- "$@" "$dir"/*.service "$dir"/*.service.d/*.conf "$dir"/*.wants/*@*.service
@@ -151,7 +155,7 @@ emit_unit() {
   if [ -n "$unit_text" ]; then emit unit-read yes; fi
 
   # Handle each line from unit.awk by its first word. `=` marks a finished fact, `peers` has hosts to look up later,
-  # `secret` a removed value, and `rest` all text that is not shown. IFS is changed only to split $parsed into lines.
+  # `secret` a removed value, and `rest` all text that is not shown.
   IFS=$nl
   for line in $parsed; do
     unset IFS
