@@ -18,7 +18,8 @@ import { PLAIN_WORD, parseArguments } from '../weave/launch-arguments.ts';
 import { pathOnHost } from './host-layout.ts';
 
 // Plans the file edits after which a host launches weave with the complete list of peers from an environment file.
-// For example, `weave launch 10.0.0.1` in a unit becomes `weave launch $PEERS`, and the file gets `PEERS="…"`.
+// - In an existing systemd unit, `weave launch 10.0.0.1` becomes `weave launch $PEERS`, and the file gets `PEERS="…"`.
+// - A host without a unit gets the one from weave's guide, and a file with the running container's settings.
 // All facts here must come from `withSecretsRevealed`, or redacted passwords would be written into the files.
 
 /** The new contents of the files that `adopt` writes on one host. */
@@ -153,15 +154,8 @@ const attachEdits = (
   return edits;
 };
 
-/** Returns the edits that replace the peers in the launch line by the variable. */
-const launchEdits = (
-  facts: HostFacts,
-  startup: Startup,
-  launch: WeaveCall,
-  variable: string,
-): readonly TextEdit[] => {
-  const { directive, verb, words } = launch;
-  const { mode, options, variables, holders: launchVariables, directives } = startup;
+/** Returns the launch arguments that `variable` replaces: literal peers, and other variables that hold only peers. */
+const replacedPeerWords = ({ variables }: Startup, launch: WeaveCall, variable: string): readonly Word[] => {
   const holdsOnlyPeers = (name: string): boolean => {
     const value = variables.get(name)?.value ?? '';
     return value !== '' && parseArguments(splitUnitWords(value)).every(({ option }) => option === null);
@@ -171,19 +165,35 @@ const launchEdits = (
     const isLiteralPeer = name === undefined;
     return isLiteralPeer || (name !== variable && holdsOnlyPeers(name));
   };
-  const peerWords = parseArguments(words)
+  return parseArguments(launch.words)
     .filter(({ option, value }) => option === null && isReplaced(value))
     .flatMap((argument) => argument.words);
-  // `attachEdits` rewrites `ExecStart` and `Type`, and only the file with the launch line is edited.
-  const inOneFile = directives.every(
-    ({ key, path }) => !/^(?:ExecStart|Type)$/.test(key) || path === directive.path,
-  );
-  const endsAfterLaunch = mode === 'ended';
-  const becomesAttached = endsAfterLaunch && inOneFile;
+};
+
+/**
+ * Whether a unit gets the `attachEdits`. It needs them if it ends after `weave launch`. Only the file with the launch
+ * line is edited, so all `ExecStart` and `Type` lines must be in that file.
+ */
+const shouldAttach = ({ mode, directives }: Startup, launch: WeaveCall): boolean =>
+  mode === 'ended' &&
+  directives
+    .filter(({ key }) => key === 'ExecStart' || key === 'Type')
+    .every(({ path }) => path === launch.directive.path);
+
+/** Returns the edits that pass `variable` to `weave launch` and, where possible, leave restarts to systemd. */
+const launchEdits = (
+  facts: HostFacts,
+  startup: Startup,
+  launch: WeaveCall,
+  variable: string,
+): readonly TextEdit[] => {
+  const { directive, verb, words } = launch;
+  const { mode, options, holders: launchVariables } = startup;
+  const becomesAttached = shouldAttach(startup, launch);
   const isRestartedByDocker = options.every(({ option }) => option !== 'no-restart');
   const insertAfter = (word: Word, text: string) => insertion(valueOffset(directive) + word.end, text);
 
-  const edits = peerWords.map((word) => withoutWord(directive, word));
+  const edits = replacedPeerWords(startup, launch, variable).map((word) => withoutWord(directive, word));
   // With an attached unit, restarting weave is left to systemd, so Docker must not do it too.
   if (isRestartedByDocker && (mode === 'attached' || becomesAttached))
     edits.push(insertAfter(verb, ' --no-restart'));
@@ -202,11 +212,36 @@ const assignmentEdits = (directive: Directive, variable: string): readonly TextE
     : assignments.map((word) => withoutWord(directive, word));
 };
 
-/** The variable that gets the list of peers. `isInUse`: the host takes its list from that variable already. */
+/** The variable that will hold the list of peers. */
 type ListVariable = {
   readonly variable: string;
-  readonly isInUse: boolean;
+  /** Whether the host's current list comes from this variable. */
+  readonly holdsCurrentList: boolean;
+  /** Whether it holds the current list and is set by the unit itself, as in `Environment=PEERS=10.0.0.1`. */
   readonly isListSetInUnit: boolean;
+};
+
+/** Keeps the variable that has the host's list. If there is none, prefers `usualVariable` if the launch line has it. */
+const chooseListVariable = (
+  { variables, holders: launchVariables }: Startup,
+  currentVariable: string | null,
+  usualVariable: string | null,
+): ListVariable => {
+  const fallback =
+    usualVariable && launchVariables.includes(usualVariable) ? usualVariable : DEFAULT_VARIABLE;
+  return {
+    variable: currentVariable ?? fallback,
+    holdsCurrentList: currentVariable !== null,
+    isListSetInUnit: Boolean(currentVariable && variables.get(currentVariable)?.place),
+  };
+};
+
+/** Finds the `Environment=` line of the unit or a drop-in that gives a variable its value. */
+const findEnvironmentLine = ({ directives, variables }: Startup, variable: string): Directive | undefined => {
+  const place = variables.get(variable)?.place;
+  return directives.find(
+    ({ key, path, line }) => key === 'Environment' && path === place?.path && line === place.line,
+  );
 };
 
 /**
@@ -217,25 +252,37 @@ const editUnit = (
   facts: HostFacts,
   startup: Startup,
   launch: WeaveCall,
-  { variable, isInUse, isListSetInUnit }: ListVariable,
+  { variable, holdsCurrentList, isListSetInUnit }: ListVariable,
 ) => {
-  const { directives, files, variables } = startup;
   const { file, setup } = facts;
-  const placeInUnit = variables.get(variable)?.place;
-  const environmentLine = directives.find(
-    ({ key, path, line }) => key === 'Environment' && path === placeInUnit?.path && line === placeInUnit.line,
-  );
-  // Only the file that has this directive is edited. A new `EnvironmentFile=` line goes in front of the directive.
-  const anchor = isInUse ? (environmentLine ?? launch.directive) : launch.directive;
-  const unit = unitTexts(facts).find(({ name }) => name === anchor.path);
+  const environmentLine = findEnvironmentLine(startup, variable);
+  // Of the unit and its drop-ins, only one file is edited: the one that sets the current list with `Environment=`, or
+  // else the one that launches weave.
+  const listLine = holdsCurrentList && environmentLine ? environmentLine : launch.directive;
+  const unit = unitTexts(facts).find(({ name }) => name === listLine.path);
   if (unit === undefined || (isListSetInUnit && !environmentLine)) return null;
 
   const edits: TextEdit[] = [];
-  if (!files.includes(file))
-    edits.push(insertion(offsetsOf(anchor).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`));
-  if (environmentLine?.path === anchor.path) edits.push(...assignmentEdits(environmentLine, variable));
-  if (launch.directive.path === anchor.path) edits.push(...launchEdits(facts, startup, launch, variable));
+  if (!startup.files.includes(file))
+    edits.push(
+      insertion(offsetsOf(listLine).start, `EnvironmentFile=${pathOnHost(file.name, setup?.root)}\n`),
+    );
+  if (environmentLine?.path === listLine.path) edits.push(...assignmentEdits(environmentLine, variable));
+  if (launch.directive.path === listLine.path) edits.push(...launchEdits(facts, startup, launch, variable));
   return { name: unit.name, text: applyEdits(unit.text, edits) };
+};
+
+/** Returns the text of the environment file with `list` in the variable; null if its value can't be edited. */
+const editEnvironmentFile = (
+  { file }: HostFacts,
+  { variables }: Startup,
+  { variable, isListSetInUnit }: ListVariable,
+  list: readonly string[],
+): string | null => {
+  let text = file.content?.reveal() ?? '';
+  // The unit's value may have options besides the peers. Copy it to the file first, so that they are kept.
+  if (isListSetInUnit) text = withVariable(text, variable, variables.get(variable)?.value ?? '');
+  return withPeerList(text, list, variable);
 };
 
 /**
@@ -248,32 +295,20 @@ export const planAdoption = (
   usualVariable: string | null,
 ): Adoption | ByHand => {
   const startup = analyzeStartup(facts);
-  const { list: listSource, launch, files, variables, holders: launchVariables } = startup;
+  const { list: listSource, launch, files } = startup;
   const { file } = facts;
   if (listSource.kind === 'no-unit') return adoptFromContainer(facts, list);
   if (listSource.kind === 'unclear' || launch === null) return { byHand: 'the unit is not understood' };
 
-  // A value from the unit is copied to the environment file, so that its options are kept.
-  const fallbackVariable =
-    usualVariable && launchVariables.includes(usualVariable) ? usualVariable : DEFAULT_VARIABLE;
-  const variable = listSource.variable ?? fallbackVariable;
-  const placeInUnit = variables.get(variable)?.place;
-  const isListSetInUnit = Boolean(placeInUnit && listSource.variable);
-  const text = file.content?.reveal() ?? '';
-  const textWithVariable = isListSetInUnit
-    ? withVariable(text, variable, variables.get(variable)?.value ?? '')
-    : text;
-  const environment = withPeerList(textWithVariable, list, variable);
+  const listVariable = chooseListVariable(startup, listSource.variable, usualVariable);
+  const { variable } = listVariable;
+  const environment = editEnvironmentFile(facts, startup, listVariable, list);
   if (environment === null)
     return { byHand: `${variable} has special characters. Write the list into ${file.name} by hand` };
   const isFileLoaded = files.includes(file);
   if (listSource.kind === 'file' && isFileLoaded) return { environment, unit: null };
 
-  const unit = editUnit(facts, startup, launch, {
-    variable,
-    isInUse: listSource.variable !== null,
-    isListSetInUnit,
-  });
+  const unit = editUnit(facts, startup, launch, listVariable);
   if (unit === null)
     return {
       byHand:

@@ -17,6 +17,9 @@ import {
 import { createReportSchema, type WeaveIpam, type WeavePeer, type WeaveReport } from './report-schema.ts';
 import { type ReportSummary, summarizeReport } from './report-summary.ts';
 
+// Parses weave's JSON status report into a `PeerReport`. The input is either the full report, or a short report that
+// has only the fields that the console reads.
+
 /**
  * A parsed status report of weave, or why the answer is not one. `summary` is a digest of the report, with which later
  * polls find out whether they must fetch it again.

@@ -119,8 +119,9 @@ function setsRangeOutsidePeers(facts: SourceFacts): boolean {
 
 /** Returns the text of an environment file with the chosen range and password; null if they can't be written. */
 function withChoices(text: string, { range, password }: NetworkChoice, facts: SourceFacts): string | null {
-  const hasRange = setsRangeOutsidePeers(facts);
-  const withRange = range && !hasRange ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
+  const isRangeSetElsewhere = setsRangeOutsidePeers(facts);
+  const withRange =
+    range && !isRangeSetElsewhere ? withLaunchOption(text, 'PEERS', 'ipalloc-range', range) : text;
   if (withRange === null) return null;
   if (!password || listValue(withRange, 'WEAVE_PASSWORD') !== '') return withRange;
   const secret = password.secret?.reveal() ?? (nextPassword(facts) || password.substitute?.reveal());

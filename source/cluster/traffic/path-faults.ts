@@ -98,6 +98,7 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
   },
   firewall: (path, view) => blockingVerdict(path) !== null && !isDisprovedByTest(view, path, 'firewall'),
   containers: ({ facts }) => cutOffContainers(facts).length > 0,
+  // The firewall drops the containers' queries to weaveDNS.
   lookups: (path, view) => path.droppedLookups !== undefined && !isDisprovedByTest(view, path, 'lookups'),
   // The kernel has outdated forwarding entries of weave, which cut off running containers.
   flows: ({ id }, view) => staleFlows(view).some((host) => host.id === id),
@@ -116,7 +117,8 @@ export const hostsWithFault = (view: Tested, fault: PathFault): readonly Traffic
 
 /** Returns why the path of traffic on a host can't be checked; null if it can, or if weave doesn't run there. */
 const whyUnchecked = (host: HostState): string | null => {
-  const reading = currentReport(host) && currentReading(host);
+  if (!currentReport(host)) return null;
+  const reading = currentReading(host);
   if (!reading) return null;
   if (reading.kind === 'none')
     return reading.why.kind === 'no-shell' ? "this account can't run commands" : null;

@@ -27,10 +27,8 @@ import { peersWithSharedName } from '../membership/name-collisions.ts';
 import { isRefused } from '../network/broken-links.ts';
 
 // Weave divides its address range among the peers, and only the owner of a share can hand out its addresses.
-// `quorum.mesh.cliques` are the groups of peers that see each other, largest first. In a partition, the largest
-// is called `main`, and each other one a `part`.
-// Weave knows an owner by its peer name. `directory.byRef` finds the member that is known to have that name, and
-// `directory.byOwner` also accepts a likely guess. Both return null if there is none.
+// This file reports owners that can't be reached, by cause: the network is partitioned, the owner is down, or its peer
+// name belongs to no host any more. It also reports peers that can't get any addresses as a result.
 
 type OwnerFinding = RawFinding<'owner-unreachable'>;
 
@@ -40,69 +38,86 @@ const describeShare = ({ space }: FindingContext, owners: readonly UnreachableOw
   return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
 };
 
+/** Sums up what the peers in `from` report about their links to the peers in `to`. */
+const linksBetween = (
+  { peers }: FindingContext,
+  from: readonly HostAddress[],
+  to: readonly HostAddress[],
+) => {
+  const reports = peers.flatMap(({ id, reported }) => (reported && from.includes(id) ? [reported] : []));
+  return {
+    seesOtherSide: () => reports.some(({ sees }) => to.some((id) => sees.has(id))),
+    hasLinkInState: (state: LinkState) =>
+      reports.some(({ states }) => to.some((id) => states.get(id) === state)),
+    errors: () => reports.flatMap(({ faults }) => faults.filter((fault) => to.some((id) => id === fault.to))),
+  };
+};
+
 /**
- * Whether a part may only be about to join the others. After a start or a repair, reports of different age look like a
- * partition for some seconds.
+ * Whether the peers in `part` may just be about to join the largest group, `main`. After a start or a repair, reports
+ * of different age look like a partition for some seconds.
  */
 const isJoining = (
-  { peers }: FindingContext,
+  context: FindingContext,
   part: readonly HostAddress[],
   main: readonly HostAddress[],
 ): boolean => {
-  // Each link is given as what one peer has `reported` about its links, and the peer at the other `end`.
-  const linksBetween = (from: readonly HostAddress[], to: readonly HostAddress[]) =>
-    peers.flatMap(({ id, reported }) =>
-      reported && from.includes(id) ? to.map((end) => ({ reported, end })) : [],
-    );
-  const outbound = linksBetween(part, main);
-  const inbound = linksBetween(main, part);
-  const hasLinkInState = (links: typeof outbound, states: readonly LinkState[]) =>
-    links.some(({ reported, end }) => states.includes(reported.states.get(end) ?? 'none'));
-  const seesOtherEnd = (links: typeof outbound) => links.some(({ reported, end }) => reported.sees.has(end));
+  const fromPart = linksBetween(context, part, main);
+  const fromMain = linksBetween(context, main, part);
 
   // `part` has already reached `main`.
-  if (seesOtherEnd(outbound)) return true;
+  if (fromPart.seesOtherSide()) return true;
   // `part` has tried more than once, which points to a cut.
-  if (hasLinkInState(outbound, ['retrying'])) return false;
+  if (fromPart.hasLinkInState('retrying')) return false;
   // `part` has failed. That is harmless only if it was refused before `main` had started, and `main` sees it by now.
-  if (hasLinkInState(outbound, ['failed'])) {
-    const errors = outbound.flatMap(({ reported, end }) => reported.faults.filter(({ to }) => to === end));
-    return seesOtherEnd(inbound) && errors.every(({ fault }) => fault === 'refused');
-  }
+  if (fromPart.hasLinkInState('failed'))
+    return fromMain.seesOtherSide() && fromPart.errors().every(({ fault }) => fault === 'refused');
   // `main` has already reached `part`.
-  if (seesOtherEnd(inbound)) return true;
+  if (fromMain.seesOtherSide()) return true;
   // Neither sees the other yet. A joining peer dials alone, whereas across a cut both sides would be dialling.
-  const isOnlySideDialling =
-    hasLinkInState(outbound, ['connecting']) && !hasLinkInState(inbound, ['connecting']);
-  return isOnlySideDialling;
+  return fromPart.hasLinkInState('connecting') && !fromMain.hasLinkInState('connecting');
 };
 
-/** Reports that the network is cut between peers that run. */
-const reportPartition = (context: FindingContext, cutOffOwners: readonly UnreachableOwner[]) => {
+/**
+ * Returns the sides of a suspected partition: the largest group of peers, and the groups that the network cuts off from
+ * it. Only groups that contain one of these owners, or a peer that can't reach one, are considered.
+ */
+const findPartitionSides = (context: FindingContext, cutOffOwners: readonly UnreachableOwner[]) => {
   const involved = new Set(
     cutOffOwners.flatMap((owner) => {
       const peersMissingIt = owner.by;
       return [context.directory.byRef(owner), ...peersMissingIt];
     }),
   );
-  // Weave mixes up peers with the same name, which looks like a partition.
   const clones = peersWithSharedName(context);
+  // A clique is a group of peers that all see each other. The largest comes first.
   const [main = [], ...rest] = context.quorum.mesh.cliques.filter((part) =>
     part.some((id) => involved.has(id)),
   );
-  const isCut = (part: readonly HostAddress[]) =>
-    !part.every((id) => clones.has(id)) && !isRefused(context, part, main) && !isJoining(context, part, main);
-  const cutOffParts = rest.filter(isCut);
+  const isCutOffByNetwork = (part: readonly HostAddress[]): boolean => {
+    // Weave mixes up peers with the same name, which looks like a partition.
+    if (part.every((id) => clones.has(id))) return false;
+    // Weave itself may refuse the links, for example because the passwords differ.
+    if (isRefused(context, part, main)) return false;
+    return !isJoining(context, part, main);
+  };
+  return { main, cutOffParts: rest.filter(isCutOffByNetwork) };
+};
+
+/** Reports that the network is cut between peers that run. */
+const reportPartition = (context: FindingContext, cutOffOwners: readonly UnreachableOwner[]) => {
+  const { main, cutOffParts } = findPartitionSides(context, cutOffOwners);
   const cutOffPeers = cutOffParts.flat();
-  const parts = [main, ...cutOffParts];
-  const ids = parts.flat();
-  if (detectPartition(context.reports.filter(({ id }) => ids.includes(id))).state !== 'split') return [];
+  const ids = [...main, ...cutOffPeers];
+  // Weave routes around missing links, so the sides are not split while each still has some contact with the largest.
+  const { state } = detectPartition(context.reports.filter(({ id }) => ids.includes(id)));
+  if (state !== 'split') return [];
   const port = findWeavePort(context, ...ids);
   return findingAbout(cutOffPeers, {
     id: 'owner-unreachable',
     severity: 'critical',
     subject: ['partition', ...cutOffPeers],
-    title: msg`SPLIT: ${formatSides(parts)}`,
+    title: msg`SPLIT: ${formatSides([main, ...cutOffParts])}`,
     because: 'The network between them is down. Each part keeps handing out its own addresses.',
     remedy: `Fix the network (${port}/tcp, ${udpPorts(port)}), and wait two minutes. Remove no peer until then.`,
   });
@@ -154,54 +169,59 @@ const refusesSsh = (context: FindingContext, id: HostAddress | undefined): boole
   return poll?.kind === 'silent' && poll.why.kind === 'refused';
 };
 
+/**
+ * Decides what a finding calls the owners that match no member. They may be members that never answered, whose peer
+ * names are unknown. If there are as many of those as unmatched owners, the finding names the members, with weave's
+ * nicknames as aliases. Otherwise it has only the nicknames.
+ */
+const nameUnmatchedOwners = (context: FindingContext, owners: readonly UnreachableOwner[]) => {
+  const unmatched = owners.filter((owner) => context.directory.byOwner(owner) === null);
+  const nicknames = unmatched.map(({ name, nickname }) => nickname || name);
+  const neverAnswered = membersWhere(
+    context,
+    ({ nickname, host }) => nickname === null && host.lastReading === null,
+  );
+  const possibleHosts = unmatched.length > 0 ? neverAnswered : [];
+  if (possibleHosts.length === unmatched.length)
+    return { possibleHosts, ids: possibleHosts, labels: possibleHosts.map(hostRef), aliases: nicknames };
+  return { possibleHosts, ids: unmatched.map(({ name }) => name), labels: nicknames, aliases: [] };
+};
+
 /** Reports owners of addresses that no peer can reach. */
 const reportDownOwners = (
   context: FindingContext,
   owners: readonly UnreachableOwner[],
-): OwnerFinding | [] => {
-  const { directory } = context;
-  const ownerHosts = inConfigOrder(context, owners.map(directory.byOwner));
+): readonly OwnerFinding[] => {
+  const ownerHosts = inConfigOrder(context, owners.map(context.directory.byOwner));
   const areAllStopped =
     ownerHosts.length === owners.length &&
     ownerHosts.every((id) => findMember(context, id)?.state === 'stopped');
   // `reportStoppedPeers` covers this already.
   if (areAllStopped) return [];
-  // The peer name of a member that never answered is unknown, so it may be the host of an owner that matches no member.
-  const ownersWithoutHost = owners.filter((owner) => directory.byOwner(owner) === null);
-  const neverAnswered = membersWhere(
-    context,
-    ({ nickname, host }) => nickname === null && host.lastReading === null,
-  );
-  const possibleHosts = ownersWithoutHost.length > 0 ? neverAnswered : [];
-  const nicknames = ownersWithoutHost.map(({ name, nickname }) => nickname || name);
-  // If the numbers match, the finding names these hosts. Otherwise it uses weave's nicknames of the owners.
-  const areHostsInferred = possibleHosts.length === ownersWithoutHost.length;
-  const who = listNames([
-    ...ownerHosts.map(hostRef),
-    ...(areHostsInferred ? possibleHosts.map(hostRef) : nicknames),
-  ]);
+
+  const unmatched = nameUnmatchedOwners(context, owners);
+  const { possibleHosts, aliases } = unmatched;
+  const who = listNames([...ownerHosts.map(hostRef), ...unmatched.labels]);
   const { it, is, owns } =
     owners.length === 1
       ? { it: 'it', is: 'is', owns: 'It owns' }
       : { it: 'them', is: 'are', owns: 'They own' };
-  const alias = areHostsInferred && nicknames.length > 0 ? ` Weave calls ${it} ${listNames(nicknames)}.` : '';
+  const alias = aliases.length > 0 ? ` Weave calls ${it} ${listNames(aliases)}.` : '';
   const mayBeOn =
     owners.length === 1 && refusesSsh(context, ownerHosts[0])
       ? msg` ${who} refuses SSH, so it may still be powered on.`
       : '';
-  return {
+  const finding: OwnerFinding = {
     id: 'owner-unreachable',
     severity: 'warning',
     peers: [...ownerHosts, ...possibleHosts],
-    subject: [
-      ...ownerHosts,
-      ...(areHostsInferred ? possibleHosts : ownersWithoutHost.map(({ name }) => name)),
-    ],
+    subject: [...ownerHosts, ...unmatched.ids],
     symptom: 'down',
     title: msg`${who} ${is} down`,
     because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${mayBeOn}`,
     ...adviseOnDownOwners(context, owners, { ownerHosts, possibleHosts }),
   };
+  return [finding];
 };
 
 /**
@@ -276,12 +296,13 @@ export const reportUnreachableOwners = (context: FindingContext) => {
     return isMember || reportsSeeingPeer(reports, owner.name).length === 0;
   };
   const unreachable = findUnreachableOwners(reports).filter(isCutOffOrDown);
+  // Both `byOwner` and `byRef` find the member with an owner's peer name, but `byRef` never guesses.
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
   const cutOff = unreachable.filter(isUp);
   const down = unreachable.filter((owner) => !isUp(owner));
   return [
     ...(cutOff.length > 0 ? reportPartition(context, cutOff) : []),
-    ...(down.length > 0 ? [reportDownOwners(context, down)].flat() : []),
+    ...(down.length > 0 ? reportDownOwners(context, down) : []),
     ...oldNames.map((oldName) => reportOldName(context, oldName)),
     ...reportPeersWithoutAddresses(context, [...down, ...oldNames]),
   ];
