@@ -71,21 +71,22 @@ const trafficScope = (
   resetHosts: Checklist['resetHosts'],
 ): TrafficScope => {
   const { effect } = spec;
-  const others = members.filter((id) => !changedHosts(named).includes(id));
+  const unchanged = members.filter((id) => !changedHosts(named).includes(id));
   const joining = addedHosts({ effect, ...named });
   const changesMembers = effect === 'adds' || effect === 'removes';
   const resets = effect === 'resets';
   const areAllHostsNew = spec.members === 'new';
-  const existing = changesMembers || resets ? others : members;
+  const comparable = changesMembers || resets ? unchanged : members;
   return {
-    before: areAllHostsNew ? [] : existing.filter((host) => !resetHosts?.includes(host)),
-    after: changesMembers ? [...others, ...joining] : members,
+    before: areAllHostsNew ? [] : comparable.filter((host) => !resetHosts?.includes(host)),
+    after: changesMembers ? [...unchanged, ...joining] : members,
     joining,
     resets,
   };
 };
 
 type BuildOptions = {
+  /** The parameters of the change. Only their `saved` part is kept for a resume. */
   readonly params?: StoredParams;
   /** The hosts of the config, which the parameters may name. */
   readonly knownHosts?: readonly HostConfig[];
@@ -105,53 +106,70 @@ function buildChecklist(
 ): Checklist {
   const { kind } = spec;
   if (spec.scope === 'cluster') return spec.build(input);
-  if (typeof target === 'string' && spec.buildForOldName && isPeerName(target))
+
+  const isOldName = typeof target === 'string';
+  if (isOldName && spec.buildForOldName && isPeerName(target))
     return { target, ...spec.buildForOldName(input, target) };
-  if (target === null || typeof target === 'string')
-    throw new RangeError(`${kind} needs a host as its target`);
+  if (target === null || isOldName) throw new RangeError(`${kind} needs a host as its target`);
   if (!takesNewHosts(spec, newHosts.length))
     throw new RangeError(`${kind} can't add ${newHosts.length} more hosts`);
 
   const named = hostAddresses([target, ...newHosts]);
   const others = input.members.filter(({ address }) => !named.includes(address));
-  // In the other scopes, the target need not be among the members.
+  // `scope` says what the target is. A target that may be no member, such as a new host, is appended.
   const hosts = spec.scope === 'member' ? input.members : [...others, target];
   return { target: target.address, hosts, ...spec.build({ ...input, target, newHosts, others }) };
 }
 
+/** Returns a function that lists all steps for a run's saved state: the checklist's own, and the shared ones. */
+function withSharedSteps(
+  spec: ProcedureSpec,
+  checklist: Checklist,
+  hosts: readonly HostConfig[],
+  testedHosts: TrafficScope,
+): Checklist['steps'] {
+  const stepsWithTests: Checklist['steps'] = (saved) => {
+    const { rollback } = checklist;
+    const ownSteps = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
+    if (spec.testsNoTraffic) return ownSteps;
+    return withTrafficTests(withRestoreSteps(ownSteps, saved, hosts), saved, testedHosts);
+  };
+  // There may be hundreds of steps, and every update of the run asks for them.
+  return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));
+}
+
 /**
- * Builds a procedure from its declaration, for these members and this target. `id` is the id of the run. Throws
- * RangeError if the procedure needs a target or parameters that are missing or invalid.
+ * Builds a procedure from its declaration, for these members and this target.
+ * Throws RangeError if the procedure needs a target or parameters that are missing or invalid.
  */
 export const buildProcedure = (
   spec: ProcedureSpec,
   members: readonly HostConfig[],
   target: HostConfig | PeerName | null,
-  id: string,
-  { params: stored = { saved: {} }, knownHosts = members, newHosts = [] }: BuildOptions = {},
+  runId: string,
+  options: BuildOptions = {},
 ): Procedure => {
+  const { params: storedParams = { saved: {} }, knownHosts = members, newHosts = [] } = options;
   const { kind } = spec;
-  const params = spec.params?.restore(stored);
+  const params = spec.params?.restore(storedParams);
   if (spec.params && params === undefined) throw new RangeError(`${kind} needs parameters`);
-  const input = { id, members, knownHosts, params };
-  const newIds = hostAddresses(newHosts);
-  const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
-  const initialState = spec.params ? stored.saved : {};
+  // The state that a run saves from step to step begins with just the parameters.
+  const initialState = spec.params ? storedParams.saved : {};
 
+  const input = { id: runId, members, knownHosts, params };
+  const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
+
+  const newIds = hostAddresses(newHosts);
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
-  const stepsWithTests: Checklist['steps'] = (saved) => {
-    const { rollback } = checklist;
-    const baseSteps = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
-    return spec.testsNoTraffic
-      ? baseSteps
-      : withTrafficTests(withRestoreSteps(baseSteps, saved, hosts), saved, testedHosts);
-  };
-  // There may be hundreds of steps, and every update of the run asks for them.
-  const steps = memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));
+  const steps = withSharedSteps(spec, checklist, hosts, testedHosts);
 
-  const readHost: Procedure['readHost'] = (host, { at: stepIndex = 0, saved = initialState, view } = {}) =>
-    readHostCommand(requireHost(hosts, host), id, probeOptionsFor(steps(saved), host, stepIndex, view));
+  /** Returns the command that reads the facts of a host that the step at `position` needs. */
+  const readHost: Procedure['readHost'] = (host, position = {}) => {
+    const { at: stepIndex = 0, saved = initialState, view } = position;
+    const config = requireHost(hosts, host);
+    return readHostCommand(config, runId, probeOptionsFor(steps(saved), host, stepIndex, view));
+  };
   return {
     // The checklist overrides this if it has a target.
     target: null,

@@ -78,10 +78,7 @@ const baselineStep = ({ before }: TrafficScope): Step =>
 export const leavesTrafficAlone = (step: Step): boolean =>
   step.action.kind === 'check-only' || commandOf(step)?.batch !== undefined;
 
-/**
- * Returns the step that tests a peer after weave has started there. It changes nothing, so it is a safe place to
- * give up the change if the next step is one.
- */
+/** Returns the step that tests a peer after weave has started there. */
 const afterStartStep = (
   id: HostAddress,
   start: Step,
@@ -105,6 +102,7 @@ const afterStartStep = (
     action: { kind: 'check-only', traffic: { hosts: after, only: id, ...forNewPeer } },
     preconditions: [trafficAsBefore, containersAreBack(saved, id, resets), warnOfNewFallbacks],
     saveState: (context) => keepLostContainers(context, id, resets),
+    // A test changes nothing. So if the change can safely be given up before the next step, it can be here, too.
     abandon: { safe: next?.abandon?.safe ? 'always' : undefined, rollsBack: start.abandon?.rollsBack },
   });
 };
@@ -154,6 +152,7 @@ function captureRemainingProblems(
   }
   const lostContainers = toLines([
     ...hostsAwaitingContainers.flatMap(lostOn),
+    // Additions are the DNS names and exposed addresses that were added to the running weave.
     ...after.flatMap((id) => describeLostAdditions(context, id)),
   ]);
   return endState.write({ trafficFaults, untested, lostContainers });
@@ -170,29 +169,29 @@ const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Ste
 };
 
 /**
- * Extends a step that is at either end of a before-and-after comparison, and returns null for any other step:
+ * Returns the steps that replace `step`, or null if it stays as it is:
  * - The pre-check is followed by the first traffic test, and the final check gets the last one.
  * - A step that stops weave, or restarts several peers together, saves which containers are attached.
  */
-function extendForComparison(
+function replacementFor(
   step: Step,
   index: number,
   saved: SavedState,
   scope: TrafficScope,
 ): readonly Step[] | null {
-  const { on } = step;
+  const { on: host } = step;
   const action = commandOf(step);
   const isPreCheck = index === 0;
   if (isPreCheck) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
   if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
-  if (action?.weave === 'stops' && on !== null)
-    return [alsoSaving(step, (context) => captureContainers(context, on))];
+  if (action?.weave === 'stops' && host !== null)
+    return [alsoSaving(step, (context) => captureContainers(context, host))];
   if (action?.weave === 'restarts') return [withContainerCapture(step, action)];
   return null;
 }
 
-/** Whether the test of a `start` of weave can't go between `step` and `next`. */
-function mustTestWait(start: Step, step: Step, next: Step | undefined): boolean {
+/** Whether `next` must directly follow `step`, which postpones the test of an earlier `start` of weave. */
+function isTestPostponed(start: Step, step: Step, next: Step | undefined): boolean {
   // If the next step restores the DNS names and exposed addresses of this host, the test comes after it.
   if (step === start && next?.isRestore && next.on === step.on) return true;
   // One confirmation covers a group, so the test comes after its last step.
@@ -213,16 +212,20 @@ export const withTrafficTests = (
   // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
   for (const [index, step] of steps.entries()) {
-    const extended = extendForComparison(step, index, saved, scope);
-    if (extended !== null) {
-      result.push(...extended);
+    const replacement = replacementFor(step, index, saved, scope);
+    if (replacement !== null) {
+      result.push(...replacement);
       continue;
     }
     result.push(step);
     if (commandOf(step)?.weave === 'starts') untestedStart = step;
-    if (!untestedStart?.on || mustTestWait(untestedStart, step, steps[index + 1])) continue;
-    result.push(afterStartStep(untestedStart.on, untestedStart, steps.slice(index + 1), saved, scope));
-    untestedStart = undefined;
+
+    const startedHost: Step['on'] = untestedStart?.on ?? null;
+    if (untestedStart && startedHost && !isTestPostponed(untestedStart, step, steps[index + 1])) {
+      const laterSteps = steps.slice(index + 1);
+      result.push(afterStartStep(startedHost, untestedStart, laterSteps, saved, scope));
+      untestedStart = undefined;
+    }
   }
   return result;
 };

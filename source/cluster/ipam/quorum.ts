@@ -70,11 +70,13 @@ export function shownMajority({
   );
   const report = newHost && currentReport(newHost);
   if (!report) return mesh;
+
   const [largestGroup = []] = mesh.cliques;
   const staying = peers.filter(({ id }) => id !== change?.target && largestGroup.includes(id));
   const links = linkedPeerNames(report);
   const isNewHostLinked = staying.every(({ name }) => name !== null && links.has(name));
   if (!isNewHostLinked) return mesh;
+
   const replaced = peers.find(({ id }) => id === change?.target);
   const connected = mesh.connected + 1;
   const hasOldPeerLeft = replaced !== undefined && !largestGroup.includes(replaced.id);
@@ -115,6 +117,7 @@ export function meshMajority(
   const configured = peers.length + notInConfig;
   const majority = majorityOf(configured);
   const answering = peers.filter(({ reported }) => reported !== null).length;
+
   const grouped = new Set(cliques.flat());
   const silentPeers = peers.filter(
     ({ id, reported, state }) => reported === null && state !== 'stopped' && !grouped.has(id),
@@ -126,6 +129,7 @@ export function meshMajority(
   const otherNonMembers = notInConfig - Math.max(0, ...groups.map(({ nonMembers }) => nonMembers));
   const sizeIfSeparate = silentPeers.length + otherNonMembers;
   const largestPossibleGroup = Math.max(sizeIfJoined, sizeIfSeparate);
+
   let majorityState: MeshMajority['majorityState'] = 'unknown';
   if (connected >= majority) majorityState = 'held';
   else if (largestPossibleGroup < majority) majorityState = 'lost';

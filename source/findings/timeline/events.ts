@@ -24,12 +24,163 @@ import {
 } from './view-change.ts';
 
 // Compares two successive views of the cluster, and makes an event (a `ViewChange`) of each difference.
+// The entry point is `viewChanges`, at the end.
 // `view.change` is something else: the maintenance procedure that is running.
 
 const toPeerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
   ...toViewChange(id, { tone, text: `${displayName(view, id)}: ${text}` }),
   what: text,
 });
+
+/** Returns whether a majority is linked; null while that is not known, or no peer runs. */
+const knownMajority = ({ mesh: { majorityState, connected } }: ClusterView['quorum']) =>
+  majorityState === 'unknown' || connected === 0 ? null : majorityState;
+
+function isMajorityWonOrLost(previous: ClusterView, next: ClusterView): boolean {
+  const before = knownMajority(previous.quorum);
+  const now = knownMajority(next.quorum);
+  return before !== null && now !== null && before !== now;
+}
+
+/**
+ * Returns at most one event about the majority, or about the election in which the peers divide the containers'
+ * addresses (IPAM). `weave prime` starts that election. It ends as `ready`, or as `split` if the peers disagree.
+ */
+function clusterEvents(previous: ClusterView, next: ClusterView): readonly StyledText[] {
+  const { phase: oldPhase, known: oldVoterCount } = previous.quorum.ipam;
+  const { phase, known: voterCount } = next.quorum.ipam;
+  if (phase === 'split' && oldPhase !== 'split') return [describeHealth(next)];
+
+  const isNewPhase = phase !== oldPhase && phase !== 'unknown' && oldPhase !== 'unknown';
+  if (isNewPhase && phase === 'ready') {
+    const text =
+      oldPhase === 'split'
+        ? 'the running peers agree on the addresses again'
+        : 'weave prime is done: addresses are allocated';
+    return [{ tone: 'good', text }];
+  }
+
+  const haveVotersChanged = phase === oldPhase && voterCount !== oldVoterCount;
+  return isNewPhase || haveVotersChanged || isMajorityWonOrLost(previous, next) ? [describeQuorum(next)] : [];
+}
+
+/**
+ * Returns the peers that joined or left PEERS, unless a change runs. Until all hosts were read, the members are only a
+ * guess.
+ */
+function memberEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  const oldMembers = previous.memory.members;
+  const newMembers = next.memory.members;
+  if (!oldMembers || !newMembers || next.change !== null || !previous.peers.every(wasRead)) return [];
+  // When a peer moves to a new address, the old one leaves the config while it is still in PEERS: no event for that.
+  const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
+  const eventsForPeersNotIn = (view: ClusterView, members: ReadonlySet<HostAddress>, words: string) =>
+    view.peers
+      .filter(({ id }) => !members.has(id) && !isMoving(id))
+      .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
+  return [
+    ...eventsForPeersNotIn(previous, newMembers, 'is no longer in PEERS'),
+    ...eventsForPeersNotIn(next, oldMembers, 'is in PEERS now'),
+  ];
+}
+
+/** The kind of outage (or return) that each new state means, for matching events with a host's own logs. */
+const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kind']>>> = {
+  stopped: 'stopped',
+  down: 'down',
+  silent: 'silent',
+  hung: 'hung',
+  ready: 'back',
+  idle: 'back',
+};
+
+/** Describes the state that a peer has just entered, with the error if it has fallen silent. */
+function describeNewState(view: ClusterView, old: PeerView, now: PeerView): StyledText {
+  const isDegradedOnlyByLinks =
+    stateIgnoringLinks(now, view) === 'ready' && peerStatus(now, view) === 'degraded';
+  if (isDegradedOnlyByLinks) {
+    // Don't say "degraded": the other peers may not have been polled since this one started.
+    const isLinked = now.links.established >= now.links.expected;
+    return isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' };
+  }
+  const { tone, text } = describePeer(now, view);
+  const { poll } = now.host;
+  const hasFallenSilent = now.state === 'silent' && old.state !== 'silent';
+  const error = hasFallenSilent && poll?.kind === 'silent' ? poll.why.text : '';
+  return { tone, text: error ? `${text}. ${error}` : text };
+}
+
+function peerEvents(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
+  const { id, name, version } = now;
+  const old = previous.peers.find((peer) => peer.id === id);
+  if (old === undefined) return [];
+  const events: ViewChange[] = [];
+  const oldState = stateIgnoringLinks(old, previous);
+  const newState = stateIgnoringLinks(now, next);
+  if (oldState !== newState && oldState !== 'unseen' && newState !== 'unseen') {
+    const kind = ABSENCE_BY_STATE[newState];
+    events.push({
+      ...toPeerEvent(next, id, describeNewState(next, old, now)),
+      ...(kind && { absence: { kind, groups: [[id]] } }),
+    });
+  }
+  if (old.name !== null && name !== null && old.name !== name)
+    events.push(toPeerEvent(next, id, { tone: 'warning', text: `peer name is ${name}, was ${old.name}` }));
+  if (old.version !== null && version !== null && old.version !== version)
+    events.push(toPeerEvent(next, id, { tone: 'plain', text: `weave is ${version}, was ${old.version}` }));
+  return events;
+}
+
+/**
+ * Whether either end reports the link.
+ * Null unless both answer: a peer that is down makes one event, not one for each link.
+ */
+function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
+  if (!a?.reported || !b?.reported) return null;
+  // One end is enough: a dead peer's last report still lists the link, so its death doesn't show as lost links.
+  return linkState(a, b.id) === 'established' || linkState(b, a.id) === 'established';
+}
+
+type Link = readonly [HostAddress, HostAddress];
+
+/** Compares the links of two views. Only peers that lack a link in either view can have lost or gained one. */
+function findChangedLinks(previous: ClusterView, next: ClusterView) {
+  const oldPeers = new Map(previous.peers.map((peer) => [peer.id, peer]));
+  const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
+  const peers = next.peers
+    .filter((peer) => lacksLinks(peer) || lacksLinks(oldPeers.get(peer.id)))
+    // The links of a peer with stale data are refused again and again, which is reported once as a finding.
+    .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
+
+  const lost: Link[] = [];
+  const gained: Link[] = [];
+  for (const [index, a] of peers.entries()) {
+    for (const b of peers.slice(index + 1)) {
+      const wasUp = isLinkUp(oldPeers.get(a.id), oldPeers.get(b.id));
+      const isUp = isLinkUp(a, b);
+      if (wasUp === true && isUp === false) lost.push([a.id, b.id]);
+      if (wasUp === false && isUp === true) gained.push([a.id, b.id]);
+    }
+  }
+  return { lost, gained };
+}
+
+/** Returns one event for all these links, such as `Link lost: h1–h2`. */
+function toLinkEvent(view: ClusterView, links: readonly Link[], { tone, text }: StyledText): ViewChange {
+  const names = links.map((ends) => ends.map((id) => displayName(view, id)).join('–'));
+  const event = toViewChange(null, { tone, text: `${text}: ${listNames(names)}` });
+  return { ...event, peers: [...new Set(links.flat())], absence: { kind: 'link', groups: links } };
+}
+
+/** Returns at most two events: one for all links that were lost, and one for all that came up. */
+function linkEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
+  if (previous.reports === next.reports) return [];
+  const { lost, gained } = findChangedLinks(previous, next);
+  const events: ViewChange[] = [];
+  if (lost.length > 0) events.push(toLinkEvent(next, lost, { tone: 'warning', text: 'Link lost' }));
+  if (gained.length > 0) events.push(toLinkEvent(next, gained, { tone: 'good', text: 'Link up' }));
+  return events;
+}
 
 /** Returns the events of the cluster, of its peers and of their containers. */
 const stateEvents = (previous: ClusterView, next: ClusterView): readonly ViewChange[] => [
@@ -71,136 +222,4 @@ export function viewChanges(previous: ClusterView, next: ClusterView): readonly 
   if (isStillRunning || !beforeChange) return unrelated;
   const lasting = [...stateEvents(beforeChange, next), ...problemEvents(beforeChange, next)];
   return [...unrelated, ...lasting.filter((event) => mayBeEffectOf(change, event))];
-}
-
-/** Returns whether a majority is linked; null while that is not known, or no peer runs. */
-const knownMajority = ({ mesh: { majorityState, connected } }: ClusterView['quorum']) =>
-  majorityState === 'unknown' || connected === 0 ? null : majorityState;
-
-/** Returns the event for a new phase of address allocation, for progress of prime, or for a majority won or lost. */
-function clusterEvents({ quorum: before }: ClusterView, next: ClusterView): readonly StyledText[] {
-  const now = next.quorum;
-  const isNewPhase = before.ipam.phase !== now.ipam.phase;
-  const areBothPhasesKnown = before.ipam.phase !== 'unknown' && now.ipam.phase !== 'unknown';
-  if (isNewPhase && now.ipam.phase === 'split') return [describeHealth(next)];
-  if (isNewPhase && areBothPhasesKnown && now.ipam.phase === 'ready') {
-    const text =
-      before.ipam.phase === 'split'
-        ? 'the running peers agree on the addresses again'
-        : 'weave prime is done: addresses are allocated';
-    return [{ tone: 'good', text }];
-  }
-  // `weave prime` starts the election that divides the addresses. `known` counts the peers that take part so far.
-  const isProgress = isNewPhase ? areBothPhasesKnown : before.ipam.known !== now.ipam.known;
-  const oldMajority = knownMajority(before);
-  const newMajority = knownMajority(now);
-  const hasMajorityChanged = oldMajority !== null && newMajority !== null && oldMajority !== newMajority;
-  return isProgress || hasMajorityChanged ? [describeQuorum(next)] : [];
-}
-
-/**
- * Returns the peers that joined or left PEERS, unless a change runs. Until all hosts were read, the members are only a
- * guess.
- */
-function memberEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  const oldMembers = previous.memory.members;
-  const newMembers = next.memory.members;
-  if (!oldMembers || !newMembers || next.change !== null || !previous.peers.every(wasRead)) return [];
-  // When a peer moves to a new address, the old one leaves the config while it is still in PEERS: no event for that.
-  const isMoving = (id: HostAddress) => findMoves(next).some(({ from }) => from === id);
-  const eventsForPeersNotIn = (view: ClusterView, members: ReadonlySet<HostAddress>, words: string) =>
-    view.peers
-      .filter(({ id }) => !members.has(id) && !isMoving(id))
-      .map(({ id }) => toViewChange(id, { tone: 'plain', text: `${displayName(view, id)} ${words}` }));
-  return [
-    ...eventsForPeersNotIn(previous, newMembers, 'is no longer in PEERS'),
-    ...eventsForPeersNotIn(next, oldMembers, 'is in PEERS now'),
-  ];
-}
-
-/** The kind of outage (or return) that each new state means, for matching events with a host's own logs. */
-const ABSENCE_BY_STATE: Readonly<Partial<Record<PeerState | 'down', Absence['kind']>>> = {
-  stopped: 'stopped',
-  down: 'down',
-  silent: 'silent',
-  hung: 'hung',
-  ready: 'back',
-  idle: 'back',
-};
-
-/** Describes the state that a peer has just entered, with the error if it has fallen silent. */
-function describeNewState(view: ClusterView, old: PeerView, now: PeerView): StyledText {
-  const isStarting = stateIgnoringLinks(now, view) === 'ready' && peerStatus(now, view) === 'degraded';
-  if (isStarting) {
-    // Don't say "degraded": the other peers may not have been polled since this one started.
-    const isLinked = now.links.established >= now.links.expected;
-    return isLinked ? { tone: 'good', text: 'ready' } : { tone: 'plain', text: 'running' };
-  }
-  const { tone, text } = describePeer(now, view);
-  const { poll } = now.host;
-  const hasFallenSilent = now.state === 'silent' && old.state !== 'silent';
-  const error = hasFallenSilent && poll?.kind === 'silent' ? poll.why.text : '';
-  return { tone, text: error ? `${text}. ${error}` : text };
-}
-
-function peerEvents(previous: ClusterView, next: ClusterView, now: PeerView): readonly ViewChange[] {
-  const { id, name, version } = now;
-  const old = previous.peers.find((peer) => peer.id === id);
-  if (old === undefined) return [];
-  const events: ViewChange[] = [];
-  const oldState = stateIgnoringLinks(old, previous);
-  const newState = stateIgnoringLinks(now, next);
-  if (oldState !== newState && oldState !== 'unseen' && newState !== 'unseen') {
-    const kind = ABSENCE_BY_STATE[newState];
-    events.push({
-      ...toPeerEvent(next, id, describeNewState(next, old, now)),
-      ...(kind && { absence: { kind, groups: [[id]] } }),
-    });
-  }
-  if (old.name !== null && name !== null && old.name !== name)
-    events.push(toPeerEvent(next, id, { tone: 'warning', text: `peer name is ${name}, was ${old.name}` }));
-  if (old.version !== null && version !== null && old.version !== version)
-    events.push(toPeerEvent(next, id, { tone: 'plain', text: `weave is ${version}, was ${old.version}` }));
-  return events;
-}
-
-/**
- * Whether either end reports the link.
- * Null unless both answer: a peer that is down makes one event, not one for each link.
- */
-function isLinkUp(a?: PeerView, b?: PeerView): boolean | null {
-  if (!a?.reported || !b?.reported) return null;
-  // The last report of a dead peer still has all its links.
-  return linkState(a, b.id) === 'established' || linkState(b, a.id) === 'established';
-}
-
-/** Returns at most two events: one for all links that were lost, and one for all that came up. */
-function linkEvents(previous: ClusterView, next: ClusterView): readonly ViewChange[] {
-  if (previous.reports === next.reports) return [];
-  const old = new Map(previous.peers.map((peer) => [peer.id, peer]));
-  const lacksLinks = (peer?: PeerView) => peer && peer.links.established < peer.links.expected;
-  // The links of a peer with stale data are refused again and again. Its finding is enough.
-  const peers = next.peers
-    .filter((peer) => lacksLinks(peer) || lacksLinks(old.get(peer.id)))
-    .filter(({ id }) => id !== next.change?.target && !hasStaleData(next, id));
-  const eventsFor = (
-    newState: 'up' | 'down',
-    tone: StyledText['tone'],
-    words: string,
-  ): readonly ViewChange[] => {
-    const isUp = newState === 'up';
-    const hasChanged = (a: PeerView, b: PeerView) =>
-      isLinkUp(a, b) === isUp && isLinkUp(old.get(a.id), old.get(b.id)) === !isUp;
-    const links = peers.flatMap((a, at) =>
-      peers
-        .slice(at + 1)
-        .filter((b) => hasChanged(a, b))
-        .map((b) => [a.id, b.id]),
-    );
-    if (links.length === 0) return [];
-    const names = links.map((ends) => ends.map((id) => displayName(next, id)).join('–'));
-    const event = toViewChange(null, { tone, text: `${words}: ${listNames(names)}` });
-    return [{ ...event, peers: [...new Set(links.flat())], absence: { kind: 'link', groups: links } }];
-  };
-  return [...eventsFor('down', 'warning', 'Link lost'), ...eventsFor('up', 'good', 'Link up')];
 }

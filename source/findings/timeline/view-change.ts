@@ -11,20 +11,6 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { type PeerState, stateFromReport } from '../../host/peer-state.ts';
 
 /**
- * The outage or return of peers that an event reports. The hosts' own logs may record the same outage, and the
- * timeline uses this to avoid showing it twice.
- */
-export type Absence = {
-  /** `silent`: SSH fails. `hung`: weave doesn't answer, as during its start. `link`: links were lost, or came back. */
-  readonly kind: 'stopped' | 'down' | 'silent' | 'hung' | 'back' | 'link';
-  /**
-   * The peers concerned. The event is a duplicate if the logs show the outage for at least one peer of every group.
-   * For the lost links h1-h2 and h1-h3 this is `[[h1, h2], [h1, h3]]`, so an outage of h1 explains both.
-   */
-  readonly groups: readonly (readonly HostAddress[])[];
-};
-
-/**
  * An event of the timeline: a difference that the console saw between two successive views of the cluster. In
  * contrast, a `RunningChange` is maintenance in progress, such as a restart.
  */
@@ -47,6 +33,20 @@ export type ViewChange = {
   readonly weight?: 'urgent' | 'minor';
 };
 
+/**
+ * The outage or return of peers that an event reports. The hosts' own logs may record the same outage, and the
+ * timeline uses this to avoid showing it twice.
+ */
+export type Absence = {
+  /** `silent`: SSH fails. `hung`: weave doesn't answer, as during its start. `link`: links were lost, or came back. */
+  readonly kind: 'stopped' | 'down' | 'silent' | 'hung' | 'back' | 'link';
+  /**
+   * The peers concerned. The event is a duplicate if the logs show the outage for at least one peer of every group.
+   * For the lost links h1-h2 and h1-h3 this is `[[h1, h2], [h1, h3]]`, so an outage of h1 explains both.
+   */
+  readonly groups: readonly (readonly HostAddress[])[];
+};
+
 /** Whether the maintenance may stop or edit this peer. Without a `target`, it covers the whole cluster. */
 export const isTouchedBy = (change: RunningChange, id: HostAddress): boolean =>
   change.target === null ||
@@ -56,10 +56,11 @@ export const isTouchedBy = (change: RunningChange, id: HostAddress): boolean =>
 
 /** Whether an event may be just a temporary side effect of the running maintenance. */
 export function mayBeEffectOf(change: RunningChange, event: ViewChange): boolean {
-  const { peer, peers = peer === null ? [] : [peer], absence, weight } = event;
+  const { peer, absence, weight } = event;
   if (weight !== undefined) return weight === 'minor';
   // Even maintenance of the whole cluster powers off only the hosts that it names.
   if (absence?.kind === 'down' && peer !== null) return changedHosts(change).includes(peer);
+  const peers = event.peers ?? (peer === null ? [] : [peer]);
   return peers.length === 0 || peers.some((id) => isTouchedBy(change, id));
 }
 

@@ -119,7 +119,7 @@ export const nextLaunch = memoize((facts: HostFacts): NextLaunch | null => {
   return {
     options: [...fromVariables, ...fromLine],
     hasAllOptions: isOriginalScript && areArgumentVariablesKnown && areWordsLiteral,
-    // These are arguments for the script's own `docker run`, which may set further variables.
+    // WEAVEEXEC_DOCKER_ARGS goes to the script's own `docker run`, which may set further variables.
     hasAllVariables: getsUnitVariables && launchVariable(facts, 'WEAVEEXEC_DOCKER_ARGS') === null,
   };
 });
@@ -135,7 +135,8 @@ export const nextRange = (facts: HostFacts | null): string | null => {
     const defaultRange = BY_SCRIPT['ipalloc-range'] ?? null;
     return next.hasAllOptions ? defaultRange : null;
   }
-  return given.value === '' || isIpv4Range(given.value ?? '') ? given.value : null;
+  const isAllocationOff = given.value === '';
+  return isAllocationOff || isIpv4Range(given.value ?? '') ? given.value : null;
 };
 
 /**

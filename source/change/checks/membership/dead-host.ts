@@ -1,7 +1,7 @@
 import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import type { Millis } from '../../../base/time.ts';
-import { reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
+import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { findOldNames } from '../../../cluster/members/old-names.ts';
 import { isIp } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -34,7 +34,7 @@ import {
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
 // `weave rmpeer`. Weave also runs that for a living peer, whose addresses then have two owners for good. So nearly all
 // of these checks are mandatory: nobody can override a failure, though a person can accept a mere `warn`.
-// A check returns null to pass, and a message to fail.
+// A check returns null to pass, and a message to fail. Instead of a host, `id` can be a peer name that no host has.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
 const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): CheckIssue => {
@@ -64,6 +64,7 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
   if (isOnlyPlanned(context)) return msg`To remove a live peer: ${consoleCommand('remove', hostRef(id))}.`;
   const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
   if (mayHaveRunRmpeer(context)) return goOn;
+  // p, l and x are keys of the console.
   return `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
 };
 
@@ -75,12 +76,16 @@ const hostShowsNoLife = (id: HostAddress): Check =>
     const old = findOldNames(context.view).find(({ successor }) => successor === id);
     if (old)
       return msg`Weave on ${hostRef(id)} is running. To remove its old name: ${consoleCommand('remove-dead', old.name)}.`;
+
     const advice = adviceIfAlive(context, id);
+    // An answer that can't be parsed fails the poll, but is still a sign of life.
     const answersGarbled = pollFailure !== null && state?.poll?.kind === 'garbled';
     if (report !== null || answersGarbled)
       return wrongChange(msg`Weave on ${hostRef(id)} answers, so it is alive. ${advice}`);
     // With neither a report nor a failure, weave was not polled recently, so the result is unknown.
     if (pollFailure === null) return noAnswerIssue(context, id);
+
+    // The poll has failed, so go by what SSH shows of the host.
     const life = assessLiveness(lookUpHost(context, id));
     return livenessIssue(id, life, msg`Weave still runs on ${hostRef(id)}. ${advice}`);
   });
@@ -111,22 +116,29 @@ export const warnIfTurnedOn = (id: HostAddress): Check =>
     return null;
   });
 
+/** Finds a peer in weave's reports whose name belongs to none of `hosts`. */
+const findPeerBesides = (
+  context: CheckContext,
+  reports: readonly HostReport[],
+  hosts: readonly HostAddress[],
+) => {
+  const knownNames = hosts.map((host) => weavePeerName(context, host));
+  return reports.flatMap(({ report }) => report.peers).find(({ name }) => !knownNames.includes(name));
+};
+
 /** Checks that no other peer sees the supposedly dead host, or an unidentified peer that may be that host. */
 export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
       const deadName = findDeadPeerName(context, id, others);
-      // A peer in the mesh that is none of `others` may be the host, alive. To rule that out, the host's peer name must
-      // be certain. A guessed name is enough only if `id` is an IP address, by which weave's links would reveal it.
-      const members = others.map((other) => weavePeerName(context, other));
-      const unidentifiedPeer = reports
-        .flatMap(({ report }) => report.peers)
-        .find(({ name }) => !members.includes(name));
-      const isIdentified = deadName.kind === 'known' && (deadName.sure || isIp(id));
-      if (unidentifiedPeer && !isIdentified) {
+      const unidentifiedPeer = findPeerBesides(context, reports, others);
+      // We would recognize the host in the reports by a peer name that is no guess, or by its IP address in a link.
+      const wouldRecognizeHost = deadName.kind === 'known' && (deadName.sure || isIp(id));
+      if (unidentifiedPeer && !wouldRecognizeHost) {
         const advice = 'If so, it is alive: fix SSH first.';
         return msg`The others see ${formatPeerRef(unidentifiedPeer)}, which may be ${hostRef(id)}. ${advice}`;
       }
+
       if (deadName.kind !== 'known') return null;
       const { name } = deadName.ref;
       const namesake = reports.find(({ report }) => report.name === name);
@@ -137,31 +149,29 @@ export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress
     }),
   );
 
-/**
- * Checks that each other peer answers, with one check for each. One that doesn't must be as dead as the
- * removed host.
- */
+/** Whether any of `members` sees `host`. If the host's peer name is unknown, any unidentified peer counts. */
+const mayBeSeen = (context: CheckContext, host: HostAddress, members: readonly HostAddress[]): boolean => {
+  const reports = answeringPeerReports(context, members);
+  const name = weavePeerName(context, host);
+  if (name === null) return findPeerBesides(context, reports, members) !== undefined;
+  return reportsSeeingPeer(reports, name).length > 0;
+};
+
+/** Checks that each remaining peer answers. A silent peer must seem dead too, and a person must accept its absence. */
 const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]): readonly Check[] =>
   others.map((other) =>
     mandatoryCheckOn([other], `told:${other}`, msg`${hostRef(other)} answers`, (context) => {
-      const hasPollFailed = lookUpHost(context, other).silence !== null;
-      // The peer has either answered, for which `noAnswerIssue` returns null, or was not polled recently.
+      const host = lookUpHost(context, other);
+      const hasPollFailed = host.silence !== null;
+      // This passes if the peer has answered, and is unknown if it was not polled recently.
       if (!hasPollFailed) return noAnswerIssue(context, other);
-      const reports = answeringPeerReports(context, [id, ...others]);
-      const name = weavePeerName(context, other);
-      const memberNames = [id, ...others].map((member) => weavePeerName(context, member));
-      // If its name is unknown, any peer that is not a member here may be it.
-      const seeing =
-        name !== null
-          ? reportsSeeingPeer(reports, name)
-          : reports.filter(({ report }) => report.peers.some((peer) => !memberNames.includes(peer.name)));
-      const isSeenByPeers = seeing.length > 0;
-      const issue = livenessIssue(
-        other,
-        assessLiveness(lookUpHost(context, other), isSeenByPeers),
-        msg`${hostRef(other)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`,
-      );
-      if (issue !== null || acceptedAbsentPeers(context).includes(other)) return issue;
+
+      const life = assessLiveness(host, mayBeSeen(context, other, [id, ...others]));
+      const alive = msg`${hostRef(other)} is alive but doesn't answer: it may still see ${hostRef(id)}. Fix it first.`;
+      const issue = livenessIssue(other, life, alive);
+      if (issue !== null) return issue;
+
+      if (acceptedAbsentPeers(context).includes(other)) return null;
       const risk = msg`If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses.`;
       return warn(msg`${hostRef(other)} doesn't answer either. ${risk} Accept only if it is stopped.`);
     }),

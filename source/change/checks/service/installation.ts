@@ -10,7 +10,8 @@ import { type Check, type CheckContext, checkOn, readsOn } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
 import { findImageHolder, type ImageSet, imagesMissingOnHost, upgradeObstacleCheck } from './upgrade.ts';
 
-// Checks for the installation of weave's script and images on a new host.
+// Checks for the installation of weave's script and images on a new host. They share their facts with upgrades:
+// `facts.upgrade` says which scripts and images a host has.
 
 /**
  * Returns a function that lists the weave scripts installed on `members`. It skips a peer that doesn't answer, or that
@@ -25,22 +26,23 @@ export const scriptsInUse = (members: readonly HostAddress[]) =>
     }),
   );
 
-/**
- * Returns the path at which to install the weave script on a new host. A path set in the config wins. Next comes the
- * path that the host's existing systemd unit calls, and last `host.weave`, which a copied unit will call.
- */
+/** Returns the path at which to install the weave script: the config's, else the systemd unit's, else the default. */
 export const scriptDestination = (host: HostConfig, { setup }: HostFacts): string => {
-  // `detect` lists the settings that the config leaves open. `setup.root` is empty except on simulated hosts.
-  if (!setup || !host.detect?.includes('weave')) return host.weave;
+  const { weave: scriptPath, detect: settingsNotInConfig } = host;
+  const isSetInConfig = !settingsNotInConfig?.includes('weave');
+  if (!setup || isSetInConfig) return scriptPath;
   if (host.layout?.hasUnit && setup.script) return setup.script;
-  return setup.root + pathOnHost(host.weave, setup.root);
+  // A simulated host keeps its files below `root`, which the path may include already. A real host's root is empty.
+  const pathWithoutRoot = pathOnHost(scriptPath, setup.root);
+  return setup.root + pathWithoutRoot;
 };
 
 /** Returns the release of the script that a host can run at its `scriptDestination`, if there is one. */
 export const usableScript = (host: HostConfig, facts: HostFacts): Release | undefined => {
   const destination = scriptDestination(host, facts);
-  const isInPlace = (facts.setup?.script ?? destination) === destination;
-  return isInPlace && !facts.upgrade?.isNotExecutable ? facts.upgrade?.scripts.installed : undefined;
+  const currentPath = facts.setup?.script ?? destination;
+  if (currentPath !== destination || facts.upgrade?.isNotExecutable) return undefined;
+  return facts.upgrade?.scripts.installed;
 };
 
 /** Checks that the host can run the script with the checksum of this release. */

@@ -49,13 +49,15 @@ resolve_peers() {
   has getent || return
   count=0 option=
   for entry in $1; do
-    # Skip the value of an option, such as 6783 in `--port 6783`. $VALUE_OPTIONS has names without dashes: one dash
-    # is cut here, and one below, so that both `-port` and `--port` match.
+    # Skip this word if the option before it takes a value, as in `--port 6783`. $option is then `-port` (see the
+    # next `case`), and is looked up as `port`.
     case " $VALUE_OPTIONS " in *" ${option#-} "*) option=; continue ;; esac
-    # Remember and skip an option. Skip words that are no host names, and IPv6 addresses (two colons).
+    # If this word is an option, keep it in $option without its first dash.
+    # Also skip what can't be a host name: a word with odd characters, or an IPv6 address (two colons).
     case $entry in -*) option=${entry#-}; continue ;; *[!A-Za-z0-9._:-]* | *:*:*) continue ;; esac
-    # Cut off the port, and skip an IPv4 address (only digits and dots).
+    # Cut off the port.
     name=${entry%%:*}
+    # Names match the first branch and go on. What is left has only digits and dots: an IPv4 address, so skip it.
     case $name in '' | *[!0-9.]*) ;; *) continue ;; esac
     {
       resolve "$name"
@@ -97,7 +99,7 @@ port_state() {
   # So an unknown one makes it hang up at once, with exit code 48.
   reply=$(exec 2>&1; $timeout curl -q -gsv --noproxy '*' -m $((3 * slowness)) -t HANG=UP -w '\nconnected-after %{time_connect}\n' "$url")
   code=$?
-  # $took is the time to connect in seconds: zero if curl never connected, empty if it printed no time.
+  # Set $took to the seconds in curl's line `connected-after 0.002`: zero if it never connected, empty if no line.
   case $reply in *'connected-after '*) took=${reply##*connected-after }; took=${took%%"$nl"*} ;; *) took= ;; esac
 
   # Any time above zero means that the port is open.
@@ -117,8 +119,8 @@ port_state() {
   echo unknown
 }
 
-# emit_reach ENTRY HOST PORT: prints whether the host resolves and, unless the port is `-`, whether it can be reached.
-# ENTRY is the label under which the results are printed.
+# emit_reach ENTRY HOST PORT: prints whether HOST ($2) resolves, and whether PORT ($3) can be reached there.
+# Each result is labelled with ENTRY ($1), as in `reaches open h2`. With `-` as PORT, only the name is looked up.
 emit_reach() {
   case $2 in
   # Anything but an IPv4 address is looked up.
@@ -133,9 +135,10 @@ emit_reach() {
   emit reaches "$reach $1"
   if [ "$reach" != refused ]; then return 0; fi
 
-  # TCP was refused, as it is where weave doesn't run yet. Now test fast datapath's UDP port, PORT + 1: a refusal
-  # proves that packets get there. Hosts rate-limit refusals, so bash sends up to four packets. After each it waits
-  # a second, and goes on only if `read` has timed out (exit code above 128).
+  # TCP was refused, which is normal before weave runs. Fast datapath uses the UDP port PORT + 1, so test that too.
+  # If "Connection refused" comes back, UDP packets reach the host.
+  # The inline bash script opens a UDP socket, sends a packet and waits a second for the refusal. Hosts rate-limit
+  # refusals, so it tries up to four times while `read` times out (exit code above 128).
   # shellcheck disable=SC2016 # bash expands these.
   case $(exec 2>&1; $long_timeout bash --norc -c 'exec 3<>"/dev/udp/$0/$1"
 for _ in 1 2 3 4; do echo >&3 || exit; read -rt 1 <&3; [ $? -gt 128 ] || exit; done' "$2" $(($3 + 1))) in
