@@ -48,6 +48,7 @@ type VoterState =
   | { readonly kind: 'held'; readonly by: LockRecord | null }
   | { readonly kind: 'left-behind'; readonly record: LockRecord }
   | { readonly kind: 'broken'; readonly why: string }
+  /** `unknown`: the peer may be alive, but this account can't read its lock, or it isn't in the config. */
   | { readonly kind: 'unknown' | 'unreachable'; readonly why: string };
 
 /**
@@ -82,25 +83,23 @@ export type LockDecision =
 export type TooFewDecision = Extract<LockDecision, { kind: 'too-few' }>;
 
 /**
- * Whether a majority of the peers deny `record`. A peer denies it if it has no record at all, or if `speaksAgainst` is
- * true of the record that it has. A peer that can't be read, or whose record is broken, abstains.
- * The current `members` vote, since one bad peer could invent the list in `record.peers`. If the record's session ran
- * without a majority, only its survivors vote.
+ * Returns the peers whose records can confirm or refute `record`: the members, or the survivors if its session ran
+ * without a majority. `record.peers` is not used, since one bad peer could invent that list.
  */
-const isDeniedByMajority = (
-  record: LockRecord,
-  peerLocks: PeerLocks,
-  members: readonly HostAddress[],
-  speaksAgainst: (other: LockRecord) => boolean,
-): boolean => {
-  const electorate = record.survivors ?? members;
-  const denying = electorate.filter((peer) => {
+const witnessesOf = (record: LockRecord, members: readonly HostAddress[]): readonly HostAddress[] =>
+  record.survivors ?? members;
+
+/** Returns the record on each peer, or null where there is none. Unread peers and broken records are left out. */
+const recordsOn = (peers: readonly HostAddress[], peerLocks: PeerLocks): (LockRecord | null)[] => {
+  const records: (LockRecord | null)[] = [];
+  for (const peer of peers) {
     const seen = peerLocks.get(peer);
-    if (seen?.kind !== 'seen' || seen.record.kind === 'broken') return false;
+    if (seen?.kind !== 'seen') continue;
     const file = seen.record;
-    return file.kind === 'absent' || speaksAgainst(file.record);
-  });
-  return denying.length >= majorityOf(electorate.length);
+    if (file.kind === 'broken') continue;
+    records.push(file.kind === 'absent' ? null : file.record);
+  }
+  return records;
 };
 
 /**
@@ -112,11 +111,13 @@ export const isObsolete = (
   record: LockRecord,
   peerLocks: PeerLocks,
   members: readonly HostAddress[],
-): boolean =>
-  isDeniedByMajority(record, peerLocks, members, (other) => {
-    const hasNote = other.id === record.id && mayHaveChanged(other);
-    return !hasNote;
-  });
+): boolean => {
+  const witnesses = witnessesOf(record, members);
+  const hasNote = (other: LockRecord | null) =>
+    other !== null && other.id === record.id && mayHaveChanged(other);
+  const withoutNote = recordsOn(witnesses, peerLocks).filter((other) => !hasNote(other));
+  return withoutNote.length >= majorityOf(witnesses.length);
+};
 
 /** Whether a person consented to replace this record. */
 export const isConsented = (takeover: TakeoverConsent | null, seen: RecordSeen): boolean => {
@@ -192,6 +193,7 @@ const progress = ({ step }: LockRecord): number =>
   step === null ? 0 : step.index * sentOrder.length + sentOrder.indexOf(step.sent);
 
 const newerFirst = (a: LockRecord, b: LockRecord): number => b.epoch - a.epoch || progress(b) - progress(a);
+const isNewerThan = (a: LockRecord, b: LockRecord): boolean => newerFirst(b, a) > 0;
 
 /** Returns the record with the highest epoch, then the most progress, then the highest heartbeat number. */
 const newest = (records: readonly LockRecord[]): LockRecord | undefined =>
@@ -202,16 +204,17 @@ const workKey = ({ id, procedure, target, newHosts, step, peers, survivors }: Lo
   JSON.stringify([id, procedure, target, newHosts, step, peers, survivors]);
 
 /**
- * Whether this record never reached a majority: most peers have none, or a different one that is not newer.
+ * Whether this record never reached a majority: most peers have neither the same record nor a newer one.
  * Example: one peer of five says step 4, and the others step 3. Then no command of step 4 was sent: the console died
  * while it wrote the record, or a bad peer made it up.
  */
 const isOutvoted = (record: LockRecord, peerLocks: PeerLocks, members: readonly HostAddress[]): boolean => {
   const work = workKey(record);
-  return isDeniedByMajority(record, peerLocks, members, (other) => {
-    const isOtherNewer = newerFirst(record, other) > 0;
-    return !isOtherNewer && workKey(other) !== work;
-  });
+  const witnesses = witnessesOf(record, members);
+  const isNewerOrSame = (other: LockRecord | null) =>
+    other !== null && (isNewerThan(other, record) || workKey(other) === work);
+  const neverReached = recordsOn(witnesses, peerLocks).filter((other) => !isNewerOrSame(other));
+  return neverReached.length >= majorityOf(witnesses.length);
 };
 
 /**

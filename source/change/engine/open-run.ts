@@ -87,15 +87,16 @@ export const openPlan = (procedure: Run['procedure'], now: Millis): RunUpdate =>
 export const plannedState = (procedure: Procedure, context: CheckContext | null): SavedState =>
   context === null ? {} : { ...procedure.steps(context.saved)[0]?.saveState?.(context), ...context.saved };
 
-/**
- * Returns the run with `plannedState` as its saved state while it is at its first step, so that later steps can be
- * shown.
- */
+/** Returns the run's own readings of the hosts. Until it has read them all, those of the approved plan stand in. */
+const contextForPreview = ({ procedure, context, planContext }: Run): Run['context'] => {
+  const areAllRead = procedure.hosts.every(({ address }) => context?.readings.has(address));
+  return areAllRead ? context : (planContext ?? context);
+};
+
+/** Gives a run that is still at its first step the `plannedState`, so that its later steps can be shown. */
 export const withPlannedState = (run: Run): Run => {
   if (run.at > 0) return run;
-  // Until the run has read every host itself, show the steps by the readings of the approved plan.
-  const areAllRead = run.procedure.hosts.every(({ address }) => run.context?.readings.has(address));
-  const context = areAllRead ? run.context : (run.planContext ?? run.context);
+  const context = contextForPreview(run);
   const saved = plannedState(run.procedure, context);
   return { ...run, saved, context: context && { ...context, saved } };
 };
@@ -116,36 +117,52 @@ const resumedPhases = (
   });
 };
 
-/**
- * Returns the steps whose command may have been sent before a resume. `recordedStep` is the step in the lock record,
- * and `recordedIndex` its index in `steps`, or -1. `startsAgain`: the change goes back to its first step.
- */
+/** Where an interrupted change stopped, and whether it can go on from there. */
+type ResumePoint = {
+  /** The index of the step that the lock record names; -1 if the procedure has no such step. */
+  readonly recordedIndex: number;
+  /** Whether the change must go back to the pre-check. */
+  readonly startsAgain: boolean;
+};
+
+const findResumePoint = (steps: readonly Step[], recordedStep: LockStep): ResumePoint => {
+  const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
+  if (recordedIndex < 0) return { recordedIndex, startsAgain: true };
+  // The record names the host to copy files from. A compromised peer could have forged that, so if a copy is still
+  // to come, the pre-check must choose the host again.
+  const hasCopyToCome = steps.slice(recordedIndex).some((step) => commandOf(step)?.file?.isCopy);
+  return { recordedIndex, startsAgain: hasCopyToCome };
+};
+
+/** Removes the choice of the host to copy files from. `write` only supplies the key under which it is stored. */
+const withoutCopySource = (saved: SavedState): SavedState =>
+  withoutFields(saved, changeState.write({ copySource: null }));
+
+/** Returns the steps whose command may have been sent before the change was interrupted. */
 const possiblySentSteps = (
   steps: readonly Step[],
   phases: readonly StepPhase[],
   recordedStep: LockStep,
-  { recordedIndex, startsAgain }: { readonly recordedIndex: number; readonly startsAgain: boolean },
+  { recordedIndex, startsAgain }: ResumePoint,
 ): readonly Step[] => {
-  const commandsBefore = (end: number) =>
-    steps.filter(
-      ({ action }, index) => index < end && action.kind === 'command' && phases[index]?.phase !== 'skipped',
-    );
-  const mayHaveSentRecordedStep = recordedStep.sent === 'this';
-  const reachedCommands = commandsBefore(mayHaveSentRecordedStep ? recordedIndex + 1 : recordedIndex);
+  const sendsCommand = ({ action }: Step, index: number) =>
+    action.kind === 'command' && phases[index]?.phase !== 'skipped';
+  // `sent` tells which commands may have gone out: 'nothing', those of 'earlier' steps, or also that of 'this' step.
+  const lastSentIndex = recordedStep.sent === 'this' ? recordedIndex : recordedIndex - 1;
+  const sentSteps = steps.filter((step, index) => index <= lastSentIndex && sendsCommand(step, index));
 
-  // If the recorded step is unknown, or an earlier resume went back to the pre-check, the record doesn't show how far
-  // the change got. Unless it says that nothing was sent, assume that every command was.
-  const isProgressUnknown = startsAgain && reachedCommands.length === 0;
-  if (isProgressUnknown && recordedStep.sent !== 'nothing') return commandsBefore(steps.length);
+  // The record may say that something was sent without showing what: its step is unknown, or an earlier resume went
+  // back to the pre-check. Then assume that every command was sent.
+  const hasSentUnknownCommands = recordedStep.sent !== 'nothing' && sentSteps.length === 0;
+  if (startsAgain && hasSentUnknownCommands) return steps.filter(sendsCommand);
 
   const laterStepsOfSameBatch = recordedBatch(steps, recordedIndex, recordedStep.notes ?? {});
-  return [...reachedCommands, ...laterStepsOfSameBatch];
+  return [...sentSteps, ...laterStepsOfSameBatch];
 };
 
 /**
- * Resumes a change at the step in its lock record. If that step's command may have run, the step is uncertain
- * until its result is seen, and only a person repeats it. The change restarts at the pre-check if the step is
- * unknown, or if it or a later step copies files from another host.
+ * Resumes a change at the step in its lock record, or at the pre-check if it must start again. If the step's command
+ * may have run, the step is uncertain until its result is seen, and only a person repeats it.
  */
 export const resumeRun = (
   { id, who, step: recordedStep }: Pick<LockRecord, 'id' | 'who' | 'step'>,
@@ -155,15 +172,9 @@ export const resumeRun = (
   if (recordedStep === null) return openRun(id, procedure, now);
   const { notes: recordedState = {} } = recordedStep;
   const steps = procedure.steps(recordedState);
-  const recordedIndex = steps.findIndex((step) => step.id === recordedStep.id);
-  const isStepUnknown = recordedIndex < 0;
-  // A compromised peer could have forged the copy source in the lock record, so the first step chooses it again.
-  const startsAgain =
-    isStepUnknown || steps.slice(recordedIndex).some((later) => commandOf(later)?.file?.isCopy);
-  const copySourceField = changeState.write({ copySource: null });
-  const withoutCopySource = withoutFields(recordedState, copySourceField);
+  const { recordedIndex, startsAgain } = findResumePoint(steps, recordedStep);
   const at = startsAgain ? 0 : recordedIndex;
-  const saved = startsAgain ? withoutCopySource : recordedState;
+  const saved = startsAgain ? withoutCopySource(recordedState) : recordedState;
 
   const phases = resumedPhases(steps, at, recordedState);
   const sent = possiblySentSteps(steps, phases, recordedStep, { recordedIndex, startsAgain });

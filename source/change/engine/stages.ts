@@ -7,6 +7,9 @@ import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-update.ts';
 
+// Turns the steps of a run (a change in progress) into the shorter list that the operator sees: steps with nothing
+// to do are hidden, and the rest are grouped into numbered stages. `buildStages` is the entry point.
+
 /**
  * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a
  * single step.
@@ -117,38 +120,40 @@ function isProvenNeedless({ context }: Run, step: Step, affectedHosts: ReadonlyS
   return canBeJudgedNow && isAlreadyDone(step, context);
 }
 
-/** Whether a step had something to do, or will have. */
-function hasWork(
-  run: Run,
-  step: Step,
-  phase: StepPhase,
-  contextWithLatestSaved: Run['context'],
-  affectedHosts: ReadonlySet<HostAddress>,
-): boolean {
-  if (phase.phase === 'done') return !phase.already;
-  if (phase.phase === 'skipped') return !phase.isLeftOut && !isAutoSkipped(run, step);
-  if (!isPending(phase)) return true;
-  const isHostAway = contextWithLatestSaved !== null && isLeftOut(step, contextWithLatestSaved);
-  if (isHostAway) return false;
-  // It had work, even if its result holds by now.
+/** Whether a step that is past its checks turned out to have something to do. */
+function hadWork(run: Run, step: Step, state: StepPhase): boolean {
+  if (state.phase === 'done') return !state.already;
+  if (state.phase === 'skipped') return !state.isLeftOut && !isAutoSkipped(run, step);
+  return true;
+}
+
+/** Predicts whether a pending step will have something to do. */
+function willHaveWork(run: Run, step: Step, affectedHosts: ReadonlySet<HostAddress>): boolean {
+  // Its result may be in place by now, but its own command brought that about.
   if (wasSentInBatch(run, step)) return true;
   return !isAutoSkipped(run, step) && !isProvenNeedless(run, step, affectedHosts);
 }
 
+/** Returns the run's view of the hosts with the latest saved state. Its own copy of that lags until the next poll. */
+const latestContext = ({ context, saved }: Run): Run['context'] =>
+  context === null || context.saved === saved ? context : { ...context, saved };
+
 /** Returns the steps of a run that had something to do, or will have. */
 const stepsWithWork = (run: Run): readonly Step[] => {
-  const { procedure, phases, saved, context } = run;
-  // `context` is what checks see: the hosts' state and a copy of `saved`. That copy lags behind until the next poll.
-  const contextWithLatestSaved =
-    context === null || context.saved === saved ? context : { ...context, saved };
-  const affectedHosts = new Set<HostAddress>();
+  const context = latestContext(run);
+  const isHostAway = (step: Step) => context !== null && isLeftOut(step, context);
   const withWork: Step[] = [];
-  for (const [index, step] of procedure.steps(saved).entries()) {
-    const phase = phases[index] ?? { phase: 'waiting' };
-    if (!hasWork(run, step, phase, contextWithLatestSaved, affectedHosts)) continue;
+  // The hosts that the steps so far change. Their present state doesn't tell whether a later step is needed.
+  const affectedHosts = new Set<HostAddress>();
+  for (const [index, step] of allSteps(run).entries()) {
+    const state = run.phases[index] ?? { phase: 'waiting' };
+    const hasWork = isPending(state)
+      ? !isHostAway(step) && willHaveWork(run, step, affectedHosts)
+      : hadWork(run, step, state);
+    if (!hasWork) continue;
     withWork.push(step);
-    const wasSentAheadOfItsTurn = isPending(phase) && wasSentInBatch(run, step);
-    if (wasSentAheadOfItsTurn) continue;
+    // A step that was sent ahead of its turn has nothing more to change on its host.
+    if (isPending(state) && wasSentInBatch(run, step)) continue;
     for (const host of hostsAffectedBy(step)) affectedHosts.add(host);
   }
   return withWork;

@@ -3,30 +3,46 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { UNDO_PREFIXES, type Undo } from '../steps/undo.ts';
 import { isPlainName } from './plain-name.ts';
 
-// Parses stored plain text back into a `Message`, in which hosts and commands are marked, so that "Stop 10.0.0.16" can
-// be shown as "Stop h6". Lock records store only plain text, as do the logs and plans of releases up to 0.3.0.
+// Prepares the stored texts of a change for display: sentences, undo advice, warnings and titles.
+// Lock records store only plain text, as do the logs and plans of releases up to 0.3.0. It is parsed back into a
+// `Message`, in which hosts and commands are marked, so that "Stop 10.0.0.16" can be shown as "Stop h6".
 
 /** The names of hosts by address, as a log has them. */
 export type LoggedNames = ReadonlyMap<HostAddress, string>;
 
 /** Matches a word that may be an address, and an address in brackets behind it: `h6 (10.0.0.16)`. */
 const WORD = /([\w.:/@%-]*\w)(?: \(([^ )]+)\))?/g;
+/** The endings of a text after which an address must stay an address. A quote or a bracket may open before it. */
+const BEFORE_LITERAL_ADDRESS = [
+  /\b(?:old|new) address '?\[?$/,
+  /\bssh-keygen -R '?\[?$/,
+  // In these commands and options, other addresses may come first.
+  /\bweave-console move(?: \S+)? '?\[?$/,
+  /\bweave (?:connect|forget)(?: [\d.:]+)* '?\[?$/,
+  / --(?:peers|cluster) '?(?:\S+,)?$/,
+];
 /**
- * Matches the end of a text after which an address must not be replaced by a name: `old address `, `new address `,
- * `ssh-keygen -R `, `weave-console move `, `weave connect `, `weave forget `, `--peers ` or `--cluster `.
- * Earlier arguments, an opening quote or a bracket may stand in between.
+ * Matches the end of a text after which an argument of this program follows, such as `weave-console restart `.
+ * One flag or one address (a word that ends in a digit) may come first: `weave-console replace 10.0.0.16 `.
  */
-const BEFORE_LITERAL_ADDRESS =
-  /\b(?:(?:old|new) address|ssh-keygen -R|weave-console move(?: \S+)?|weave (?:connect|forget)(?: [\d.:]+)*) '?\[?$| --(?:peers|cluster) '?(?:\S+,)?$/;
-/** Matches the end of a text after which an argument of this program follows, such as `weave-console restart `. */
 const BEFORE_ARGUMENT = /\bweave-console [a-z-]+ (?:--[a-z]+ |\S*\d )?$/;
 
 /** Whether an address that follows `textBefore` may be shown as the name of its host. */
 const canShowAsName = (names: LoggedNames, address: string, textBefore: string): boolean => {
-  if (!names.has(address) || BEFORE_LITERAL_ADDRESS.test(textBefore)) return false;
+  if (!names.has(address)) return false;
+  if (BEFORE_LITERAL_ADDRESS.some((ending) => ending.test(textBefore))) return false;
   // In a command, the name must be safe to paste, and must mean only one host.
   if (BEFORE_ARGUMENT.test(textBefore)) return isPlainName(names, names.get(address));
   return true;
+};
+
+/** Returns the address that a match of `WORD` may stand for, and how it is written: `10.0.0.16` or `h6 (10.0.0.16)`. */
+const readMention = (names: LoggedNames, match: RegExpMatchArray) => {
+  const [whole, word = '', inBrackets = ''] = match;
+  // The log has the name of 10.0.0.16 either as `h6` or as `h6 (10.0.0.16)`.
+  const loggedName = names.get(inBrackets);
+  if (loggedName === word || loggedName === whole) return { address: inBrackets, written: whole };
+  return { address: word, written: word };
 };
 
 /** Reads a sentence as a message, in which each address that stands for a known host becomes a reference to it. */
@@ -34,15 +50,11 @@ const readSentence = (names: LoggedNames, text: string): Message => {
   const parts: Message[] = [];
   let end = 0;
   for (const match of text.matchAll(WORD)) {
-    const [whole, word = '', inBrackets = ''] = match;
     const { index } = match;
-    // A host is written as `10.0.0.16` or as `h6 (10.0.0.16)`. Its stored name may include the brackets.
-    const name = names.get(inBrackets);
-    const isNameWithAddress = name === word || name === whole;
-    const address = isNameWithAddress ? inBrackets : word;
+    const { address, written } = readMention(names, match);
     if (!canShowAsName(names, address, text.slice(0, index))) continue;
     parts.push(text.slice(end, index), hostRef(address));
-    end = index + (isNameWithAddress ? whole : word).length;
+    end = index + written.length;
   }
   return joinMessages([...parts, text.slice(end)], '');
 };
@@ -89,15 +101,23 @@ export const rewordAsAccepted = (warning: string): string =>
   warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
 
 /**
- * Returns the last name and address in the title of a change, such as `Add h6 (10.0.0.16)`. Early logs of
- * format 2 have names only there.
+ * Captures NAME and ADDRESS in the title of a change, which has one of these forms:
+ * - `Replace h5 (10.0.0.15) with NAME (ADDRESS)`
+ * - `VERB NAME (ADDRESS)`
+ * - `VERB dead peer NAME (ADDRESS)`
+ * - `VERB weave on NAME (ADDRESS)`
+ */
+const TITLE = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/;
+
+/**
+ * Returns the host at the end of a title such as `Add h6 (10.0.0.16)`, as one entry for `LoggedNames`, or none.
+ * Early logs of format 2 have names only in their title.
  */
 export const nameInTitle = (title = ''): readonly (readonly [HostAddress, string])[] => {
-  // Before `NAME (ADDRESS)` stands `Replace OLD (ADDRESS) with`, or a verb, perhaps with `dead peer` or `weave on`.
-  const [, name, address] = /^(?:.*\) with|\S+(?: dead peer| weave on)?) (.+) \(([^)]+)\)$/.exec(title) ?? [];
+  const [, name, address] = TITLE.exec(title) ?? [];
   return name === undefined || address === undefined ? [] : [[address, name]];
 };
 
-/** Returns the title of a change without the addresses behind the names. `rename` may shorten these. */
+/** Turns the title `Add h6 (10.0.0.16)` into `Add h6`. `rename` may shorten each name. */
 export const titleWithoutAddresses = (title: string, rename = (name: string) => name): string =>
   title.replace(/(?<!\S)(\S+) \([\w-]*[.:][\w.:-]+\)/g, (_, name: string) => rename(name));

@@ -34,6 +34,7 @@ import { cannotUndo, undoByHand } from './undo.ts';
 // Removes a dead peer. The operator confirms its death, each remaining peer gets a "tombstone" (a line in a file
 // that records the removal), and one peer, the "executor", runs `weave rmpeer` to take over its addresses.
 // Remaining peers whose weave doesn't answer are saved as `absentPeers`. They need no tombstone.
+// The texts for the operator call a tombstone a "mark".
 
 /** The removal of a dead peer. */
 export type Removal = {

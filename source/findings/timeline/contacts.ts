@@ -95,13 +95,13 @@ const groupByWitnesses = (incident: readonly Moment[]): readonly Sides[] => {
 
 /** Keeps one view of each partition. Of "A and B lost C" and "C lost A and B", the one with fewer lost peers stays. */
 const withoutMirrored = (groups: readonly Sides[]): readonly Sides[] => {
-  const seen = new Set<string>();
+  const mirrorImages = new Set<string>();
   const kept: Sides[] = [];
   for (const group of groups.toSorted((a, b) => a.peers.length - b.peers.length)) {
     const peers = setKey(group.peers);
     const witnesses = setKey(group.witnesses);
-    if (!seen.has(`${witnesses}|${peers}`)) kept.push(group);
-    seen.add(`${peers}|${witnesses}`);
+    if (!mirrorImages.has(`${witnesses}|${peers}`)) kept.push(group);
+    mirrorImages.add(`${peers}|${witnesses}`);
   }
   return kept;
 };

@@ -3,14 +3,20 @@ import { type Directive, type FileLocation, findWeaveCalls } from '../files/unit
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { type Argument, DEFAULT_VARIABLE, type ListSource, type Startup } from './startup-model.ts';
 
-// Finds where a host keeps its list of peers. If the unit runs a shell script, its lines are directives with made-up
-// keys: `Script` for a command, and `ScriptSets` for a line that may set the arguments of `weave launch`.
-// An argument's `holder` is the variable that it came from: in `weave launch $PEERS 10.0.0.9`, PEERS for all but the
-// last, which has none. `holders` are all variables used in that way. An argument whose `option` is null is a peer.
+// Finds where a host keeps the list of peers that its systemd unit passes to `weave launch`: in an environment file,
+// or in the unit itself. An argument's `holder` is the variable that it came from: in `weave launch $PEERS`, PEERS.
 
-/** Whether a peer argument is not literal: it still has `$` or a backtick after expansion, or was redacted. */
-const isComputed = ({ option, value }: Argument): boolean =>
-  option === null && /[$`]|^\(removed\)$/.test(value);
+const isPeer = ({ option }: Argument): boolean => option === null;
+
+/** Whether the argument is a peer that is written out in the command, as in `weave launch 10.0.0.9`. */
+const isInlinePeer = (argument: Argument): boolean => isPeer(argument) && !argument.holder;
+
+/**
+ * Whether the argument is a peer whose value we can't know, such as `$(cat peers)` or a redacted one.
+ * Inside PEERS that is tolerated, because it is still clear where the list is.
+ */
+const isComputedPeer = (argument: Argument): boolean =>
+  isPeer(argument) && /[$`]|^\(removed\)$/.test(argument.value) && argument.holder !== DEFAULT_VARIABLE;
 
 /** Returns why the unit's launch of weave is not understood; null if it is. */
 export const whyUnclear = (
@@ -20,20 +26,20 @@ export const whyUnclear = (
 ): Extract<ListSource, { kind: 'unclear' }> | null => {
   const unclear = (place: FileLocation, why: string) => ({ kind: 'unclear', place, why }) as const;
   const [launch, second] = findWeaveCalls(directives, 'launch');
-  const scriptAssignment = directives.find(({ key }) => key === 'ScriptSets');
-  const execStart = directives.find(({ key }) => key === 'ExecStart') ?? { path: unitPath, line: 1 };
-  if (!launch) return unclear(execStart, "doesn't run weave launch");
+  if (!launch) {
+    const execStart = directives.find(({ key }) => key === 'ExecStart') ?? { path: unitPath, line: 1 };
+    return unclear(execStart, "doesn't run weave launch");
+  }
   if (second) return unclear(second.directive, 'runs weave launch a second time');
+
+  // If the unit runs a shell script, the script's lines are among the directives, as `ScriptSets` or `Script`.
+  const scriptAssignment = directives.find(({ key }) => key === 'ScriptSets');
   if (scriptAssignment) return unclear(scriptAssignment, 'may set the arguments of weave launch in a script');
-  const hasListInScript =
-    launch.directive.key === 'Script' &&
-    launchArguments.some((argument) => argument.option === null && !argument.holder);
-  // A computed peer inside PEERS is tolerated: the list is still known to be in PEERS.
-  const hasComputedPeer = launchArguments
-    .filter(isComputed)
-    .some(({ holder }) => holder !== DEFAULT_VARIABLE);
-  if (hasComputedPeer) return unclear(launch.directive, 'computes the arguments of weave launch');
-  return hasListInScript ? unclear(launch.directive, 'has the list of peers in a script') : null;
+  if (launchArguments.some(isComputedPeer))
+    return unclear(launch.directive, 'computes the arguments of weave launch');
+  if (launch.directive.key === 'Script' && launchArguments.some(isInlinePeer))
+    return unclear(launch.directive, 'has the list of peers in a script');
+  return null;
 };
 
 /** Returns the one variable that holds all peers, or would hold them; undefined if there is none. */
@@ -44,21 +50,22 @@ const findListVariable = (
   const peerHolders = [...new Set(peers.map(({ holder }) => holder))];
   if (peerHolders.length > 1) return undefined;
   if (peerHolders.length === 1) return peerHolders[0];
-  // There are no peers yet: prefer a variable that is named for them, then one that is empty.
+  // There are no peers yet. Of the variables in the command, prefer one that is named for peers, then an empty one.
   const namedForPeers = holders.findLast((name) => /PEER/i.test(name));
   return namedForPeers ?? holders.findLast((name) => !variables.get(name)?.value);
 };
 
 /** Chooses the environment file for a list variable that no readable file sets. `files` are those the unit reads. */
 const chooseListFile = (facts: HostFacts, files: readonly FileState[]): FileState | undefined => {
-  // If this console's config names an environment file, `facts.file` is that file.
-  const isNamedByConfig = facts.setup?.isFileConfigured !== false;
-  if (isNamedByConfig) return facts.file;
+  // There is a choice only if this console's config is known to name no file. Otherwise `facts.file` stands.
+  const mayChoose = facts.setup?.isFileConfigured === false;
+  if (!mayChoose) return facts.file;
   // An unreadable file may set the variable.
   const unreadable = files.findLast(({ state }) => state === 'unreadable');
   if (unreadable) return unreadable;
-  const notHostSpecific = files.filter(({ name }) => !name.includes(`.${facts.hostname}`));
-  return notHostSpecific.find(({ name }) => name === facts.file.name) ?? notHostSpecific[0];
+  // Leave out files that are named for this host, such as `weave.h1.env`.
+  const commonFiles = files.filter(({ name }) => !name.includes(`.${facts.hostname}`));
+  return commonFiles.find(({ name }) => name === facts.file.name) ?? commonFiles[0];
 };
 
 /** Finds the file or the place in the unit that the list of peers comes from. */
@@ -86,6 +93,7 @@ export const peersInFile = ({
   variable,
 }: Extract<ListSource, { kind: 'file' }>): readonly string[] | null => {
   if (file.state === 'unreadable') return null;
-  const isAlreadyParsed = file.variable === variable;
-  return isAlreadyParsed ? (file.peers ?? []) : parsePeers(file.settings[variable] ?? '');
+  // One variable was parsed into `file.peers` when the file was read. All others are plain text in `file.settings`.
+  if (variable === file.variable) return file.peers ?? [];
+  return parsePeers(file.settings[variable] ?? '');
 };
