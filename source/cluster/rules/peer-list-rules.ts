@@ -9,6 +9,9 @@ import { memoizeByList } from '../members/entry-resolver.ts';
 import { isPartialMesh } from '../partial-mesh.ts';
 import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unknownResult } from './rule.ts';
 
+// The rules that all hosts have the same list of peers: both in their files (PEERS), and in their running weave.
+// `ids` are the members of the cluster. `hostOf` maps a list's entry, a name or an address, to a host or to null.
+
 /** A list of peers; null if it is not known. */
 type List = readonly string[] | null;
 
@@ -31,53 +34,52 @@ const describeDifference = (list: readonly string[], expected: readonly string[]
   return joinMessages(differences, ' and ');
 };
 
-/**
- * Returns functions that reduce a list of peers to a key such as "h1 h2 h3", by which lists are compared. A key is
- * sorted, and leaves out the hosts that a running change adds or removes.
- */
-const createListKeys = ({ hostOf, changing }: RuleContext, ids: readonly HostAddress[]) => {
+/** A list of peers as sorted text, such as "h1 h2 h3", so that lists can be compared with `===`. */
+type ListKey = string;
+
+/** Returns the key of a list. Hosts that are being added or removed are left out, since lists may differ in them. */
+const toKey = ({ changing }: RuleContext, peers: readonly string[]): ListKey =>
+  peers
+    .filter((peer) => !changing.includes(peer))
+    .sort()
+    .join(' ');
+
+/** Returns a memoised function that resolves the entries of a list to hosts. Unknown entries are kept. */
+const createListResolver = (cluster: RuleContext, ids: readonly HostAddress[]) => {
   const members = new Set(ids);
-  const keyOf = (peers: readonly string[]): string =>
-    peers
-      .filter((peer) => !changing.includes(peer))
-      .sort()
-      .join(' ');
-  const resolveList = memoizeByList((list) => {
-    const peers = [...new Set(list.map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)))];
-    // If no entry is recognised as a member, the host may already be in its list under a name that is not known here.
-    const canAddOwnAddress = peers.length === 0 || peers.some((peer) => members.has(peer));
-    return { peers: new Set(peers), canAddOwnAddress, key: keyOf(peers) };
+  return memoizeByList((list) => {
+    const peers = [...new Set(list.map((entry) => cluster.hostOf(entry) ?? withoutDefaultPort(entry)))];
+    const hasOnlyUnknownNames = peers.length > 0 && !peers.some((peer) => members.has(peer));
+    return { peers: new Set(peers), hasOnlyUnknownNames, key: toKey(cluster, peers) };
   });
-  return {
-    /** The key of a list that names all members. */
-    completeKey: keyOf(ids),
-    keyAsWritten: (list: readonly string[]): string => resolveList(list).key,
-    /** Adds the list's own host, since weave doesn't care if a host lists itself: "h2 h3" on h1 gives "h1 h2 h3". */
-    keyWithOwnAddress: (list: readonly string[], id: HostAddress): string => {
-      const { peers, canAddOwnAddress, key } = resolveList(list);
-      return canAddOwnAddress && !peers.has(id) ? keyOf([...peers, id]) : key;
-    },
-  };
 };
 
 /**
- * Compares the list of each member in `ids` with the `expected` list. That is all members if any host lists exactly
- * these, else the most common list, or null if no list is known.
+ * Returns the `expected` list, and for each member whether its own list matches. If any host lists exactly the members,
+ * that list is expected. Otherwise the most common one is, or null if no list is known.
  */
 const compareLists = (cluster: RuleContext, ids: readonly HostAddress[], listOf: (host: Host) => List) => {
-  const { completeKey, keyAsWritten, keyWithOwnAddress } = createListKeys(cluster, ids);
+  const resolveList = createListResolver(cluster, ids);
+  // Weave doesn't care whether a host lists itself, so "h2 h3" on h1 is compared as "h1 h2 h3".
+  const keyWithOwnHost = (list: readonly string[], id: HostAddress): ListKey => {
+    const { peers, hasOnlyUnknownNames, key } = resolveList(list);
+    const mayListItself = peers.has(id) || hasOnlyUnknownNames;
+    return mayListItself ? key : toKey(cluster, [...peers, id]);
+  };
   const hosts = selectHosts(cluster, ids).map((host) => {
     const list = listOf(host);
-    return { id: host.id, list, key: list && keyWithOwnAddress(list, host.id) };
+    return { id: host.id, list, key: list && keyWithOwnHost(list, host.id) };
   });
 
   const keys = hosts.map(({ key }) => key);
+  const completeKey = toKey(cluster, ids);
   const expectedKey = keys.includes(completeKey) ? completeKey : mostCommon(keys);
   const expected = expectedKey === null ? null : expectedKey.split(' ').filter((peer) => peer !== '');
 
-  // Lists that are all equal pass even if they are incomplete, as when all hosts name only the first one.
+  // If all hosts list only "h1", adding each host makes the keys differ: "h1 h2", "h1 h3". These lists pass, too.
   const lists = hosts.map(({ list }) => list).filter((list) => list !== null);
-  const areEquallyIncomplete = expectedKey !== completeKey && new Set(lists.map(keyAsWritten)).size === 1;
+  const areEquallyIncomplete =
+    expectedKey !== completeKey && new Set(lists.map((list) => resolveList(list).key)).size === 1;
   const results = hosts.map(({ id, key }) => {
     if (key === null || expected === null) return unknownResult(id);
     if (key === expectedKey || areEquallyIncomplete) return okResult(id);
@@ -117,7 +119,7 @@ export const peerListRule: Rule = {
     // In a partial mesh, discovery is off and some hosts leave each other out, so the lists are meant to differ.
     if (isPartialMesh(cluster, ids)) return ids.map((id) => okResult(id));
     const { expected, results } = compareLists(cluster, ids, (host) => nullIfEmpty(launchList(host)));
-    const namedTwice = memoizeByList((list) =>
+    const findDuplicate = memoizeByList((list) =>
       list.toSorted().find((entry, at, all) => entry === all[at + 1]),
     );
     return selectHosts(cluster, ids).map((host, index) => {
@@ -126,10 +128,10 @@ export const peerListRule: Rule = {
       if (list === null) return unknownResult(id);
       // If no host sets PEERS, weave gets it from elsewhere.
       if (list.length === 0) return expected === null ? okResult(id) : problemResult(id, 'not set');
-      const twice = namedTwice(list);
-      return twice === undefined
-        ? (results[index] ?? unknownResult(id))
-        : problemResult(id, msg`names ${hostRef(twice)} twice`);
+      const duplicate = findDuplicate(list);
+      if (duplicate !== undefined) return problemResult(id, msg`names ${hostRef(duplicate)} twice`);
+      // `results` has the hosts in the same order.
+      return results[index] ?? unknownResult(id);
     });
   },
 };

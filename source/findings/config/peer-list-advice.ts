@@ -9,39 +9,44 @@ import { createRuleContext, failedResults, type Rule } from '../../cluster/rules
 import type { HostAddress } from '../../host/inventory.ts';
 import type { FindingContext } from '../finding.ts';
 
+// Helpers for the findings about a wrong PEERS, the list of peers in each host's environment file. They decide what
+// to advise, and whether a finding is redundant. The usual repair is `sync`, which copies the file of another host.
+
 /**
- * Returns the advice to correct PEERS on these hosts by hand, or null if a sync can do it.
- * A sync must take the lock on a majority of all entries in PEERS, which fails if half of them are not real hosts.
+ * Returns the advice to correct PEERS on these hosts by hand if wrong entries make `sync` impossible, or else null.
+ * `sync` must lock a majority of all hosts that any PEERS names, and can only lock those in the console's config.
  */
 export const adviseEditByHand = (context: FindingContext, ids: readonly HostAddress[]): Message | null => {
-  const voters = lockMembers(context);
+  const hostsToLock = lockMembers(context);
   const configured = new Set(allHosts(context).map(({ peer }) => peer.address));
-  const unconfigured = voters.filter((id) => !configured.has(id));
-  // An entry that is in the cluster's usual PEERS is not wrong: only the config of this console lacks that peer.
-  const peersMissingInConfig = context.missingInConfig.hosts;
-  const hasWrongEntries = unconfigured.some((id) => !peersMissingInConfig.includes(id));
-  const canGetLock = voters.length - unconfigured.length >= majorityOf(voters.length);
-  return hasWrongEntries && !canGetLock
-    ? msg`Correct PEERS on ${listHosts(ids)} by hand: with so many wrong entries, no change gets the lock.`
-    : null;
+  const unlockable = hostsToLock.filter((id) => !configured.has(id));
+  const canLockMajority = hostsToLock.length - unlockable.length >= majorityOf(hostsToLock.length);
+  if (canLockMajority) return null;
+
+  // If these are all real peers, then PEERS is right, and it is the console's config that is incomplete.
+  const areAllRealPeers = unlockable.every((id) => context.missingInConfig.hosts.includes(id));
+  if (areAllRealPeers) return null;
+  return msg`Correct PEERS on ${listHosts(ids)} by hand: with so many wrong entries, no change gets the lock.`;
 };
 
 /**
- * Whether each wrong list in a running weave has the same mistake as the PEERS file on its host, as when a peer has
- * missed a change. That is one problem, and a sync corrects both. Always false until the addresses are allocated.
+ * Whether the peer lists of the running weaves only repeat the mistakes of their files. For example, weave on h1
+ * doesn't dial h3, and PEERS on h1 lacks h3, too. The finding about the files is then enough.
+ * Only applies to a cluster whose IP address allocation (IPAM) is ready.
  */
 export const onlyFollowsFiles = ({ results, quorum }: FindingContext): boolean => {
-  const inFiles = failedResults(results.get(peerListRule.id) ?? []);
-  const inUse = failedResults(results.get(activePeerListRule.id) ?? []);
-  return (
-    quorum.ipam.phase === 'ready' &&
-    inUse.every(({ host, reason }) =>
-      inFiles.some((file) => file.host === host && messageKey(file.reason) === messageKey(reason)),
-    )
+  if (quorum.ipam.phase !== 'ready') return false;
+  const fileMistakes = failedResults(results.get(peerListRule.id) ?? []);
+  const runningMistakes = failedResults(results.get(activePeerListRule.id) ?? []);
+  return runningMistakes.every(({ host, reason }) =>
+    fileMistakes.some((inFile) => inFile.host === host && messageKey(inFile.reason) === messageKey(reason)),
   );
 };
 
-/** Whether a rule about peer lists holds if the hosts that a running change adds or removes are ignored. */
+/**
+ * Whether a rule about peer lists fails only because a change is adding or removing hosts right now. To find out, the
+ * rule is checked again without those hosts.
+ */
 export const isMendedByChange = (context: FindingContext, rule: Rule): boolean => {
   const { relistedHosts: changingHosts = [], peers } = context;
   if (changingHosts.length === 0) return false;

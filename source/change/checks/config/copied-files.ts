@@ -41,8 +41,8 @@ import { whyNotEditable } from '../membership/peer-lists.ts';
 import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 
 // Checks for copying an environment file from one host (the source, `from`) to another (the target, `id`). Shared
-// settings are copied. Host-specific ones, such as a peer's name, stay as the target has them.
-// `facts.file` is a host's environment file with the list of peers (PEERS).
+// settings are copied. Host-specific ones, such as a peer's name, stay as the target has them. The `rules` of a
+// copy tell the two kinds apart. `facts.file` is a host's environment file with the list of peers (PEERS).
 // A check returns null to pass, or a message to block. A plan can run a `predictable` check in advance, on the
 // predicted result of earlier steps.
 
@@ -52,6 +52,8 @@ type Settings = ReadonlyMap<string, string>;
 /** Returns the settings in a host's environment file that should be the same on all hosts. */
 const sharedFileSettings = (context: CheckContext, id: HostAddress): Settings =>
   sharedSettings(lookUpHost(context, id).facts?.file.content?.reveal() ?? '');
+
+// Whether the file can be copied
 
 /** Checks that the source host has an environment file and a unit that can be copied. */
 export const sourceHasFiles = (from: HostAddress): Check =>
@@ -72,14 +74,14 @@ export const sourceHasFiles = (from: HostAddress): Check =>
 export const sourceListsAllPeers = (from: HostAddress, members: readonly HostAddress[]): Check => {
   const title = msg`PEERS on ${hostRef(from)} names all peers, and nobody else`;
   return hostCheck(from, 'strangers', title, ({ file }, context) => {
+    // If no host has a full list, no other source would be better. The check `peersComeFromFile` reports that.
+    if (hasNoFullList(toRuleContext(context), members)) return null;
     const listed = resolvePeerList(context, file.peers ?? []);
     const lacks = members.filter((id) => id !== from && !listed.includes(id));
     const extra = listed.filter((host) => !members.includes(host));
     const wrong: Message[] = [];
     if (lacks.length > 0) wrong.push(msg`lacks ${listHosts(lacks)}`);
     if (extra.length > 0) wrong.push(msg`names ${listHosts(extra)}, which is no peer`);
-    // `peersComeFromFile` reports that no host has a full list.
-    if (hasNoFullList(toRuleContext(context), members)) return null;
     if (wrong.length === 0) return null;
     return msg`PEERS on ${hostRef(from)} ${joinMessages(wrong, ' and ')}. Choose another host, or correct it there first.`;
   });
@@ -135,19 +137,21 @@ export const warnOfHiddenContent = (
 ): Check =>
   predictable(
     check('hidden', msg`All that comes from ${hostRef(from)} is shown`, (context) => {
-      const { hidden = [], runs: runPrograms = [], named: unredactedText } = diff(context) ?? {};
-      if (hidden.length + runPrograms.length === 0) return null;
+      const { hidden = [], runs: programSettings = [], named: unredactedText } = diff(context) ?? {};
+      if (hidden.length + programSettings.length === 0) return null;
       const sentences: Message[] = [];
       if (hidden.length > 0)
         sentences.push(msg`Copied from ${hostRef(from)} and not shown: ${hidden.join(', ')}.`);
-      if (runPrograms.length > 0)
+      if (programSettings.length > 0)
         sentences.push(
-          msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${runPrograms.join(', ')}.`,
+          msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${programSettings.join(', ')}.`,
         );
-      // With `about`, a person who accepts the warning accepts exactly this text of the settings.
+      // `about` ties the user's acceptance to the full text of these settings, so it doesn't cover other values.
       return { ...warn(joinMessages(sentences)), about: unredactedText };
     }),
   );
+
+// Whether the target keeps its own name and address
 
 /** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
 const hostSpecificListeners = (text = ''): readonly string[] =>
@@ -165,43 +169,48 @@ type HostSettings = { readonly host: HostAddress; readonly settings: Settings };
 /** Matches a `--name` or `--nickname` option. */
 const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
 
-/** Returns the names of the settings that only `subject` has, and that set a peer's name or mention its host. */
+/**
+ * Returns the names of the settings that count as shared, but really identify their `owner`: no other host has the same
+ * value, and the value sets a peer's name or mentions the owner. `counterpart` is the other host of the copy.
+ */
 function identitySettings(
   context: CheckContext,
   { rules }: ConfigCopy,
-  subject: HostSettings,
-  other: HostSettings,
+  owner: HostSettings,
+  counterpart: HostSettings,
 ): readonly string[] {
-  const ofMembers = membersExcept(context, subject.host, other.host).map(({ facts }) =>
+  const settingsOfMembers = membersExcept(context, owner.host, counterpart.host).map(({ facts }) =>
     sharedSettings(facts.file.content?.reveal() ?? '', rules),
   );
-  const elsewhere = [other.settings, ...ofMembers];
+  const settingsElsewhere = [counterpart.settings, ...settingsOfMembers];
+  const mentionsOnlyOwner = (value: string) =>
+    mentions(value, addressAndHostname(context, owner.host)) &&
+    !mentions(value, addressAndHostname(context, counterpart.host));
   const names: string[] = [];
-  for (const [name, value] of subject.settings) {
-    if (elsewhere.some((settings) => settings.get(name) === value)) continue;
-    const mentionsHost = (id: HostAddress) => mentions(value, addressAndHostname(context, id));
-    const mentionsOnlySubject = () => mentionsHost(subject.host) && !mentionsHost(other.host);
-    if (SETS_NAME.test(value) || mentionsOnlySubject()) names.push(name);
+  for (const [name, value] of owner.settings) {
+    const isUnique = settingsElsewhere.every((settings) => settings.get(name) !== value);
+    if (isUnique && (SETS_NAME.test(value) || mentionsOnlyOwner(value))) names.push(name);
   }
   return names;
 }
 
+/** Lists the names of settings for a message. A name that may be part of a secret in `fileText` is redacted. */
+const listRedacted = ({ sourceFacts }: ConfigCopy, names: readonly string[], fileText = ''): string =>
+  names.map((name) => clean(redactSettingName(name, passedVariables(sourceFacts), fileText), 80)).join(', ');
+
 /**
- * Whether the target's new file keeps the host-specific values of its old file, such as its nickname. The test merges
- * the old values into `newText`, which must leave it unchanged. If `newText` is not known, the merge need only succeed.
+ * Returns `newText` with the host-specific values of `oldText` put in, or null if that can't be done safely.
+ * `derive` leaves a setting as it is if `oldText` has no value for it.
  */
-function keepsHostSpecificValues(
-  { rules }: ConfigCopy,
-  oldText: string,
-  newText: string | undefined,
-): boolean {
-  // `derive` supplies the value of a host-specific setting that `oldText` lacks. Here it stays as `newText` has it.
-  const withOldValues = copyEnvironmentFile(newText ?? '', oldText, {
-    ...rules,
-    derive: ({ value }) => value,
-  });
-  if (withOldValues === null) return false;
-  return newText === undefined || withOldValues === newText;
+const withOldHostValues = ({ rules }: ConfigCopy, oldText: string, newText: string): string | null =>
+  copyEnvironmentFile(newText, oldText, { ...rules, derive: ({ value }) => value });
+
+/** Whether the target's new file keeps the host-specific values of its old file, such as its nickname. */
+function keepsHostSpecificValues(copy: ConfigCopy, oldText: string, newText: string | undefined): boolean {
+  // Without a new text, only test that the old values can be carried over at all.
+  if (newText === undefined) return withOldHostValues(copy, oldText, '') !== null;
+  // If the new text has the old values already, putting them in changes nothing.
+  return withOldHostValues(copy, oldText, newText) === newText;
 }
 
 /** Warns of settings that make weave listen on an address of the source, and that the target's new text lacks. */
@@ -243,14 +252,12 @@ export const keepsOwnIdentity = (
       // The shared settings of the new text are those that came from the source.
       const ofSource = { host: from, settings: sharedSettings(newText ?? '', rules) };
       const sourceText = sourceFile(copy, path)?.content?.reveal();
-      const listRedacted = (names: readonly string[], file = '') =>
-        names
-          .map((name) => clean(redactSettingName(name, passedVariables(copy.sourceFacts), file), 80))
-          .join(', ');
-      // A setting that counts as shared may still identify one host. Copying it would give the target the identity of
-      // the source, or overwrite the target's own.
-      const takenFromSource = listRedacted(identitySettings(context, copy, ofSource, ofTarget), sourceText);
-      const lostByTarget = listRedacted(identitySettings(context, copy, ofTarget, ofSource), oldText);
+      const takenFromSource = listRedacted(
+        copy,
+        identitySettings(context, copy, ofSource, ofTarget),
+        sourceText,
+      );
+      const lostByTarget = listRedacted(copy, identitySettings(context, copy, ofTarget, ofSource), oldText);
       if (takenFromSource !== '')
         return msg`The file on ${hostRef(from)} has its own name or address in ${takenFromSource}. Edit the file by hand.`;
       if (lostByTarget !== '')
@@ -259,6 +266,8 @@ export const keepsOwnIdentity = (
       return warnOfUncopiedListeners({ from, id, path }, sourceText, newText);
     }),
   );
+
+// The result of the copy
 
 /** Whether the last digit of the octal mode, which is for all other users, has the read bit. */
 const isWorldReadable = ({ mode }: FileState): boolean => /[4-7]$/.test(mode ?? '');
@@ -306,6 +315,8 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
       return msg`The environment file on ${listHosts(differing)} differs from the others. Make them the same by hand.`;
     }),
   );
+
+// Copying one file to all hosts of a new cluster
 
 /**
  * Returns the host whose environment file has the most shared settings, or null if no host has a file. A new

@@ -26,8 +26,10 @@ import { type Check, type CheckContext, check, mergeIssues, readsOn, withReads }
 import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 
-// Plans the files that `adopt` writes on each host, and checks whether it can write them. Afterwards a systemd unit
-// launches weave on every host, with the complete list of peers (PEERS) from an environment file.
+// The `adopt` command makes a systemd unit launch weave on every host, with the complete list of peers (PEERS) from an
+// environment file. This file chooses that list, plans each host's new files, and checks the hosts before and after.
+
+// Choosing the list of peers
 
 /**
  * Returns a PEERS entry by which the other peers can reach a host. If their links to it all use other addresses than
@@ -58,41 +60,54 @@ const hasCompleteListInFile = (
 };
 
 /**
- * Returns a sorted PEERS list that names every host once, spelled as in the existing lists. Entries of unknown hosts
- * are kept, and those of removed hosts are dropped. If some hosts are adopted already, only their lists count: a peer
- * that missed the adoption may have missed a `remove`, too.
+ * Returns the distinct entries of the hosts' current lists. If some hosts are adopted already, only their lists are
+ * used: a host that missed the adoption may also have missed a `remove`, and still list the removed peer.
  */
-export const completePeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
+const existingEntries = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
   const adopted = ids.filter((id) => hasCompleteListInFile(context, id, ids));
   const sources = adopted.length > 0 ? adopted : ids;
-  const entries = [...new Set(sources.flatMap((id) => launchPeers(lookUpHost(context, id).lastFacts) ?? []))];
-  const hosts = resolvePeerList(context, entries);
-  const isRemoved = (host: string) =>
-    !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
-  const listed = entries.filter((_, index) => {
-    const host = hosts[index] ?? '';
-    const isFirstEntryOfHost = hosts.indexOf(host) === index;
-    return isFirstEntryOfHost && !isRemoved(host);
-  });
-  const missing = ids.filter((id) => !hosts.includes(id)).map((id) => reachableEntry(context, id, ids));
-  return [...listed, ...missing].sort(compareNumerically);
+  return [...new Set(sources.flatMap((id) => launchPeers(lookUpHost(context, id).lastFacts) ?? []))];
 };
 
 /**
- * Returns the PEERS list that `adopt` gives a host: the host's own list if that names every other peer once and
- * nobody else, or else the complete list that the pre-check saved.
+ * Returns a sorted PEERS list that names every host once, spelled as in the existing lists. Entries of unknown hosts
+ * are kept, and those of removed hosts are dropped.
+ */
+export const completePeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] => {
+  const isRemoved = (host: string) =>
+    !ids.includes(host) && context.view.removed.some(({ address }) => address === host);
+  const entryByHost = new Map<string, string>();
+  for (const entry of existingEntries(context, ids)) {
+    const [host = ''] = resolvePeerList(context, [entry]);
+    if (!entryByHost.has(host) && !isRemoved(host)) entryByHost.set(host, entry);
+  }
+  const newEntries = ids.filter((id) => !entryByHost.has(id)).map((id) => reachableEntry(context, id, ids));
+  return [...entryByHost.values(), ...newEntries].sort(compareNumerically);
+};
+
+/** Whether the list of the host `id` names each `wanted` host once, and no other. It may leave out `id` itself. */
+const isListCorrect = (id: HostAddress, listed: readonly string[], wanted: readonly string[]): boolean => {
+  const hasDuplicates = new Set(listed).size !== listed.length;
+  if (listed.length === 0 || hasDuplicates) return false;
+  // No list is saved yet, so there is nothing to compare with.
+  if (wanted.length === 0) return true;
+  const isComplete = wanted.every((host) => host === id || listed.includes(host));
+  return isComplete && listed.every((host) => wanted.includes(host));
+};
+
+/**
+ * Returns the PEERS list that `adopt` gives a host: its current list if that is correct, or else the result of
+ * `completePeerList`, which the first step of `adopt` has saved.
  */
 export const adoptedPeerList = (context: CheckContext, id: HostAddress): readonly string[] => {
   const currentList = launchPeers(lookUpHost(context, id).lastFacts) ?? [];
   const completeList = changeState.read(context.saved).peerList ?? [];
   const listedHosts = resolvePeerList(context, currentList);
   const wantedHosts = resolvePeerList(context, completeList);
-  const isComplete = wantedHosts.every((host) => host === id || listedHosts.includes(host));
-  const namesFormerPeer = wantedHosts.length > 0 && listedHosts.some((host) => !wantedHosts.includes(host));
-  const hasDuplicates = new Set(listedHosts).size !== listedHosts.length;
-  const isRight = isComplete && currentList.length > 0 && !hasDuplicates && !namesFormerPeer;
-  return isRight ? currentList : completeList;
+  return isListCorrect(id, listedHosts, wantedHosts) ? currentList : completeList;
 };
+
+// Planning the new files
 
 /** Returns the name of the variable that most hosts keep their list of peers in. */
 const mostCommonPeerVariable = memoize((context: CheckContext) =>
@@ -108,11 +123,17 @@ const mostCommonPeerVariable = memoize((context: CheckContext) =>
 export type HostAdoption = {
   /** The new text of the environment file. */
   readonly environment: string;
-  /** The systemd file to write, if any. `path` is null for the unit file itself. */
+  /** The systemd file to write, if any: a drop-in at `path`, or the main unit file if `path` is null. */
   readonly unit: { readonly path: string | null; readonly text: string } | null;
   /** The facts that the host will have with these files. */
   readonly after: HostFacts;
 };
+
+/**
+ * Whether the host's paths are safe to write into the unit from Weave's guide. A custom unit in the config (`siteUnit`)
+ * is left out, because `hasPlainUnitPaths` would then not test the paths.
+ */
+const canUseGuideUnit = (host: HostConfig): boolean => hasPlainUnitPaths({ ...host, siteUnit: null });
 
 /** Returns the systemd file that an adoption writes: the unit from Weave's guide, an edited file, or none. */
 const adoptedUnitFile = ({ unit }: Adoption, facts: HostFacts, host: HostConfig): HostAdoption['unit'] => {
@@ -141,7 +162,7 @@ export const hostAdoptionPlanner = (host: HostConfig) =>
     const list = adoptedPeerList(context, host.address);
     const adoption = planAdoption(facts, list, mostCommonPeerVariable(context));
     if ('byHand' in adoption) return adoption;
-    if (adoption.unit === 'guide' && !hasPlainUnitPaths({ ...host, siteUnit: null }))
+    if (adoption.unit === 'guide' && !canUseGuideUnit(host))
       return { byHand: "the path of the weave script can't stand in a unit. Write the unit by hand" };
     const unit = adoptedUnitFile(adoption, facts, host);
     const withFile = withEnvironmentFile(facts, facts.file.name, adoption.environment);
@@ -154,7 +175,9 @@ type AdoptionPlanner = ReturnType<typeof hostAdoptionPlanner>;
 export const automaticAdoption = (adoption: ReturnType<AdoptionPlanner>): HostAdoption | null =>
   adoption && 'after' in adoption ? adoption : null;
 
-/** Returns the options and variables that weave is launched with, except for its peers and `--no-restart`. */
+// Checks before the adoption
+
+/** Returns the launch options and variables that an adoption must not change: all but the peers and `--no-restart`. */
 const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
   const { variables } = analyzeStartup(facts);
   const all = [...settingsOfHost(facts)];
@@ -174,6 +197,17 @@ export const competingStarterIssue = (id: HostAddress, { setup }: HostFacts): Me
   return msg`${starter} on ${hostRef(id)} launches weave, and would compete with a unit. Delete that line first.`;
 };
 
+/** Returns an issue if the environment file has settings that weave doesn't get now, but would after the adoption. */
+const dormantSettingsIssue = (id: HostAddress, facts: HostFacts, factsAfter: HostFacts): Message | null => {
+  const before = launchSettings(withSecretsRevealed(facts));
+  const after = launchSettings(factsAfter);
+  const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
+  if (changed.length === 0) return null;
+  const content = facts.file.content?.reveal();
+  const names = changed.map((name) => clean(redactSettingName(name, undefined, content), 80)).join(', ');
+  return msg`${facts.file.name} on ${hostRef(id)} sets ${names}, which weave doesn't get now. Delete that there first.`;
+};
+
 /** Returns why a host can't be adopted, or null. An unread host and an unclear setup are left to other checks. */
 const whyNotAdoptable = (
   context: CheckContext,
@@ -191,14 +225,7 @@ const whyNotAdoptable = (
     const advice = 'Set "weave" in the config to its path.';
     return msg`The weave script on ${hostRef(id)} was not found: ${facts.scriptVersion.because}. ${advice}`;
   }
-  // The environment file may have settings that weave doesn't get now, and would get after the adoption.
-  const before = launchSettings(withSecretsRevealed(facts));
-  const after = launchSettings(adoption.after);
-  const changed = [...after.keys()].filter((name) => before.get(name) !== after.get(name));
-  if (changed.length === 0) return null;
-  const content = facts.file.content?.reveal();
-  const names = changed.map((name) => clean(redactSettingName(name, undefined, content), 80)).join(', ');
-  return msg`${facts.file.name} on ${hostRef(id)} sets ${names}, which weave doesn't get now. Delete that there first.`;
+  return dormantSettingsIssue(id, facts, adoption.after);
 };
 
 /**
@@ -210,7 +237,7 @@ export const hostsAdoptable = (adoptions: ReadonlyMap<HostAddress, AdoptionPlann
     readsOn([...adoptions.keys()], 'launch'),
     check('adoptable', 'The list of peers can be moved to an environment file', (context) => {
       const ids = [...adoptions.keys()];
-      // The planners take the complete list from the saved state, which the pre-check has not written yet.
+      // The planners take the complete list from the saved state, but this check runs before it is saved.
       const withPeerList = {
         ...context,
         saved: changeState.write({ peerList: completePeerList(context, ids) }),
@@ -235,6 +262,8 @@ export const allLinkedPeersInConfig = (ids: readonly HostAddress[]): Check =>
     return `${unknown.map(describeUnknownPeer).join(', ')} is linked with the peers, and not in the config here. Add it there first.`;
   });
 
+// Putting the unit in charge of a weave that already runs
+
 /**
  * Returns what must still be done for the unit to manage weave, or null if nothing. `after` are the facts of the host
  * with its new files.
@@ -252,12 +281,12 @@ export const pendingTakeOver = (
   const runsOutsideUnit = container?.status === 'running' && unit?.active !== 'active';
   // `mode` is what the unit does after the launch: it stays `attached` to weave, `remains` active without a process, or
   // has `ended`. An ended unit is never active while weave runs, so it needs no start.
-  const start = runsOutsideUnit && mode !== 'ended' ? mode : null;
+  const startMode = runsOutsideUnit && mode !== 'ended' ? mode : null;
   // A static unit has no [Install] section, so it can't be enabled.
   const isStatic = after.unit.known && after.unit.value.enabled === 'static';
   const needsEnabling = unit?.enabled !== 'enabled' && !isStatic;
-  if (!needsEnabling && !endsDockerRestarts && start === null) return null;
-  return { endsDockerRestarts, start };
+  if (!needsEnabling && !endsDockerRestarts && startMode === null) return null;
+  return { endsDockerRestarts, start: startMode };
 };
 
 /** Returns the facts that a host will have with its new files; null if they can't be planned. */

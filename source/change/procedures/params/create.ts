@@ -1,7 +1,13 @@
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
 import { withDetectedSetup } from '../../../cluster/host-layout.ts';
-import { ipv4Range, isIpv4Range, parseDestination, rangesOverlap } from '../../../host/address.ts';
+import {
+  formatIpv4,
+  ipv4Range,
+  isIpv4Range,
+  parseDestination,
+  rangesOverlap,
+} from '../../../host/address.ts';
 import type { HostConfig } from '../../../host/inventory.ts';
 import { NEWEST_VERSION } from '../../../host/release.ts';
 import { BY_SCRIPT } from '../../../host/startup/container-launch.ts';
@@ -32,6 +38,7 @@ export type NetworkChoice = {
 export type CreateChoice = NetworkChoice &
   Pick<StoredParams, 'sourceHost'> & { readonly weave?: UpgradeTarget };
 
+/** The IP range that the weave script uses if none is given. */
 const DEFAULT_RANGE = BY_SCRIPT['ipalloc-range'];
 
 const createState = defineState({ range: textField('range') });
@@ -41,20 +48,18 @@ const SPECIAL_RANGES = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0
 
 const isNumericRange = (range: string): boolean => /^[\d./]+$/.test(range) && isIpv4Range(range);
 
-/** Formats a 32-bit number as an IPv4 address. */
-const toDottedQuad = (address: number): string =>
-  [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join('.');
-
 /** Returns the IP range if weave accepts it. Otherwise throws UsageProblem. */
 const requireRange = (range: string): string => {
   const refuse = (why: string) => new UsageProblem(`The IP range ${why}. Nothing was changed.`);
   const bounds = isNumericRange(range) ? ipv4Range(range) : null;
-  const [first, last] = bounds ?? [0, 0];
-  const start = toDottedQuad(first);
-  const isNetwork = last !== 0;
-  if (!isNetwork) throw refuse('must be an IPv4 network such as 10.32.0.0/12');
+  const notANetwork = 'must be an IPv4 network such as 10.32.0.0/12';
+  if (bounds === null) throw refuse(notANetwork);
+  const [first, last] = bounds;
+  const isOnlyZeroAddress = last === 0;
+  if (isOnlyZeroAddress) throw refuse(notANetwork);
   const addressCount = last - first + 1;
   if (addressCount < 4) throw refuse(`${range} is too small: weave needs at least a /30`);
+  const start = formatIpv4(first);
   if (!range.startsWith(`${start}/`))
     throw refuse(`must begin with the first address of its network, as in ${start}/${range.split('/')[1]}`);
   if (SPECIAL_RANGES.some((special) => rangesOverlap(special, range)))
@@ -77,43 +82,54 @@ const ENCRYPTION_ANSWERS: Readonly<Record<string, Arguments>> = {
   own: { askPassword: true },
 };
 
+/** Returns the arguments that the questions about the network pass on unchanged. */
+const unaskedArguments = ({ network, from, download }: Arguments): Arguments => ({ network, from, download });
+
+const rangeQuestion = (args: Arguments): Prompt => ({
+  about: () => [
+    'Which addresses do containers get? No host may have a route into this range.',
+    `Leave it empty to use the range in the hosts' files, or else ${DEFAULT_RANGE}.`,
+  ],
+  label: 'IP range',
+  toArguments: (range) => ({ ...unaskedArguments(args), ask: 'encryption', range: range || undefined }),
+});
+
+const encryptionQuestion = (args: Arguments): Prompt => ({
+  about: () => [
+    'Encrypt the traffic between the hosts?',
+    'yes: with a generated password. own: with a password that you type. no: off, unless the files on the hosts have a password.',
+  ],
+  label: 'Encrypt (yes, own, no)',
+  toArguments: (answer) => {
+    for (const [word, chosen] of Object.entries(ENCRYPTION_ANSWERS)) {
+      if (answer !== '' && word.startsWith(answer))
+        return { ...unaskedArguments(args), range: args.range, ...chosen };
+    }
+    throw new UsageProblem('Type yes, own or no.');
+  },
+});
+
 /**
- * Returns the next question about the network: the range, then encryption, then perhaps the password. `args.ask` names
- * the question that is due, and each answer returns the arguments for the next.
+ * Returns the next question about the network, if any. When the user chooses to set up the network, the plan of
+ * `create` is opened again with `ask: 'range'`. Each answer then sets the arguments that lead to the next question.
  */
 const networkQuestion = (args: Arguments): Prompt | undefined => {
-  const unaskedArgs = { network: args.network, from: args.from, download: args.download };
-  if (args.ask === 'range')
-    return {
-      about: () => [
-        'Which addresses do containers get? No host may have a route into this range.',
-        `Leave it empty to use the range in the hosts' files, or else ${DEFAULT_RANGE}.`,
-      ],
-      label: 'IP range',
-      toArguments: (range) => ({ ...unaskedArgs, ask: 'encryption', range: range || undefined }),
-    };
-  if (args.ask !== 'encryption') return passwordParams.openQuestion(args);
-  return {
-    about: () => [
-      'Encrypt the traffic between the hosts?',
-      'yes: with a generated password. own: with a password that you type. no: off, unless the files on the hosts have a password.',
-    ],
-    label: 'Encrypt (yes, own, no)',
-    toArguments: (answer) => {
-      for (const [word, chosen] of Object.entries(ENCRYPTION_ANSWERS)) {
-        if (answer !== '' && word.startsWith(answer)) return { ...unaskedArgs, range: args.range, ...chosen };
-      }
-      throw new UsageProblem('Type yes, own or no.');
-    },
-  };
+  if (args.ask === 'range') return rangeQuestion(args);
+  if (args.ask === 'encryption') return encryptionQuestion(args);
+  return passwordParams.openQuestion(args);
 };
 
-/** Returns the host that `--from` names, if it is outside the new cluster. It may be a peer of another one. */
+/**
+ * Returns the host to copy the weave script from, if `--from` names one outside the new cluster. Returns undefined if
+ * it names a local file or a host of the cluster.
+ */
 const findOutsideHost = async ({ from }: Arguments, lookups: Lookups): Promise<HostConfig | undefined> => {
   const { scripts, reachHost, readHost, view } = lookups;
   if (typeof from !== 'string') return undefined;
-  const localScript = scripts.readFile(from);
-  if (localScript || !reachHost) return undefined;
+  const isLocalFile = Boolean(scripts.readFile(from));
+  if (isLocalFile) return undefined;
+  // A caller that can't connect to hosts outside the cluster passes no `reachHost`.
+  if (!reachHost) return undefined;
   const { host: name } = parseDestination(from);
   const isInCluster = allHosts(view).some(({ peer, lastReading }) =>
     [peer.address, peer.host, lastReading?.facts.hostname].includes(name),
@@ -135,9 +151,9 @@ const withRelease = async (
   const sourceHost = await findOutsideHost(args, lookups);
   const findHost = sourceHost ? () => sourceHost : lookups.findHost;
   const source = await namedSource(args, { ...lookups, findHost }, allHosts(lookups.view));
-  // The release is stored as for an upgrade in which no peer is down.
+  // Reuse the stored form of `upgrade`. Its list of peers that are `down` doesn't apply here.
   const release = source && storeUpgradeTarget({ ...source, down: [] });
-  // An upgrade carries the weave script in `secret`. `create` needs that field for the password.
+  // `upgrade` keeps the weave script in the field `secret`. Here that field holds the password, so `script` is used.
   const script = release?.secret;
   return { ...params, saved: { ...params.saved, ...release?.saved }, script, sourceHost };
 };
@@ -183,6 +199,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
   },
   example: {},
   validate: (args, scripts, passwords) => {
+    // These calls throw if an argument is wrong.
     rangeOf(args);
     parseNetwork(args);
     passwordParams.validate(args, scripts, passwords);
@@ -208,6 +225,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
       range: range ?? undefined,
       password: passwordParams.restore(stored),
       hostNetwork: choice.network,
+      // `upgrade` expects the script in `secret`: see `withRelease`.
       weave: upgradeParams.restore({ saved: stored.saved, secret: stored.script }),
       sourceHost: stored.sourceHost,
     };
@@ -226,7 +244,7 @@ export const createParams: ParamsSpec<CreateChoice> = {
     const weave = upgradeParams.restore({ saved });
     return weave?.source === 'host' ? { from: weave.from } : undefined;
   },
-  // The password is never saved, so a resumed change generates a new one as `--encrypt` does, in case no host
-  // has received the original.
+  // The password is never saved. A resumed change generates a substitute with these arguments, in case no host has
+  // received the original.
   substituteFrom: { encrypt: true },
 };

@@ -1,6 +1,10 @@
 # Part of probe.sh: joins the host's links (network interfaces), Docker's containers and weave's names into one line
 # for each container on weave.
 #
+# Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin names it `vethwlENDPOINT`.
+# With the PID, /proc gives the container's id and addresses, even while weave is stopped.
+# The rules in the middle of this file read the input into tables. END, at the bottom, prints the tables.
+#
 # Variables: proc, the path of /proc; wants_no_bridge, whether weave runs with --no-bridged-fastdp;
 #            router, the name of weave's container.
 # Input:     sections that begin with `@ NAME`, as list_links_and_containers prints them. `@ NAME-known` follows a
@@ -30,11 +34,8 @@
 #              ask-link, ask-name, ask-unlinked          check a faulty link, a foreign name or a missing link again
 #              ask-name-servers, ask-failures            report the name servers or the failures of these containers
 #              ask-later                                 give a new container time to attach
-#
-# Weave names the host's end of a container's link `vethweplPID`, and its Docker plugin `vethwlENDPOINT`. So /proc tells
-# the container and its addresses, even while weave is stopped, and no program has to start for each container.
 
-# The rules fill these tables, and END prints them. ID is a container's short id, and lists have commas.
+# The tables. ID is a container's short id, and lists are separated by commas.
 #   begun[SECTION], known[SECTION]  the section has started; it was read completely
 #   running[1..total], name_of[ID]  the ids of the running containers, and their names
 #   link[ID]                        `ok`, or `FAULT:NAME` such as `down:vethwepl4711`
@@ -55,6 +56,8 @@ BEGIN {
   MAX_DNS_ENTRIES = 4 * MAX_PORTS
   MAX_IDS = 10 * MAX_PORTS
 }
+
+# --- General helpers ---
 
 # Returns the first line of a file, or "". As usual in awk, the parameters after two blanks are local variables.
 function first_line(file,  line) {
@@ -92,6 +95,8 @@ function prefix_length(addresses_in_it,  bits) {
   return bits
 }
 
+# --- Looking up a process in /proc ---
+
 # Returns the id of the container of a process: the last 64 hex digits in the path of its control group.
 function container_of(pid,  file, line, count, part, id) {
   file = proc "/" pid "/cgroup"
@@ -102,9 +107,11 @@ function container_of(pid,  file, line, count, part, id) {
   return id
 }
 
-# Returns the local addresses of a process that are in a network of its link `ethwe`.
+# Returns the weave addresses of the container with this process, such as `10.32.0.7/12`. Inside a container, weave's
+# link is `ethwe`. /proc lists addresses without their links, so they are matched against the routes of `ethwe`.
 function addresses_of(pid,  file, line, field, count, start, size, is_reversed, address, octet, number, at, list) {
-  # Collect the networks of the direct routes on that link. Fields: 1 link, 2 destination, 3 gateway, 8 mask.
+  # Store the network of each route without a gateway in start[] and size[].
+  # Fields: 1 link, 2 destination, 3 gateway, 8 mask.
   file = proc "/" pid "/net/route"
   while ((getline line < file) > 0) {
     split(line, field)
@@ -131,12 +138,12 @@ function addresses_of(pid,  file, line, field, count, start, size, is_reversed, 
   return list
 }
 
+# --- Parsers for single input lines, which the rules call ---
+
 function link_state(name, fault) { return fault == "" ? "ok" : fault ":" name }
 
 # Reads a line of `ip -o link show`: `9: vethwepl4711@if8: <BROADCAST,UP> mtu 1376 qdisc noqueue master weave ...`.
 # A link's fault is `down`, `off-bridge`, or empty. Sets `bridge` (`up` or `down`) and `mtu` at weave's bridge.
-# Fast datapath uses a switch in the kernel, whose link is `datapath`, or `weave` if there is no bridge. That link is
-# only the host's own port of the switch, so it is no fault if it is down.
 function read_link(  name, fault, pid, id) {
   name = $2
   sub(/[@:].*/, "", name)
@@ -184,13 +191,15 @@ function read_allocations(  word, count, at, id) {
     else if (word[at] ~ /^[0-9.]+\/[0-9]+$/) { allocated[id] = add(allocated[id], word[at]); hold(word[at]) }
 }
 
-# Notes that these addresses are in use here, or are kept for a container that has just stopped.
+# Adds a list of addresses to `is_held`, without their prefix lengths.
 function hold(list,  item, count) {
   for (count = split(list, item, ","); count > 0; count--) {
     sub(/\/.*/, "", item[count])
     is_held[item[count]] = 1
   }
 }
+
+# --- Printing a container and the DNS entries, for END ---
 
 # Whether a container has an address that weave has not allocated for it.
 function has_unallocated(id,  item, count) {
@@ -231,6 +240,8 @@ function print_dns_entries(  entry, word, count, owner) {
   }
   print "= dns-entries", count + 0
 }
+
+# --- The rules: read each input section into the tables ---
 
 { sub(/\r$/, "") }
 
@@ -286,6 +297,8 @@ section == "running" && $1 ~ /^[0-9a-f]+$/ {
   if ($0 ~ /" Up (Less than a second|[1-4] seconds?)/) is_starting[$1] = 1
 }
 
+# --- Printing the report ---
+
 # Returns `bridged_fastdp` (a bridge and a datapath), `fastdp` (a datapath alone), or "" (a plain bridge).
 function bridge_kind() {
   if (has_datapath) return "bridged_fastdp"
@@ -296,6 +309,7 @@ function bridge_kind() {
 # Prints the bridge, the connections that have fallen back, and the connection tracking table.
 function print_network(  kind, peer, count) {
   kind = bridge_kind()
+  # With `fastdp`, the link `weave` is only the host's own port of a kernel switch, so it is no fault if it is down.
   if (!known["links"]) print "! bridge failed ip link"
   else if (bridge == "") print "= bridge missing"
   else print "= bridge", (kind == "fastdp" ? "up" : bridge), mtu
@@ -368,11 +382,12 @@ END {
   if ("weave:expose" in names) print "= exposed-names", names["weave:expose"]
   if (new_ids != "") print "= new-containers" new_ids
   if (unallocated != "") print "= unallocated-containers" unallocated
+  # The stopped containers that read_stopped, in containers.awk, has collected.
   for (at = 1; at <= stopped_total; at++) {
     id = stopped_id[at]
     print_unattached(id, stopped_name[id], stopped_state[id])
   }
-  # Weave opens its ports and creates its network a moment after its start.
+  # Skip these checks if weave has only just started: it needs a moment to open its ports and create its network.
   if (router_id != "" && !(router_id in is_starting)) { print_docker_faults(); print_dns_listeners() }
 
   # What bridge.sh must still ask Docker.

@@ -1,4 +1,5 @@
-# Part of probe.sh: the helpers and variables that all its parts use.
+# Part of probe.sh: the helpers and variables that all its parts use. It also measures how slow the host is, and sets
+# the time limits to match. $salt (for digests) and $extras (further facts to read) come from the arguments of probe.sh.
 
 nl='
 '

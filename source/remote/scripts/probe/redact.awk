@@ -5,11 +5,12 @@
 # a text against one pattern of weave/harmless-patterns.ts; read-host.ts has the list.
 # As usual in awk, the parameters after two blanks are local variables. \047 is the single quote.
 #
-# redact_list, at the end, goes through the arguments word by word. It shares these globals with its helpers:
-#   list_option    the previous word, if it is an option whose value may follow; otherwise empty. The made-up option
-#                  "-?" stands for a removed word that may have been an option, so that its value is removed too.
+# A "list" is a string of arguments, such as `--password abc 10.0.0.1`. The main function is redact_list, at the end.
+# It hides every word that is not known to be harmless, and shares these globals with its helpers:
+#   list_option    the option that is waiting for its value, or empty. It is "-?" after a hidden word that may have
+#                  been an option. "-?" counts as an unknown option, so its value is hidden, too.
 #   list_password  the value of --password
-#   removed_words  all other words that were removed, each after a blank
+#   removed_words  all other hidden words, separated by blanks
 
 # Whether a word is an option that is not known to be harmless.
 function is_unknown_option(word) { return word ~ /^-/ && !is_shown_option(word) }
@@ -22,7 +23,7 @@ function before_equals(word) {
   return word
 }
 
-# Whether a variable holds arguments of `weave launch`. `is_passed` says that the unit passes it as such.
+# Whether a variable holds a list. `is_passed`: the systemd unit uses it as in `weave launch $NAME`.
 # If its name suggests a secret, its value must also begin like an option.
 function is_list(name, value, is_passed) {
   if (name == "PEERS") return 1
@@ -59,7 +60,7 @@ function is_safe_value(name, value) {
   return takes_number(name) ? is_numeric(value) : is_plain(value)
 }
 
-# Whether the value of a variable may be shown. `is_passed` says that the unit passes it to a harmless option.
+# Whether the value of a variable may be shown. `is_passed`: the unit uses it as the value of a harmless option.
 function is_safe_variable(name, value, is_passed) {
   if (is_shown_variable(name)) return is_safe_value(name, value)
   # The option's name is not known here. Without a name, the value must be plain text.
@@ -96,7 +97,7 @@ function redact_value(option, value) {
 # Returns what may be shown of a word that is neither an option nor its value. Only a peer is shown.
 function redact_positional(word) {
   if (is_peer(word)) return word
-  # Unless it has a value of its own, as `a=b` and `a@b` do, the next word may be its value.
+  # The word may be a mistyped option, as in `password abc`, so hide what follows. `a=b` and `a@b` are complete.
   if (word !~ /[=@]./) list_option = "-?"
   # `$(removed)` still tells that the word is the output of a command.
   if (word ~ /[$][(]/) return "$" remove(word)
@@ -120,7 +121,7 @@ function redact_lone_option(option) {
 }
 
 # Returns what may be shown of one word of the list, and sets `list_option` for the next one.
-# `previous` is the preceding word, unredacted. It is needed when `list_option` is only the stand-in "-?".
+# `previous` is the preceding word as it was written. The local `option` is the option that is waiting for a value.
 function redact_list_word(word, previous,  option, name) {
   option = list_option
   list_option = ""
@@ -129,12 +130,13 @@ function redact_list_word(word, previous,  option, name) {
     return "(removed)"
   }
   if (option != "") {
-    # An address after an option that is not known to take a value is a peer.
+    # `--unknown 10.0.0.1`: the address is taken for a peer, and is shown.
     if (!takes_value(option) && is_address(word)) return word
-    # The word is the option's value if it has no leading dash, or is a lone `-` after an option that takes a value.
+    # `--port 6783`, `--unknown abc` or `--port -`: the word is the value of the option.
     if (word !~ /^-/ || (takes_value(option) && word !~ /^-./)) return redact_value(option, word)
-    # An unknown option after another one may really be a secret value that begins with a dash.
+    # `--unknown -x7Kq`: the word may be a secret that begins with a dash, or a further option. Hide it in both cases.
     if (is_unknown_option(option) && is_unknown_option(word)) {
+      # If it is an option, its own value may come next.
       if (word !~ /=/) list_option = "-?"
       # Show it as a value, `(removed)`, where one is expected, and otherwise as an option, `--(removed)`.
       if (takes_value(previous)) return remove(word)
