@@ -35,6 +35,7 @@ const effects: readonly (readonly [RegExp, Effect])[] = [
   [/^iptables -I (\S+) -i weave -o weave -j ACCEPT$/, openChain],
   // A simulated rule drops all packets or none, so the last rule of a connection's repair lifts it. That the repair
   // opens this connection and no other is proved on a real kernel, in rulesets.test.ts.
+  [/^iptables -I \S+ -i weave -o weave -s \S+ -d \S+ -p tcp --dport \d+ -j ACCEPT$/, () => undefined],
   [/^iptables -I (\S+) -i weave -o weave -s \S+ -d \S+ -p tcp --sport \d+ ! --syn -j ACCEPT$/, openChain],
   [
     /^sysctl -w net\.netfilter\.nf_conntrack_max=(\d+)$/,
@@ -88,6 +89,8 @@ const paste = async (machine: Machine, line: string): Promise<void> => {
     if (isMatch) return void effect(machine, ...words);
   }
   const [program = '', ...args] = line.split(' ');
+  // The demo's iptables accepts any arguments, so it would hide a wrong rule.
+  if (program === 'iptables') throw new Error(`The effect of "${line}" is not known.`);
   const { code, stderr } = await call(machine, program, ...args);
   if (code !== 0) throw new Error(`"${line}" failed on ${machine.host.id}: ${stderr}`);
 };
