@@ -50,6 +50,13 @@ export const waitForKnownPeers = (host: Host, count: number): Promise<void> =>
     return code === 0 && Number(/^ *Peers: (\d+)/m.exec(stdout)?.[1]) === count;
   });
 
+/** Waits until weave on this host has run for 5 s, if it runs. Before that, the console doesn't judge all its parts. */
+export const waitUntilStarted = (host: Host): Promise<void> =>
+  waitUntil(`weave on ${host.name} has run for 5 s`, async () => {
+    const { stdout } = await host.attempt("docker ps --filter 'name=^/?weave$' --format '{{.Status}}'");
+    return !/^Up (Less than a second|[1-4] seconds?)/.test(stdout);
+  });
+
 /** Waits until each of these peers has a link to all others, and the IP range is divided. */
 export const waitForCluster = async (peers: readonly Host[]): Promise<void> => {
   await onAll(peers, (host) => waitForLinks(host, peers.length - 1));

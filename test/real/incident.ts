@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll, waitUntil } from '../../scripts/lab/processes.ts';
+import { waitUntilStarted } from '../../scripts/lab/weave.ts';
 import { type Container, inWeaveDns, startContainer, whoAnswers } from './containers.ts';
 import type { Layout } from './layout.ts';
 import { describeFinding } from './operator.ts';
@@ -30,10 +31,11 @@ export const runOnAll = (hosts: readonly Host[], script: string) => onAll(hosts,
 
 /** Runs a command, which must end with one of `codes`. Returns its findings as text, or the whole of a plan or a search. */
 export const ask = async (
-  { operator }: Site,
+  { operator, runningPeers }: Site,
   command: string,
   ...codes: readonly number[]
 ): Promise<string> => {
+  await onAll(runningPeers, waitUntilStarted);
   const args = command.split(' ');
   if (args[0] === 'status' || args[0] === 'traffic') {
     const { code, findings } = await operator.findings(...args);
