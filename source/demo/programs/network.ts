@@ -102,8 +102,12 @@ export const ip: StandIn = ({ host, proc }, args) => {
 };
 
 /** The simulated iptables. Its fixed answers let the checks before a change accept every release of weave. */
-export const iptables: StandIn = (_, [option]) =>
-  result(0, option === '-S' ? '-P FORWARD ACCEPT\n' : 'iptables v1.8.9 (nf_tables)\n');
+export const iptables: StandIn = (_, args) => {
+  const call = args.join(' ');
+  if (call === '-V') return result(0, 'iptables v1.8.9 (nf_tables)\n');
+  if (call === '-S') return result(0, '-P FORWARD ACCEPT\n');
+  return unknownCall('iptables', args);
+};
 
 const WEAVE_RULES = [
   '-A FORWARD -i weave -o docker0 -j DROP',

@@ -13,11 +13,11 @@ afterAll(() => hosts.close());
 const out = async (host: string, line: string) => (await hosts.run(host, line)).stdout;
 const state = (host: string) => out(host, 'systemctl show weave.service -p ActiveState,ExecMainStatus');
 
-it('refuses a call that the console does not make', async () => {
-  expect(await hosts.run('h1', 'weave launch')).toEqual({
+it.each(['weave launch', 'iptables -F'])('refuses %s, which the console does not call', async (line) => {
+  expect(await hosts.run('h1', line)).toEqual({
     code: 64,
     stdout: '',
-    stderr: 'The demo has no answer to: weave launch\n',
+    stderr: `The demo has no answer to: ${line}\n`,
   });
 });
 
