@@ -8,7 +8,7 @@ import { plannedState } from '../../source/change/engine/open-run.ts';
 import { takesNewHosts } from '../../source/change/procedure.ts';
 import { type ChangeKind, changeKinds, procedures } from '../../source/change/procedures/index.ts';
 import { type Step, stepDiff, stepHosts } from '../../source/change/steps/step.ts';
-import { preparePlan } from '../../source/cli/change/plan.ts';
+import { preparePlan } from '../../source/cli/change/prepare-plan.ts';
 import { loadCluster } from '../../source/cli/cluster/choose-cluster.ts';
 import { connect } from '../../source/cli/cluster/connect.ts';
 import { syncSources } from '../../source/cluster/describe/sync-sources.ts';

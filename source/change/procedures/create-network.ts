@@ -15,7 +15,7 @@ import {
   mergeIssues,
   withReads,
 } from '../checks/check.ts';
-import { hostWithMostSettings } from '../checks/config/copied-files.ts';
+import { hostWithMostSettings } from '../checks/config/new-cluster-files.ts';
 import { linksEncrypted } from '../checks/config/password.ts';
 import {
   checkFactsOfEach,

@@ -29,7 +29,7 @@ import {
   noPeerEntryDropped,
   noSettingLost,
   sameEnvironmentFiles,
-} from '../checks/config/copied-files.ts';
+} from '../checks/config/new-cluster-files.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { factsOfHosts, lookUpHost, readableHosts, UNKNOWN_HOST } from '../checks/host-lookup.ts';

@@ -20,9 +20,9 @@ import {
   canWriteCopiedFile,
   exposesSecret,
   fileWritten,
-  keepsOwnIdentity,
   warnOfHiddenContent,
 } from '../checks/config/copied-files.ts';
+import { keepsOwnIdentity } from '../checks/config/copied-identity.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { fileRetired } from '../checks/membership/peer-lists.ts';

@@ -24,8 +24,15 @@ import {
   formatCommandLine,
   resumeOptions,
 } from '../options.ts';
-import { addDeclaredOptions, hostWords, kindsOfCommand, parseChange, type TypedChange } from './arguments.ts';
-import { changeKindsByCommand, withPlan } from './plan.ts';
+import {
+  addDeclaredOptions,
+  changeKindsByCommand,
+  hostWords,
+  kindsOfCommand,
+  parseChange,
+  type TypedChange,
+} from './arguments.ts';
+import { withPlan } from './prepare-plan.ts';
 
 /** The arguments of a change that name a local file, which may lie elsewhere on the machine that applies the plan. */
 type LocalFiles = { readonly from?: string; readonly passwordFile?: string };

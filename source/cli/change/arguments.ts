@@ -38,6 +38,14 @@ export const commandKinds = changeKinds.filter(
   (kind) => !procedures[kind].variant && !procedures[kind].isChosen,
 );
 
+/** Maps the command name of each change, and its former name, to its kind. */
+export const changeKindsByCommand = new Map(
+  commandKinds.flatMap((kind) => {
+    const { command, alias = command } = procedures[kind];
+    return [command, alias].map((word) => [word, kind] as const);
+  }),
+);
+
 const createsCluster = (kind: ChangeKind): boolean => procedures[kind].members === 'new';
 
 /** Returns all kinds of change that have the same CLI command as `kind`, including `kind` itself. */

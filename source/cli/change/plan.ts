@@ -1,51 +1,39 @@
 import { Argument, Option } from 'commander';
 import packageJson from '../../../package.json' with { type: 'json' };
 import { UsageProblem } from '../../base/text/usage-problem.ts';
-import type { Clock } from '../../base/time.ts';
-import type { CheckContext } from '../../change/checks/check.ts';
 import { isPlanBlocked, planPage, planScripts } from '../../change/describe/plan.ts';
-import type { Arguments, Lookups, StoredParams } from '../../change/params.ts';
-import { planChange } from '../../change/planning.ts';
-import type { NamedHosts, Procedure } from '../../change/procedure.ts';
-import { type ChangeKind, changeKinds, chooseKind, procedures } from '../../change/procedures/index.ts';
+import { type ChangeKind, changeKinds, procedures } from '../../change/procedures/index.ts';
 import { restartAllPeers } from '../../change/procedures/restart-all.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
 import { planContent } from '../../change/review/plan-content.ts';
-import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { withLabels } from '../../cluster/describe/labels.ts';
 import { lastingName, viewNames } from '../../cluster/describe/names.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
-import { withUserOf } from '../../host/address.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
-import type { RemoteShell } from '../../ports.ts';
-import { addressChangeOf, withAddressChange } from '../../session/change/address-change.ts';
-import { isLocked, type LockView, lockLine } from '../../session/change/lock-view.ts';
-import { createHostReader } from '../../session/read-host.ts';
-import { clusterForChange, loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import { isLocked, lockLine } from '../../session/change/lock-view.ts';
+import { loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
 import { splitClusterWord } from '../cluster/cluster-argument.ts';
-import { connect, outsideHostReacher, withPoll } from '../cluster/connect.ts';
+import { withPoll } from '../cluster/connect.ts';
 import { print } from '../console/terminal.ts';
 import { exitCode } from '../exit-code.ts';
-import { resolveHosts } from '../find/find-host.ts';
-import { readLock, refuseNewerLock } from '../lock.ts';
 import { addCommonOptions, type CommandLine, type CommonOptions, formatCommandLine } from '../options.ts';
 import { differencesSince } from '../snapshot/differences.ts';
 import {
   addDeclaredOptions,
+  changeKindsByCommand,
   commandKinds,
   declaredOptions,
-  hostWords,
   kindsOfCommand,
   parseChange,
   splitClusterFromChange,
   type TypedChange,
   typedWords,
 } from './arguments.ts';
-import { resolveParams } from './resolve-params.ts';
+import { type PlanWithLock, withPlan } from './prepare-plan.ts';
 
 // The `plan` command shows what a change (a maintenance procedure, such as `restart h2`) would do.
 // `runPlanCommand` parses the command line, `withPlan` reads the cluster and builds the plan, and `outputPlan` prints
@@ -53,29 +41,11 @@ import { resolveParams } from './resolve-params.ts';
 
 const changeCommandNames = commandKinds.map((kind) => procedures[kind].command);
 
-/** Maps the command name of each change, and its former name, to its kind. */
-export const changeKindsByCommand = new Map(
-  commandKinds.flatMap((kind) => {
-    const { command, alias = command } = procedures[kind];
-    return [command, alias].map((word) => [word, kind] as const);
-  }),
-);
-
 type Options = CommonOptions & {
   readonly commands?: boolean;
   readonly since?: string;
   readonly json?: boolean;
   readonly out?: string;
-};
-
-/** A planned change: its steps, and the state of the hosts against which its checks run. */
-type Plan = { readonly procedure: Procedure; readonly context: CheckContext };
-
-/** A plan with the state of the cluster's lock. */
-type PlanWithLock = Plan & {
-  readonly lock: LockView;
-  /** The command line of the change, with addresses for the hosts: `['restart', '10.0.0.12']`. */
-  readonly request: string[];
 };
 
 /** Adds the `plan` command, which prints what a change would do and changes nothing. */
@@ -230,6 +200,17 @@ async function outputPlan(
   print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
 }
 
+/** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
+const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
+  // `drift` lists the kinds of settings in which a peer differs. A peer that could not be read comes last.
+  const distance = ({ host, drift }: PeerView) =>
+    host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
+  return peers
+    .toSorted((a, b) => distance(a) - distance(b))
+    .slice(0, 1)
+    .map(({ id }) => id);
+};
+
 /** Runs `plan`: reads the hosts and the lock once, and prints the plan. Returns the exit code. */
 const runPlanCommand = async (given: PlanOptions): Promise<number> => {
   const { commandName, commandKind, options, words: changeWords } = readPlanWords(given);
@@ -247,111 +228,4 @@ const runPlanCommand = async (given: PlanOptions): Promise<number> => {
     await outputPlan(plan, { typed, inventory: cluster.inventory, options, snapshot });
     return code;
   });
-};
-
-/**
- * Returns the typed hosts with their addresses, and keeps the users: `anna@h6` becomes `anna@10.0.0.16`. The hosts of a
- * change without a target, such as those of a new cluster, stay as they were typed.
- */
-const withAddresses = (typedHosts: readonly string[], { target, newHosts = [] }: NamedHosts) => {
-  if (target === null) return typedHosts;
-  return [target, ...newHosts].map((address, index) => withUserOf(typedHosts[index] ?? address, address));
-};
-
-/**
- * Reads the hosts and the lock once, plans the change, and runs `work` on the plan. Throws UsageProblem if
- * the change isn't possible.
- */
-export const withPlan = async <T>(
-  typed: TypedChange,
-  cluster: Cluster,
-  work: (plan: PlanWithLock) => T | Promise<T>,
-): Promise<T> => {
-  const { kind, hosts: typedHosts, args } = typed;
-  // The target and the new hosts, without any `USER@`.
-  const hostNames = hostWords(typed, cluster.inventory);
-  const clusterWithNewHosts = await clusterForChange(kind, typedHosts, cluster);
-  const { inventory, params } = await followMovedHost(kind, args, clusterWithNewHosts);
-  const connections = await connect(inventory);
-  const planAndWork = async (view: ClusterView, read: PlanParts['read']) => {
-    const lock = refuseNewerLock(await readLock(inventory, view, read));
-    const prepared = await preparePlan(inventory, view, {
-      kind,
-      words: hostNames,
-      args,
-      params,
-      read,
-      reachHost: outsideHostReacher(connections, cluster.hostAt),
-      clock: systemClock,
-    });
-    const addresses = withAddresses(typedHosts, resolveHosts(kind, hostNames, inventory, view));
-    return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
-  };
-  // Passing the names makes the poll wait for these hosts, even if they are not peers yet.
-  return withPoll(connections, planAndWork, ...hostNames);
-};
-
-/**
- * Returns the inventory with which to plan. If the change gives a host a new address, the plan must read it there.
- * Finding that address resolves the parameters of the change, so they are returned too.
- */
-const followMovedHost = async (kind: ChangeKind, args: Arguments, { inventory, movedHost }: Cluster) => {
-  if (!procedures[kind].params?.addressChange) return { inventory };
-  const params = await withPoll(inventory, (view, read) =>
-    resolveParams(kind, args, { inventory, view, read }),
-  );
-  const change = addressChangeOf(kind, params);
-  return { params, inventory: change ? await withAddressChange(inventory, change, movedHost) : inventory };
-};
-
-/** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */
-const findMostTypicalPeer = ({ peers }: ClusterView): readonly HostAddress[] => {
-  // `drift` lists the kinds of settings in which a peer differs. A peer that could not be read comes last.
-  const distance = ({ host, drift }: PeerView) =>
-    host.reading?.kind === 'facts' ? drift.length : Number.MAX_VALUE;
-  return peers
-    .toSorted((a, b) => distance(a) - distance(b))
-    .slice(0, 1)
-    .map(({ id }) => id);
-};
-
-/** The change that `preparePlan` plans, and its means to read the hosts. */
-type PlanParts = {
-  readonly kind: ChangeKind;
-  /** The target and the new hosts as they were typed. */
-  readonly words: readonly string[];
-  readonly args?: Arguments;
-  /** The parameters, if the arguments are resolved already. */
-  readonly params?: StoredParams;
-  readonly read: (host: HostAddress) => RemoteShell;
-  readonly reachHost?: Lookups['reachHost'];
-  readonly clock: Clock;
-};
-
-/**
- * Builds the procedure of a change and reads its hosts once, for the context of its checks. Changes nothing. Throws
- * UsageProblem if the change isn't possible.
- */
-export const preparePlan = async (
-  inventory: Inventory,
-  view: ClusterView,
-  { kind, words, args, params: resolvedParams, read, reachHost, clock }: PlanParts,
-): Promise<Plan> => {
-  const hosts = resolveHosts(kind, words, inventory, view);
-  const params = resolvedParams ?? (await resolveParams(kind, args, { inventory, view, read, reachHost }));
-  const chosen = chooseKind(kind, { ...hosts, args }, view);
-  const procedure = planChange(chosen, hosts.target, { inventory, view }, params, hosts.newHosts);
-  if (typeof procedure === 'string') throw new UsageProblem(procedure);
-  const readHost = createHostReader(procedure, read, clock);
-  const readings = new Map(
-    await Promise.all(
-      procedure.hosts.map(async ({ address }) => [address, await readHost(address, { view })] as const),
-    ),
-  );
-  // The checks run at the time of the earliest poll, or the wait for a slow host would make the other reports too old.
-  const pollTimes = allHosts(view)
-    .map(({ poll }) => poll?.at)
-    .filter((at) => at !== undefined);
-  const now = Math.min(clock.now(), ...pollTimes);
-  return { procedure, context: { now, view, readings, saved: procedure.initialState } };
 };

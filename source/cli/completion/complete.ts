@@ -3,7 +3,7 @@ import { takesNewHosts } from '../../change/procedure.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import type { ConfigEntry } from '../../disk/config.ts';
 import type { JournalHeading } from '../../disk/journal.ts';
-import { changeKindsByCommand } from '../change/plan.ts';
+import { changeKindsByCommand } from '../change/arguments.ts';
 import { LAST_CHANGE, selectLogs } from '../history.ts';
 
 /** The local files from which completion takes names. It never contacts a host. */

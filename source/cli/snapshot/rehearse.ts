@@ -12,8 +12,7 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { quote } from '../../remote/quote.ts';
 import { isLocked } from '../../session/change/lock-view.ts';
 import type { Snapshot } from '../../snapshot/format.ts';
-import { typedWords } from '../change/arguments.ts';
-import { changeKindsByCommand } from '../change/plan.ts';
+import { changeKindsByCommand, typedWords } from '../change/arguments.ts';
 import { typedOptions, withNamedTarget } from '../cluster/cluster-argument.ts';
 import { withPoll } from '../cluster/connect.ts';
 import {

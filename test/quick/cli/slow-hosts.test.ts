@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { lookUpHost } from '../../../source/change/checks/host-lookup.ts';
-import { preparePlan } from '../../../source/cli/change/plan.ts';
+import { preparePlan } from '../../../source/cli/change/prepare-plan.ts';
 import { pollOnce } from '../../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../../source/session/polling/polling.ts';
 import { problem } from '../../support/cluster/host-state.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { buildProcedure } from '../../../source/change/build-procedure.ts';
 import { changeKinds, procedures } from '../../../source/change/procedures/index.ts';
-import { changeKindsByCommand } from '../../../source/cli/change/plan.ts';
+import { changeKindsByCommand } from '../../../source/cli/change/arguments.ts';
 import { exitCode } from '../../../source/cli/exit-code.ts';
 import { createProgram } from '../../../source/cli/program.ts';
 import { configSchema } from '../../../source/disk/config-schema.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { isPlanBlocked, planPage } from '../../../source/change/describe/plan.ts';
-import { preparePlan } from '../../../source/cli/change/plan.ts';
+import { preparePlan } from '../../../source/cli/change/prepare-plan.ts';
 import { connect } from '../../../source/cli/cluster/connect.ts';
 import { wantsLink } from '../../../source/demo/machine/files.ts';
 import { parseWeaverOptions } from '../../../source/demo/machine/launch.ts';

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, it } from 'vitest';
-import { changeKindsByCommand } from '../../../source/cli/change/plan.ts';
+import { changeKindsByCommand } from '../../../source/cli/change/arguments.ts';
 import { startDemo } from '../../../source/demo/cluster.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { runCli } from '../../support/program/cli.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { impossibleReason } from '../../../../source/change/planning.ts';
 import type { ChangeKind } from '../../../../source/change/procedures/index.ts';
-import { preparePlan } from '../../../../source/cli/change/plan.ts';
+import { preparePlan } from '../../../../source/cli/change/prepare-plan.ts';
 import type { RunningChange } from '../../../../source/cluster/cluster-view.ts';
 import type { LockDecision } from '../../../../source/lock/votes.ts';
 import type { ChangeServiceParts } from '../../../../source/session/change/model.ts';

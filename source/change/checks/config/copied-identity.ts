@@ -1,0 +1,132 @@
+import { clean } from '../../../base/text/clean.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
+import { findFile } from '../../../cluster/host-layout.ts';
+import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
+import { parseEnvironmentFile } from '../../../host/files/environment-file.ts';
+import { asSetting, isHostSpecificListener } from '../../../host/files/host-specific-settings.ts';
+import { redactSettingName } from '../../../host/files/redaction.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { passedVariables } from '../../../host/startup/startup.ts';
+import { mentions } from '../../../host/startup/startup-settings.ts';
+import { parseLaunchOptions } from '../../../weave/launch-arguments.ts';
+import { type Check, type CheckContext, check, predictable, warn } from '../check.ts';
+import { addressAndHostname } from '../host-lookup.ts';
+import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
+import type { WrittenFileLookup } from './copied-files.ts';
+
+// The check that a host (the target, `id`) keeps its own name and address when it gets the environment file of another
+// (the source, `from`). Shared settings are copied. Host-specific ones, such as a peer's name, stay as the target has
+// them. The `rules` of a copy tell the two kinds apart. The check returns null to pass, or a message to block.
+
+/** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
+const hostSpecificListeners = (text = ''): readonly string[] =>
+  parseEnvironmentFile(text)
+    .entries.flatMap((entry) => [entry, ...parseLaunchOptions(entry.value).map(asSetting)])
+    .filter(isHostSpecificListener)
+    .map(({ name }) => name);
+
+type CopyLookup = (context: CheckContext) => ConfigCopy | null;
+
+/** The shared settings of a file, and the host that they come from. */
+type HostSettings = { readonly host: HostAddress; readonly settings: ReadonlyMap<string, string> };
+
+/** Matches a `--name` or `--nickname` option. */
+const SETS_NAME = /(?:^|[\s"'])--?(?:nick)?name(?:[\s="']|$)/;
+
+/**
+ * Returns the names of the settings that count as shared, but really identify their `owner`: no other host has the same
+ * value, and the value sets a peer's name or mentions the owner. `counterpart` is the other host of the copy.
+ */
+function identitySettings(
+  context: CheckContext,
+  { rules }: ConfigCopy,
+  owner: HostSettings,
+  counterpart: HostSettings,
+): readonly string[] {
+  const settingsOfMembers = membersExcept(context, owner.host, counterpart.host).map(({ facts }) =>
+    sharedSettings(facts.file.content?.reveal() ?? '', rules),
+  );
+  const settingsElsewhere = [counterpart.settings, ...settingsOfMembers];
+  const mentionsOnlyOwner = (value: string) =>
+    mentions(value, addressAndHostname(context, owner.host)) &&
+    !mentions(value, addressAndHostname(context, counterpart.host));
+  const names: string[] = [];
+  for (const [name, value] of owner.settings) {
+    const isUnique = settingsElsewhere.every((settings) => settings.get(name) !== value);
+    if (isUnique && (SETS_NAME.test(value) || mentionsOnlyOwner(value))) names.push(name);
+  }
+  return names;
+}
+
+/** Lists the names of settings for a message. A name that may be part of a secret in `fileText` is redacted. */
+const listRedacted = ({ sourceFacts }: ConfigCopy, names: readonly string[], fileText = ''): string =>
+  names.map((name) => clean(redactSettingName(name, passedVariables(sourceFacts), fileText), 80)).join(', ');
+
+/**
+ * Returns `newText` with the host-specific values of `oldText` put in, or null if that can't be done safely.
+ * `derive` leaves a setting as it is if `oldText` has no value for it.
+ */
+const withOldHostValues = ({ rules }: ConfigCopy, oldText: string, newText: string): string | null =>
+  copyEnvironmentFile(newText, oldText, { ...rules, derive: ({ value }) => value });
+
+/** Whether the target's new file keeps the host-specific values of its old file, such as its nickname. */
+function keepsHostSpecificValues(copy: ConfigCopy, oldText: string, newText: string | undefined): boolean {
+  // Without a new text, only test that the old values can be carried over at all.
+  if (newText === undefined) return withOldHostValues(copy, oldText, '') !== null;
+  // If the new text has the old values already, putting them in changes nothing.
+  return withOldHostValues(copy, oldText, newText) === newText;
+}
+
+/** Warns of settings that make weave listen on an address of the source, and that the target's new text lacks. */
+function warnOfUncopiedListeners(
+  { from, id, path }: { from: HostAddress; id: HostAddress; path: string },
+  sourceText: string | undefined,
+  newText: string | undefined,
+) {
+  const uncopied = hostSpecificListeners(sourceText).filter(
+    (name) => !hostSpecificListeners(newText).includes(name),
+  );
+  if (uncopied.length === 0) return null;
+  const advice = msg`If ${hostRef(id)} needs its own, set it in ${path} first.`;
+  return warn(msg`Not copied: ${uncopied.join(', ')}, with the address of ${hostRef(from)}. ${advice}`);
+}
+
+/**
+ * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
+ * source. Two peers that start with the same name break the mesh.
+ */
+export const keepsOwnIdentity = (
+  getCopy: CopyLookup,
+  id: HostAddress,
+  path: string,
+  written: WrittenFileLookup,
+): Check =>
+  predictable(
+    check('stays-itself', msg`${hostRef(id)} keeps its own name and address`, (context) => {
+      const copy = getCopy(context);
+      if (copy === null) return null;
+      const { rules } = copy;
+      const from = copy.from.address;
+      const oldText = findFile(copy.targetFacts, path)?.content?.reveal() ?? '';
+      const newText = written(context)?.text.reveal();
+      if (!keepsHostSpecificValues(copy, oldText, newText))
+        return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
+
+      const ofTarget = { host: id, settings: sharedSettings(oldText, rules) };
+      // The shared settings of the new text are those that came from the source.
+      const ofSource = { host: from, settings: sharedSettings(newText ?? '', rules) };
+      const sourceText = sourceFile(copy, path)?.content?.reveal();
+      const takenFromSource = listRedacted(
+        copy,
+        identitySettings(context, copy, ofSource, ofTarget),
+        sourceText,
+      );
+      const lostByTarget = listRedacted(copy, identitySettings(context, copy, ofTarget, ofSource), oldText);
+      if (takenFromSource !== '')
+        return msg`The file on ${hostRef(from)} has its own name or address in ${takenFromSource}. Edit the file by hand.`;
+      if (lostByTarget !== '')
+        return msg`The file on ${hostRef(id)} has its own name or address in ${lostByTarget}. Edit the file by hand.`;
+
+      return warnOfUncopiedListeners({ from, id, path }, sourceText, newText);
+    }),
+  );
