@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import { filesOf, imagesOf } from '../../../scripts/lab/releases.ts';
+import { runOnAll } from '../incident.ts';
 import { makeChange } from '../make-change.ts';
 import type { Site } from '../site.ts';
 import type { Trait } from '../trait.ts';
@@ -9,6 +10,13 @@ const printedByPeers = async ({ peers }: Site, script: string): Promise<string[]
 ];
 
 const passwordInUse = "docker exec weave sh -c 'echo $WEAVE_PASSWORD'";
+
+/** Makes packets to a dead host vanish, as on a routed network. An attempt to connect then hangs for two minutes. */
+const losePacketsTo = ({ runningPeers }: Site, address: string) =>
+  runOnAll(
+    runningPeers,
+    `ip neigh replace ${address} lladdr 02:00:00:00:de:ad nud permanent $(ip route get ${address} | grep -o 'dev [^ ]*')`,
+  );
 
 /** The change that follows `add`, `restart` and `remove`. */
 export const change: Trait = {
@@ -40,6 +48,7 @@ export const change: Trait = {
     fits: ({ peers }) => peers >= 3,
     change: async (site) => {
       await site.crash(site.newHost);
+      await losePacketsTo(site, site.peerAddress(site.newHost));
       await makeChange(site, ['remove-dead', site.newHost.name], { removes: site.newHost });
     },
   },

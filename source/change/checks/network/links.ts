@@ -12,9 +12,11 @@ import {
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
 import { detectPartition } from '../../../cluster/link-states.ts';
+import { weaveEndpoint } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   areLinked,
+  type Connection,
   type ConnectionFault,
   hasFault,
   isLinked,
@@ -193,7 +195,15 @@ export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: read
     const name = removedPeerName(context, id);
     const isEndpointOfRemovedHost = (address: string) =>
       (removalState.read(context.saved).endpoints ?? []).includes(address);
-    const connection = report.connections.find(
+    // `weave forget` doesn't cancel an attempt that is under way, which takes two minutes if its packets vanish.
+    // Weave makes no further one unless another target leads to the host.
+    const isLastAttempt = ({ state, address }: Connection) =>
+      (state === 'connecting' || state === 'retrying') &&
+      !report.targets.some(
+        (target) => weaveEndpoint(target) === address || isAddressOfHost(context, target, id),
+      );
+    const lasting = report.connections.filter((connection) => !isLastAttempt(connection));
+    const connection = lasting.find(
       ({ outbound, address, peer }) => peer?.name === name || (outbound && isEndpointOfRemovedHost(address)),
     );
     if (connection === undefined) return null;

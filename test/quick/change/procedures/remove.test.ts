@@ -17,6 +17,7 @@ import {
   peersLine,
   spareOf,
   stepOf,
+  traced,
   tracedAll,
   unitOf,
   worldOf,
@@ -186,6 +187,27 @@ describe('after its reset', () => {
     const forgotten = worldAt('19-golden-remove/9-after', rest)({ saved });
     expect(missing(remove, step({}).id, forgotten)).toBe('');
     expect(missing(remove, step({}).id, reset({ saved }))).toBe('block forgotten:h1');
+  });
+
+  it.each([
+    ['a first attempt that still hangs is no obstacle', 'connecting', [], ''],
+    ['a repeated attempt that still hangs is no obstacle', 'retrying', [], ''],
+    [
+      'an attempt for another spelling of the address blocks',
+      'retrying',
+      ['10.77.0.13:6783'],
+      'block forgotten:h1',
+    ],
+    ['an attempt that weave will repeat blocks', 'failed', [], 'block forgotten:h1'],
+    ['a link blocks', 'established', [], 'block forgotten:h1'],
+  ] as const)('after weave forget, %s', (_, state, targets, expected) => {
+    const address = '10.77.0.13:6783';
+    const connections = [{ address, outbound: true, state, info: '', peer: null, fault: null, retry: null }];
+    const context = worldOf({
+      looks: { [host('h1')]: { ...traced('19-golden-remove/9-after', 'h1'), targets, connections } },
+      saved: { ...saved, ...removalState.write({ endpoints: [address] }) },
+    });
+    expect(missing(remove, `forget:${host('h1')}`, context)).toBe(expected);
   });
 
   it("its address is noted with the site's port, although no peer is linked with it", () => {
