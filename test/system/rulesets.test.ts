@@ -165,6 +165,10 @@ const repairTraffic = async (sites: Sites, refused: readonly Way[], log: string[
   await expectStillRefused(sites, refused, ({ kind }) => kind === 'bridged');
 };
 
+/** Ends pending ARP lookups. One whose requests were all dropped before a repair would fail the next connection too. */
+const flushNeighbours = ({ run }: Site) =>
+  run('ip neigh flush all && nsenter --net=/run/container ip neigh flush all');
+
 /** Tests and repairs one refused connection until it works. That may open nothing else. */
 const repairConnection = async (
   sites: Sites,
@@ -183,6 +187,7 @@ const repairConnection = async (
       log.push(`On ${address}: ${command}`);
       await sites.find((site) => site.address === address)?.run(command);
     }
+    await Promise.all(sites.map(flushNeighbours));
   }
   expect(await expectStillRefused(sites, refused, (way) => way === tested)).not.toContain(
     describeWay(tested),
