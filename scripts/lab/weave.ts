@@ -50,7 +50,7 @@ export const waitForKnownPeers = (host: Host, count: number): Promise<void> =>
     return code === 0 && Number(/^ *Peers: (\d+)/m.exec(stdout)?.[1]) === count;
   });
 
-/** Waits until weave on this host has run for 5 s, if it runs. Before that, the console doesn't judge all its parts. */
+/** Waits until weave on this host has run for 5 s, if it runs. Until then, the console skips some checks. */
 export const waitUntilStarted = (host: Host): Promise<void> =>
   waitUntil(`weave on ${host.name} has run for 5 s`, async () => {
     const { stdout } = await host.attempt("docker ps --filter 'name=^/?weave$' --format '{{.Status}}'");

@@ -198,6 +198,8 @@ describe('after its reset', () => {
       ['10.77.0.13:6783'],
       'block forgotten:h1',
     ],
+    ['a target for another peer is no obstacle', 'retrying', ['10.77.0.12'], ''],
+    ['a target for another port of the host blocks', 'retrying', ['10.77.0.13:6790'], 'block forgotten:h1'],
     ['an attempt that weave will repeat blocks', 'failed', [], 'block forgotten:h1'],
     ['a link blocks', 'established', [], 'block forgotten:h1'],
   ] as const)('after weave forget, %s', (_, state, targets, expected) => {
