@@ -26,6 +26,7 @@ import {
   ring,
 } from '../../support/cluster/mesh.ts';
 import { contradictionIn } from '../../support/cluster/verdict.ts';
+import { unitFileOf } from '../../support/cluster/world.ts';
 import { clusterOf } from '../../support/demo/watched-bench.ts';
 import { shownFindings } from '../../support/plans/messages.ts';
 
@@ -239,6 +240,72 @@ describe('a single look', () => {
       '  weave reset --force',
       '  systemctl start weave.service',
     ]);
+  });
+});
+
+describe('the advice for d and e, which a password has cut off,', () => {
+  const stop = 'All files have the same password. Stop weave on d e, then start it from this console.';
+  const edit =
+    'The console cannot repair this. Edit the unit or the environment file on d e by hand, so that it has the password of the other peers.';
+  const restart = (unit: string) => [
+    '  systemctl daemon-reload',
+    `  systemctl stop ${unit}`,
+    `  systemctl start ${unit}`,
+  ];
+  const sameFiles = () => password('right');
+  const listsInUnits = (id: number): Partial<HostFacts> => ({
+    ...password(id < 3 ? 'right' : 'wrong'),
+    unitFile: unitFileOf({
+      lines: [
+        '[Service]',
+        'EnvironmentFile=/etc/sysconfig/weave',
+        `ExecStart=/usr/local/bin/weave launch ${all(5).join(' ')}`,
+      ],
+    }),
+  });
+
+  it.each([
+    [
+      'stops the unit that both have',
+      sameFiles,
+      'weave',
+      [`${stop} Run there:`, '  systemctl stop weave.service'],
+    ],
+    [
+      'stops the unit of each',
+      sameFiles,
+      'overlay',
+      [
+        `${stop} Run on d:`,
+        '  systemctl stop weave.service',
+        'Run on e:',
+        '  systemctl stop overlay.service',
+      ],
+    ],
+    [
+      'restarts the unit that both have',
+      listsInUnits,
+      'weave',
+      [`${edit} Then run there:`, ...restart('weave.service')],
+    ],
+    [
+      'restarts the unit of each',
+      listsInUnits,
+      'overlay',
+      [
+        `${edit} Then run on d:`,
+        ...restart('weave.service'),
+        'Then run on e:',
+        ...restart('overlay.service'),
+      ],
+    ],
+  ])('%s', (_, factsOf, unitOfE, expected) => {
+    const facts = Object.fromEntries(all(5).map((_, id) => [id, factsOf(id)]));
+    const given = hosts(5, facts, [], apart([3, 4], wrongPassword)).map((host, id) =>
+      id === 4 ? { ...host, peer: { ...host.peer, unit: `${unitOfE}.service` } } : host,
+    );
+    const finding = shownFindings(view(given)).find(({ id }) => id === 'password-mismatch');
+    expect(finding?.remedy).toEqual(expected);
   });
 });
 
