@@ -11,6 +11,9 @@ import type { Command, Outcome } from './remote/command.ts';
 /** A receiver of streamed bytes. It resolves with true when it can take more, or with false if it takes no more. */
 export type Sink = (bytes: Uint8Array) => Promise<boolean>;
 
+/** How to retry failed logins. `isManual`: a person has asked for it, so every backoff ends. */
+export type RetryOptions = { readonly isManual?: boolean };
+
 /** Runs commands that only read. */
 export interface RemoteShell {
   /**

@@ -4,6 +4,7 @@ import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { ViewChange } from '../findings/timeline/view-change.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
+import type { RetryOptions } from '../ports.ts';
 
 /** Something that changed in the cluster: a state, a link or a finding. */
 export type ClusterEvent = ViewChange & {
@@ -43,7 +44,7 @@ export interface Session {
   /** Calls `listener` after each change of the model. Returns a function that unsubscribes it. */
   subscribe(listener: () => void): () => void;
   /** Polls these hosts at once; all without an argument. */
-  pollNow(ids?: readonly HostAddress[]): void;
+  pollNow(ids?: readonly HostAddress[], options?: RetryOptions): void;
   /**
    * Polls all members several times a second, until the returned function is called. For people who wait for something.
    */

@@ -6,6 +6,7 @@ import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { HostEvent } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { wasRead, wasReadSince } from '../host/peer-state.ts';
+import type { RetryOptions } from '../ports.ts';
 import { waitForCondition } from './emitter.ts';
 import type { Session } from './model.ts';
 import { type HistoryReader, watchHistories } from './polling/history.ts';
@@ -27,7 +28,7 @@ export type SessionParts = {
   readonly pollerOf: (peer: HostConfig, raw?: RawAnswers) => HostPoller;
   readonly clock: Clock;
   /** Lets these hosts connect at once, although the last attempt failed a moment ago. */
-  readonly retryNow: (ids?: readonly HostAddress[]) => void;
+  readonly retryNow: (ids?: readonly HostAddress[], options?: RetryOptions) => void;
   readonly close: () => Promise<void>;
   /** How often the facts of each host are read. By default see `defaultReadInterval`. */
   readonly readInterval?: Millis;
@@ -152,9 +153,9 @@ export const openSession = (parts: SessionParts): Session => {
   return {
     snapshot,
     subscribe,
-    pollNow: (ids) => {
+    pollNow: (ids, options) => {
       timer.expectAnswers();
-      parts.retryNow(ids);
+      parts.retryNow(ids, options);
       polling.pollNow(ids);
     },
     pollFast: polling.pollFast,

@@ -1,6 +1,6 @@
 import { createQueue, createQueues } from '../base/queue.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
-import type { ChangingShell, PeerLink } from '../ports.ts';
+import type { ChangingShell, PeerLink, RetryOptions } from '../ports.ts';
 import { type ConnectionParts, createConnection } from './connection.ts';
 import type { Connection } from './connection-types.ts';
 import { createExec, type Exec } from './exec.ts';
@@ -43,7 +43,7 @@ export interface Fleet {
   /** Returns the shell for commands that change a host. A read-only session must not get it. */
   changing(id: HostAddress): ChangingShell;
   /** Ends the wait after failed logins, for these hosts or for all. */
-  retryNow(ids?: readonly HostAddress[]): void;
+  retryNow(ids?: readonly HostAddress[], options?: RetryOptions): void;
   close(): Promise<void>;
 }
 
@@ -94,12 +94,13 @@ export const createFleet = (
       },
       changing: createChangingShell(exec),
       logIn: () => connection.open().then((login) => (login.kind === 'open' ? null : login.why)),
-      retryNow: () => {
+      retryNow: (options) => {
         // Every jump host on the way has a wait of its own.
         for (let hops = peer.jump.length; hops > 0; hops--)
           jumpTo({ ...peer, jump: peer.jump.slice(0, hops) })?.retryNow();
-        // `spare` keeps its wait. A change calls this every few seconds for each host whose first connection works.
-        // If only new logins are refused, as with one-time codes, fail2ban would soon ban this machine.
+        // Only a person ends the wait of `spare`. A change calls this every few seconds for each host whose first
+        // connection works. If only new logins are refused, as with one-time codes, fail2ban would soon ban this machine.
+        if (options?.isManual) spare.retryNow();
         connection.retryNow();
         exec.retry();
       },
@@ -142,8 +143,8 @@ export const createFleet = (
       return host.link;
     },
     changing: (id) => requireHost(id).changing,
-    retryNow: (ids = [...hosts.keys()]) => {
-      for (const id of ids) hosts.get(id)?.retryNow();
+    retryNow: (ids = [...hosts.keys()], options) => {
+      for (const id of ids) hosts.get(id)?.retryNow(options);
     },
     close: async () => {
       await Promise.all([...hosts.values()].map((host) => host.close()));

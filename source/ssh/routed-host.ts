@@ -1,7 +1,7 @@
 import type { Clock, Millis } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { ExpectedPeer, HostConfig, Route } from '../host/inventory.ts';
-import type { ChangingShell, PeerLink } from '../ports.ts';
+import type { ChangingShell, PeerLink, RetryOptions } from '../ports.ts';
 
 /** All access to one host. */
 export type HostAccess = {
@@ -11,7 +11,7 @@ export type HostAccess = {
   readonly changing: ChangingShell;
   /** Logs in if necessary. Returns why that failed, or null. */
   readonly logIn: () => Promise<ConnectionProblem | null>;
-  readonly retryNow: () => void;
+  readonly retryNow: (options?: RetryOptions) => void;
   readonly close: () => Promise<unknown>;
 };
 
@@ -128,9 +128,9 @@ export const connectByRoutes = (
       // `open` returns its channel at once, so it can't wait for a search.
       open: (...args) => current.changing.open(...args),
     },
-    retryNow: () => {
+    retryNow: (options) => {
       rejections.clear();
-      for (const { access } of candidates) access.retryNow();
+      for (const { access } of candidates) access.retryNow(options);
     },
     close: () => Promise.all(candidates.map(({ access }) => access.close())),
   };

@@ -65,7 +65,7 @@ export const startChangePolls = (session: PolledSession, clock: Clock, onNewView
       polledAt = clock.now();
       awaitsPoll = true;
       const hosts = allHosts(session.snapshot().view);
-      if (isRetry || !hosts.some(hasRefusedLogin)) session.pollNow();
+      if (isRetry || !hosts.some(hasRefusedLogin)) session.pollNow(undefined, { isManual: isRetry });
       else session.pollNow(hosts.filter((host) => !hasRefusedLogin(host)).map(({ peer }) => peer.address));
     },
     stop: (): void => {

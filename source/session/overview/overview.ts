@@ -164,7 +164,7 @@ export const createOverview = (sources: ReadonlyMap<string, Promise<OverviewSour
       };
     },
     checkAgain: (name) => {
-      clusters.get(name)?.session.pollNow();
+      clusters.get(name)?.session.pollNow(undefined, { isManual: true });
       clusters.get(name)?.expireLock();
     },
   };

@@ -128,7 +128,7 @@ export const pageKeys: readonly KeyBinding[] = [
     help: 'check all peers now',
     run: ({ state, session, say }) => {
       const { at } = state();
-      session.pollNow(at.screen === 'peer' ? [at.id] : undefined);
+      session.pollNow(at.screen === 'peer' ? [at.id] : undefined, { isManual: true });
       say('Checking now.');
     },
   },

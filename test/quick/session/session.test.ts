@@ -54,7 +54,7 @@ const open = (interval = inventory.interval) => {
     inventory: { ...inventory, interval },
     clock: time.clock,
     pollerOf: (peer) => (peer === first ? one : two).poller,
-    retryNow: (ids) => retried.push(ids),
+    retryNow: (ids, options) => retried.push([ids, options]),
     close: async () => {
       closed += 1;
     },
@@ -148,8 +148,11 @@ describe('polling', () => {
     one.polls[0]?.(report);
     await advance(10);
     expect(one.polls.length).toBe(2);
-    session.pollNow([first.address]);
-    expect(retried).toEqual([undefined, [first.address]]);
+    session.pollNow([first.address], { isManual: true });
+    expect(retried).toEqual([
+      [undefined, undefined],
+      [[first.address], { isManual: true }],
+    ]);
   });
 });
 

@@ -252,7 +252,7 @@ describe('keys', () => {
       await screen.press('o');
       await screen.press('r');
       await screen.sees('Checking now.');
-      expect(screen.session.asked).toEqual([`log ${host('h1')}`, `look ${host('h1')}`]);
+      expect(screen.session.asked).toEqual([`log ${host('h1')}`, `retry ${host('h1')}`]);
       expect(screen.copied).toEqual([expect.stringMatching(/^h1 +✔ ready /)]);
       screen.session.set({ ...healthy, now: NOW + 5_000 });
       await screen.until((text) => !text.includes('Checking now.'), 'no message');

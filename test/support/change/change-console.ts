@@ -83,7 +83,7 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     },
     clock,
     pollerOf: (peer) => createHostPoller(fleet.reach(peer), peer, clock, () => 'salt'),
-    retryNow: (ids) => fleet.retryNow(ids),
+    retryNow: fleet.retryNow,
     close: () => fleet.close(),
     readInterval: 15_000 * speed,
     history: {

@@ -99,7 +99,8 @@ export function sampleSession(first: Model): Session & {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    pollNow: (ids) => void asked.push(`look ${ids === undefined ? 'all' : ids.join(' ')}`),
+    pollNow: (ids, options) =>
+      void asked.push(`${options?.isManual ? 'retry' : 'look'} ${ids === undefined ? 'all' : ids.join(' ')}`),
     filesRead: () => true,
     setInventory: () => {
       throw new Error('no change was begun');

@@ -102,6 +102,23 @@ describe('on sshd', needs('sshd'), () => {
       expect(await shell.change(change('true'))).toMatchObject({ kind: 'exited' });
     }));
 
+  it.each([
+    ['logs in again after a manual retry', true, 'exited'],
+    ['keeps its backoff after an automatic retry', false, 'unsent refused, answered'],
+  ])('a second connection that was refused %s', async (_, isManual, expected) =>
+    on(await startSshd(['MaxSessions 1']), async (shell, sshd, fleet) => {
+      const lines: string[] = [];
+      const channel = shell.open(change('echo open; cat'), (line) => void lines.push(line));
+      await expect.poll(() => lines.length, { timeout: 20_000 }).toBe(1);
+      sshd.authorize([]);
+      expect(summary(await shell.change(change('true')))).toBe('unsent refused, answered');
+      sshd.authorize([sshd.clientKey.publicKey]);
+      fleet.retryNow(undefined, { isManual });
+      expect(summary(await shell.change(change('true')))).toBe(expected);
+      channel.end();
+    }),
+  );
+
   it('waits for a free session, and runs each command once', async () =>
     on(await startSshd(['MaxSessions 1']), async (shell, { folder }) => {
       const file = join(folder, 'runs');

@@ -252,5 +252,11 @@ it('repeats a refused login only if a person asks for that', () => {
     hosts: [newHostState(peer('h1')), { ...newHostState(peer('h2')), poll }],
   });
   maintenance.send({ kind: 'retry' });
-  expect(asked).toEqual([`look ${host('h1')}`, 'look all']);
+  expect(asked).toEqual([`look ${host('h1')}`, 'retry all']);
+});
+
+it('marks only the poll that a person asks for as a manual retry', () => {
+  const { maintenance, asked } = open({ hosts: [newHostState(peer('h1'))] });
+  maintenance.send({ kind: 'retry' });
+  expect(asked).toEqual(['look all', 'retry all']);
 });
