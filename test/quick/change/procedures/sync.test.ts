@@ -257,6 +257,50 @@ describe('the unit of a host', () => {
   });
 });
 
+describe('a peer that missed adopt', () => {
+  const h4 = host('h4');
+  const handOver = `take-over:${h4}`;
+  const listInUnit = {
+    unitFile: unitFileOf({ lines: usual.trimEnd().replace('$PEERS', ids.join(' ')).split('\n') }),
+  };
+  /** The hosts as they are `now`, in a sync that began when they were as `atStart`. */
+  const later = (atStart: Parameters<typeof world>[0], now: Parameters<typeof world>[0]): CheckContext => ({
+    ...world(now),
+    saved: world(atStart).saved,
+  });
+
+  it.each<[string, string[], Record<string, Given>]>([
+    ['is handed over to its unit if the source is adopted', [handOver], { h4: listInUnit }],
+    ['is not handed over if the source is not adopted either', [], { h1: listInUnit, h4: listInUnit }],
+  ])('%s', (_, expected, given) => {
+    const steps = sync.steps(world(given).saved).map(({ id }) => id);
+    expect(steps.filter((id) => id.startsWith('take-over:'))).toEqual(expected);
+  });
+
+  it.each<[string, string, Given | Inspection, Given]>([
+    ['gets no files if it comes back during the sync', 'block adopted', notInspected('h4'), listInUnit],
+    ['gets the files if it comes back adopted', '', notInspected('h4'), {}],
+    ['gets the files if it was there from the start', '', listInUnit, listInUnit],
+  ])('%s', (_, expected, atStart, now) => {
+    const given = later({ h4: atStart }, { h4: { ...now, ...sets('WEAVE_MTU=1300') } });
+    expect([`file:${h4}`, `unit:${h4}`].map((id) => issues(sync, id, given))).toEqual([expected, expected]);
+  });
+
+  it.each<[string, string, Given]>([
+    ['is handed over once it has all copies', '', {}],
+    ['stays with Docker if the copy of its file was skipped', 'block all-copied', sets('WEAVE_MTU=1300')],
+    [
+      'stays with Docker if the copy of its unit was skipped',
+      'block all-copied, block list-in-file',
+      listInUnit,
+    ],
+  ])('%s', (_, expected, now) => {
+    const outsideUnit = unit('h4', { active: 'inactive', sub: 'dead' });
+    const given = later({ h4: { ...outsideUnit, ...listInUnit } }, { h4: { ...outsideUnit, ...now } });
+    expect(issues(sync, handOver, given)).toBe(expected);
+  });
+});
+
 it('quotes no unknown name from the files of the other host', () => {
   const odd = 'x\u001b[31m\u202ey';
   const own = { ...sets(`${odd}=${host('h1')}`), ...unitWith(`Environment=${odd}=${host('h1')}:6782`) };
