@@ -6,7 +6,8 @@ import type { ClusterView } from '../cluster-view.ts';
 import { type Drop, describeDrops, predictedDrop } from './drop.ts';
 import type { Flow } from './exceptions.ts';
 import { blockingVerdict, type TrafficPath, testOfRules } from './path-faults.ts';
-import { repairFor, routersOf } from './repair.ts';
+import { repairFor } from './repair.ts';
+import { routersOf } from './weave-network.ts';
 
 // Explains why containers on a host can't talk, and what to do. Their packets cross the bridge "weave", the host's
 // firewall, and the link vethwe-bridge to weave's router. A `TrafficPath` is what a host shows of these, and a `Drop`

@@ -3,7 +3,7 @@ import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { withDetectedSetups } from '../../cluster/host-layout.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { Drop, DropSearch } from '../../cluster/traffic/drop.ts';
-import { routersOf } from '../../cluster/traffic/repair.ts';
+import { routersOf } from '../../cluster/traffic/weave-network.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { type CountedDrop, parseDrops, traceCommand } from '../../remote/trace.ts';
 import { describeFailedProgram, linesOfKind, TEST_PORT } from '../../remote/traffic.ts';
