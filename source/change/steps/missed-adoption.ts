@@ -3,7 +3,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { ADOPT_COMMAND } from '../../host/startup/peer-list-obstacles.ts';
 import { type CheckContext, combineChecks, predictable, readsOn } from '../checks/check.ts';
 import { prepareConfigCopy } from '../checks/config/config-copy.ts';
-import { predictFactsAfterCopy } from '../checks/config/host-specific-values.ts';
+import { predictFactsAfterCopy } from '../checks/config/facts-after-copy.ts';
 import { needsAdoption, returnedPeerIsAdopted } from '../checks/config/missed-adoption.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';

@@ -12,7 +12,7 @@ import { type Check, checkOn, mergeIssues, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 import { competingStarterIssue } from '../membership/adoption.ts';
 import { type ConfigCopy, prepareConfigCopy } from './config-copy.ts';
-import { predictFactsAfterCopy } from './host-specific-values.ts';
+import { predictFactsAfterCopy } from './facts-after-copy.ts';
 import { hasUnitDependencies } from './startup.ts';
 
 // The `adopt` command makes each host start weave from a systemd unit, with the list of peers in an environment file.
