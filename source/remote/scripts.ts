@@ -37,12 +37,15 @@ import lockRelease from './scripts/lock/release.sh' with { type: 'text' };
 import lockSwap from './scripts/lock/swap.sh' with { type: 'text' };
 import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
 import probeBridge from './scripts/probe/bridge.sh' with { type: 'text' };
+import probeBridgeInputAwk from './scripts/probe/bridge-input.awk' with { type: 'text' };
+import probeBridgeProcAwk from './scripts/probe/bridge-proc.awk' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
 import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
 import containersAwk from './scripts/probe/containers.awk' with { type: 'text' };
 import probeEnvironmentAwk from './scripts/probe/environment.awk' with { type: 'text' };
 import probeEnvironment from './scripts/probe/environment.sh' with { type: 'text' };
 import probeFirewallAwk from './scripts/probe/firewall.awk' with { type: 'text' };
+import probeFirewallSimulateAwk from './scripts/probe/firewall-simulate.awk' with { type: 'text' };
 import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
@@ -50,6 +53,9 @@ import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
 import probeStart from './scripts/probe/start.sh' with { type: 'text' };
 import probeUnitAwk from './scripts/probe/unit.awk' with { type: 'text' };
 import probeUnit from './scripts/probe/unit.sh' with { type: 'text' };
+import probeUnitCommandsAwk from './scripts/probe/unit-commands.awk' with { type: 'text' };
+import probeUnitValuesAwk from './scripts/probe/unit-values.awk' with { type: 'text' };
+import probeUnitWordsAwk from './scripts/probe/unit-words.awk' with { type: 'text' };
 import probe from './scripts/probe.sh' with { type: 'text' };
 import probeUpgrade from './scripts/probe-upgrade.sh' with { type: 'text' };
 import report from './scripts/report.sh' with { type: 'text' };
@@ -103,6 +109,8 @@ const includes = {
   'lib/write.sh': libWrite,
   'lock/lease.sh': lockLease,
   'probe.sh': probe,
+  'probe/bridge-input.awk': probeBridgeInputAwk,
+  'probe/bridge-proc.awk': probeBridgeProcAwk,
   'probe/bridge.awk': probeBridgeAwk,
   'probe/containers.awk': containersAwk,
   'probe/bridge.sh': probeBridge,
@@ -110,12 +118,16 @@ const includes = {
   'probe/container.sh': probeContainer,
   'probe/environment.awk': probeEnvironmentAwk,
   'probe/environment.sh': probeEnvironment,
+  'probe/firewall-simulate.awk': probeFirewallSimulateAwk,
   'probe/firewall.awk': probeFirewallAwk,
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
   'probe/rules.sh': probeRules,
   'probe/start.sh': probeStart,
+  'probe/unit-commands.awk': probeUnitCommandsAwk,
+  'probe/unit-values.awk': probeUnitValuesAwk,
+  'probe/unit-words.awk': probeUnitWordsAwk,
   'probe/unit.awk': probeUnitAwk,
   'probe/unit.sh': probeUnit,
   'report-in-container.sh': reportInContainer,

@@ -14,10 +14,15 @@
 # be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
 # $extras names the optional facts that the console asks for, and $slowness multiplies the time limits.
 
+bridge_proc_awk=$(cat ./probe/bridge-proc.awk)
+bridge_input_awk=$(cat ./probe/bridge-input.awk)
 bridge_awk=$(cat ./probe/bridge.awk)
+bridge_awk=$bridge_proc_awk$nl$bridge_input_awk$nl$bridge_awk
 containers_awk=$(cat ./probe/containers.awk)
 rules_awk=$(cat ./lib/rules.awk)
+firewall_simulate_awk=$(cat ./probe/firewall-simulate.awk)
 firewall_awk=$(cat ./probe/firewall.awk)
+firewall_awk=$firewall_simulate_awk$nl$firewall_awk
 list_rules=$(cat ./probe/rules.sh)
 
 # running_option NAME: looks up an option of the running weave router, and returns it in the global $value.

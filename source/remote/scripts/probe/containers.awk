@@ -8,8 +8,8 @@
 #            dns-listeners ADDRESS...              where the host has UDP port 53 open, in the notation of /proc/net/udp
 #                                                  The list begins with `-`, so that it is never empty.
 #
-# From bridge.awk come `proc`, the path of /proc; `plugin_networks`, the set of Docker's networks that use weave's
-# plugin; `known["networks"]`, whether that set is complete; and the function first_line.
+# From bridge-input.awk come `plugin_networks`, the set of Docker's networks that use weave's plugin, and
+# `known["networks"]`, whether that set is complete. `proc` is the path of /proc, and first_line is in bridge-proc.awk.
 # Awk has no local variables, so functions declare them as extra parameters, after two blanks.
 
 # Whether a container is part of weave: the router, or one of its data containers.

@@ -5,6 +5,9 @@
 # - the values of variables, except plain values of weave's own variables and of harmless options,
 # - in PEERS and other lists of weave's arguments: all but peers and harmless options.
 #
+# Example: the lines `# old key` and `WEAVE_PASSWORD=abc` are shown as `#` and `WEAVE_PASSWORD=(removed)`.
+# Start reading at END, at the bottom. It feeds each character to one of the `read_` functions, by the parser's state.
+#
 # Needs:  redact.awk, and three lists of variable names, which unit.awk has found in the systemd unit:
 #           used    the variables that `weave launch` or `weave expose` uses
 #           values  the variables that hold the value of a harmless option

@@ -14,7 +14,11 @@
 #                          so the body may `unset IFS` to get normal word splitting back.
 #   $root                  a prefix for all paths. It is empty on real hosts; a simulated host of the demo is a folder.
 
+unit_words_awk=$(cat ./probe/unit-words.awk)
+unit_values_awk=$(cat ./probe/unit-values.awk)
+unit_commands_awk=$(cat ./probe/unit-commands.awk)
 unit_awk=$(cat ./probe/unit.awk)
+unit_awk=$unit_words_awk$nl$unit_values_awk$nl$unit_commands_awk$nl$unit_awk
 # systemd's folders for units, once they were asked for.
 unit_dirs=
 # What `systemctl show` says of the unit.
