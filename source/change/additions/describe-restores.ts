@@ -8,12 +8,16 @@ import { saveEach } from './capture.ts';
 import { describeAtRisk } from './describe.ts';
 import { crowdsLockRecord, saveAdditions } from './saved-additions.ts';
 
+// "Additions" are the DNS names and exposed addresses that were added to a running weave, and that a restart can lose.
+// A change saves them in the cluster's lock record, which has little room, and restores them afterwards.
+
 /** Returns the lines of a plan about the names and addresses that its steps lose and restore. */
 export const describeRestores = (steps: readonly Step[], context: CheckContext): readonly Message[] => {
   const atRisk = findAtRisk(steps, context);
   const toSave = (step: Step) =>
     saveEach(stepHosts(step), (id) => saveAdditions(atRisk.get(id) ?? NO_ADDITIONS, id));
-  const isCrowded = atRisk.size > 0 && steps.filter(stopsWeave).map(toSave).some(crowdsLockRecord);
+  const mayOverflowLockRecord =
+    atRisk.size > 0 && steps.filter(stopsWeave).map(toSave).some(crowdsLockRecord);
   const withoutNameList = restartedHosts(steps).filter((id) => {
     const { dns, dnsEntries } = containersOn(context, id) ?? {};
     return dns?.listenAddress && dnsEntries === undefined;
@@ -23,7 +27,7 @@ export const describeRestores = (steps: readonly Step[], context: CheckContext):
     lines.push(
       msg`Weave on ${listHosts(withoutNameList)} doesn't list its names. Names that were added with weave dns-add will be lost.`,
     );
-  if (isCrowded)
+  if (mayOverflowLockRecord)
     lines.push(
       'They may be too many for the lock to hold, so a resume could lose some. Save weave status dns first.',
     );

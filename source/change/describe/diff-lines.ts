@@ -1,6 +1,9 @@
 import type { FileDiff } from '../../host/files/file-diff.ts';
 import { type PanelLine, verbatimLine } from './panel.ts';
 
+// Shows the diff of a config file in a panel. A list of peers can be wider than the screen, so it also gets a short
+// form, with lines such as `+ PEERS: add 10.0.0.6`.
+
 /** Builds the panel line for a line of a diff, which begins with its sign. */
 export const diffLine = (text: string): PanelLine =>
   verbatimLine(text, text.startsWith('+') ? 'good' : 'warning');

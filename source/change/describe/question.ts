@@ -23,6 +23,9 @@ import {
 import { describeOutage, isIrreversible } from './risks.ts';
 import { renderForRun, withFullNames } from './titles.ts';
 
+// Builds the question that the operator answers before a step runs, such as "Stop weave on h1?": the panel with its
+// effects and answers (`questionPanel`), and the log's record of what was confirmed (`buildConfirmation`).
+
 /**
  * The phase in which a step waits for confirmation. Its question may also ask about later steps of the same group, such
  * as the same edit on other hosts. The keys of `shown` are the ids of all steps that it asks about.

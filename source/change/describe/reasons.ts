@@ -2,6 +2,9 @@ import { hostsIn, type Message, messageKey } from '../../base/text/message.ts';
 import { type CheckContext, type CheckRecord, checkName, mergeIssues } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 
+// One fault often fails many checks: if Docker is down on a host, its images can't be checked either. This file reduces
+// the results of a step's checks to the causes, and gives each only once.
+
 /** Returns a key that is equal for duplicate reasons. Sentences about the same unreachable hosts count as one. */
 const reasonKey = (sentence: Message, context: CheckContext | null): string => {
   const hosts = [...new Set(hostsIn(sentence))].sort();
@@ -9,8 +12,8 @@ const reasonKey = (sentence: Message, context: CheckContext | null): string => {
   return areAway ? hosts.join(' ') : messageKey(sentence);
 };
 
-/** For a check, the others that fail on the same host for the same reason. */
-const EFFECTS: Readonly<Record<string, readonly string[]>> = {
+/** By the id of a check, the ids of the checks that fail on the same host for the same reason. */
+const FOLLOW_UP_FAILURES: Readonly<Record<string, readonly string[]>> = {
   docker: ['unit-needs', 'docker-fits', 'images'],
   root: ['new-file', 'files-editable'],
   'weave-version': ['script', 'unit-needs'],
@@ -19,14 +22,14 @@ const EFFECTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Returns only the root causes. Once a check blocks, unknown results are dropped: most follow from that failure. */
-const withoutEffects = (results: readonly CheckRecord[]): readonly CheckRecord[] => {
+const rootCauses = (results: readonly CheckRecord[]): readonly CheckRecord[] => {
   // If the change is not meant for this situation at all, every other failure follows from that.
   const wrongChange = results.filter(({ isWrongChange }) => isWrongChange);
   if (wrongChange.length > 0) return wrongChange;
   const failed = results.filter(({ level }) => level === 'block');
   if (failed.length === 0) return results;
   const followsFrom = (effect: CheckRecord, cause: CheckRecord) =>
-    EFFECTS[checkName(cause)]?.includes(checkName(effect)) &&
+    FOLLOW_UP_FAILURES[checkName(cause)]?.includes(checkName(effect)) &&
     hostsIn(cause.because).some((id) => hostsIn(effect.because).includes(id));
   return failed.filter((result) => !failed.some((cause) => followsFrom(result, cause)));
 };
@@ -38,7 +41,7 @@ export const distinctReasons = (
 ): readonly CheckRecord[] => {
   const seenKeys = new Set<string>();
   const reasons: CheckRecord[] = [];
-  for (const result of withoutEffects(results)) {
+  for (const result of rootCauses(results)) {
     // A result that was merged from several has one sentence for each of them.
     const sentences = result.merged ?? [result.because];
     const unseen: Message[] = [];

@@ -9,6 +9,10 @@ import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { commandOf, receivingHosts, type Step, stepUndo } from '../steps/step.ts';
 
+// Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
+// the weave network for how long. A step's action declares what it does to weave: `stops`, `starts`, `restarts` or
+// `resets`.
+
 /** A loss of the weave network for the containers of some hosts. */
 export type Outage = {
   readonly hosts: readonly HostAddress[];

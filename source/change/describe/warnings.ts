@@ -18,6 +18,9 @@ import {
 } from './panel.ts';
 import { titleOfChange } from './titles.ts';
 
+// The operator must accept the warnings of a step's checks before the step can run. This file merges warnings that say
+// the same of different hosts, and builds the panel that asks to accept them.
+
 /** One warning as a person sees it. It may stand for the results of several checks. */
 type Warning = {
   /** The result whose text is displayed. */

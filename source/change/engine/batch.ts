@@ -5,13 +5,14 @@ import type { Run } from './run.ts';
 // An edit that restarts nothing goes to one peer first. Once it is verified there, the other peers get it at once,
 // as a batch. Each peer keeps its own step, with its own checks, log entries, result and undo.
 
-const batchOf = (step: Step | undefined): string | undefined => commandOf(step)?.batch;
+/** Returns the name that the steps of one batch share, such as `list`. Undefined if the step is in no batch. */
+const batchNameOf = (step: Step | undefined): string | undefined => commandOf(step)?.batch;
 
 /** Whether this edit was carried out and verified on some peer. */
 const hasWorkedOnOnePeer = ({ procedure, saved, phases }: Run, batch: string): boolean =>
   procedure.steps(saved).some((step, index) => {
     const phase = phases[index];
-    return batchOf(step) === batch && phase?.phase === 'done' && !phase.already;
+    return batchNameOf(step) === batch && phase?.phase === 'done' && !phase.already;
   });
 
 /**
@@ -20,12 +21,12 @@ const hasWorkedOnOnePeer = ({ procedure, saved, phases }: Run, batch: string): b
  */
 export const batchCandidates = (run: Run, step: Step): readonly Step[] => {
   const { procedure, saved, confirmedGroup, sent } = run;
-  const batch = batchOf(step);
+  const batch = batchNameOf(step);
   if (batch === undefined || !confirmedGroup?.has(step.id) || !hasWorkedOnOnePeer(run, batch)) return [];
   const candidates: Step[] = [];
   for (const [index, later] of procedure.steps(saved).entries()) {
     if (index <= run.at) continue;
-    if (batchOf(later) !== batch || sent.has(later.id) || run.phases[index]?.phase !== 'waiting') break;
+    if (batchNameOf(later) !== batch || sent.has(later.id) || run.phases[index]?.phase !== 'waiting') break;
     if (confirmedGroup.has(later.id)) candidates.push(later);
   }
   return candidates;
@@ -34,7 +35,9 @@ export const batchCandidates = (run: Run, step: Step): readonly Step[] => {
 /** Returns the saved state that tells whoever resumes how far beyond the current step commands may have been sent. */
 export const captureBatch = ({ procedure, saved, phases, sent, at }: Run): SavedState => {
   const isSentAhead = (step: Step, index: number): boolean =>
-    index > at && batchOf(step) !== undefined && (sent.has(step.id) || phases[index]?.phase === 'running');
+    index > at &&
+    batchNameOf(step) !== undefined &&
+    (sent.has(step.id) || phases[index]?.phase === 'running');
   return changeState.write({ lastStepOfBatch: procedure.steps(saved).findLast(isSentAhead)?.id });
 };
 
@@ -45,5 +48,5 @@ export const captureBatch = ({ procedure, saved, phases, sent, at }: Run): Saved
 export const recordedBatch = (steps: readonly Step[], at: number, recorded: SavedState): readonly Step[] => {
   const { lastStepOfBatch } = changeState.read(recorded);
   const last = steps.findIndex(({ id }) => id === lastStepOfBatch);
-  return steps.slice(at + 1, last + 1).filter((step) => batchOf(step) !== undefined);
+  return steps.slice(at + 1, last + 1).filter((step) => batchNameOf(step) !== undefined);
 };

@@ -4,6 +4,10 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 
+// A parallel step sends a command to several hosts at once, but the engine judges one outcome per step. This file
+// merges the hosts' outcomes. One is `unsent` if the command was not sent, and `lost` if it is not known how it ended.
+// The fence is a wrapper on the host that refuses a command unless the cluster's lock there is ours.
+
 /** How the command of a parallel step ended on one host. */
 export type HostOutcome = { readonly on: HostAddress; readonly outcome: Outcome };
 

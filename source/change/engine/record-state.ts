@@ -3,13 +3,16 @@ import type { Step } from '../steps/step.ts';
 import { captureBatch } from './batch.ts';
 import type { Run, RunEffect, StepPhase } from './run.ts';
 
+// A run (a change in progress) keeps its current step and its saved state in the lock record, which is stored on the
+// hosts. That lets another console resume the run if this one dies. This file builds what is stored there.
+
 /**
  * Returns the saved state for the journal and the lock record. It includes which steps had nothing to do or were
  * skipped, so that whoever resumes sees the same steps.
  */
 export const stateToRecord = (run: Run): SavedState => {
   const { procedure, phases, saved } = run;
-  const before = changeState.read(saved);
+  const alreadySaved = changeState.read(saved);
   const idsWhere = (
     matches: (phase: StepPhase | undefined) => boolean,
     previousIds: readonly string[] | undefined,
@@ -25,8 +28,11 @@ export const stateToRecord = (run: Run): SavedState => {
     ...saved,
     ...captureBatch(run),
     ...changeState.write({
-      unchangedSteps: idsWhere((phase) => phase?.phase === 'done' && phase.already, before.unchangedSteps),
-      skippedSteps: idsWhere((phase) => phase?.phase === 'skipped', before.skippedSteps),
+      unchangedSteps: idsWhere(
+        (phase) => phase?.phase === 'done' && phase.already,
+        alreadySaved.unchangedSteps,
+      ),
+      skippedSteps: idsWhere((phase) => phase?.phase === 'skipped', alreadySaved.skippedSteps),
     }),
   };
 };

@@ -68,9 +68,9 @@ export const offerRollback = ([run, effects]: RunUpdate, step: Step): RunUpdate 
   const hasStartedBefore = allSteps(run).some(
     (earlier, at) => at < run.at && run.sent.has(earlier.id) && startsWeave(earlier),
   );
-  if (phase?.phase !== 'failed' || !startsWeave(step) || hasStartedBefore || !canRollBack(run))
-    return [run, effects];
+  const isFirstStart = startsWeave(step) && !hasStartedBefore;
+  if (phase?.phase !== 'failed' || !isFirstStart || !canRollBack(run)) return [run, effects];
   if (!context || !procedure.rollback?.isCalledFor(context, stepHosts(step))) return [run, effects];
-  const [next, more] = startRollback({ ...run, rollbackCause: phase.why }, step, context.now);
-  return [next, [...effects, ...more]];
+  const [next, rollbackEffects] = startRollback({ ...run, rollbackCause: phase.why }, step, context.now);
+  return [next, [...effects, ...rollbackEffects]];
 };

@@ -10,6 +10,10 @@ import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
 import { loggedAcceptances, loggedOperators } from './record.ts';
 
+// A change can be interrupted and then resumed by another operator, on another machine. The "handover" is the summary
+// that the cluster's lock record keeps for them: what is done, what may have run, and what is left. A stage is one or
+// more steps that the operator sees as one.
+
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 
 /** Classifies a step as done, skipped, not done, or one that may have run. */

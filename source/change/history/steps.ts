@@ -3,6 +3,10 @@ import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID } from '../steps/step.ts';
 import type { LogReader } from './log-reader.ts';
 
+// Turns the log of a change into the list of steps in its record; `loggedSteps`, at the end, is the entry point. A step
+// with a command usually logs `arrived` when it begins, `intent` before the command, `outcome` after it, and `verified`
+// once its checks prove the result.
+
 /**
  * One step in the record of a change. The log has a step id for each host, such as `stop:10.0.0.1`. Consecutive ids
  * with the same title are merged into one recorded step.

@@ -36,6 +36,10 @@ import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { type NewPassword, passwordParams } from './params/password.ts';
 import { warnOfShortPassword, warnOfSubstitute } from './params/password-warnings.ts';
 
+// The `password` command, which sets, changes or removes the password with which weave encrypts. It edits the
+// environment files of all peers, and then restarts them together. The password is kept out of the saved state, so much
+// of this file is about how a change that was interrupted and resumed finds it again.
+
 /** `isOnFirstHost`: the first host has the new password in its files, from where whoever resumes reads it. */
 const passwordState = defineState({
   isOnFirstHost: flagField('password-written'),

@@ -18,6 +18,10 @@ import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
+// The `remove-dead` command. A dead peer can't hand over the IP addresses that it owns, so another peer takes them with
+// `weave rmpeer`. Before that, the peers get a "tombstone": a record of the removal, which prevents a second one. The
+// command also takes an old peer name, such as a reinstalled host leaves behind.
+
 /**
  * Builds the steps of `remove-dead`: confirm that the host is dead, write tombstones, run rmpeer, and forget
  * the peer.

@@ -31,6 +31,9 @@ import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 import { captureTargetChanges, updateTargetsSteps } from '../steps/update-targets.ts';
 
+// The `sync` command, for peers whose config files have drifted apart. It copies the environment files and the systemd
+// unit of one peer (the `source`) to all others. Settings that belong to one host, such as its name, are not copied.
+
 /** Returns the pre-check of a copy from the peer `source` to the `others`. `ids` has all peers. */
 const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: readonly string[]): Step => {
   const from = source.address;

@@ -19,6 +19,9 @@ import type { Procedure } from '../procedure.ts';
 import { hostAddresses, type Step, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
 import type { PlanContent } from './plan-schema.ts';
 
+// Turns a planned change into the data of a plan file (see `plan-schema.ts`), which a person can review before `apply`
+// runs it. The file is meant to be passed on, so secrets are redacted, and its texts name hosts by address.
+
 const stepKinds = { command: 'command', human: 'manual', 'check-only': 'check' } as const;
 
 const shownLines = (parts: readonly FilePart[]): string[] =>

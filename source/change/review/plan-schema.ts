@@ -1,6 +1,9 @@
 import * as z from 'zod';
 import { partsSchema } from '../../base/text/stored-message.ts';
 
+// The format of a plan file. `weave-console plan --out` saves one for a review, and `apply` compares it with a new plan
+// before it changes anything. `planSchema`, near the end, puts the parts together.
+
 const text = z.string();
 const texts = z.array(text);
 

@@ -3,6 +3,12 @@ import { render } from '../../base/text/render.ts';
 import { readLoggedText } from '../history/logged-text.ts';
 import type { PlanContent } from './plan-schema.ts';
 
+// Before a reviewed plan is applied, its warnings are compared with those of a new plan. Their texts may differ
+// although they say the same: the hosts may be in another order, or another release may have reworded them. So they are
+// compared by a key. The key of "h2 h1 can't reach port 6783" is, with addresses in place of h1 and h2:
+//   within one release   [["h1","h2"]," can't reach port 6783"]
+//   between releases     [["h1","h2"],"6783"]
+
 type Check = PlanContent['checks'][number];
 
 /** Returns the parts with each list of hosts as one sorted item, since every config has its own order of hosts. */
@@ -35,6 +41,7 @@ const valuesIn = (text: string): readonly string[] =>
  */
 export const createWarningKey = (reviewed: PlanContent, isSameRelease: boolean) => {
   const hasParts = reviewed.checks.every(({ level, parts }) => level !== 'warn' || parts);
+  // `readLoggedText` finds these addresses in a plain text. Each is mapped to itself, so that no host is renamed.
   const addresses = new Map(reviewed.hosts.map(({ address }) => [address, address]));
   return ({ text, parts }: Check): string => {
     const items = withHostLists(

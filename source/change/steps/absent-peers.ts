@@ -3,6 +3,9 @@ import type { CheckContext } from '../checks/check.ts';
 import { acceptedAbsentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import { optionalReason, type Step } from './step.ts';
 
+// A change can go on without a peer that is away, once a person has accepted its absence in the pre-check. This file
+// decides which steps are then left out, and what remains to be done on that host.
+
 /**
  * Whether the host of a step can't take it now: it can't be read, or the step needs its weave, which doesn't
  * answer.

@@ -6,6 +6,9 @@ import type { Command } from '../../remote/command.ts';
 import type { Check, CheckContext, CheckRecord } from '../checks/check.ts';
 import type { SavedState } from '../saved-state.ts';
 
+// Defines the action of a step (see `step.ts`): a command on one or several hosts, manual work by the operator, or
+// nothing but checks. An action is only a description. Nothing here sends a command.
+
 /** A command, and the host that gets it. */
 export type HostCommand = { readonly on: HostAddress; readonly command: Command<'changes'> };
 

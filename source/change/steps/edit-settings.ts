@@ -11,6 +11,9 @@ import { changeState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
 import { hostAddresses, type Step, step } from './step.ts';
 
+// Steps that edit variables in a peer's environment files, as `set` and `password` do, and steps that restore those
+// files from their backups in a rollback. None of them restarts weave, which reads the files only when it starts.
+
 /** How the environment files of a host are edited, and any fields of the steps that replace the defaults. */
 type EditOptions = Partial<Step> & {
   /** The first part of the steps' ids. */

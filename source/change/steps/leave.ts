@@ -21,6 +21,9 @@ import { type Step, step, waitUpTo } from './step.ts';
 import { cannotUndo } from './undo.ts';
 import { disableUnitStep } from './unit.ts';
 
+// How a running peer leaves the cluster, for `remove` and `replace`. Its systemd unit is disabled, and then `weave
+// reset` hands the IP addresses that it owns over to another peer. For a dead peer, see `dead-peer.ts`.
+
 /** How many names of attached containers are saved for the record of the change. */
 const MAX_SAVED_CONTAINERS = 50;
 

@@ -12,6 +12,9 @@ import { parallelAction } from './action.ts';
 import { restartTogetherStep } from './restart-together.ts';
 import { hostAddresses, type Step, type StepFields, step } from './step.ts';
 
+// Steps and checks for a change of the MTU, the largest packet size on the weave network. Weave takes the MTU from its
+// files only when it creates its bridge, and the bridge outlives a restart. So a step sets it on the existing bridges.
+
 /** Returns the MTU of weave's bridge on a host; null if it has none, or that is not known. */
 export const currentMtu = (context: CheckContext, id: HostAddress): number | null => {
   const networkPath = lookUpHost(context, id).facts?.path;
@@ -37,9 +40,9 @@ const hostsWithOtherMtu = (
 export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check => {
   const title = mtu === 'default' ? 'Every bridge has the default MTU' : `Every bridge has the MTU ${mtu}`;
   return checkOn(ids, 'mtu', title, (context) => {
-    const others = hostsWithOtherMtu(context, ids, mtu);
+    const withOtherMtu = hostsWithOtherMtu(context, ids, mtu);
     return mergeIssues([
-      others.length === 0 ? null : msg`The bridge on ${listHosts(others)} has another MTU.`,
+      withOtherMtu.length === 0 ? null : msg`The bridge on ${listHosts(withOtherMtu)} has another MTU.`,
       ...ids.map((id) =>
         checkHostFacts(context, id, ({ path }) => {
           if (path?.bridge.known) return null;

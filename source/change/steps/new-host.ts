@@ -21,6 +21,9 @@ import { type Step, step } from './step.ts';
 import { undoByHand } from './undo.ts';
 import { copyUnitSteps, installUnitStep } from './unit.ts';
 
+// The steps for one host that joins a running cluster: copy the files of an existing peer (its `source`), start weave,
+// and run `weave prime`, which waits until the new peer knows who owns which addresses. `join.ts` puts them together.
+
 /** A host that joins a running cluster. */
 export type NewHost = {
   readonly host: HostConfig;

@@ -41,6 +41,9 @@ import { captureBeforeRestarts, comeBackChecks } from './restart.ts';
 import { hostAddresses, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
+// Restarts weave on several peers at the same time. That is needed for a setting that all peers must share, such as the
+// password: a peer that restarted alone with a new one could not link with the others.
+
 /** The line of a plan that names the outage. */
 export const OUTAGE = `All containers lose the weave network at the same time, for about ${RESTART_SECONDS.together} s.`;
 

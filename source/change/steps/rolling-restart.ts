@@ -29,6 +29,9 @@ import {
 import type { Step } from './step.ts';
 import { hostAddresses } from './step.ts';
 
+// The checks and steps for restarting all peers one at a time, so that the rest of the cluster keeps working. The
+// restart of one peer is called its "turn". The steps of a turn are in `restart.ts`.
+
 /**
  * Returns the checks that warn before one peer restarts: if weave is not enabled at boot, or may come back with
  * another version. They also read the host's packages, because a reboot may update Docker.

@@ -16,6 +16,10 @@ import { restartTogetherStep } from './restart-together.ts';
 import { finalCheck, hostAddresses, type Step } from './step.ts';
 import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
+// The rollback of `set` and `password`, for when weave doesn't work with the new settings. It restores each peer's
+// environment files from their backups, and restarts the peers that may run with the new ones. The pre-check, a
+// change's first step, saves what the rollback needs to know.
+
 /**
  * What a change saves about its rollback. `wouldSplit` is set if the peers' files differed in the password or
  * the port before the change: peers that restart with these files would refuse each other.

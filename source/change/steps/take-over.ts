@@ -11,6 +11,9 @@ import { commandAction } from './action.ts';
 import { perPeerFields, type Step, step, waitUpTo } from './step.ts';
 import { nothingToUndo, undoByCommands } from './undo.ts';
 
+// On a host that is being adopted, Docker may still be what starts weave's container at boot. Once the host has its
+// systemd unit and environment file, the step in this file puts the unit in charge, without restarting weave.
+
 /**
  * Returns the step that makes systemd, instead of Docker, responsible for starting the running weave.
  * @param plannedFacts Predicts the state of the host once its new unit and environment file are written.

@@ -1,6 +1,9 @@
 import { joinMessages } from '../../base/text/message.ts';
 import type { Step } from './step.ts';
 
+// A change may end with optional work of several kinds, such as `weave forget` on each peer and renaming a file.
+// Putting their steps into one group lets the operator confirm or skip them all at once.
+
 /**
  * Returns the optional steps at the end of a change as one question. `kinds` has the steps of each kind of
  * work. A skip is explained by the last step, so the one that matters most comes last.

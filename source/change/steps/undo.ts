@@ -13,6 +13,9 @@ import { backupPath } from '../../host/files/environment-paths.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 
+// Every step tells the operator how to undo it. This file builds those texts. The commands in them are only shown, for
+// a person to run.
+
 /** How a step is undone: it leaves nothing to undo, it can't be undone, or a person does what the text says. */
 export type Undo = { readonly kind: 'none' | 'impossible' | 'manual'; readonly text: Message };
 

@@ -25,6 +25,10 @@ import { type ChangedFile, type CommandAction, commandAction } from './action.ts
 import { type Step, type StepFields, step } from './step.ts';
 import { deleteFileCommand, restoreFileCommands, type Undo, undoByCommands } from './undo.ts';
 
+// The steps that install, copy or disable weave's systemd unit on a host. A unit may come with further files: drop-ins,
+// which override its settings, and targets that start it at boot. The "standard unit" is the one in Weave's guide, and
+// a `siteUnit` is one that the console's config supplies instead.
+
 /** The new text of a systemd unit, or of one of its drop-ins or targets (.target files). */
 export type UnitChange = {
   /** The path of the drop-in or target, or null for the unit itself. */

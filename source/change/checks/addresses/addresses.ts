@@ -89,9 +89,9 @@ const ownersOtherThan = (
   owners: readonly PeerRef[],
 ): readonly PeerRef[] => {
   const names = ids.map((id) => weavePeerName(context, id));
-  const others = owners.filter(({ name }) => !names.includes(name));
+  const unmatchedOwners = owners.filter(({ name }) => !names.includes(name));
   const hostsWithoutName = names.filter((name) => name === null).length;
-  return others.length > hostsWithoutName ? others : [];
+  return unmatchedOwners.length > hostsWithoutName ? unmatchedOwners : [];
 };
 
 const describeUnreachable = (owners: readonly PeerRef[]): string =>

@@ -13,6 +13,9 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, predictable } from '../check.ts';
 import { hostCheck, lookUpHost } from '../host-lookup.ts';
 
+// All peers must run with the same IP range (`--ipalloc-range`), from which containers get their addresses. This file
+// looks for another range in a host's files before weave starts there, and in weave's report afterwards.
+
 /** Returns the IP range that the peers other than `id` report now; null if none does. */
 const rangeOfOthers = (context: CheckContext, id: HostAddress): string | null =>
   usualRange(context.view.peers.filter((peer) => peer.id !== id).map((peer) => lookUpHost(context, peer.id)));

@@ -55,8 +55,9 @@ export const sidesAsPlanned = ({ kept, reset }: Split): Check => {
   return mandatoryCheck('sides', title, ({ view }) => {
     const sides = findSides(view);
     const [keptSide, ...furtherKeptSides] = sides.filter((side) => side.some((id) => kept.includes(id)));
-    const others = sides.filter((side) => side !== keptSide).flat();
-    const isResetAsPlanned = others.length === reset.length && others.every((id) => reset.includes(id));
+    const peersOnOtherSides = sides.filter((side) => side !== keptSide).flat();
+    const isResetAsPlanned =
+      peersOnOtherSides.length === reset.length && peersOnOtherSides.every((id) => reset.includes(id));
     const areKeptOnOneSide = keptSide !== undefined && furtherKeptSides.length === 0;
     if (areKeptOnOneSide && isResetAsPlanned) return null;
     const current = sides.length > 0 ? msg`: ${formatSides(sides)}` : '';

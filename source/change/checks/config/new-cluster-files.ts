@@ -38,12 +38,12 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
     const from = hostWithMostSettings(context, ids);
     const kept = from === null ? new Map() : sharedFileSettings(context, from);
     return checkFactsOfEach(context, readableHosts(context, ids), ({ file }, id) => {
-      const differing = [...sharedFileSettings(context, id)].filter(
+      const lostSettings = [...sharedFileSettings(context, id)].filter(
         ([name, value]) => kept.get(name) !== value,
       );
-      if (differing.length === 0) return whyNotEditable(id, file);
+      if (lostSettings.length === 0) return whyNotEditable(id, file);
       const content = file.content?.reveal();
-      const names = differing
+      const names = lostSettings
         .map(([name]) => clean(redactSettingName(name, undefined, content), 80))
         .join(', ');
       const advice = 'Make them the same by hand.';
@@ -59,12 +59,13 @@ export const noPeerEntryDropped = (ids: readonly HostAddress[]): Check =>
   checkOn(ids, 'strangers', 'PEERS names nobody else', (context) =>
     mergeIssues(
       readableHosts(context, ids).map((host) => {
-        const others = resolvePeerList(context, launchPeers(lookUpHost(context, host).facts) ?? []).filter(
-          (entry) => !ids.includes(entry),
-        );
-        if (others.length === 0) return null;
+        const droppedEntries = resolvePeerList(
+          context,
+          launchPeers(lookUpHost(context, host).facts) ?? [],
+        ).filter((entry) => !ids.includes(entry));
+        if (droppedEntries.length === 0) return null;
         return warn(
-          msg`PEERS on ${hostRef(host)} names ${listNames(others)}, which the config here doesn't have. The new list drops it.`,
+          msg`PEERS on ${hostRef(host)} names ${listNames(droppedEntries)}, which the config here doesn't have. The new list drops it.`,
         );
       }),
     ),

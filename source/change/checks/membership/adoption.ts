@@ -185,7 +185,8 @@ const launchSettings = (facts: HostFacts): ReadonlyMap<string, string> => {
     all.filter(([name, value]) => {
       const isOption = name.startsWith('--');
       if (isOption) return name !== '--no-restart';
-      return variables.has(name) && !/PEER/.test(name) && value !== '';
+      const mayHoldPeerList = /PEER/.test(name);
+      return variables.has(name) && !mayHoldPeerList && value !== '';
     }),
   );
 };

@@ -7,6 +7,10 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
+// When a check finds that other hosts can't reach weave's port on a host, this file builds the firewall commands that
+// would let them in. The commands are only shown as advice. A `Repair` has the `commands`, and a sentence on how to
+// keep their effect over a reboot (`lasting`).
+
 /** A host whose weave port is closed to others. `sources` has their entries in PEERS. */
 export type ClosedHost = {
   readonly id: HostAddress;
@@ -46,17 +50,17 @@ const repairTable = (name: string, repairIn: RepairBuilder): readonly Repair[] =
 const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): readonly Repair[] => {
   const { facts } = lookUpHost(context, id);
   const peers = sources.map((entry) => facts?.file.resolved[entry] ?? hostPart(entry));
-  const network = facts?.path;
+  const networkFacts = facts?.path;
   // The firewall is read only where weave runs.
-  if (!network?.firewall?.known || !peers.every(isIpv4)) return [];
+  if (!networkFacts?.firewall?.known || !peers.every(isIpv4)) return [];
   const repairIn: RepairBuilder = (firewall) => {
     // `repairFor` needs the rule that drops the packets. Assume that it is the policy of the INPUT chain.
-    const assumedDrop = predictedDrop('link', { kind: 'policy' }, network);
+    const assumedDrop = predictedDrop('link', { kind: 'policy' }, networkFacts);
     return repairFor(context.view, id, { ...assumedDrop, ...firewall }, { peers, port });
   };
 
   // The suspects are the host's firewalls whose rules don't show whether they drop the packets.
-  const suspects = network.unjudgedFilters;
+  const suspects = networkFacts.unjudgedFilters;
   if (suspects.some(({ kind }) => kind === 'firewalld'))
     return [repairIn({ owner: 'firewalld', tool: 'nft' })];
   const repairs = suspects.flatMap((suspect) => {

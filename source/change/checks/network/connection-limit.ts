@@ -8,6 +8,9 @@ import { type Check, check, mergeIssues } from '../check.ts';
 import { lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { type CopySourceLookup, obstaclesToIssues } from '../service/start.ts';
 
+// Weave refuses connections beyond its `--conn-limit`, and each peer needs one to every other. So a cluster can outgrow
+// the limit when hosts are added.
+
 /**
  * Checks that weave's connection limit lets the `members` and the new `hosts`, which get the files of
  * `copySource`, all link.
@@ -20,6 +23,7 @@ export const connectionLimitAllows = (
   check('conn-limit', "Weave's connection limit allows all links", (context) => {
     const needed = members.length + hosts.length - 1;
     const source = copySource(context) ?? hosts[0] ?? UNKNOWN_HOST;
+    // The new hosts get the files of `source`, so there the limit of its next start counts, too.
     const limitOf = (id: HostAddress): number => {
       const host = lookUpHost(context, id);
       const running = runningConnectionLimit(host) ?? Number.POSITIVE_INFINITY;
@@ -29,14 +33,14 @@ export const connectionLimitAllows = (
         connectionLimit(nextOptions(host.facts)('conn-limit'), nextVersion(host.facts)),
       );
     };
-    const restart = members.length > 0 ? msg`, then run ${consoleCommand('restart', '--all')}` : '';
+    const restartAdvice = members.length > 0 ? msg`, then run ${consoleCommand('restart', '--all')}` : '';
     const obstacleOn = (id: HostAddress) => {
       const limit = limitOf(id);
       if (limit >= needed) return null;
       return fatalObstacle(
         (on) =>
           msg`The connection limit of weave on ${on} is ${limit}, and each peer will need ${needed} links.`,
-        msg`Give weave launch --conn-limit ${2 * needed} there${restart}.`,
+        msg`Give weave launch --conn-limit ${2 * needed} there${restartAdvice}.`,
       );
     };
     return mergeIssues(

@@ -203,10 +203,10 @@ export const peerForgotten = (on: HostAddress, id: HostAddress, itsTargets: read
         (target) => weaveEndpoint(target) === address || isAddressOfHost(context, target, id),
       );
     const lasting = report.connections.filter((connection) => !isLastAttempt(connection));
-    const connection = lasting.find(
+    const remainingConnection = lasting.find(
       ({ outbound, address, peer }) => peer?.name === name || (outbound && isEndpointOfRemovedHost(address)),
     );
-    if (connection === undefined) return null;
-    return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${connection.state}).`;
+    if (remainingConnection === undefined) return null;
+    return msg`${hostRef(on)} still has a connection to ${hostRef(id)} (${remainingConnection.state}).`;
   });
 };

@@ -29,6 +29,7 @@ type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
 
 /**
  * Returns the containers as saved state, each as the line `ID NAME METHOD ADDRESSES` that `parseSavedContainer` reads.
+ * For example: `3f2a9c1d7b4e web attach 10.32.0.5/12`. Several addresses are joined by commas.
  */
 const save = (containers: readonly SavedContainer[], id: HostAddress): SavedState =>
   containerState.write(

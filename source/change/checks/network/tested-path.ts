@@ -3,6 +3,10 @@ import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
+// A traffic test sends real packets between hosts, so a step may reuse an earlier result to save time. This file tells
+// whether anything on the path of those packets has changed since the test. `facts.path` is what was read of a host's
+// part of that path, such as its bridge and firewall.
+
 /**
  * Returns what decides on a host whether packets get through, in a form to compare. Null if some of it is not
  * known.

@@ -7,6 +7,9 @@ import { SECRET_NAME } from '../../../weave/harmless-patterns.ts';
 import { type Rollout, refusedSettings, weaveSettings } from '../../../weave/settings.ts';
 import { defineParams, type ParamsSpec } from '../../params.ts';
 
+// Parses the arguments of `set`, as in `set WEAVE_MTU=1376 --unset WEAVE_NO_FASTDP`, from the command line or from a
+// line typed in the console. It refuses what `set` must not change, and chooses how the peers restart (the "rollout").
+
 /** The variables that `set` changes (null removes one), and the kind of restart that applies them all. */
 export type SettingsChange = { readonly values: Assignments; readonly rollout: Rollout };
 
