@@ -7,6 +7,9 @@ import type { HostAddress } from '../host/inventory.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { currentContainers } from './containers.ts';
 
+// Indexes which container or host has each IP address on the weave network, and finds addresses that are in use twice.
+// Hosts are read at different times, so an address that has just passed to another container may seem to have two.
+
 type Peers = Pick<ClusterView, 'peers'>;
 
 /** A container that has an address on the weave network, or a host that has it by `weave expose`. */

@@ -5,6 +5,9 @@ import type { HostReport } from './ipam/owners.ts';
 import type { ReportedLinks } from './link-states.ts';
 import type { IndirectPeers } from './partial-mesh.ts';
 
+// Finds the pairs of peers that should have a direct link and don't, and guesses which end is at fault. Otherwise one
+// peer that loses its links would make all other peers look degraded, too.
+
 /** The two ends of a link. */
 export type PeerPair = readonly [HostAddress, HostAddress];
 
@@ -38,12 +41,12 @@ export function findMissingLinks(
 ): readonly MissingLink[] {
   const pairs = unlinkedPairs(linksByPeer).filter(([a, b]) => !indirect.get(a)?.has(b));
   if (pairs.length === 0) return [];
-  const endsByPeer = Map.groupBy(pairs.flat(), (id) => id);
+  const missingEndsByPeer = Map.groupBy(pairs.flat(), (id) => id);
   // A working link to a peer without a report suggests that this end is healthy, so it offsets a missing link.
   const linksToSilent = (id: HostAddress) =>
     linksByPeer.get(id)?.established.filter((to) => !linksByPeer.has(to)).length ?? 0;
   const blame = new Map(
-    [...endsByPeer].map(([id, missingEnds]) => [id, missingEnds.length - linksToSilent(id)]),
+    [...missingEndsByPeer].map(([id, missingEnds]) => [id, missingEnds.length - linksToSilent(id)]),
   );
   const notJoined = new Set(reports.flatMap(({ id, report }) => (hasRing(report) ? [] : id)));
   const findAtFault = (ends: PeerPair): readonly HostAddress[] => {

@@ -7,6 +7,9 @@ import { areAllHoldersKnown, holdersOf } from './address-holders.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
 import { currentContainers } from './containers.ts';
 
+// A container keeps the DNS servers that it was created with. This file finds those that have since gone away, such as
+// weaveDNS (weave's name server for containers) after Docker's bridge got another address.
+
 /** A name server that containers of one host were started with, and that is not there. */
 export type MissingNameServer = {
   readonly host: HostAddress;
@@ -47,7 +50,8 @@ const whyMissing = (
   containers: readonly Container[],
 ): MissingNameServer['cause'] | null => {
   if (server.startsWith('127.')) return null;
-  if (localAddresses.includes(server))
+  const isOnThisHost = localAddresses.includes(server);
+  if (isOnThisHost)
     return listeners.some((listener) => listener === server || listener === '0.0.0.0') ? null : 'closed';
   const isOnWeaveNetwork = containers.some(({ addresses }) =>
     addresses.some((cidr) => rangesOverlap(cidr, server)),

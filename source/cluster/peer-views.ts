@@ -21,7 +21,7 @@ export function buildPeerViews(
   indirect: IndirectPeers,
   { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
 ): readonly PeerView[] {
-  const differing = findDrift(members, results);
+  const hostsByDriftKind = findDrift(members, results);
   const atFault = new Set(missingLinks.flatMap((link) => link.atFault));
   return members.map((host): PeerView => {
     const id = host.peer.address;
@@ -33,7 +33,7 @@ export function buildPeerViews(
     const refOrGuess = directory.likely?.id === id ? directory.likely.ref : ref;
     const ring = ringForPeer(id, refOrGuess?.name, clusters);
     const share = shareInRing(ring, refOrGuess?.name, Boolean(ref));
-    const driftKinds = differing.filter(({ hosts }) => hosts.includes(id)).map(({ kind }) => kind);
+    const driftKinds = hostsByDriftKind.filter(({ hosts }) => hosts.includes(id)).map(({ kind }) => kind);
     return {
       id,
       host,

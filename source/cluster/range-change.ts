@@ -4,6 +4,9 @@ import { isSameRange } from '../host/address.ts';
 import type { Host } from '../host/host-state.ts';
 import { nextRange } from '../host/startup/next-launch.ts';
 
+// Detects that a host's config files name another IP range for containers than the one in use. That does no harm until
+// weave next starts there and deletes its address data.
+
 /**
  * A difference between the IP range in use and the one in a host's config files.
  * `next` is empty if they turn address allocation off.
@@ -24,12 +27,12 @@ export const findRangeChange = (
   clusterRange: string | null,
 ): RangeChange | null => {
   const next = nextRange(facts);
-  const accepted = [clusterRange, report?.ipam?.range].flatMap((range) => range || []);
-  const [inUse] = accepted;
+  const rangesInUse = [clusterRange, report?.ipam?.range].flatMap((range) => range || []);
+  const [inUse] = rangesInUse;
   if (next === null || inUse === undefined) return null;
   const staysWithoutAllocation = next === '' && !report?.ipam;
   if (staysWithoutAllocation) return null;
-  return accepted.some((range) => isSameRange(range, next)) ? null : { inUse, next };
+  return rangesInUse.some((range) => isSameRange(range, next)) ? null : { inUse, next };
 };
 
 /**

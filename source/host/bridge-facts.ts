@@ -156,11 +156,13 @@ const readDatapath = (
 ): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {
   const kind = fields.first('bridge-kind');
   const downVxlan = fields.first('vxlan-down') ?? '';
+  // A line is `PEER TIME`, or `PEER TIME recent`.
   const sleeveSince = fields.all('sleeve-since').flatMap((line) => {
     const [peer = '', text = '', recent] = line.split(' ');
     const at = Date.parse(text);
     return Number.isNaN(at) ? [] : { peer, time: new Date(at).toISOString(), isRecent: recent === 'recent' };
   });
+  // A line is `CONTAINER MAC,MAC`.
   const macs = fields
     .all('container-mac')
     .map(splitFirstWord)
@@ -173,6 +175,7 @@ const readDatapath = (
   };
 };
 
+/** Parses a line such as `iptables-legacy weave`. The second word is there if that backend has weave's rules. */
 const readOtherIptables = (fields: ProbeFields): Pick<BridgeFacts, 'otherIptables'> => {
   const [tool, content] = splitFirstWord(fields.first('firewall-other') ?? '');
   const hasWeaveRules = content === 'weave';

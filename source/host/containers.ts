@@ -149,6 +149,7 @@ const readAttached = (fields: ProbeFields): readonly Container[] => {
     fields.all('host-name').map((line) => splitFirstWord(clean(line, 300).replace(/\.+$/, ''))),
   );
   const serversById = new Map<string, readonly string[]>();
+  // A line is `SERVER,SERVER ID ID`: a list of name servers, and the containers that use it.
   for (const line of fields.all('name-servers')) {
     const [list = '', ...ids] = line.split(' ');
     const servers = splitList(list).filter(isIpv4);
@@ -183,6 +184,7 @@ const readDnsEntries = (fields: ProbeFields): readonly DnsEntry[] | undefined =>
 const readDns = (fields: ProbeFields): HostDns | undefined => {
   const local = readDeviceAddresses(fields);
   const sockets = fields.first('dns-listeners')?.split(' ');
+  // The line looks like `172.17.0.1:53 weave.local yes`.
   const [address, domain = '', byProxy] = fields.first('weave-dns')?.split(' ') ?? [];
   if (local === undefined || sockets === undefined || address === undefined) return undefined;
   return {

@@ -2,6 +2,9 @@ import type { ConnectionProblem } from './connection-problem.ts';
 import { currentHost, type HostState } from './host-state.ts';
 import { type ExpectedPeer, type HostConfig, loginName } from './inventory.ts';
 
+// A route is one way to log in to a peer by SSH: at its address, by a name in ssh_config, or through another peer.
+// Some routes may lead to the wrong machine, so this file checks that the host that answered is the expected peer.
+
 /** Returns the settings with which SSH really reaches a host: those of the route that has worked, or else its own. */
 export const loginInUse = ({ peer, poll }: HostState): HostConfig => poll?.route?.login ?? peer;
 

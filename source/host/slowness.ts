@@ -1,6 +1,9 @@
 import type { Millis } from '../base/time.ts';
 import type { HostConfig } from './inventory.ts';
 
+// An overloaded host needs longer time limits, or it would seem broken. This file measures by which factor, from the
+// first output of the probe, the shell script that collects a host's facts.
+
 /** How slow a host was seen to be. A host that is quick has no such value. */
 export type Slowness = {
   /** How many times the usual time limits it needs. */
@@ -29,7 +32,7 @@ export const limitFactor = ({ timeout = USUAL_TIMEOUT }: HostConfig, seen = 1): 
 
 /**
  * Matches the line that the probe prints before anything else: the hundredths of a second for one program, load and
- * processors.
+ * processors. `= pace 4 12.50 2` means 40 ms, at a load of 12.5 on 2 processors.
  */
 export const PACE_LINE = /^= pace (\d{1,6})(?: (\d{1,5}\.\d\d) ([1-9]\d{0,4}))?.*\n/m;
 

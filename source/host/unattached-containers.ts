@@ -2,6 +2,11 @@ import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import type { ProbeFields } from './probe-fields.ts';
 
+// Parses what the probe, a shell script run on each host, prints about containers that are not on the weave network:
+//
+//   = unattached-container 0123456789ab db created        id, name, state
+//   = failed-container 0123456789ab always "no network"   id, restart policy, and maybe Docker's error as JSON
+
 /** Whether a word is the first 12 digits of a container's id. */
 export const isContainerId = (word: string): boolean => /^[0-9a-f]{12}$/.test(word);
 

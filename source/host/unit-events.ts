@@ -1,3 +1,9 @@
+// Turns systemd's messages about weave's unit into starts, stops and failures. For example, these two make one event,
+// `failed` with the cause `exit code 1`:
+//
+//   weave.service: Main process exited, code=exited, status=1/FAILURE
+//   weave.service: Failed with result 'exit-code'.
+
 /** A start, stop or failure of weave's unit. `wall` is its time by the console's clock. */
 export type UnitEvent = { readonly wall: number } & (
   | {

@@ -15,6 +15,9 @@ import {
 import { displayName } from '../describe/peer-status.ts';
 import { describeSearchNotes } from '../describe/search-notes.ts';
 
+// Turns the words of `traffic FROM TO[:PORT]`, such as `web db:5432`, into the request for a connection test: which
+// container connects, and to which name or address.
+
 /** What a connection test tries to reach: a container, a DNS name or an IPv4 address. Without a port it pings. */
 export type Target = { readonly name: string; readonly port: number | null };
 

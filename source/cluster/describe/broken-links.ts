@@ -29,11 +29,11 @@ function brokenPairs({ peers }: ClusterView): Map<HostAddress, Set<HostAddress>>
 export const describeBrokenLinks = memoize((view: ClusterView): readonly string[] => {
   const pairs = brokenPairs(view);
   const worstFirst = [...pairs].sort(([, a], [, b]) => b.size - a.size);
-  return worstFirst.flatMap(([id, others]) => {
-    if (others.size === 0) return [];
+  return worstFirst.flatMap(([id, unlinkedIds]) => {
+    if (unlinkedIds.size === 0) return [];
     // This sentence covers these pairs, so they are removed from the peers that come later.
-    for (const other of others) pairs.get(other)?.delete(id);
-    const unlinkedPeers = view.peers.filter((peer) => others.has(peer.id));
+    for (const other of unlinkedIds) pairs.get(other)?.delete(id);
+    const unlinkedPeers = view.peers.filter((peer) => unlinkedIds.has(peer.id));
     const isAlone = unlinkedPeers.length > 1 && unlinkedPeers.length === view.peers.length - 1;
     const partners = isAlone ? 'any peer' : renderForView(view, listHosts(unlinkedPeers));
     return `${displayName(view, id)} has no link to ${partners}.`;

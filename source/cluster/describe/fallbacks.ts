@@ -8,6 +8,9 @@ import { bridgeMtu, trafficPaths } from '../traffic/path-faults.ts';
 import { type Fallback, fallbacks, hasStaleFlows } from '../transport.ts';
 import { findWeavePort } from '../weave-port.ts';
 
+// Weave carries packets by fast datapath (VXLAN in the kernel). If its heartbeats don't arrive, a link falls back to
+// the slower sleeve. This file groups such links, and tells a path with too small an MTU from a blocked port.
+
 /** Links that fell back from fast datapath to sleeve, and that have one host in common, and so probably one cause. */
 type FallbackGroup = {
   readonly host: HostAddress;
@@ -79,7 +82,8 @@ export const diagnoseFallback = (
   const paths = trafficPaths(view).filter(({ id }) => hosts.includes(id));
   // The largest MTU of these hosts' bridges; 0 if none is known.
   const mtu = Math.max(0, ...paths.map((path) => bridgeMtu(path) || 0));
-  if (possibleMtu < mtu) {
+  const isPathMtuTooSmall = possibleMtu < mtu;
+  if (isPathMtuTooSmall) {
     const lowerMtu = consoleCommand('set', `WEAVE_MTU=${possibleMtu - (possibleMtu % 4)}`);
     return {
       because:

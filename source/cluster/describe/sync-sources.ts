@@ -8,6 +8,8 @@ import { peerListRule } from '../rules/peer-list-rules.ts';
 import { createRuleContext, type Rule, type RuleResult } from '../rules/rule.ts';
 import { hostDisplayName } from './peer-status.ts';
 
+// A sync copies weave's configuration from one peer, the source, to the others. This file ranks the possible sources.
+
 type Peers = Pick<ClusterView, 'peers' | 'outside'>;
 
 const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {

@@ -6,6 +6,9 @@ import type { PeerReport, Transport } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { linkEnds } from '../transport.ts';
 
+// Describes how the links between peers carry traffic: by fast datapath (`fastdp`) in the kernel, or by the slower
+// `sleeve`. Each end of a link chooses by itself. A line looks like `sleeve, encrypted, MTU 1376: from h1 to h2 h3.`
+
 /** Returns how the links of a peer carry traffic: `fastdp`, `sleeve`, `mixed`, or `-` if it has no link. */
 export const describeDatapath = memoize(({ connections }: PeerReport): string => {
   const [first = '-', ...others] = new Set(connections.flatMap(({ transport }) => transport?.name ?? []));
@@ -21,16 +24,16 @@ const formatTransport = ({ name, isEncrypted, mtu }: Transport): string => {
 /** Says how each end of each link carries traffic: first the ends that differ, then what all others do. */
 export const describeTransports = (view: Pick<ClusterView, 'peers'>): readonly Message[] => {
   const byTransport = groupsBy(linkEnds(view), ({ transport }) => formatTransport(transport));
-  const [usual, ...others] = byTransport.sort((a, b) => b.length - a.length);
-  if (usual === undefined) return [];
-  const differing = others.map((group) => {
+  const [usualEnds, ...unusualGroups] = byTransport.sort((a, b) => b.length - a.length);
+  if (usualEnds === undefined) return [];
+  const unusualLines = unusualGroups.map((group) => {
     const directions = groupsBy(group, ({ from }) => from).map(
       (ends) => msg`${hostRef(ends[0].from)} to ${listHosts(ends.map(({ to }) => to).sort())}`,
     );
     return msg`${formatTransport(group[0].transport)}: from ${joinMessages(directions, ', from ')}.`;
   });
   return [
-    ...differing,
-    `${formatTransport(usual[0].transport)}: all ${others.length > 0 ? 'other ' : ''}links.`,
+    ...unusualLines,
+    `${formatTransport(usualEnds[0].transport)}: all ${unusualGroups.length > 0 ? 'other ' : ''}links.`,
   ];
 };

@@ -7,6 +7,7 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { nameWithAddress } from '../describe/peer-status.ts';
 import type { AddressSpace } from './ring.ts';
 
+// Counts the used and free container addresses, and finds the peer that owns a given address.
 // Weave's ring divides the cluster's IP range among the peers. Each entry gives its owner `size` addresses, starting at
 // the address `token`. Peers may hold different versions of the ring, and `rings[0]` is the one that most hold.
 

@@ -12,6 +12,10 @@ import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { type LinkFault, reportedLinks } from '../link-states.ts';
 import { groupByOwnership, type HostReport } from './owners.ts';
 
+// A new cluster hands out no container addresses until a quorum of its peers has agreed how to divide them.
+// `weave prime` starts that election and waits for it. This file reads its progress from the peers' status reports,
+// and detects a quorum that doesn't fit the size of the cluster.
+
 /**
  * The state of `weave prime` on one peer, by its last report.
  * Prime holds the election that first divides the addresses. Its result, who owns which, is the "address data".
@@ -69,7 +73,7 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
   const answers = poll?.kind === 'report';
   const report = answers ? poll.report : (lastReport?.report ?? null);
   const links = report && reportedLinks(report, peer, view.memory.directory);
-  const others = view.peers.map(({ id }) => id).filter((id) => id !== peer);
+  const otherMembers = view.peers.map(({ id }) => id).filter((id) => id !== peer);
   const allocated = groupByAllocation(view);
   const split = view.quorum.ipam.phase === 'split';
   const allAgree = allocated.differ.length + allocated.without.length === 0;
@@ -80,9 +84,9 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
     answers,
     stopped: peerView.state === 'stopped',
     up: Math.max(1, report?.peers.length ?? 1),
-    missing: others.filter((id) => !links?.sees.has(id)),
+    missing: otherMembers.filter((id) => !links?.sees.has(id)),
     faults: links?.faults ?? [],
-    pending: others.filter((id) => links?.states.get(id) === 'pending'),
+    pending: otherMembers.filter((id) => links?.states.get(id) === 'pending'),
     allocated,
     split,
     done: !split && answers && allocated.agree.includes(peer) && allAgree,

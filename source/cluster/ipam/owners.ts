@@ -14,6 +14,8 @@ import {
   seesPeer,
 } from '../../weave/peer-report.ts';
 
+// Answers questions about the owners of container addresses from the peers' status reports: which owners can't be
+// reached, whether the peers agree on the owners, and which live peers belong to no known host.
 // Weave's ring divides the IP addresses into ranges. Each ring entry has the first address of a range (`token`), the
 // peer that owns it (`owner`), and whether the reporting peer can reach that owner (`known`).
 

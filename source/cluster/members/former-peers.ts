@@ -5,8 +5,11 @@ import { runsWeave } from '../../host/peer-state.ts';
 import { ringEntries } from '../../weave/peer-report.ts';
 import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
 
+// A host normally counts as a member if it is in PEERS, the list of peers with which each host launches weave. But a
+// peer that was down during a removal still lists the removed host. This file recognises such leftover entries.
+
 /** Whether addresses are allocated, and every peer that the reports know of is one of these hosts. */
-const accountForAllPeers = (hosts: readonly HostState[]): boolean => {
+const areAllKnownPeersAmong = (hosts: readonly HostState[]): boolean => {
   const names = new Set(hosts.map(({ lastReport }) => lastReport?.report.name));
   const reports = hosts.flatMap((host) => currentReport(host) ?? []);
   const owners = reports.flatMap((report) => ringEntries(report).map(({ owner }) => owner));
@@ -30,13 +33,14 @@ export const findFormerPeers = (
   if (areAllEqual) return [];
   const rarelyListed = hosts.filter(({ peer }) => {
     const listsWithoutHost = hostsPerList.filter((ids) => !ids.has(peer.address));
-    return listsWithoutHost.length < lists.length && listsWithoutHost.length >= majorityOf(lists.length);
+    const isInSomeList = listsWithoutHost.length < lists.length;
+    return isInSomeList && listsWithoutHost.length >= majorityOf(lists.length);
   });
   // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.
   if (rarelyListed.some(runsWeave)) return [];
   const isFormerPeer = (host: HostState): boolean => {
     const hasData = host.reading?.kind === 'facts' ? host.reading.facts.leftovers.volume : null;
-    return hasData === null ? accountForAllPeers(hosts.filter((other) => other !== host)) : !hasData;
+    return hasData === null ? areAllKnownPeersAmong(hosts.filter((other) => other !== host)) : !hasData;
   };
   return rarelyListed.filter(isFormerPeer).map(({ peer }) => peer.address);
 };

@@ -5,6 +5,9 @@ import { isLive } from '../../weave/peer-report.ts';
 import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
 import type { ListedMembers } from './listed-members.ts';
 
+// The console may have reached only one host of a cluster. This file works out from that host what to expect of the
+// other members: their IP addresses and weave's names for them.
+
 /** A peer that the console has not reached yet, as described by a host that lists it as a member (usually in PEERS). */
 export type ListedPeer = ExpectedPeer & {
   /** The host name or IP address by which it is listed. */
@@ -30,7 +33,7 @@ export const describeListedPeers = (host: HostState, listed: ListedMembers): rea
     isLive(row) && row.peer ? { ...row.peer, address: row.address } : [],
   );
   const linkByIp = new Map([...dialedByAnyPeer, ...ownLinks].map((link) => [hostPart(link.address), link]));
-  const others = listed.members
+  const listedPeers = listed.members
     .filter((entry) => entry !== listed.itself)
     .map((entry): ListedPeer => {
       const ip = ipOf(entry, listed);
@@ -38,10 +41,10 @@ export const describeListedPeers = (host: HostState, listed: ListedMembers): rea
       return { entry, ip, name: link?.name ?? null, nickname: link?.nickname ?? null };
     });
   // If just one peer has no link, and just one owner of addresses is unreachable, they are likely the same.
-  const unlinked = others.filter(({ name }) => name === null);
-  const [owner, ...more] = findUnreachableOwners(currentReports([host]));
-  if (unlinked.length !== 1 || owner === undefined || more.length > 0) return others;
-  return others.map((peer) => (peer.name === null ? { ...peer, nickname: owner.nickname } : peer));
+  const unlinked = listedPeers.filter(({ name }) => name === null);
+  const [owner, ...furtherOwners] = findUnreachableOwners(currentReports([host]));
+  if (unlinked.length !== 1 || owner === undefined || furtherOwners.length > 0) return listedPeers;
+  return listedPeers.map((peer) => (peer.name === null ? { ...peer, nickname: owner.nickname } : peer));
 };
 
 /**
@@ -49,11 +52,13 @@ export const describeListedPeers = (host: HostState, listed: ListedMembers): rea
  * another member or, if it has none, the address by which it lists itself.
  */
 export const ownClusterAddresses = (host: HostState, listed: ListedMembers): readonly string[] => {
-  const others = listed.members.flatMap((entry) =>
+  const otherMemberIps = listed.members.flatMap((entry) =>
     entry === listed.itself ? [] : (ipOf(entry, listed) ?? []),
   );
   const hostAddresses = host.lastReading?.facts.addresses ?? [];
-  const adjacent = hostAddresses.filter(({ subnet }) => others.some((ip) => rangesOverlap(subnet, ip)));
+  const adjacent = hostAddresses.filter(({ subnet }) =>
+    otherMemberIps.some((ip) => rangesOverlap(subnet, ip)),
+  );
   if (adjacent.length > 0) return adjacent.map(({ ip }) => ip);
   const ip = listed.itself === null ? null : ipOf(listed.itself, listed);
   return ip === null ? [] : [ip];

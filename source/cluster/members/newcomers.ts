@@ -5,6 +5,9 @@ import { hasRing } from '../../weave/peer-report.ts';
 import type { HostReport } from '../ipam/owners.ts';
 import { hostsInState, okResult, problemResult, type RuleResult } from '../rules/rule.ts';
 
+// The consistency rules mostly take the majority's settings to be right. But several new hosts with a wrong setting can
+// outnumber the cluster that they try to join. They are recognised by having no ring, weave's table of addresses.
+
 /** Returns the peers that run without address data although others have it: they have not joined the cluster yet. */
 export const findNewcomers = (reports: readonly HostReport[]): readonly HostAddress[] => {
   const withoutRing = reports.filter(({ report }) => !hasRing(report)).map(({ id }) => id);

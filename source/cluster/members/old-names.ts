@@ -5,6 +5,9 @@ import type { PeerRef } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { findUnreachableOwners, reportsSeeingPeer, type UnreachableOwner } from '../ipam/owners.ts';
 
+// Weave records the owners of container addresses by peer name, an id that looks like a MAC address. A reinstalled
+// host may get a new name, and its old one then keeps addresses that nobody can hand out.
+
 /** A peer name that owns addresses, and that no known host has any more. */
 export type OldName = UnreachableOwner & {
   /** The peer that has its nickname now, as after a new installation; null unless there is exactly one. */

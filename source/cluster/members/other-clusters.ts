@@ -6,6 +6,9 @@ import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
 
+// The config may by mistake include hosts of a second weave cluster, which must not be treated as broken members.
+// This file tells them apart by PEERS (each host's list of peers), and by the peers that their weave knows.
+
 /** The hosts of the config that belong to another cluster, each with its peers there. */
 export type ForeignHosts = ReadonlyMap<HostAddress, readonly string[]>;
 
@@ -74,7 +77,8 @@ export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResol
 
   const isForeign = (host: HostState, list: MemberList): boolean => {
     const { peer, lastReport, lastReading } = host;
-    if (list.some((id) => id !== peer.address && main.has(id))) return false;
+    const listsPeerOfMainCluster = list.some((id) => id !== peer.address && main.has(id));
+    if (listsPeerOfMainCluster) return false;
     const knownNames = knownPeerNames(host);
     if (knownNames.some((name) => mainNames.has(name))) return false;
     if (main.has(peer.address)) {

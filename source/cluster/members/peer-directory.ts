@@ -100,8 +100,8 @@ function likelyOwner(
   hosts: readonly HostState[],
   refs: ReadonlyMap<HostAddress, PeerRef>,
 ): PeerDirectory['likely'] {
-  const [nameless, ...others] = hosts.filter(({ peer }) => !refs.has(peer.address));
-  if (nameless === undefined || others.length > 0) return null;
+  const [nameless, ...furtherNameless] = hosts.filter(({ peer }) => !refs.has(peer.address));
+  if (nameless === undefined || furtherNameless.length > 0) return null;
   if (nameless.lastReading || nameless.lastReport) return null;
   const names = new Set([...refs.values()].map(({ name }) => name));
   const [ref, ...more] = findUnreachableOwners(currentReports(hosts))
@@ -120,15 +120,17 @@ function indexEndpoints(hosts: readonly HostState[]): ReadonlyMap<string, HostAd
       endpoints.set(endpoint, isShared ? null : id);
     }
   }
-  // A host that is down can't say where it listens, and the config may have only a name for it.
+  // A host without any report hasn't said where it listens, and the config may have only a name for it.
   // So the addresses that the other peers dial are matched to such hosts.
-  const down = new Set(hosts.filter(({ lastReport }) => !lastReport).map(({ peer }) => peer.address));
-  if (down.size === 0) return endpoints;
+  const neverReported = new Set(
+    hosts.filter(({ lastReport }) => !lastReport).map(({ peer }) => peer.address),
+  );
+  if (neverReported.size === 0) return endpoints;
   const hostOf = createEntryResolver(hosts);
   for (const { address, outbound } of hosts.flatMap((host) => currentReport(host)?.connections ?? [])) {
     if (!outbound || endpoints.has(address)) continue;
     const id = hostOf(address);
-    if (id !== null && down.has(id)) endpoints.set(address, id);
+    if (id !== null && neverReported.has(id)) endpoints.set(address, id);
   }
   return endpoints;
 }

@@ -14,12 +14,13 @@ export const columnLabels = (names: readonly string[]): readonly string[] => {
   const lines: string[][] = [];
   for (let fromEnd = height; fromEnd > 0; fromEnd -= 1)
     lines.push(columns.map((letters) => letters.at(-fromEnd) ?? ' '));
-  const differing = lines.filter((line) => new Set(line).size > 1);
+  const linesThatVary = lines.filter((line) => new Set(line).size > 1);
   const tellsNamesApart = (shown: typeof lines) => {
     const labels = names.map((_, column) => shown.map((line) => line[column]).join());
     return new Set(labels).size === names.length;
   };
   let lineCount = 1;
-  while (lineCount < differing.length && !tellsNamesApart(differing.slice(-lineCount))) lineCount += 1;
-  return differing.slice(-lineCount).map((line) => line.join(''));
+  while (lineCount < linesThatVary.length && !tellsNamesApart(linesThatVary.slice(-lineCount)))
+    lineCount += 1;
+  return linesThatVary.slice(-lineCount).map((line) => line.join(''));
 };

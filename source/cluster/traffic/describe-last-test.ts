@@ -4,6 +4,9 @@ import type { ClusterView } from '../cluster-view.ts';
 import { changedSinceTest } from './path-faults.ts';
 import { type TrafficTest, trafficVerdict } from './traffic-test.ts';
 
+// Describes the last traffic test, which sent packets between the hosts as containers do. A test that passed is
+// stale once a host's firewall rules have changed, or the host shows a new fault.
+
 /** Returns the time since a test ended. `now` is wall-clock time. */
 export const testAge = (test: TrafficTest, now: number): number => {
   const startedAt = test.wall;

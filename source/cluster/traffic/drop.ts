@@ -6,6 +6,9 @@ import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 
+// A `Drop` is a firewall rule, or the policy of a chain, that stops packets which weave or its containers need.
+// This file defines it, predicts one from a host's listed rules, and puts it into sentences for the user.
+
 /** A name that needs no quotes. Only such names go into the commands that people paste. */
 const PLAIN_NAME = /^[\w/][\w./+-]{0,99}$/;
 
@@ -15,7 +18,7 @@ export const dropSchema = z.lazy(() => {
   // Such a text is only displayed, so it is cleaned and shortened instead of refused.
   const shownOnly = z.string().transform((raw) => clean(raw, 300));
   return z.object({
-    /** What is dropped. `lookup` is DNS. `link` is the packets between weave's routers, which carry all others. */
+    /** The kind of traffic that is dropped. `lookup` is DNS. `link` is the traffic between weave's routers. */
     packets: z.enum(['ping', 'tcp', 'lookup', 'link']),
     /**
      * The evidence. `trace`: the kernel traced a test packet to the rule. `counter`: the rule's counter rose in the
@@ -86,7 +89,8 @@ export const predictedDrop = (
   { runsUfw, hasFirewalldChains, droppedLookups }: BridgeFacts,
 ): Drop => {
   // Lookups and the routers' packets are addressed to the host itself. Those between containers pass through it.
-  const hook = packets === 'lookup' || packets === 'link' ? 'input' : 'forward';
+  const isAddressedToHost = packets === 'lookup' || packets === 'link';
+  const hook = isAddressedToHost ? 'input' : 'forward';
   const builtInChain = hook.toUpperCase();
   const chain = verdict.kind === 'rule' ? verdict.chain : builtInChain;
   const rule = verdict.kind === 'rule' ? verdict.position : null;
@@ -112,7 +116,7 @@ export const predictedDrop = (
   return { ...drop, resolver };
 };
 
-const PACKETS: Readonly<Record<Drop['packets'], string>> = {
+const TRAFFIC_DESCRIPTIONS: Readonly<Record<Drop['packets'], string>> = {
   ping: 'pings between containers',
   tcp: 'TCP between containers',
   lookup: 'the lookups of containers in weaveDNS',
@@ -141,7 +145,7 @@ const nameRule = ({ tool, family, table, chain, rule }: Drop): string => {
  * Returns the sentences that quote a rule, and say what it drops and whose it is.
  * `packetsText` names the packets, as in `TCP between containers`.
  */
-export const describeDrop = (drop: Drop, packetsText = PACKETS[drop.packets]): string => {
+export const describeDrop = (drop: Drop, packetsText = TRAFFIC_DESCRIPTIONS[drop.packets]): string => {
   const rule = nameRule(drop);
   const owner = describeOwner(drop);
   if (drop.seenBy === 'reading') {
@@ -167,7 +171,8 @@ const ruleKey = (drop: Drop): string => JSON.stringify({ ...drop, packets: undef
 export const describeDrops = (drops: readonly Drop[], tested?: string): string => {
   const descriptions = groupsBy(drops, ruleKey).map((group) => {
     const [drop] = group;
-    const packetsText = group.length > 1 ? 'the packets between containers' : PACKETS[drop.packets];
+    const packetsText =
+      group.length > 1 ? 'the packets between containers' : TRAFFIC_DESCRIPTIONS[drop.packets];
     return describeDrop(drop, tested ?? packetsText);
   });
   return descriptions.join(' ');

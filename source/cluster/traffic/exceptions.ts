@@ -87,7 +87,7 @@ const arpBetween = ({ family }: Drop, ends: Exception): readonly Exception[] =>
 
 /** Returns the firewall exceptions for the links between weave's routers. */
 const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): readonly Exception[] => {
-  const withPeers = (addresses: readonly string[], packets: Exception): readonly Exception[] => {
+  const exceptionForPeers = (addresses: readonly string[], packets: Exception): readonly Exception[] => {
     if (addresses.length === 0) return [];
     return [isLeaving(drop) ? { ...packets, targets: addresses } : { ...packets, sources: addresses }];
   };
@@ -97,11 +97,11 @@ const betweenRouters = (drop: Drop, { peers, encrypted, port }: WeaveNetwork): r
   const guarded = drop.tool !== 'nft' && drop.table === 'filter' ? encrypted : [];
   const unguarded = peers.filter((peer) => !guarded.includes(peer));
   return [
-    ...withPeers(peers, { protocol: 'tcp', ports: [port] }),
-    ...withPeers(unguarded, { protocol: 'udp', ports: [port, vxlanPort] }),
-    ...withPeers(guarded, { protocol: 'udp', ports: [port] }),
-    ...withPeers(guarded, { protocol: 'udp', ports: [vxlanPort], isEncrypted: true }),
-    ...withPeers(encrypted, { protocol: 'esp' }),
+    ...exceptionForPeers(peers, { protocol: 'tcp', ports: [port] }),
+    ...exceptionForPeers(unguarded, { protocol: 'udp', ports: [port, vxlanPort] }),
+    ...exceptionForPeers(guarded, { protocol: 'udp', ports: [port] }),
+    ...exceptionForPeers(guarded, { protocol: 'udp', ports: [vxlanPort], isEncrypted: true }),
+    ...exceptionForPeers(encrypted, { protocol: 'esp' }),
   ];
 };
 
@@ -155,7 +155,7 @@ const wantedPackets = (drop: Drop, weave: WeaveNetwork, flow: Flow | undefined):
  */
 export const exceptionsFor = (drop: Drop, weave: WeaveNetwork, flow?: Flow): readonly Exception[] =>
   wantedPackets(drop, weave, flow).map((exception) => {
-    if (drop.hook === 'forward') return exception;
-    // The other hooks know only one of the two links.
+    const hookKnowsBothLinks = drop.hook === 'forward';
+    if (hookKnowsBothLinks) return exception;
     return isLeaving(drop) ? { ...exception, inLink: undefined } : { ...exception, outLink: undefined };
   });

@@ -14,6 +14,9 @@ import {
   type TrafficTest,
 } from './traffic-test.ts';
 
+// A traffic test sends packets between pairs of hosts, and one broken host makes many pairs fail. This file groups
+// the failed pairs by their likely cause, so that each cause is reported once. See `groupFailures` for the order.
+
 /** Failures that probably have one cause, from a traffic test, which sends packets between pairs of hosts. */
 export type FailureGroup = {
   readonly failure: TrafficFailure;

@@ -15,8 +15,11 @@ const ufwRuleComesFirst = (drop: Drop): boolean => {
   return true;
 };
 
-/** Whether the dropped packets are replies from this host. Only weave's router (`link`) opens connections itself. */
-const dropsOwnReplies = (drop: Drop): boolean => drop.hook === 'output' && drop.packets !== 'link';
+/** Whether the dropped packets are replies from this host. Only weave's router opens connections itself. */
+const dropsOwnReplies = (drop: Drop): boolean => {
+  const isTrafficOfRouters = drop.packets === 'link';
+  return drop.hook === 'output' && !isTrafficOfRouters;
+};
 
 /** Whether the `ufw` command can describe these packets. It has no syntax for pings, or for requiring IPsec. */
 const hasUfwSyntax = ({ protocol, isEncrypted }: Exception): boolean => protocol !== 'icmp' && !isEncrypted;

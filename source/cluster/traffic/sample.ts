@@ -1,3 +1,7 @@
+// Chooses the pairs of hosts between which a traffic test sends packets. The number of pairs grows with the square of
+// the hosts, so a large cluster gets a random sample. The hosts form a circle, and each sends to those at the same
+// distances ahead of it: with the distances 1 and 3, h1 sends to h2 and h4, and h2 to h3 and h5.
+
 /** Up to this many hosts, every pair is tested. */
 export const MAX_HOSTS_FOR_ALL_PAIRS = 30;
 
@@ -42,12 +46,12 @@ export const choosePairs = <Host>(
   const drawn = hosts.flatMap((from, index) =>
     distances.map((distance) => [from, hosts[(index + distance) % hosts.length] as Host] as const),
   );
-  const isMissing = ([from, to]: readonly [Host, Host]) => {
+  const isMissingFromSample = ([from, to]: readonly [Host, Host]) => {
     if (!hosts.includes(from) || !hosts.includes(to)) return false;
     const distance = (hosts.indexOf(to) - hosts.indexOf(from) + hosts.length) % hosts.length;
     return !distances.includes(distance);
   };
   // The pairs of `also` may at most double the work.
-  const pairs = [...drawn, ...also.filter(isMissing).slice(0, drawn.length)];
+  const pairs = [...drawn, ...also.filter(isMissingFromSample).slice(0, drawn.length)];
   return only === undefined ? pairs : pairs.filter((pair) => pair.includes(only));
 };

@@ -23,7 +23,9 @@ type NamedSide = { readonly peers: readonly HostAddress[]; readonly text: Messag
 
 /**
  * Returns the peers that held the other cluster's first election: the `received` list in weave's error
- * `IP allocation was seeded by different peers`. Returns null for any other text.
+ * below. Returns null for any other text.
+ *
+ *     IP allocation was seeded by different peers (received: [12:e0:96:5c:ff:26(h1)], ours: [ba:51:d1:bb:da:ff(h7)])
  */
 export function readSeeds(info: string): readonly PeerRef[] | null {
   const list = /\(received: \[([^\]]*)\], ours: /.exec(info)?.[1];
@@ -59,8 +61,8 @@ const sidesByRefusal = (context: FindingContext): readonly NamedSide[] => {
   ];
 };
 
-/** Returns what to do about a split. `others` names the peers that are not on the largest side. */
-const adviseOnSplit = (context: FindingContext, others: Message): Advice => {
+/** Returns what to do about a split. `peersToReset` names the peers that are not on the largest side. */
+const adviseOnSplit = (context: FindingContext, peersToReset: Message): Advice => {
   const heal = suggestChange(healSplit.kind, null);
   if (context.change?.kind === healSplit.kind)
     return { remedy: 'Make no other change: the split is being healed.', suggestedChange: heal };
@@ -71,7 +73,10 @@ const adviseOnSplit = (context: FindingContext, others: Message): Advice => {
     };
   const kept = findLargestSide(context);
   if (kept)
-    return { remedy: msg`Heal the split: keep ${listHosts(kept)}, reset ${others}.`, suggestedChange: heal };
+    return {
+      remedy: msg`Heal the split: keep ${listHosts(kept)}, reset ${peersToReset}.`,
+      suggestedChange: heal,
+    };
   const advice = 'No side is clearly the largest. Choose the one to keep; the rest is reset and joins it:';
   return { remedy: adviceWithCommands(advice, keepCommands(context)) };
 };
@@ -80,10 +85,10 @@ const adviseOnSplit = (context: FindingContext, others: Message): Advice => {
 export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-apart'> | [] => {
   const reportingSides = findSides(context).map((peers) => ({ peers, text: listHosts(peers) }));
   const sides = reportingSides.length > 0 ? reportingSides : sidesByRefusal(context);
-  const [largest, ...others] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
-  if (largest === undefined || others.length === 0) return [];
-  const culprits = others.flatMap(({ peers }) => peers);
-  const texts = [largest, ...others].map(({ text }) => text);
+  const [largest, ...smallerSides] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
+  if (largest === undefined || smallerSides.length === 0) return [];
+  const culprits = smallerSides.flatMap(({ peers }) => peers);
+  const texts = [largest, ...smallerSides].map(({ text }) => text);
   return {
     id: 'seeded-apart',
     severity: 'critical',

@@ -165,7 +165,7 @@ type Difference = {
   /** The hosts for which the rule holds. */
   readonly conforming: readonly HostAddress[];
   /** The peers to blame: those that differ, or else those whose links are refused. */
-  readonly peers: readonly HostAddress[];
+  readonly culprits: readonly HostAddress[];
   /** A link that weave refuses because of it. */
   readonly refusal: BrokenLink | undefined;
   readonly severity: Severity;
@@ -202,8 +202,8 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
   const refusals = context.brokenLinks.filter(({ fault }) => fault === linkError);
   const lockedOutPeers = linkError === 'password' ? findLockedOutPeers(context) : [];
   const unlinked = lockedOutPeers.length > 0 ? lockedOutPeers : peersAtFault(context, refusals);
-  const peers = differing.length > 0 ? differing : unlinked;
-  if (peers.length === 0) return null;
+  const culprits = differing.length > 0 ? differing : unlinked;
+  if (culprits.length === 0) return null;
 
   const conforming = hostsInState(results, 'ok');
   const cutsLinks = refusals.length > 0 || lockedOutPeers.length > 0;
@@ -212,7 +212,7 @@ const findDifference = (context: FindingContext, alarm: Alarm): Difference | nul
     results,
     differing,
     conforming,
-    peers,
+    culprits,
     refusal: refusals[0],
     severity: cutsLinks ? 'critical' : usualSeverity(context, alarm),
     isLockedOut: cutsLinks && linkError === 'password',
@@ -236,9 +236,9 @@ const isReportedElsewhere = (
   return !hasListToCopy;
 };
 
-const titleOf = ({ alarm: { rule }, results, peers }: Difference): Message => {
+const titleOf = ({ alarm: { rule }, results, culprits }: Difference): Message => {
   const headline = rule.headline ?? `${rule.subject} differs`;
-  const title = msg`${headline} on ${listHosts(peers)}`;
+  const title = msg`${headline} on ${listHosts(culprits)}`;
   if (rule !== activePeerListRule) return title;
   // Events show only the title, so it has the reason if all peers have the same.
   const [reason, other] = uniqueMessages(failedResults(results).map((result) => result.reason));
@@ -264,19 +264,19 @@ const usualFix = ({ alarm: { rule, suggestedChange }, severity, differing }: Dif
 };
 
 const adviseOnDifference = (context: FindingContext, difference: Difference): Advice => {
-  const { alarm, peers, conforming } = difference;
+  const { alarm, culprits, conforming } = difference;
   const mustRestartTogether = alarm.id === 'password-mismatch' && needsRestartTogether(context);
   const restartTogether = mustRestartTogether ? suggestChange(restartAllTogether.kind, null) : undefined;
   if (difference.isMajorityWrong)
     return {
-      remedy: msg`Correct it on ${listHosts(peers)} to match ${listHosts(conforming)}, then restart weave there.`,
+      remedy: msg`Correct it on ${listHosts(culprits)} to match ${listHosts(conforming)}, then restart weave there.`,
       suggestedChange: restartTogether,
     };
   if (mustRestartTogether) return { remedy: passwordInUseRule.action, suggestedChange: restartTogether };
 
   const usualAdvice = { remedy: alarm.rule.action, suggestedChange: usualFix(difference) };
-  if (difference.isLockedOut) return adviseOnLockedOutPeers(context, peers) ?? usualAdvice;
-  if (difference.isAboutLists) return adviseOnLists(context, alarm.rule, peers) ?? usualAdvice;
+  if (difference.isLockedOut) return adviseOnLockedOutPeers(context, culprits) ?? usualAdvice;
+  if (difference.isAboutLists) return adviseOnLists(context, alarm.rule, culprits) ?? usualAdvice;
   return usualAdvice;
 };
 
@@ -284,13 +284,13 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
   const difference = findDifference(context, alarm);
   if (difference === null || isReportedElsewhere(context, difference)) return [];
   const { rule, id } = alarm;
-  const { peers, severity, refusal } = difference;
+  const { culprits, severity, refusal } = difference;
   const because = evidenceOf(difference);
 
   // Different versions are expected halfway through an upgrade, as long as the peers still link.
   const upgrade = rule === versionRule && !refusal ? upgradeProgress(context.peers) : null;
   if (upgrade !== null)
-    return findingAbout(peers, {
+    return findingAbout(culprits, {
       id,
       severity: 'info',
       title: `Upgrade: ${upgrade}`,
@@ -300,10 +300,10 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
 
   const isAboutToBeCorrected = difference.isAboutLists && isMendedByChange(context, rule);
   const advice = isAboutToBeCorrected ? ABOUT_TO_BE_CORRECTED : adviseOnDifference(context, difference);
-  return findingAbout(peers, {
+  return findingAbout(culprits, {
     id,
     severity,
-    subject: [rule.id, ...peers],
+    subject: [rule.id, ...culprits],
     // Only the default title, "SUBJECT differs", names a setting.
     setting: rule.headline === undefined ? rule.subject : undefined,
     title: titleOf(difference),

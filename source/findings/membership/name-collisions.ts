@@ -24,7 +24,8 @@ const findCollisions = (context: FindingContext): ReadonlyMap<PeerName, readonly
   const add = (name: PeerName, ...ids: (HostAddress | null)[]) =>
     found.set(name, [...(found.get(name) ?? []), ...ids]);
 
-  // 2. A link to the host `to` fails, because weave already has a link to a peer of the same name.
+  // 2. A link to the host `to` fails, because weave already has a link to a peer of the same name. The error is
+  // `Multiple connections to NAME(NICKNAME) added to NAME(NICKNAME)`, and the first pair is that peer.
   for (const { to, info } of brokenLinks) {
     const [, name, nickname] = /Multiple connections to ([^\s(]+)\(([^)]*)\)/.exec(info) ?? [];
     const namedHost = name && nickname !== undefined ? directory.byRef({ name, nickname }) : null;

@@ -7,6 +7,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { type FindingContext, findingAbout, inConfigOrder, peersAtFault } from '../finding.ts';
 import { listLinks } from './broken-links.ts';
 
+// Reports links on which TCP works but UDP, which carries the containers' traffic, is blocked.
 // A link between two peers starts as a TCP connection. It is `pending` until a UDP heartbeat gets through, and then
 // `established`. `memory.pending` records when each link was first (`since`) and most recently (`last`) seen pending.
 
@@ -80,15 +81,15 @@ const titleOf = (
   culprits: readonly HostAddress[],
 ) => {
   const ends = links.flatMap((link) => link.ends);
-  const peers = inConfigOrder(context, ends);
-  if (links.length === 1) return msg`UDP between ${allHostRefs(peers, ' and ')} is blocked`;
+  const affectedPeers = inConfigOrder(context, ends);
+  if (links.length === 1) return msg`UDP between ${allHostRefs(affectedPeers, ' and ')} is blocked`;
   const linksOf = Map.groupBy(ends, (id) => id);
   const otherPeerCount = context.reports.length - 1;
   const hasLostAllLinks = (id: HostAddress) => (linksOf.get(id)?.length ?? 0) >= otherPeerCount;
   if (culprits.every(hasLostAllLinks)) return msg`UDP is blocked on ${listHosts(culprits)}`;
-  const others = peers.filter((id) => !culprits.includes(id));
+  const partners = affectedPeers.filter((id) => !culprits.includes(id));
   if (culprits.length === 1)
-    return msg`UDP between ${listHosts(culprits)} and ${listHosts(others)} is blocked`;
+    return msg`UDP between ${listHosts(culprits)} and ${listHosts(partners)} is blocked`;
   return msg`UDP is blocked: ${listLinks(context, links)}`;
 };
 
@@ -107,7 +108,7 @@ export const reportBlockedUdp = (context: FindingContext) => {
   const linksOfSameHosts = missingLinks.filter(({ atFault }) => atFault.every((id) => culprits.includes(id)));
   const links = [...new Set([...linksOfSameHosts, ...provenLinks])];
 
-  const patience = mayBeStuck(context, pairs)
+  const adviceToWait = mayBeStuck(context, pairs)
     ? ' If weave has just restarted, wait a minute first: the link may only be stuck.'
     : '';
   const consequence = describeDetour(context, links) || " Containers there can't reach the others.";
@@ -115,6 +116,6 @@ export const reportBlockedUdp = (context: FindingContext) => {
     id: 'udp-blocked',
     title: titleOf(context, links, culprits),
     because: `TCP connects, but UDP heartbeats are lost.${consequence}`,
-    remedy: `Open ${describeUdpPorts(context, culprits)}.${patience}`,
+    remedy: `Open ${describeUdpPorts(context, culprits)}.${adviceToWait}`,
   });
 };

@@ -168,14 +168,16 @@ const explainFailures = (
   return [{ hosts, advice: { because: msg`${because}${search}`, remedy: msg`${remedy} ${TEST_AGAIN}` } }];
 };
 
+/** Whether a rule drops the packets of containers, and not those between weave's routers (`link`). */
+const hitsContainerTraffic = ({ packets: trafficKind }: Drop): boolean => trafficKind !== 'link';
+
 /** Reports the hosts between which test traffic has failed. */
 const reportFailedPairs = (context: FindingContext, test: TrafficTest) =>
   groupAllFailures(context, test).flatMap((group) => {
     const { failure, drops } = group;
     const partners = group.partners && inConfigOrder(context, group.partners);
     const isTotalLoss = failure === 'none';
-    // `link` packets are weave's own, between the hosts. All others are those of containers.
-    const isForwardingBlocked = isTotalLoss && drops?.some(({ packets }) => packets !== 'link');
+    const isForwardingBlocked = isTotalLoss && drops?.some(hitsContainerTraffic);
     return explainFailures(context, test, group, partners).flatMap(({ hosts, advice }) => {
       // Hosts may have left the cluster since the test.
       if (hosts.length === 0 || partners?.length === 0) return [];

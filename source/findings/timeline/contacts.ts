@@ -6,6 +6,9 @@ import { findUnreachableOwners } from '../../cluster/ipam/owners.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Entry, namePeers, splitIntoRuns } from './entry.ts';
 
+// Makes timeline entries, such as `h3: unreachable from h1 h2`, from the logs in which each weave notes that it lost or
+// found another peer. Many peers log the same incident at slightly different times, so their notes are merged.
+
 /** A time in which one peer, the witness, could not reach another by any route. */
 export type Loss = {
   readonly witness: HostAddress;

@@ -4,6 +4,9 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentReading, type HostState } from '../../host/host-state.ts';
 import { namePeers } from './entry.ts';
 
+// The timeline of events is built from the hosts' own logs. This file writes the notes that say where it may be
+// incomplete, such as `Still reading h3.` The audit log records changes: maintenance procedures run by any console.
+
 /** A clock that is off by more than this is mentioned. */
 const WRONG_CLOCK = 60_000;
 
@@ -44,7 +47,8 @@ export function timelineGaps(view: ClusterView): readonly string[] {
   const { peers } = view;
   // No change is missing while a majority can be read: each change takes the lock on a majority.
   const hasAllChanges = peers.filter(({ host }) => host.history?.changes?.known).length > peers.length / 2;
-  const gaps = (hasAllChanges ? [hostGaps] : [hostGaps, auditGaps]).flatMap((gapsOf) =>
+  const gapFinders = hasAllChanges ? [hostGaps] : [hostGaps, auditGaps];
+  const gaps = gapFinders.flatMap((gapsOf) =>
     peers.flatMap(({ id, host }) => gapsOf(host).map((gap) => ({ id, gap }))),
   );
   // The sentence without any names serves as the key.

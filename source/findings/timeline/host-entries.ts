@@ -7,6 +7,9 @@ import type { UnitEvent } from '../../host/unit-events.ts';
 import { type Entry, splitIntoRuns } from './entry.ts';
 import { isTouchedBy } from './view-change.ts';
 
+// Makes timeline entries, such as `h2: weave restarted`, from a host's boots and the events of weave's systemd unit.
+// A field named `wall` is a time in ms since 1970.
+
 /** A stop and a start within this time are one restart. */
 const RESTART_TIME: Millis = 60_000;
 /** Failures that follow each other within this time are one crash loop, if there are enough of them. */
@@ -72,11 +75,12 @@ function describeEvent(
   isChanging: boolean,
 ): Description {
   switch (event.kind) {
-    case 'booted':
-      // With `isOfUnit`, a clean shutdown would have logged a stop between the start and this boot.
-      if (previous?.kind === 'started' && previous.isOfUnit)
-        return { what: 'booted after a crash or power cut', severity: 'warning' };
+    case 'booted': {
+      // A unit that stays active (`isOfUnit`) logs a stop at a clean shutdown.
+      const lacksLoggedStop = previous?.kind === 'started' && previous.isOfUnit;
+      if (lacksLoggedStop) return { what: 'booted after a crash or power cut', severity: 'warning' };
       return { what: 'booted', severity: 'info' };
+    }
     case 'started':
       return { what: 'weave started', severity: previous && isFailure(previous) ? 'good' : 'info' };
     case 'stopped':

@@ -8,6 +8,7 @@ import { findOutages, hostEntries, type Outage } from './host-entries.ts';
 import { provenOnset } from './onset.ts';
 import type { Absence, ViewChange } from './view-change.ts';
 
+// Merges the hosts' logs, past maintenance and what this console saw into one timeline, without showing an event twice.
 // Up to three sources report that a peer was gone: its own host logs an `Outage` of weave, other peers log a `Loss` of
 // contact, and this console sees an `Absence`. Outages and losses last `from` a time `to` another, which is null if
 // they have not ended. Peers may need up to `NOTICE_TIME` to notice, since each waits for its own timeouts.

@@ -7,6 +7,9 @@ import { traitsOf } from '../table.ts';
 import { findLosses } from './contacts.ts';
 import { findOutages } from './host-entries.ts';
 
+// A problem (a finding) may be older than the moment at which the console first saw it. This file dates its start by
+// logs: a host's own log tells when weave stopped, and that of another peer, a witness, when it lost contact.
+
 /** How long after a witness was asked a finding may first be seen, and still be the loss that the witness told of. */
 const SAME_MOMENT: Millis = 5000;
 

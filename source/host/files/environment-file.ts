@@ -1,5 +1,8 @@
 import { hasSpecialCharacters, hasUnknownOption } from '../../weave/launch-arguments.ts';
 
+// Parses the files that a systemd unit names in `EnvironmentFile=`. They look like shell, as in
+// PEERS="10.0.0.1 10.0.0.2", but have rules of their own: `$X` is not expanded, and `#` after a value is part of it.
+
 /** One `NAME=value`. `firstLine` and `lastLine` are indexes into `lines`. */
 type EnvironmentEntry = {
   readonly name: string;

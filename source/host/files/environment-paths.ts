@@ -1,5 +1,8 @@
 import { redactUnit } from './unit-redaction.ts';
 
+// Works out which files a systemd unit loads by lines such as `EnvironmentFile=-/etc/weave.%H.env`, and names their
+// backups so that the unit doesn't load these, too.
+
 /** The specifiers of systemd.unit(5) that make sense in a path of a system unit. */
 const specifiers = (unit: string, hostname: string): Readonly<Record<string, string>> => {
   const name = unit.replace(/\.\w+$/, '');

@@ -6,6 +6,9 @@ import {
 } from '../../weave/launch-arguments.ts';
 import { type FilePart, isPeer } from './redaction.ts';
 
+// Sums up an edit of a long list of peers for a diff: from PEERS="h1 h2" to PEERS="h1 h3", h2 is removed and h3 added.
+// A `FilePart` is one assignment of the file, and `shown` is its text with secrets hidden.
+
 /** An edit that only adds peers to a variable, or removes some. */
 export type PeerListChange = {
   readonly variable: string;
@@ -27,7 +30,7 @@ export const peerListChange = (before: FilePart, after: FilePart): PeerListChang
   if (![...oldPeers, ...newPeers].every(isPeer)) return null;
   const removed = [...oldPeers].filter((peer) => !newPeers.has(peer));
   const added = [...newPeers].filter((peer) => !oldPeers.has(peer));
-  const isShown =
+  const areChangedPeersUnredacted =
     removed.every((peer) => before.shown.includes(peer)) && added.every((peer) => after.shown.includes(peer));
-  return isShown && removed.length + added.length > 0 ? { variable, removed, added } : null;
+  return areChangedPeersUnredacted && removed.length + added.length > 0 ? { variable, removed, added } : null;
 };

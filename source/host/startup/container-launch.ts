@@ -1,5 +1,9 @@
 import { parseArguments } from '../../weave/launch-arguments.ts';
 
+// `weave launch` is a shell script that starts the router, weave's daemon, in a container. It passes on the user's
+// arguments and adds its own. This file separates the two again: the container's arguments
+// `--port 7000 --resolv-conf /x --no-dns 10.0.0.1` come from `WEAVE_PORT=7000 weave launch --no-dns 10.0.0.1`.
+
 type Option = { readonly option: string; readonly value: string };
 
 /** What `weave launch` was given, as far as the container shows it. */

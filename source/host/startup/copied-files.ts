@@ -2,7 +2,7 @@ import type { HostFacts } from '../host-facts.ts';
 
 /**
  * Returns the facts of a host as they will be with a copy of another host's unit and files.
- * A copy has no byte order mark.
+ * The second parameter is that other host. Copying drops a byte order mark, so that flaw of its file is left out.
  */
 export const withCopiedFiles = (
   target: HostFacts,

@@ -4,6 +4,9 @@ import type { FileFlaw, HostFacts } from '../host-facts.ts';
 import type { Obstacle } from './obstacle.ts';
 import { analyzeStartup } from './startup.ts';
 
+// Turns a flaw that makes systemd misread an environment file, such as a byte order mark, into an `Obstacle`: a reason
+// why weave won't start as the file says. Without the right peers, password or port, the host can't join its cluster.
+
 /** Before this version of systemd, a comment that ends with a backslash continues on the next line. */
 const COMMENTS_END_SINCE = 254;
 

@@ -1,6 +1,8 @@
 import { type Directive, parseCommands, type WeaveCall } from '../files/unit-directives.ts';
 import type { Startup } from './startup-model.ts';
 
+// `weave launch` starts a container and returns, so the state of a systemd unit need not be that of weave. This file
+// tells from the unit's directives whether it stays active while weave runs, and whether stopping it stops weave.
 // A directive with the made-up key `Script` is a command of a shell script that the unit runs.
 
 /**
