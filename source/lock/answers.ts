@@ -88,7 +88,15 @@ const LAST_LINE = `\n${LOCK_WORD} end\n`;
 
 /**
  * Splits the output of `readLockCommand`: lines of `FIELD VALUE` come first, and then the text of the record, if there
- * is one. Returns null if the output is incomplete.
+ * is one. Returns null if the output is incomplete. A shortened example:
+ *
+ *     weave-console-lock 1
+ *     clock 2025-03-01T14:05:00Z
+ *     lease free
+ *     beat-age 42
+ *     record follows
+ *     {"schema":2,"id":...}
+ *     weave-console-lock end
  */
 const splitLockAnswer = (stdout: string) => {
   const begin = stdout.indexOf(FIRST_LINE);
@@ -146,7 +154,7 @@ const parseRecordSeen = (raw: string | null, fields: ReadonlyMap<string, string>
   return { ...read, why, sum: read.isNewer ? null : sum, age };
 };
 
-/** Parses a line of a lease channel; null for anything else, such as a login banner. */
+/** Parses a line of a lease channel, such as `weave-console-lease beat 7`; null for any other, such as a banner. */
 export const parseLeaseLine = (line: string): LeaseLine | null => {
   // A login shell may have printed something without a newline.
   const start = Math.max(0, line.indexOf(`${LEASE_WORD} `));

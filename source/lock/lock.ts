@@ -19,6 +19,8 @@ import { mergeVoters } from './votes.ts';
 
 // The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
 // only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
+// This file is the entry to the state machine that takes and holds the lock (start at `lockTransition`, at the end). It
+// does no I/O: each function returns the next state and the effects to run, so `[state, []]` means nothing to do.
 
 const NEW_VOTER: Voter = {
   peerLock: null,
@@ -82,9 +84,11 @@ const dropDeadLeases = (state: LockState, now: Millis): LockUpdate => {
 const tick = (state: LockState, now: Millis): LockUpdate => {
   // At first only one peer may have been asked. It may be dead, so the first tick asks the others.
   const asked: LockUpdate = state.phase.kind === 'asking' ? askRemainingPeers(state) : [state, []];
-  const swept = andThen(asked, (after) => dropDeadLeases(after, now));
-  if (now < state.beatAt + state.options.timing.heartbeatInterval) return swept;
-  return andThen(swept, (after) => sendHeartbeat({ ...after, beatAt: now }, voterAddresses(after), now));
+  const withoutDeadLeases = andThen(asked, (after) => dropDeadLeases(after, now));
+  if (now < state.beatAt + state.options.timing.heartbeatInterval) return withoutDeadLeases;
+  return andThen(withoutDeadLeases, (after) =>
+    sendHeartbeat({ ...after, beatAt: now }, voterAddresses(after), now),
+  );
 };
 
 /** Starts to give up the lock. `how` says whether to `keep` the records for a resume, or to `release` them. */

@@ -17,6 +17,7 @@ const count = z.number().int().nonnegative();
 const list = z.array(text(255)).max(1000).readonly();
 const peers = z.array(text(255)).min(1).max(1000).readonly();
 const notes = z.record(text(100), list).readonly();
+/** The schema of a step's number, as in "step 3 of 5". */
 const place = z.object({ index: count, of: count }).readonly();
 
 const step = z
@@ -120,7 +121,7 @@ const broken = (why: string): ParsedRecord => ({ kind: 'broken', why });
 const withFormatNumber = z.object({ schema: z.number() });
 
 /** The schema of a record of format 1, which converts it to the current format. */
-const format1 = z.lazy(() =>
+const format1Schema = z.lazy(() =>
   record
     .unwrap()
     .extend({ step: step.unwrap().omit({ sent: true }).nullable() })
@@ -158,7 +159,7 @@ export const parseLockRecord = (raw: string | null): ParsedRecord => {
         'Use that one to resume or unlock it',
     };
   if (schema !== 1 && schema !== RECORD_SCHEMA) return broken('it is not a record of weave-console');
-  const read = (schema === 1 ? format1 : record).safeParse(value);
+  const read = (schema === 1 ? format1Schema : record).safeParse(value);
   if (read.success) return { kind: 'record', record: read.data };
   const where = clean(read.error.issues[0]?.path.join('.') ?? '', 60);
   return broken(where === '' ? 'it does not fit its format' : `its field ${where} does not fit`);
@@ -201,7 +202,8 @@ export const serializeRecord = (lock: LockRecord): string =>
 
 /**
  * Returns the start of a serialised lock record: its schema, id, epoch and session. The lock scripts
- * recognise this session's record by that prefix. The closing brace becomes a comma, since more fields follow.
+ * recognise this session's record by that prefix. The closing brace becomes a comma, since more fields follow:
+ * `{"schema":2,"id":"ID","epoch":1,"session":"NAME",`
  */
 export const recordPrefix = (lock: Identity): string =>
   `${JSON.stringify(identityFields(lock)).slice(0, -1)},`;

@@ -67,13 +67,17 @@ const parseCounts = (word = ''): Loss['pings'] | undefined => {
   return lost === undefined ? undefined : { lost: Number(lost), sent: Number(sent) };
 };
 
-/** Parses the answer to `loss`. If all pings are lost, a firewall blocks them, and that tells nothing about loss. */
+/**
+ * Parses the answer to `loss`: lines such as `loss 10.32.0.5 7/60 5/40`, with the lost pings and, if they were tried,
+ * the lost TCP connections. If all pings are lost, a firewall blocks them, and that tells nothing about loss.
+ */
 export const parseLosses = (output: string): readonly Loss[] => {
   const losses: Loss[] = [];
   for (const [address = '', pingCounts, connectionCounts] of answerLines(output, 'loss')) {
     const pings = parseCounts(pingCounts);
     if (!isPlainAddress(address) || pings === undefined) continue;
-    if (pings.lost < pings.sent) losses.push({ address, pings, connections: parseCounts(connectionCounts) });
+    const arePingsBlocked = pings.lost >= pings.sent;
+    if (!arePingsBlocked) losses.push({ address, pings, connections: parseCounts(connectionCounts) });
   }
   return losses;
 };

@@ -6,6 +6,10 @@ import { type Command, sudoModeFor } from './command.ts';
 import { scripts } from './scripts.ts';
 import { unitName } from './unit.ts';
 
+// Builds the requests for weave's status report. Weave formats the report by a Go template in the URL, which lets the
+// console ask for only the fields that it reads. A link between peers uses either fast datapath (fastdp), which
+// forwards in the kernel by rules called flows, or sleeve, the slower fallback in user space.
+
 /**
  * The part of `PROJECTION` with the flows of fast datapath. They are many, and matter only while a link uses sleeve.
  */

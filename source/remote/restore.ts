@@ -6,6 +6,9 @@ import { CONTAINER_QUERIES } from './containers.ts';
 import { scripts } from './scripts.ts';
 import { weaveSetupArguments } from './weave.ts';
 
+// A restart of weave can lose what was added to it at run time: the host's own addresses on the weave network (from
+// `weave expose`), and names in weaveDNS. This file builds the command that puts them back.
+
 /**
  * Builds the command that exposes addresses and adds names to weaveDNS. They travel as input, because a person
  * confirms the command before the restart, and only afterwards is it known which addresses the containers have.

@@ -5,6 +5,9 @@ import { EXIT_FENCED } from './lock/files.ts';
 import { scripts } from './scripts.ts';
 import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArguments } from './weave.ts';
 
+// `weave rmpeer` takes over the addresses of a dead peer, and must run on one peer only. So a change first writes a
+// tombstone: a record that names the dead peer, and the peer that runs rmpeer. `run` is the id of that change.
+
 /** The exit codes of a script that left the tombstones unchanged, because it refused or could not write the file. */
 export const tombstonesUnchangedCodes: readonly number[] = [78];
 

@@ -12,6 +12,9 @@ import {
   succeeded,
 } from '../remote/command.ts';
 
+// Copies a file or stream from one host to another through the console, such as weave's images in an upgrade. The
+// sending command prints a header such as `weave-console-bytes 52133`, and then the bytes.
+
 /** The line before the payload, with its size in bytes. A login banner may come before it. */
 const HEADER = new RegExp(`${BYTES_FOLLOW} (\\d{1,15})\n`);
 const LONGEST_BANNER = 65_536;

@@ -8,6 +8,9 @@ import { stripUnusedFields } from '../weave/read-report.ts';
 import { rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
+// A snapshot is a file with the saved answers of a cluster's hosts, made to be opened elsewhere. This file removes the
+// secrets from it. A host's `facts` are the output of the probe, the script that reads the host: lines `= FIELD TEXT`.
+
 const DIGEST = /\b[0-9a-f]{64}\b/g;
 /** Matches the checksum in `HIDDEN_NAME_123`, which a host sends in place of a name that may be secret. */
 const NAME_CHECKSUM = new RegExp(`(?<=${NAME_ALIAS})\\d+`, 'g');
@@ -50,6 +53,7 @@ const safeTestedHost = (host: TestedHost): TestedHost => ({
  */
 export const removeSecrets = (snapshot: Snapshot): Snapshot => {
   const numberOf = createNumbering();
+  /** Replaces a digest or an id by a serial number of the same length, such as `00000003`. */
   const serial = (text: string) => String(numberOf(text)).padStart(text.length, '0');
   // Host names that failed to resolve are no secrets, and stay readable in log lines.
   const unresolvedHostNames = snapshot.hosts.flatMap(({ facts }) =>

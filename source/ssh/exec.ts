@@ -21,6 +21,9 @@ import { createProblem } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
 import type { TimeLimits } from './time-limits.ts';
 
+// Runs commands on one host, and handles two things that differ between accounts: a login shell of the csh family,
+// which needs other quoting, and a sudo that wants a password. Start at `createExec`, at the end.
+
 /** Runs a command on one host. Never rejects. */
 export type Exec = (command: Command, options: ExecOptions) => Promise<Outcome>;
 

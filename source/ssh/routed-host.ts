@@ -3,6 +3,9 @@ import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { ExpectedPeer, HostConfig, Route } from '../host/inventory.ts';
 import type { ChangingShell, PeerLink, RetryOptions } from '../ports.ts';
 
+// A route is one way to log in to a host: an address with its SSH settings. A route may lead to another machine than
+// the intended one, so one that names an `expected` peer is verified before it is used.
+
 /** All access to one host. */
 export type HostAccess = {
   /** `user@host:port`; null while ssh_config hasn't said how to reach the host. */

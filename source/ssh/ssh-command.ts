@@ -62,6 +62,7 @@ export const masterCommand = (
     'ControlPersist=no',
   );
 
+  // The arguments of the usual command, without the word `ssh` and without `-J`.
   const [, ...hostArguments] = sshCommand({ ...peer, jump: [] });
   // These replace settings of ssh_config that the console can't work with, such as `StrictHostKeyChecking no`.
   const overrides = asOptions(peer.ssh?.replaced ?? ['StrictHostKeyChecking=ask']);

@@ -1,5 +1,6 @@
 // Finds the hosts for which `ssh -G` would print the same, apart from their HostName.
-// It never interprets an option: ssh does.
+// They can share one run of `ssh -G`, which prints the settings of a host, instead of costing a process each.
+// This file only matches the `Host` lines of ssh_config. It never interprets an option: ssh does.
 import { isIPv4 } from 'node:net';
 
 /** A line of ssh_config, with its keyword in lower case. */
@@ -76,12 +77,12 @@ export const createProfileFinder = (texts: readonly string[]): ((name: string) =
       if (!appliesTo(block, name)) continue;
       for (const directive of block.directives) directives.push({ ...directive, at });
     }
-    const names = directives.filter(({ keyword }) => keyword === 'hostname');
-    const others = directives.filter(({ keyword }) => keyword !== 'hostname');
-    const hostName = (names[0]?.value ?? name).replaceAll('%h', name);
-    if (names.length > 1 || !isPlainName(name) || !isPlainName(hostName)) return null;
-    if (others.some(({ value }) => hasTokenOrVariable(value))) return null;
+    const hostNameLines = directives.filter(({ keyword }) => keyword === 'hostname');
+    const otherLines = directives.filter(({ keyword }) => keyword !== 'hostname');
+    const hostName = (hostNameLines[0]?.value ?? name).replaceAll('%h', name);
+    if (hostNameLines.length > 1 || !isPlainName(name) || !isPlainName(hostName)) return null;
+    if (otherLines.some(({ value }) => hasTokenOrVariable(value))) return null;
     // The first value of an option wins, so equal lines must also stand in the same blocks.
-    return { hostName, key: JSON.stringify(others) };
+    return { hostName, key: JSON.stringify(otherLines) };
   };
 };

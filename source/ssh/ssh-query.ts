@@ -5,6 +5,9 @@ import { clean } from '../base/text/clean.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
 import { createProfileFinder, type HostProfile } from './ssh-config-blocks.ts';
 
+// `ssh -G HOST` prints the settings that the user's ssh_config gives a host. This file runs it, and lets hosts with
+// equal settings share one run, since a cluster may have hundreds of hosts.
+
 /** Returns what `ssh -G` prints for these arguments; null if ssh isn't installed. A host comes last, after `--`. */
 export type SshQuery = (args: readonly string[]) => Promise<string | null>;
 

@@ -1,5 +1,8 @@
 import type { Jump, SshOptions } from '../host/inventory.ts';
 
+// Turns the output of `ssh -G HOST`, lines such as `hostname 10.0.0.2` and `port 22`, into the settings of that host.
+// The console normally logs in with the ssh2 library, so this also decides whether ssh_config needs the system's `ssh`.
+
 /**
  * The settings by which `ssh` would connect to a host. Paths may begin with `~`. Without `identity` it only tries its
  * default files.
@@ -28,14 +31,15 @@ export const keyAlgorithms = [
 export const hasTokens = (path: string): boolean => /%|\$\{|^~[^/]/.test(path);
 
 /** Options for terminals, forwardings and comfort. They don't decide who gets in where. */
-const harmless = `addkeystoagent clearallforwardings compression controlmaster controlpersist dynamicforward
+const harmlessOptions =
+  `addkeystoagent clearallforwardings compression controlmaster controlpersist dynamicforward
   enableescapecommandline escapechar exitonforwardfailure fingerprinthash forwardagent forwardx11 forwardx11timeout
   forwardx11trusted gatewayports ipqos localcommand localforward loglevel logverbose obscurekeystroketiming
   permitlocalcommand remotecommand remoteforward requesttty sendenv serveralivecountmax serveraliveinterval setenv
   streamlocalbindunlink tcpkeepalive updatehostkeys visualhostkey xauthlocation`.split(/\s+/);
 
 /** Options that the ssh2 client follows, or for which it hands over to `ssh` when a host needs them. */
-const supported =
+const supportedOptions =
   `host hostname port user proxyjump identitiesonly connecttimeout hashknownhosts requiredrsasize controlpath
   casignaturealgorithms hostbasedacceptedalgorithms gssapiauthentication gssapidelegatecredentials
   gssapikexalgorithms`.split(/\s+/);
@@ -68,7 +72,7 @@ const supportedIf: Readonly<Record<string, (value: string) => boolean>> = {
 
 /** Whether the ssh2 client can log in although ssh_config sets this option to this value. */
 const canFollow = (option: string, value = ''): boolean => {
-  if (harmless.includes(option) || supported.includes(option)) return true;
+  if (harmlessOptions.includes(option) || supportedOptions.includes(option)) return true;
   return Boolean(supportedIf[option]?.(value));
 };
 

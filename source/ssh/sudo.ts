@@ -6,6 +6,9 @@ import { maxPasswordPrompts, notAccepted, type Passwords } from './login/passwor
 import type { Ask, Questions } from './login/questions.ts';
 import { createProblem } from './ssh-problems.ts';
 
+// Finds out whether sudo on a host wants a password, and gets one from the user if so. In the messages, `r` is the
+// console's key for a retry.
+
 /** A password that sudo accepted, `free` if it wants none, or why commands can't become root. */
 type SudoAccess = Secret | 'free' | ConnectionProblem;
 

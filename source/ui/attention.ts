@@ -5,7 +5,7 @@ import { isChangeOpen } from './screen-context.ts';
 
 /**
  * Whether the console needs a person: `wait` while it works, a text for the window title once it does, or
- * null if idle.
+ * null if idle. The text is `TOPIC: HEADLINE`, such as `prime: done`.
  */
 export type Attention = 'wait' | `${string}: ${string}` | null;
 

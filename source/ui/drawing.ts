@@ -42,12 +42,15 @@ const noticeRoom = ({ state: { at }, height }: ScreenContext): number =>
 export const noticeLines = (context: ScreenContext): readonly string[] => {
   const { state, model, change, columns } = context;
   const { notice } = state;
-  if (notice === null || notice.during !== changeStateKey(change)) return [];
+  if (notice === null) return [];
+  const hasChangeMovedOn = notice.during !== changeStateKey(change);
+  if (hasChangeMovedOn) return [];
   const wrapped = wrap(notice.text, columns - 2);
-  const last = Math.max(1, Math.min(wrapped.length, noticeRoom(context))) - 1;
+  const lastIndex = Math.max(1, Math.min(wrapped.length, noticeRoom(context))) - 1;
   // The last line gets all the rest, so that the screen cuts it with an ellipsis.
-  const lines = [...wrapped.slice(0, last), wrapped.slice(last).join(' ')];
-  return model.now - notice.at < timePerNoticeLine * lines.length ? lines : [];
+  const lines = [...wrapped.slice(0, lastIndex), wrapped.slice(lastIndex).join(' ')];
+  const isStillShown = model.now - notice.at < timePerNoticeLine * lines.length;
+  return isStillShown ? lines : [];
 };
 
 /** Returns a key that differs whenever the change has another step, phase or ending. */

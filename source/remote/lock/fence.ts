@@ -4,6 +4,9 @@ import { type Command, changes, type Outcome, revealInput } from '../command.ts'
 import { scripts } from '../scripts.ts';
 import { type Claim, EXIT_FENCED, FENCE_WORD, inputLines, type LockFolders, leasePaths } from './files.ts';
 
+// A console may lose the cluster's lock without noticing. The fence is a script around a command that makes the peer
+// itself check the lock first: its lease, which heartbeats keep alive, and its lock file, which names the holder.
+
 /**
  * Wraps a command so that it runs only while this peer's lease and lock file match `claim`. Otherwise it prints
  * lease | record | busy | no-flock and exits with 73; nothing was changed. Runs as root, who owns the lock file.

@@ -30,13 +30,17 @@ type StepTrafficParts = {
 };
 
 /** The hosts of a test. With `only`, just the pairs that include that host are tested. */
-type Request = { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
+type TestRequest = { readonly hosts: readonly HostAddress[]; readonly only?: HostAddress };
 
 /** A test that found no fault, with what was known when it began. */
-type PassedTest = { readonly request: Request; readonly test: TrafficTest; readonly context: CheckContext };
+type PassedTest = {
+  readonly request: TestRequest;
+  readonly test: TrafficTest;
+  readonly context: CheckContext;
+};
 
 /** Returns what to test for a step: its hosts whose weave answers, and in any case the one that it is about. */
-const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, { view }: CheckContext): Request => {
+const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, { view }: CheckContext): TestRequest => {
   const answering = new Set(
     allHosts(view)
       .filter(currentReport)
@@ -48,7 +52,7 @@ const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, { view }: Chec
   };
 };
 
-const isSameRequest = (a: Request, b: Request): boolean =>
+const isSameRequest = (a: TestRequest, b: TestRequest): boolean =>
   a.only === b.only && a.hosts.join() === b.hosts.join();
 
 /** Runs the traffic tests of a change's steps, one at a time, and calls `onResult` after each. */
@@ -60,7 +64,7 @@ export const createStepTraffic = ({
   untilKnown,
   onResult,
 }: StepTrafficParts) => {
-  let last: CheckContext['traffic'];
+  let latestResult: CheckContext['traffic'];
   let lastPassed: PassedTest | null = null;
   let invalidatedAt = Number.NEGATIVE_INFINITY;
   let isRunning = false;
@@ -109,8 +113,8 @@ export const createStepTraffic = ({
     }
     isRunning = true;
     const at = clock.now();
-    const earlier = traffic.mayReuse && !isRefresh ? await findReusableTest(step, traffic, askedAt) : null;
-    last = { step: step.id, at, test: earlier ?? (await sendPackets(traffic, tester)) };
+    const reusedTest = traffic.mayReuse && !isRefresh ? await findReusableTest(step, traffic, askedAt) : null;
+    latestResult = { step: step.id, at, test: reusedTest ?? (await sendPackets(traffic, tester)) };
     isRunning = false;
     const waiting = queued;
     queued = null;
@@ -120,7 +124,7 @@ export const createStepTraffic = ({
 
   return {
     test: testStep,
-    last: () => last,
+    last: () => latestResult,
     /** Notes that traffic may have changed, so that no test that has begun until now is used again. */
     invalidate: () => {
       invalidatedAt = clock.now();

@@ -8,6 +8,9 @@ import { describeOutputLine } from '../../host/reasons.ts';
 import type { PeerLink } from '../../ports.ts';
 import { ACCEPT_JSON, FULL_PATH, projectionPath, reportCommand } from '../../remote/report.ts';
 
+// Fetches weave's status report from a host, in one of two ways: through an SSH tunnel to its status port, or by curl
+// on the host. A failure is classified, so that the caller knows whether the other way is worth a try.
+
 /** A request for weave's report. `full`: the whole report, otherwise only the fields that the console reads. */
 type ReportRequest = { readonly full: boolean; readonly timeout: Millis };
 

@@ -27,6 +27,7 @@ type WatchedPackets = {
 
 /** One kind of packets that get lost. `send` sends ten of them at once, and waits about a second for answers. */
 export type Trial = {
+  /** The kind of the packets: `ping`, `tcp` or `lookup`. */
   readonly packets: Exclude<Drop['packets'], 'link'>;
   readonly send: () => Promise<unknown>;
 };
@@ -49,10 +50,10 @@ const ruleKey = ({ drop: { tool, table, chain, rule } }: CountedDrop): string =>
  * - A bridge copies an ARP request to each port and to its host, but only the copy for the target matters.
  * - When a rule rejects a packet, the host sends an error reply in the container's name, which may be dropped, too.
  */
-const isStray = ({ family, packets, hook }: Drop, isTarget: boolean): boolean => {
+const isStray = ({ family, packets: packetKind, hook }: Drop, isTarget: boolean): boolean => {
   // The packets of the link between two weave routers always matter.
-  if (packets === 'link') return false;
-  const isMeantForHost = packets === 'lookup' || isTarget;
+  if (packetKind === 'link') return false;
+  const isMeantForHost = packetKind === 'lookup' || isTarget;
   // The host gets its own copy, so the copies that the bridge forwards to its ports are not needed.
   if (isMeantForHost) return family === 'bridge' && hook === 'forward';
   // A packet between containers is only forwarded, so the host's own chains don't decide on it.
@@ -89,12 +90,12 @@ const dropsShownByCounters = (
 const causedDrops = (
   report: readonly CountedDrop[],
   noise: readonly CountedDrop[],
-  sent: Trial['packets'],
+  packetKind: Trial['packets'],
 ) => {
-  const isOfSentKind = ({ drop }: CountedDrop) => drop.packets === sent;
+  const isOfSentKind = ({ drop }: CountedDrop) => drop.packets === packetKind;
   let traced = report.filter(({ drop }) => drop.seenBy === 'trace');
   let counted = report.filter(({ drop }) => drop.seenBy !== 'trace');
-  if (sent === 'lookup') {
+  if (packetKind === 'lookup') {
     // A late packet of an earlier trial must not hide the counter that explains the lookups.
     traced = traced.filter(isOfSentKind);
     // A lookup goes to the host itself, so rules for forwarded packets don't explain it.
@@ -161,24 +162,29 @@ const startWatcher = async (
 };
 
 /** Asks a watcher for the drops since its last report. Notes in the watcher if it fails or doesn't answer. */
-const askForReport = async (watcher: Watcher, sent: Trial['packets']) => {
+const askForReport = async (watcher: Watcher, packetKind: Trial['packets']) => {
   const answer = watcher.method === null ? null : await watcher.channel.ask('report', reportTimeout);
   if (answer === null) watcher.method = null;
   const lines = answer ?? [];
   watcher.failure ??= describeFailedProgram(lines);
-  const report = parseDrops(lines, sent, watcher).filter(({ drop }) => !isStray(drop, watcher.isTarget));
+  const report = parseDrops(lines, packetKind, watcher).filter(
+    ({ drop }) => !isStray(drop, watcher.isTarget),
+  );
   return { watcher, report };
 };
 
-const collectReports = (watchers: readonly Watcher[], sent: Trial['packets']) =>
-  Promise.all(watchers.map((watcher) => askForReport(watcher, sent)));
+const collectReports = (watchers: readonly Watcher[], packetKind: Trial['packets']) =>
+  Promise.all(watchers.map((watcher) => askForReport(watcher, packetKind)));
 
 /** Sends the packets of a trial, and adds their drops to the watchers. Returns whether there were any. */
-const runTrial = async (watchers: readonly Watcher[], { packets, send }: Trial): Promise<boolean> => {
+const runTrial = async (
+  watchers: readonly Watcher[],
+  { packets: packetKind, send }: Trial,
+): Promise<boolean> => {
   await send();
   let hasFoundDrops = false;
-  for (const { watcher, report } of await collectReports(watchers, packets)) {
-    for (const drop of causedDrops(report, watcher.noise, packets)) {
+  for (const { watcher, report } of await collectReports(watchers, packetKind)) {
+    for (const drop of causedDrops(report, watcher.noise, packetKind)) {
       watcher.drops.set(JSON.stringify(drop), drop);
       hasFoundDrops = true;
     }

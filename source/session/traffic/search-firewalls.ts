@@ -15,17 +15,21 @@ type Burst = {
   /** Its name in the `send` request to an endpoint. */
   readonly requestName: string;
   /** Its name for `findDrops`, which doesn't tell large pings from small ones. */
-  readonly packets: Trial['packets'];
+  readonly packetKind: Trial['packets'];
   /** Whether a direction with this test result has lost packets of this kind. */
   readonly isLost: (reach: Reach) => boolean;
 };
 
 const bursts: readonly Burst[] = [
-  { requestName: 'ping', packets: 'ping', isLost: ({ result }) => result === 'none' || result === 'lossy' },
-  { requestName: 'large', packets: 'ping', isLost: ({ result }) => result === 'no-large' },
+  {
+    requestName: 'ping',
+    packetKind: 'ping',
+    isLost: ({ result }) => result === 'none' || result === 'lossy',
+  },
+  { requestName: 'large', packetKind: 'ping', isLost: ({ result }) => result === 'no-large' },
   {
     requestName: 'tcp',
-    packets: 'tcp',
+    packetKind: 'tcp',
     isLost: ({ result, isPingOnly }) => result === 'no-tcp' || (result === 'none' && !isPingOnly),
   },
 ];
@@ -59,11 +63,12 @@ export const searchFirewalls = (
   ports: TrafficPorts,
 ) => {
   const trials: Trial[] = [];
-  const ends = new Set<Endpoint>();
-  for (const { requestName, packets, isLost } of bursts) {
+  const probedEndpoints = new Set<Endpoint>();
+  for (const { requestName, packetKind, isLost } of bursts) {
     const directions = sampleDirections(failed.filter(({ reach }) => isLost(reach)));
-    if (directions.length > 0) trials.push({ packets, send: () => sendBurst(requestName, directions) });
-    for (const { from, to } of directions) ends.add(from).add(to);
+    if (directions.length > 0)
+      trials.push({ packets: packetKind, send: () => sendBurst(requestName, directions) });
+    for (const { from, to } of directions) probedEndpoints.add(from).add(to);
   }
   if (dnsClients.length > 0) trials.push({ packets: 'lookup', send: () => sendLookups(dnsClients) });
 
@@ -72,9 +77,9 @@ export const searchFirewalls = (
   for (const { id, asker, dnsAddress } of dnsClients)
     if (asker) lookups.set(id, { asker, server: dnsAddress });
 
-  const watchedHosts = [...new Set([...ends, ...dnsClients])].map(({ id }) => id);
+  const watchedHosts = [...new Set([...probedEndpoints, ...dnsClients])].map(({ id }) => id);
   const watchedPackets = {
-    ends: [...ends].map(({ address }) => address),
+    ends: [...probedEndpoints].map(({ address }) => address),
     lookups,
     dnsPort: dnsClients[0]?.dnsPort,
   };

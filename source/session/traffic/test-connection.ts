@@ -86,10 +86,10 @@ const createContext = (view: ClusterView, request: ConnectionRequest, ports: Tra
 /** Returns a trial in which the source container calls a function of `inside.sh` ten times at once. */
 const burstTrial = (
   { request, runIn }: TestContext,
-  packets: Trial['packets'],
+  packetKind: Trial['packets'],
   call: readonly string[],
 ): Trial => ({
-  packets,
+  packets: packetKind,
   send: () => runIn(request.from, 'burst', ...call),
 });
 

@@ -3,6 +3,9 @@ import { type ClusterView, changedHosts, type RunningChange } from '../../cluste
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostStates } from './host-states.ts';
 
+// A change is a maintenance procedure, such as removing a peer. A finding is a problem that the console diagnoses from
+// its view of the cluster. PEERS is the list of members in each host's environment file.
+
 /** How long to wait for the PEERS files after a change. */
 const maxFilesWait: Millis = 20_000;
 
@@ -31,6 +34,8 @@ export const createChangeTracker = (hosts: HostStates, clock: Clock) => {
     set: (next: RunningChange | null): boolean => {
       const isSame =
         next?.kind === running?.kind && changedHosts(next).join() === changedHosts(running).join();
+      // `isPeer` is set once the change has verified whether its target is a peer. That is news even for the same
+      // change.
       const hasMembershipResult = next?.isPeer !== undefined;
       if (isSame && !hasMembershipResult) return false;
       if (running !== null && next === null) lastEnded = { change: running, endedAt: clock.now() };

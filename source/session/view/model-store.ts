@@ -7,6 +7,9 @@ import type { Inventory } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import type { Model } from '../model.ts';
 
+// The model is the state that the screens read. Beside the view, it has when each finding (a diagnosed problem) was
+// first seen, in `found`, and since when peers wait for `weave prime`, in `elections`.
+
 /** How long the first polls may take. Until then, nothing is an event. */
 const openingTime: Millis = 5000;
 const maxEvents = 500;

@@ -5,6 +5,10 @@ import { extendClient } from '../ssh-client.ts';
 import { replaceTransport } from '../ssh2-internals.ts';
 import { encodeSshString } from '../wire.ts';
 
+// An `ssh` that runs as a ControlMaster shares its connection through a Unix socket. This file lets an ssh2 client use
+// that connection. Two kinds of packets arrive there: "mux" messages of `ssh` itself, which switch the socket to proxy
+// mode, and after them the unencrypted SSH messages of the server.
+
 /** Messages of the control socket of `ssh` (PROTOCOL.mux of OpenSSH). */
 const hello = 1;
 const version = 4;
@@ -55,7 +59,7 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
     client.on('error', reject);
     client.once('close', () => reject(new Error('ssh closed its control socket')));
     client.connect({ sock: socket, username: '-', readyTimeout: 0 });
-    let refused = 0;
+    let refusedChannels = 0;
 
     const closeIfIdle = (): void => {
       if (!transport.hasOpenChannels()) socket.destroy();
@@ -63,10 +67,10 @@ export const joinConnection = (path: string, why: string): Promise<LoginResult> 
     const onSshMessage = (message: Buffer): void => {
       const isRefusal = message[0] === channelOpenFailure;
       const isProbe = isRefusal && message.readUInt32BE(1) === probeId;
-      if (isRefusal) refused += 1;
+      if (isRefusal) refusedChannels += 1;
       transport.deliver(isProbe ? Buffer.from([requestFailure]) : message);
       // Deferred, so that a caller who retries at once can open its channel first.
-      if (refused > maxRefused) setImmediate(closeIfIdle);
+      if (refusedChannels > maxRefused) setImmediate(closeIfIdle);
     };
     const onMuxMessage = (type: number): void => {
       if (type === proxyStarted)

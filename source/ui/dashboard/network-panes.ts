@@ -20,6 +20,9 @@ import {
 import { type Line, line, paragraph, type Span, span, wrapWithLabel } from '../text/spans.ts';
 import { smallClusterSize } from './peer-list.ts';
 
+// The dashboard's two panes about the network. `links` shows which weave routers are connected to each other. `traffic`
+// shows the last traffic test, which sends packets as containers do, and can fail although all routers are linked.
+
 /** The key that shows the links for which the pane has no room. */
 const allLinksKey = 'm';
 
@@ -68,9 +71,9 @@ const summaryOf = memoize(summarizeTraffic);
 
 /** Returns the pane with the last test of traffic between containers, in at most `room` lines of text. */
 export function trafficPane({ model, wall, can }: ScreenContext, width: number, room: number): PaneContent {
-  const last = model.view.traffic;
+  const lastTest = model.view.traffic;
   const columns = textWidth(width);
-  if (last === undefined) {
+  if (lastTest === undefined) {
     const text = `Not tested yet. Linked routers don't prove that containers can talk.`;
     const key: Line = [span('t', 'key'), span('  test traffic')];
     const lines = [...paragraph(text, columns, 'dim'), ...(can.testTraffic ? [line(''), key] : [])];
@@ -78,9 +81,9 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
   }
   const { text, tone, isStale } = describeLastTest(model.view, wall);
   // A test can be stale or report a problem although every pair passed. Its all-green matrix would hide that.
-  const isMisleading = tone !== 'plain' && last.pairs.every(({ result }) => result === 'ok');
+  const isMisleading = tone !== 'plain' && lastTest.pairs.every(({ result }) => result === 'ok');
   if (!isMisleading && hasRoomForMatrix(model, width, room))
-    return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(last)), trafficLegend);
+    return matrixPane(text, width, peerMatrix(model, columns, trafficSigns(lastTest)), trafficLegend);
 
   const title = fitsTitle(text, width) ? text : 'traffic';
   const textPane = (summary: string) => thinPane(title, width, paragraph(summary, columns).slice(0, room));
@@ -88,8 +91,8 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
     return textPane(
       'The test no longer counts: firewall rules have changed, or a new fault has appeared. t tests again.',
     );
-  if (isMisleading) return textPane(`${upperFirst(describeTraffic(last).text)}.`);
-  return textPane(summaryOf(last));
+  if (isMisleading) return textPane(`${upperFirst(describeTraffic(lastTest).text)}.`);
+  return textPane(summaryOf(lastTest));
 }
 
 /**

@@ -7,6 +7,8 @@ import type { ScreenContext } from '../screen-context.ts';
 import { isChangeOpen } from '../screen-context.ts';
 import { goBack, type Screen, toTop } from '../ui-state.ts';
 
+// A change is a maintenance procedure, and a plan is its preview, which holds no lock. `at` is the screen that is open.
+
 /**
  * Keeps the screen in step with the change. It closes a plan when somebody else has the lock, scrolls to the
  * top at each new step, phase, warning or width, and closes the quit dialog once the change has ended.
@@ -20,12 +22,12 @@ export function useFollowChange(ui: Ui, at: Screen, change: ScreenContext['chang
   useEffect(() => {
     if (mustClosePlan) closePlanForLock(ui);
   }, [mustClosePlan]);
-  const questionKey = `${changeStateKey(change)} ${change && openWarningsKey(change.run)} ${ui.context().columns}`;
+  const scrollResetKey = `${changeStateKey(change)} ${change && openWarningsKey(change.run)} ${ui.context().columns}`;
   // biome-ignore lint/correctness/useExhaustiveDependencies: another question begins at its top.
   useEffect(() => {
     const { at: currentScreen } = ui.state();
     if (currentScreen.screen === 'change' && currentScreen.scroll) update(toTop);
-  }, [questionKey]);
+  }, [scrollResetKey]);
 
   const isQuitDialogObsolete = at.screen === 'dialog' && at.dialog.leaves === true && !isChangeOpen(change);
   // biome-ignore lint/correctness/useExhaustiveDependencies: it runs only when the condition becomes true.

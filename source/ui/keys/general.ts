@@ -117,12 +117,12 @@ function quitQuestion(
 const askToQuit = (ui: Ui) => {
   const { at } = ui.state();
   const { change, planned } = ui.maintenance.current();
-  const model = change?.snapshot();
-  const isChangeRunning = model?.run.ended === null && planned === null;
+  const changeState = change?.snapshot();
+  const isChangeRunning = changeState?.run.ended === null && planned === null;
   const isAlreadyAsking = at.screen === 'dialog' && at.dialog.leaves;
   if (!isChangeRunning || isAlreadyAsking) return quitNow(ui);
   ui.ask({
-    about: quitQuestion(model, ui.session.snapshot().view),
+    about: quitQuestion(changeState, ui.session.snapshot().view),
     prompt: 'leave',
     yes: true,
     leaves: true,

@@ -43,14 +43,15 @@ export const worksOn = (binding: KeyBinding, where: KeyContext): boolean =>
  */
 export function findBindings(keys: readonly KeyName[], where: KeyContext): readonly KeyBinding[] {
   const onThisScreen = keyBindings.filter(({ on }) => on.includes(where.on));
-  const found = keys.map((key) =>
+  const bindingPerKey = keys.map((key) =>
     onThisScreen.find((binding) => binding.keys.includes(key) && bindingLabel(binding, where) !== null),
   );
-  const mayRunTogether = found.every((binding) => binding?.moves) || keys.every((key) => key === 'esc');
+  const mayRunTogether =
+    bindingPerKey.every((binding) => binding?.moves) || keys.every((key) => key === 'esc');
   if (keys.length > 1 && !mayRunTogether) return [];
   // Several moves at once would scroll past lines of a question that were never on the screen.
-  const scrollsQuestion = where.on === 'change' && found[0]?.moves;
-  const taken = scrollsQuestion ? found.slice(0, 1) : found;
+  const scrollsQuestion = where.on === 'change' && bindingPerKey[0]?.moves;
+  const taken = scrollsQuestion ? bindingPerKey.slice(0, 1) : bindingPerKey;
   return taken.filter((binding) => binding !== undefined);
 }
 
@@ -80,7 +81,7 @@ export function findFixKey(
   const label = bindingLabel(binding, { context, on: binding.on[0] ?? 'dashboard', target });
   if (key === undefined || typeof label !== 'string') return null;
   const caveat = fix.kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
-  // These two keys first open a page.
+  // The keys for sync and prime first open a page, so they need no selected peer.
   if (fix.kind === syncConfig.kind)
     return { key: keyLabel(key), does: 'compare the config, then sync it', target: null };
   if (fix.kind === primePeer.kind)

@@ -5,6 +5,9 @@ import { polledLiveness } from '../../host/peer-state.ts';
 import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import type { KeyContext, Label } from './key-binding.ts';
 
+// Says why a key can't start its change to the cluster now. A key's label `{ no }` refuses it with that message. Single
+// letters in the messages are the keys to press instead, as in `Restart it first: R.`
+
 /** Returns the message that says why this console can't change anything. */
 export const whyReadOnly = ({ inventory }: ScreenContext['model']): string => {
   if (inventory.copy) return 'A snapshot is read-only. To try a change on it: weave-console rehearse FILE';

@@ -1,6 +1,9 @@
 import type { ChangeKind } from '../../change/procedures/index.ts';
 import type { KeyBinding } from './key-binding.ts';
 
+// Synonyms for the filter of the list of actions, so that typing `reboot` finds the restart of a peer. An action is
+// identified by the kind of change that it starts, or else by its key.
+
 const removal = 'delete drop decommission retire evict leave node host';
 
 const synonymsByChange: Readonly<Partial<Record<ChangeKind, string>>> = {

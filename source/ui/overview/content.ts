@@ -21,6 +21,9 @@ import { badgeTone } from '../text/palette.ts';
 import { fitText, type Line, line, plainText, type Span, span, wrap, wrapWithLabel } from '../text/spans.ts';
 import { type Column, columnWidth, drawTable, layOutTable } from '../text/table.ts';
 
+// Draws the overview, the screen that lists all configured clusters, worst first, above the details of the selected
+// one. Start at `overviewContent`. A tone is the role of a text, such as `warning`, which decides its colour.
+
 /**
  * The text by which the overview filters its clusters. While it is typed, `former` is the text that Esc brings back;
  * otherwise `former` is null.

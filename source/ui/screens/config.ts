@@ -13,6 +13,7 @@ import { drawPage } from './page.ts';
 /** The width of the names of the settings, with the gap behind them. */
 const labelWidth = 17;
 
+/** Whether peers differ in a setting that must be the same on all of them. */
 const isFaulty = ({ differences, mayDiffer }: ConfigRow): boolean => differences.length > 0 && !mayDiffer;
 
 const isUnknown = ({ value, differences }: ConfigRow): boolean => value === null && differences.length === 0;
@@ -26,13 +27,13 @@ function rowSign(row: ConfigRow) {
 /** Draws a setting: its usual value, and below it each other value with the peers that have it. */
 function rowLines(view: ClusterView, row: ConfigRow, columns: number): readonly Line[] {
   const { label, value, differences } = row;
-  const others = differences.map(({ peers, text }) => `${formatHostRange(view, peers)}: ${text}`);
-  const usual = isUnknown(row) ? 'not known' : value;
-  const texts = usual === null ? others : [usual, ...others];
+  const deviatingTexts = differences.map(({ peers, text }) => `${formatHostRange(view, peers)}: ${text}`);
+  const usualText = isUnknown(row) ? 'not known' : value;
+  const texts = usualText === null ? deviatingTexts : [usualText, ...deviatingTexts];
   const room = Math.max(labelWidth + 10, columns - 4);
   const lines = texts.flatMap((text, index) => {
     const heading = span(fitText(index === 0 ? label : '', labelWidth), 'dim');
-    const tone = isFaulty(row) && others.includes(text) ? 'strong' : 'plain';
+    const tone = isFaulty(row) && deviatingTexts.includes(text) ? 'strong' : 'plain';
     return wrapWithLabel(heading, text, room, tone);
   });
   return lines.map((parts, index) => [index === 0 ? rowSign(row) : span('   '), ...parts]);
@@ -42,12 +43,12 @@ function rowLines(view: ClusterView, row: ConfigRow, columns: number): readonly 
 function unknownLines(view: ClusterView, rows: readonly ConfigRow[], columns: number): readonly Line[] {
   const comparedRows = rows.filter(({ unknown }) => unknown.length < view.peers.length);
   const missingOn = (id: HostAddress) => comparedRows.filter(({ unknown }) => unknown.includes(id));
-  const ids = view.peers.map(({ id }) => id).filter((id) => missingOn(id).length > 0);
+  const peersWithUnknowns = view.peers.map(({ id }) => id).filter((id) => missingOn(id).length > 0);
   const missingLabels = (id: HostAddress) =>
     missingOn(id)
       .map(({ label }) => label)
       .join(', ');
-  return groupsBy(ids, missingLabels).flatMap((peerGroup) => {
+  return groupsBy(peersWithUnknowns, missingLabels).flatMap((peerGroup) => {
     const text =
       missingOn(peerGroup[0]).length === comparedRows.length
         ? `Nothing is known of ${formatHostRange(view, peerGroup)}.`
@@ -64,17 +65,21 @@ export function configScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { view } = model;
   const rows = configRows(view);
-  const faulty = rows.filter(isFaulty);
-  const differing = new Set(faulty.flatMap(({ differences }) => differences.flatMap(({ peers }) => peers)));
+  const faultyRows = rows.filter(isFaulty);
+  const differingPeers = new Set(
+    faultyRows.flatMap(({ differences }) => differences.flatMap(({ peers }) => peers)),
+  );
   const isFullyCompared = rows.every(({ unknown, mayDiffer }) => mayDiffer || unknown.length === 0);
   const noDifferenceText = isFullyCompared ? 'the same on all peers' : 'no difference found';
   const lines = separated(
-    faulty.flatMap((row) => rowLines(view, row, columns)),
+    faultyRows.flatMap((row) => rowLines(view, row, columns)),
     unknownLines(view, rows, columns),
     rows.filter((row) => !isFaulty(row)).flatMap((row) => rowLines(view, row, columns)),
   );
   const summary =
-    differing.size === 0 ? noDifferenceText : plural(differing.size, 'peer differs', 'peers differ');
+    differingPeers.size === 0
+      ? noDifferenceText
+      : plural(differingPeers.size, 'peer differs', 'peers differ');
   return drawPage(context, {
     title: `CONFIG: ${summary}`,
     lines,

@@ -13,6 +13,9 @@ import {
 } from '../pane-content.ts';
 import { blank, indented, type Line, line } from '../text/spans.ts';
 
+// The layout of the screens that are about one thing, such as a change or the lock: one framed pane, with plain lines
+// below it or a second pane beside it. `room` is the number of terminal lines that they may take.
+
 /** A pane and the lines below it, as far as they are scrolled onto the screen. */
 export type ScrolledPane = {
   readonly body: FocusBody;
@@ -72,6 +75,7 @@ export function scrollPane(
   if (isUnread) {
     shownPane = { ...shownPane, footer: line(` ${unreadHint} (Space) `, 'inverse') };
   } else if (hiddenLines > 0 && shownBelow.length < 2) {
+    // No line below the pane can be spared for the hint, so it goes into the pane's frame.
     shownPane = { ...shownPane, footer: moreLinesHint(hiddenLines) };
   } else if (hiddenLines > 0) {
     // The hint replaces the last line, and so hides one more.

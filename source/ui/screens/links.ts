@@ -111,10 +111,12 @@ function groupLines({ model: { view }, columns }: ScreenContext): readonly Line[
     if (answeringCount < view.peers.length)
       return [line(' Not all peers answer. Weave may take a minute to notice a lost link.')];
     const isPartialMesh = view.peers.some(({ indirect }) => indirect);
-    const allIsWell = isPartialMesh ? ' All links of this partial mesh are up.' : ' All peers are linked.';
-    if (view.peers.some(({ links }) => links.established < links.expected))
-      return [line(' Some peers reach each other only through others.', 'warning')];
-    return [line(allIsWell, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
+    const allLinkedText = isPartialMesh
+      ? ' All links of this partial mesh are up.'
+      : ' All peers are linked.';
+    const lacksDirectLinks = view.peers.some(({ links }) => links.established < links.expected);
+    if (lacksDirectLinks) return [line(' Some peers reach each other only through others.', 'warning')];
+    return [line(allLinkedText, 'good'), ...wrapWithLabel(' ', linksProveLittle, columns)];
   }
   const groupLine = (label: string, ids: readonly string[]): readonly Line[] =>
     wrapWithLabel(' ', `${label}: ${formatHosts(view, ids)}`, columns);

@@ -13,6 +13,9 @@ import {
   wrapWithLabel,
 } from '../text/spans.ts';
 
+// A `Panel` says in words what a change to the cluster asks or reports now, and which actions it offers. This file
+// wraps it to the terminal's width, and draws it as a pane: a framed box.
+
 const frameTones: Readonly<Record<Panel['kind'], FrameTone>> = {
   plan: 'plain',
   decision: 'plain',

@@ -14,6 +14,9 @@ import { blank, type Line, line, paragraph, span, withRight, wrap, wrapWithLabel
 import type { ScreenOf } from '../ui-state.ts';
 import { detailsOf, placeholderBody, scrollPane } from './focus.ts';
 
+// `weave prime` starts the election in which the peers first divide weave's address range. It waits until a quorum of
+// peers takes part, and this screen shows who is missing.
+
 /** Draws the peers grouped by their state: `up h1 h2`, `stopped h3 h4`. */
 function stateLines({ model: { view }, columns }: ScreenContext): readonly Line[] {
   const stateText = (peer: PeerView) => (peer.reported ? 'up' : describePeer(peer, view).text);

@@ -28,13 +28,14 @@ import { drawPage } from './page.ts';
 const matrixLines = memoize((test: TrafficTest, names: string, columns: number): readonly Line[] => {
   const nameOf = new Map(names.split('\n').map((name, index) => [test.hosts[index]?.id, name]));
   const { rows, headings = 1, legend } = trafficTable(test, (id) => nameOf.get(id) ?? id, columns - 1);
-  const layout = (rows[0] ?? []).map(
+  // The first `headings` rows of the table are its titles.
+  const tableColumns = (rows[0] ?? []).map(
     (_, index): Column<readonly StyledText[]> => ({
       cell: (row) => span(row[index]?.text ?? '', rows.indexOf(row) < headings ? 'strong' : row[index]?.tone),
       padding: [index === 0 ? 1 : 2, 0],
     }),
   );
-  return [...drawRows(layout, rows), ...wrapWithLabel(' ', legend, columns)];
+  return [...drawRows(tableColumns, rows), ...wrapWithLabel(' ', legend, columns)];
 });
 
 /**

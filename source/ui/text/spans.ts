@@ -107,6 +107,7 @@ const SHELL_WORD = /\s*(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|\S)+\s*/g;
  */
 export function wrapCommand(text: string, columns: number): readonly string[] {
   if (width(text) <= columns) return [text];
+  // One column is kept for the backslash.
   const room = columns - 1;
   const words = text.match(SHELL_WORD) ?? [];
   if (words.some((word) => width(word) > room))
