@@ -35,6 +35,16 @@ export type ChangeEvidence = {
 export const endsEarly = ({ end }: ChangeRecord): boolean => ['paused', 'open', 'lost-lock'].includes(end);
 
 /**
+ * Whether the undo in a note can be trusted. People run it as root, so one peer must not be able to forge it: no peer
+ * may have another undo, and a second peer must have the same one, unless only one peer was read.
+ */
+const isUndoConfirmed = (note: LockNote, notesByPeer: readonly (readonly LockNote[])[]): boolean => {
+  const doAllAgree = notesByPeer.flat().every(({ undo }) => undo?.join('\n') === note.undo?.join('\n'));
+  const peersWithNote = notesByPeer.filter((notes) => notes.length > 0).length;
+  return doAllAgree && peersWithNote >= Math.min(2, notesByPeer.length);
+};
+
+/**
  * Returns the audit note with which another console released the change's lock: the log's own copy if it has one, or
  * else the peers'. Undefined if no note is known, or if the console that wrote the log ended the change itself.
  */
@@ -46,14 +56,15 @@ export const findRelease = (record: ChangeRecord, { lock, audits = [] }: ChangeE
   const epochInLog = record.epoch ?? 1;
   const epochInLock = lock?.record?.id === id ? lock.record.epoch : 1;
   const latestEpoch = Math.max(epochInLog, epochInLock);
-  const notes = audits
+  const isRelease = (note: LockNote) =>
+    note.id === id && note.did === 'released' && note.epoch >= latestEpoch;
+  const releasesByPeer = audits.map((notes) => notes.filter(isRelease));
+  const last = releasesByPeer
     .flat()
-    .filter((note) => note.id === id && note.did === 'released' && note.epoch >= latestEpoch);
-  const last = notes.toSorted((a, b) => a.epoch - b.epoch).at(-1);
-  // People run an undo as root, so a single peer must not be able to forge it.
-  const doPeersAgreeOnUndo = notes.every(({ undo }) => undo?.join('\n') === last?.undo?.join('\n'));
+    .toSorted((a, b) => a.epoch - b.epoch)
+    .at(-1);
   if (last === undefined) return undefined;
-  return doPeersAgreeOnUndo ? last : { ...last, undo: undefined };
+  return isUndoConfirmed(last, releasesByPeer) ? last : { ...last, undo: undefined };
 };
 
 /** Returns the record with a sentence in place of its undo. */
@@ -63,9 +74,11 @@ const withoutUndo = (record: ChangeRecord, text: string): ChangeRecord => ({
   canBeUndone: false,
 });
 
+const WENT_ON_ELSEWHERE = 'Not offered: the change went on elsewhere. Undoing only these steps may do harm.';
+
 /** Returns the record of a change that went on after its log ended, without the advice that is now out of date. */
 const movedOn = (record: ChangeRecord, result: string): ChangeRecord => ({
-  ...withoutUndo(record, 'Not offered: the change went on elsewhere. Undoing only these steps may do harm.'),
+  ...withoutUndo(record, WENT_ON_ELSEWHERE),
   end: 'moved-on',
   result,
   handover: undefined,
@@ -76,11 +89,14 @@ const movedOn = (record: ChangeRecord, result: string): ChangeRecord => ({
 /** Completes a record by the note with which another console ended the change. */
 const completeFromRelease = (record: ChangeRecord, note: LockNote): ChangeRecord => {
   const { who, outcome = '', title = record.title, at = record.endedAt } = note;
-  if (note.procedure === FORCE_UNLOCK)
+  if (note.procedure === FORCE_UNLOCK) {
+    const givenUp = movedOn(record, `not finished, force-unlocked by ${who}`);
+    // Nobody has run further steps, so the log's summary of the steps that were done (`handover`) still holds.
     return withoutUndo(
-      { ...movedOn(record, `not finished, force-unlocked by ${who}`), handover: record.handover },
+      { ...givenUp, handover: record.handover },
       'Not offered: the change was given up, and the cluster may have been repaired by hand.',
     );
+  }
   const ended = {
     ...movedOn(record, outcomeTexts.get(outcome) ?? 'ended, result not recorded'),
     endedAt: at,
@@ -108,10 +124,10 @@ const completeFromRelease = (record: ChangeRecord, note: LockNote): ChangeRecord
 /** Returns the record with what became of its change after the log ended (`sequel`), and the command to resume it. */
 function withSequel(record: ChangeRecord, sequel: string, resume: string | undefined): ChangeRecord {
   const { end } = record;
-  const ending = end === 'paused' ? 'paused' : 'interrupted';
-  const moved = movedOn(record, `${ending}, then ${sequel}`);
   // A lost lock remains the result to report, since both consoles may have sent commands.
-  return end === 'lost-lock' ? { ...record, undo: moved.undo, resume } : { ...moved, resume };
+  if (end === 'lost-lock') return { ...record, undo: [{ text: WENT_ON_ELSEWHERE }], resume };
+  const ending = end === 'paused' ? 'paused' : 'interrupted';
+  return { ...movedOn(record, `${ending}, then ${sequel}`), resume };
 }
 
 /** Completes a record from the current state of the lock, if no audit log has the end of its change. */
@@ -133,7 +149,7 @@ const completeFromLock = (record: ChangeRecord, { lock, isWatched }: ChangeEvide
     const resume = record.resume ?? render(consoleCommand('resume'), { clusterOptions });
     return wasResumedSince ? withSequel(record, `${resumedBy}, not finished`, resume) : { ...record, resume };
   }
-  return wasResumedSince ? withSequel(record, resumedBy, undefined) : { ...record, resume: record.resume };
+  return wasResumedSince ? withSequel(record, resumedBy, undefined) : record;
 };
 
 /** The kinds of change, and the outcomes of any change, that leave the files and the members as they were. */

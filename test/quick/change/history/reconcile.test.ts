@@ -51,6 +51,18 @@ it.each<readonly [string, ChangeEvidence, string, RegExp]>([
     'done',
     /^Not known here/,
   ],
+  [
+    'only one of three peers has the undo',
+    { lock: free, audits: [[taken], [taken], [taken, finished, finished]] },
+    'done',
+    /^Not known here/,
+  ],
+  [
+    'two of three peers have the undo',
+    { lock: free, audits: [[taken], [taken, finished], [taken, finished]] },
+    'done',
+    /^weave-console remove h6/,
+  ],
 ])('the record of an interrupted change: %s', (_, evidence, result, undo) => {
   expect(reconciled('launch', evidence)).toEqual([result, expect.stringMatching(undo)]);
 });
