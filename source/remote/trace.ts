@@ -44,23 +44,29 @@ type TracedHost = {
   readonly isTarget?: boolean;
 };
 
-/** Names the fields of a `drop` line of `scripts/traffic/trace.awk`. There, `-` stands for an empty field. */
+/**
+ * Names the fields of a `drop` line of `scripts/traffic/trace.awk`, in which `-` stands for an empty field:
+ *
+ *   drop  ping  3      iptables  ip      filter  SITE   FORWARD  forward  docker,  -     -A SITE -j DROP
+ *         kind  count  tool      family  table   chain  entry    hook     hints    file  rule
+ */
 const readDropLine = (words: readonly string[]) => {
-  const [packets, count, tool, family, table, chain = '', entry, hook, ...rest] = words;
+  const [packetKind, count, tool, family, table, chain = '', entry, hook, ...rest] = words;
   const [hints = '-', file = '-', ...ruleWords] = rest;
   const rule = ruleWords.join(' ');
   return {
-    packets,
+    packetKind,
     // A counter can't tell which packets it has counted.
-    seenBy: packets === '?' ? 'counter' : 'trace',
+    seenBy: packetKind === '?' ? 'counter' : 'trace',
     count: Number(count),
     tool,
     family,
     table,
     chain,
+    /** The chain by which the packets entered the table, on their way to `chain`. */
     entry,
     hook,
-    /** The zones of firewalld, or else signs of the programs that manage the rules. */
+    /** For firewalld's table, its active zones. For others, the programs that have rules there, such as `ufw` or `ipsec`. */
     hints: hints.split(',').filter((hint) => hint !== '' && hint !== '-'),
     file: file === '-' ? null : file.replaceAll('%20', ' '),
     /** Null if no rule has dropped the packets, but the chain's default policy. */
@@ -70,15 +76,17 @@ const readDropLine = (words: readonly string[]) => {
 
 type DropLine = ReturnType<typeof readDropLine>;
 
-/** Returns which packets a rule has dropped. A counter doesn't tell, so they are inferred from what was `sent`. */
-const droppedPackets = (line: DropLine, sent: Drop['packets'], { isTarget }: TracedHost) => {
+/** Returns the kind of packets that a rule has dropped. A counter doesn't tell, so it is inferred from what was `sent`. */
+const droppedPacketKind = (line: DropLine, sent: Drop['packets'], { isTarget }: TracedHost) => {
   if (line.seenBy === 'trace') {
-    // The script labels dropped ARP requests as `ping`. An ARP request for this host belongs to whatever was sent.
-    const isArpForHost = isTarget && line.family === 'bridge' && line.packets === 'ping';
-    return isArpForHost ? sent : line.packets;
+    // The script labels an ARP request that the bridge drops as `ping`. If it asks for this host, it precedes whatever
+    // was sent.
+    const isArpForHost = isTarget && line.family === 'bridge' && line.packetKind === 'ping';
+    return isArpForHost ? sent : line.packetKind;
   }
+  // A lookup goes to weaveDNS on the host, so in both cases the test's packets end on the host itself.
   if (sent === 'lookup' || isTarget) return sent;
-  // Packets between containers only pass through a host, so the host's own are those of weave's link.
+  // Other test packets only pass through the host. So packets to or from the host itself are those of weave's link.
   const isHostTraffic = line.hook === 'input' || line.hook === 'output';
   return isHostTraffic ? 'link' : sent;
 };
@@ -86,7 +94,7 @@ const droppedPackets = (line: DropLine, sent: Drop['packets'], { isTarget }: Tra
 /** Returns the drop that a line reports; undefined if the line is malformed. */
 const toDrop = (line: DropLine, sent: Drop['packets'], host: TracedHost): Drop | undefined => {
   const { seenBy, tool, family, table, chain, rule, entry, hook, hints, file } = line;
-  const packets = droppedPackets(line, sent, host);
+  const packets = droppedPacketKind(line, sent, host);
   const fields: Record<string, unknown> = { packets, seenBy, tool, family, table, chain, rule, entry, hook };
   if (table === 'firewalld') {
     fields.owner = 'firewalld';

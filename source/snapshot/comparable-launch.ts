@@ -6,10 +6,13 @@ import { BY_SCRIPT } from '../host/startup/container-launch.ts';
 import { pendingSettings } from '../host/startup/pending-settings.ts';
 import { launchOption } from '../host/startup/startup.ts';
 
-// Keeps the files and the running container of a host comparable in an anonymous snapshot.
+// The console compares the settings in a host's files with those of its running weave container, and reports a
+// difference as a change that waits for a restart. An anonymous snapshot replaces values with pseudonyms, which can
+// make equal settings look different. These functions keep it from showing a difference that the host doesn't have.
 
 /**
- * Wraps a function that makes pseudonyms, so that it keeps the default values of the weave script, which name no site.
+ * Wraps a function that makes pseudonyms, so that it keeps the weave script's defaults (`BY_SCRIPT`), such as `docker0`.
+ * They reveal nothing, and with a pseudonym the container would seem to have a setting that the files lack.
  */
 export const keepScriptDefaults =
   (alias: (word: string) => string) =>
@@ -30,14 +33,15 @@ const pendingKeys = (lines: readonly string[]): readonly string[] => {
 
 /**
  * Returns the anonymised lines of the probe, without the container's arguments if the pseudonyms made them differ
- * from the files. That happens to a value such as `%H`, whose pseudonym is not that of the host name.
+ * from the files. For example, a unit has `--nickname %H`, in which systemd puts the host name, and the container has
+ * `--nickname web1`. These are equal, but `%H` and `web1` get different pseudonyms.
  */
 export const withoutFalseDifferences = (
   original: readonly string[],
   anonymous: readonly string[],
 ): readonly string[] => {
-  const real = pendingKeys(original);
-  return pendingKeys(anonymous).every((key) => real.includes(key))
-    ? anonymous
-    : anonymous.filter((line) => !line.startsWith('= container-arguments '));
+  const realDifferences = pendingKeys(original);
+  const areAllReal = pendingKeys(anonymous).every((key) => realDifferences.includes(key));
+  if (areAllReal) return anonymous;
+  return anonymous.filter((line) => !line.startsWith('= container-arguments '));
 };

@@ -6,7 +6,7 @@ import { loginInUse } from '../../host/routes.ts';
 import type { ClusterView } from '../cluster-view.ts';
 
 /**
- * Says which peers SSH doesn't reach at their addresses in PEERS, as in `h2 h3 by ssh_config; h4 through h1`.
+ * Says which peers SSH doesn't reach at their addresses in PEERS, as in `h2 by name in your ssh_config; h4 through h1`.
  * Null if it reaches all there.
  */
 export const describeRoutes = ({ peers }: ClusterView): Message | null => {

@@ -23,43 +23,56 @@ const runForEachUnit = (
   return joinMessages(parts, '');
 };
 
-/**
- * Returns what to do about peers that another password has cut off: sync their files if these differ, or else restart
- * them. If the units have the list of peers, the user must edit them: a sync needs `adopt` first, which needs all
- * links. Returns null if it isn't certain that these peers are the ones that are wrong.
- */
-export const adviseOnLockedOutPeers = (
-  context: FindingContext,
-  peers: readonly HostAddress[],
-): Advice | null => {
-  const fileResults = context.results.get(passwordRule.id) ?? [];
-  const areAllFilesKnown = fileResults.length > 0 && fileResults.every(({ state }) => state !== 'unknown');
-  const isMinority = peers.length * 2 < context.peers.length;
-  // A sync goes by the majority, which may be hosts that have not joined yet.
-  const hasNewcomers = findNewcomers(context.reports).some((id) => !peers.includes(id));
-  if (!areAllFilesKnown || !isMinority || hasNewcomers) return null;
-  const differing = hostsInState(fileResults, 'problem');
+/** The advice if the files are right, so that weave still runs with an old password. */
+const adviseRestart = (context: FindingContext, lockedOut: readonly HostAddress[]): Advice => {
   // The console refuses a restart during a partition. Once these peers are stopped, they no longer count as one.
-  if (differing.length === 0) {
-    const stop = runForEachUnit(context, peers, 'Run', (unit) => [`systemctl stop ${unit}`]);
-    return {
-      remedy: msg`All files have the same password. Stop weave on ${listHosts(peers)}, then start it from this console. ${stop}`,
-      suggestedChange: undefined,
-    };
-  }
-  const others = context.peers.filter(({ id, facts }) => facts && !differing.includes(id));
-  if (others.some(({ facts }) => facts && adoptionObstacle(facts) === null))
-    return {
-      remedy: msg`Sync the config, so that all files have the same password. Then restart weave on ${listHosts(peers)}.`,
-      suggestedChange: SUGGEST_SYNC,
-    };
-  const restart = runForEachUnit(context, differing, 'Then run', (unit) => [
+  const stop = runForEachUnit(context, lockedOut, 'Run', (unit) => [`systemctl stop ${unit}`]);
+  return {
+    remedy: msg`All files have the same password. Stop weave on ${listHosts(lockedOut)}, then start it from this console. ${stop}`,
+    suggestedChange: undefined,
+  };
+};
+
+/** The advice if the command `sync` can correct the files, by copying those of another peer. */
+const adviseSync = (lockedOut: readonly HostAddress[]): Advice => ({
+  remedy: msg`Sync the config, so that all files have the same password. Then restart weave on ${listHosts(lockedOut)}.`,
+  suggestedChange: SUGGEST_SYNC,
+});
+
+/** The advice if only the user can correct the files. */
+const adviseEdit = (context: FindingContext, withWrongFile: readonly HostAddress[]): Advice => {
+  const restart = runForEachUnit(context, withWrongFile, 'Then run', (unit) => [
     'systemctl daemon-reload',
     `systemctl stop ${unit}`,
     `systemctl start ${unit}`,
   ]);
   return {
-    remedy: msg`The console cannot repair this. Edit the unit or the environment file on ${listHosts(differing)} by hand, so that it has the password of the other peers. ${restart}`,
+    remedy: msg`The console cannot repair this. Edit the unit or the environment file on ${listHosts(withWrongFile)} by hand, so that it has the password of the other peers. ${restart}`,
     suggestedChange: undefined,
   };
+};
+
+/**
+ * Returns what to do about peers that are cut off because their weave runs with another password than the others.
+ * Returns null if it isn't certain that these peers are the ones that are wrong.
+ */
+export const adviseOnLockedOutPeers = (
+  context: FindingContext,
+  lockedOut: readonly HostAddress[],
+): Advice | null => {
+  const fileResults = context.results.get(passwordRule.id) ?? [];
+  const areAllFilesKnown = fileResults.length > 0 && fileResults.every(({ state }) => state !== 'unknown');
+  const isMinority = lockedOut.length * 2 < context.peers.length;
+  // A sync goes by the majority, which may be hosts that have not joined yet.
+  const hasNewcomers = findNewcomers(context.reports).some((id) => !lockedOut.includes(id));
+  if (!areAllFilesKnown || !isMinority || hasNewcomers) return null;
+
+  const withWrongFile = hostsInState(fileResults, 'problem');
+  if (withWrongFile.length === 0) return adviseRestart(context, lockedOut);
+
+  // A sync only copies from a host that keeps its list of peers in an environment file. The command `adopt` moves the
+  // list there, but it can't run while peers are cut off.
+  const withRightFile = context.peers.filter(({ id }) => !withWrongFile.includes(id));
+  const canSync = withRightFile.some(({ facts }) => facts && adoptionObstacle(facts) === null);
+  return canSync ? adviseSync(lockedOut) : adviseEdit(context, withWrongFile);
 };

@@ -1,7 +1,7 @@
 # Asks weave's status port for the report and, if that is closed, its control port.
 #
 # Needs: the arguments of report.sh (1 time limit in seconds, 2 Accept header, 3 URL path, 4 status address,
-#        5 control address), and $prefix, which stands before curl.
+#        5 control address), and $prefix, which stands before curl. $slowness, if set, multiplies the time limit.
 # Sets:  $code, the exit code of curl.
 
 for at in "$4" "$5"; do
