@@ -76,8 +76,8 @@ export const parseLosses = (output: string): readonly Loss[] => {
   for (const [address = '', pingCounts, connectionCounts] of answerLines(output, 'loss')) {
     const pings = parseCounts(pingCounts);
     if (!isPlainAddress(address) || pings === undefined) continue;
-    const arePingsBlocked = pings.lost >= pings.sent;
-    if (!arePingsBlocked) losses.push({ address, pings, connections: parseCounts(connectionCounts) });
+    const isAnyPingAnswered = pings.lost < pings.sent;
+    if (isAnyPingAnswered) losses.push({ address, pings, connections: parseCounts(connectionCounts) });
   }
   return losses;
 };
