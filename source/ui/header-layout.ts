@@ -1,6 +1,9 @@
 import type { Tone } from './text/palette.ts';
 import { type Line, lineWidth, span } from './text/spans.ts';
 
+// Fits the header into one line. Each of its parts has several wordings, numbered by level. The lock, for example, has
+// `UNFINISHED CHANGE` at level 0, and `UNFINISHED` from level 1 on. A narrow terminal raises the levels.
+
 /** A part of the header, such as the health or the lock. */
 export type Part = {
   readonly tone: Tone;
@@ -8,14 +11,12 @@ export type Part = {
   readonly texts: readonly [string, ...string[]];
   /** How far it is shortened: the index of the text that is shown, or the last one. The default is 0. */
   readonly level?: number;
-  /** Marks the quorum, which is the only part that makes room for a traffic test. */
+  /** Marks the part that shows the quorum. `header.ts` shortens it further to fit in the result of a traffic test. */
   readonly isQuorum?: true;
 };
 
-/** The `level` of the shortest text that is still visible in the part that shows the quorum. */
-export const shortestLevel = 2;
-/** The last level, which hides the quorum if it may be hidden. */
-const hiddenLevel = 3;
+/** The highest level that any part has. */
+const lastLevel = 3;
 
 const shownText = ({ texts, level = 0 }: Part): string => texts[Math.min(level, texts.length - 1)] ?? '';
 
@@ -42,7 +43,7 @@ export const partsFit = (parts: readonly Part[], room: number): boolean =>
 export function shortenToFit(
   parts: readonly Part[],
   room: number,
-  { fromIndex = 0, maxLevel = hiddenLevel } = {},
+  { fromIndex = 0, maxLevel = lastLevel } = {},
 ): readonly Part[] {
   let shortened = parts;
   for (let level = 1; level <= maxLevel; level += 1) {

@@ -7,7 +7,7 @@ import { describeLastTest, testAge } from '../cluster/traffic/describe-last-test
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
 import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
-import { atLevel, drawParts, type Part, partsFit, shortenToFit, shortestLevel } from './header-layout.ts';
+import { atLevel, drawParts, type Part, partsFit, shortenToFit } from './header-layout.ts';
 import { isChangeOpen, isReleasingOwnLock, type ScreenContext } from './screen-context.ts';
 import { severityGlyph } from './text/glyphs.ts';
 import { badgeTone } from './text/palette.ts';
@@ -114,6 +114,9 @@ function healthPart({ model: { view } }: ScreenContext, health: StatusText): Par
   return { tone, texts: [long, `${sign} ${health.nameless}`, short] };
 }
 
+/** The level of the quorum's shortest text. The next level hides the quorum, if it may be hidden. */
+const shortestQuorumLevel = 2;
+
 function quorumPart({ model: { view, inventory } }: ScreenContext): Part {
   const { tone, text, short = text, shortest = short } = describeQuorum(view);
   const texts: Part['texts'] = [text, short, shortest];
@@ -133,7 +136,7 @@ function statusParts(context: ScreenContext, room: number): readonly Part[] {
   const first = healthPart(context, health);
   const parts = repeatsHealth ? [first, lock] : [first, quorum, lock];
   // The health is shortened last: the name of a finding says more than the long form of the quorum.
-  const withFullHealth = shortenToFit(parts, room, { fromIndex: 1, maxLevel: shortestLevel });
+  const withFullHealth = shortenToFit(parts, room, { fromIndex: 1, maxLevel: shortestQuorumLevel });
   return shortenToFit(withFullHealth, room);
 }
 
@@ -146,7 +149,7 @@ function withTraffic(context: ScreenContext, parts: readonly Part[], room: numbe
   const { tone, texts } = trafficPart(context);
   const hasTest = model.view.traffic !== undefined || model.traffic.isRunning;
 
-  const maxQuorumLevel = hasTest ? shortestLevel : 0;
+  const maxQuorumLevel = hasTest ? shortestQuorumLevel : 0;
   for (const text of texts) {
     for (let level = 0; level <= maxQuorumLevel; level += 1) {
       const shortened = parts.map((part) => (part.isQuorum ? atLevel(part, level) : part));

@@ -59,9 +59,11 @@ const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>
 type ExpectedArguments = { readonly needed?: number; readonly takesHosts?: boolean };
 
 /**
- * Moves the first word into `options.cluster` if it names a cluster, and returns the remaining `words`. The word
- * stays if it is also a host of the default cluster, or if the config has only one cluster and the command would lack
- * an argument without it.
+ * Moves the first word into `options.cluster` if it names a cluster, and returns the remaining `words`. The word stays
+ * in two cases, in which it more likely means something else:
+ *
+ * - It is also a host of the default cluster, as in `restart web1` after the cluster was saved as `web1`.
+ * - The command would lack an argument without it, as in `find prod`, and the config has no other cluster.
  */
 export const splitClusterWord = <Options extends Selection>(
   words: readonly string[],
@@ -73,8 +75,10 @@ export const splitClusterWord = <Options extends Selection>(
   if (first === undefined || !isClusterName(first, typed)) return { options, words };
   const entries = configuredEntries(options);
   const isOnlyCluster = entries.length === 1;
-  const defaultCluster = isOnlyCluster ? entries[0] : entries.find(({ name }) => name === options.cluster);
-  // A cluster that was saved from one host has the name of that host.
+  // No cluster was typed as an option, so `options.cluster` can only come from WEAVE_CONSOLE_CLUSTER.
+  const clusterFromEnvironment = entries.find(({ name }) => name === options.cluster);
+  // The default cluster is the one that the command would use without the word.
+  const defaultCluster = isOnlyCluster ? entries[0] : clusterFromEnvironment;
   const namesHost = takesHosts && hasHost(defaultCluster, first);
   const isRequiredArgument = isOnlyCluster && rest.length < needed;
   if (namesHost || isRequiredArgument) return { options, words };

@@ -7,9 +7,10 @@ import {
   type UnreachableOwner,
 } from '../../cluster/ipam/owners.ts';
 import { formatSides } from '../../cluster/ipam/sides.ts';
-import { detectPartition, type LinkState } from '../../cluster/link-states.ts';
+import type { LinkState } from '../../cluster/link-states.ts';
 import { findOldNames, type OldName } from '../../cluster/members/old-names.ts';
 import type { RemovedPeer } from '../../cluster/members/removed-peers.ts';
+import { detectPartition } from '../../cluster/partitions.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {

@@ -11,7 +11,7 @@ import {
 } from '../../../base/text/message.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
-import { detectPartition } from '../../../cluster/link-states.ts';
+import { detectPartition } from '../../../cluster/partitions.ts';
 import { weaveEndpoint } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {

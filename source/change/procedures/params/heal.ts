@@ -3,7 +3,7 @@ import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { renderForView } from '../../../cluster/describe/names.ts';
 import { findLargestSide, findSides, formatSides } from '../../../cluster/ipam/sides.ts';
-import { detectPartition } from '../../../cluster/link-states.ts';
+import { detectPartition } from '../../../cluster/partitions.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { ParamsSpec, StoredParams } from '../../params.ts';
 import { defineState, numberField, textField } from '../../saved-state.ts';

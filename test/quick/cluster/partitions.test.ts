@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { findConnectedGroups, type ReportedLinks } from '../../../source/cluster/link-states.ts';
+import type { ReportedLinks } from '../../../source/cluster/link-states.ts';
+import { findConnectedGroups } from '../../../source/cluster/partitions.ts';
 
 /** A row for each peer: `x` for a peer that it sees, `-` without a report, `s` if weave is stopped there. */
 const groups = (rows: string): string => {
