@@ -211,7 +211,9 @@ const buildChecklist = ({ id: runId, members }: ProcedureInput): Checklist => {
   ];
   return {
     title: 'Adopt the cluster',
-    about: ['Every host gets the complete list of peers in a file. Weave is not restarted.'],
+    about: [
+      'Every host gets the complete list of peers in a file, and a systemd unit that starts weave with it. Weave is not restarted.',
+    ],
     steps: () => steps,
   };
 };

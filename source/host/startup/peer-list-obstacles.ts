@@ -36,12 +36,10 @@ export const adoptionObstacle = (facts: HostFacts): Obstacle | null => {
     );
   if (list.kind !== 'unit') return null;
   const where =
-    peers?.length === 0
-      ? 'takes no list of peers from an environment file'
-      : 'has the list of peers itself, where changes do not edit it';
+    peers?.length === 0 ? 'takes no list of peers from an environment file' : 'contains the list of peers';
   return fatalObstacle(
     (on) => msg`The unit of ${on} ${where} (${formatLocation(list.place)}).`,
-    msg`To move the list to an environment file: ${ADOPT_COMMAND}.`,
+    msg`Changes need the list in an environment file. To move it there: ${ADOPT_COMMAND}.`,
   );
 };
 

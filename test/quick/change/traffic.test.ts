@@ -161,7 +161,7 @@ describe('containers', () => {
       'a removal',
       'remove-peer',
       'h2',
-      "4 containers on h2 will lose the weave network: c n m p. Move them first. What weave's proxy has started can't be restarted afterwards, and must be recreated: c n.",
+      "4 containers on h2 will lose the weave network: c n m p. Move them first. Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: c n.",
     ],
   ])('get one warning before %s', (_, kind, target, expected) => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });

@@ -163,7 +163,7 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
       const proxied = containers.filter(({ method }) => method === 'proxy').map(({ name }) => name);
       const proxyNote =
         proxied.length > 0
-          ? ` What weave's proxy has started can't be restarted afterwards, and must be recreated: ${listSome(proxied)}.`
+          ? ` Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: ${listSome(proxied)}.`
           : '';
       return msg`${loss}: ${names}. Move them first.${proxyNote}`;
     },
