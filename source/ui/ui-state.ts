@@ -8,9 +8,20 @@ import type { Dialog } from './dialogs.ts';
 /** The menus: all actions, faults for the demo, hosts to add, and hosts whose config can be copied. */
 export type MenuName = 'actions' | 'faults' | 'add' | 'sync';
 
+/** A plan that gave way to somebody else's lock. It belongs to the lock screen, so leaving that screen drops it. */
+export type ClosedPlan = {
+  /** The change in words: `add h6`. */
+  readonly title: string;
+  /** What is planned again once the lock is free; null if it was refused, and so is not tried again. */
+  readonly request: ChangeRequest | null;
+  /** Why it could not be planned again. */
+  readonly refusal?: string;
+};
+
 /** A screen of the console, with its own state such as the scroll position. */
 export type Screen = { readonly scroll?: number } & (
-  | { readonly screen: 'dashboard' | 'help' | 'lock' | 'record' }
+  | { readonly screen: 'dashboard' | 'help' | 'record' }
+  | { readonly screen: 'lock'; readonly closedPlan?: ClosedPlan }
   | { readonly screen: 'addresses' | 'findings' | 'config' | 'events' | 'traffic' }
   /** `filter`: what was typed to narrow the items down. */
   | { readonly screen: MenuName; readonly filter?: string }

@@ -54,6 +54,8 @@ export type ChangeUiState = {
   readonly change: ActiveChange | null;
   /** The request that the shown plan is for; null if no plan is shown. */
   readonly planned: ChangeRequest | null;
+  /** The request of the latest plan as it was typed: with `USER@HOST`, and before its procedure was chosen. */
+  readonly typedRequest?: ChangeRequest;
   readonly lock: LockInfo;
   /** Changes before `change`, oldest first. */
   readonly earlier: readonly ChangeRecord[];
@@ -184,7 +186,7 @@ function planControls(
       const result = service.plan(request);
       if (!result.ok) return abandonPlan(result.why);
       cancelPlan(changedHosts(request));
-      update({ change: result.maintenance, planned: request });
+      update({ change: result.maintenance, planned: request, typedRequest });
       return null;
     },
     setTicket: (reason: string) => {

@@ -117,7 +117,7 @@ const openRequest = async (ui: Ui, sources: OpeningSources, request: ChangeReque
     }
     // Another, half-done change may make this one look impossible.
     await maintenance.checkLock();
-    if (isLockedOut(maintenance.current().lock.view)) return closePlanForLock(ui);
+    if (isLockedOut(maintenance.current().lock.view)) return closePlanForLock(ui, request);
 
     showRefusal(ui, refusal, { unread, loggingIn });
     const shouldRetry = await waitForRetry(ui, sources, { unread, loggingIn });

@@ -1,10 +1,14 @@
+import { describeChangeKind } from '../../change/procedures/index.ts';
+import { viewNames } from '../../cluster/describe/names.ts';
 import { TYPED_ID_LENGTH } from '../../lock/consent.ts';
 import { hasKnownOwner, type LockView } from '../../session/change/lock-view.ts';
+import type { ChangeRequest } from '../../session/change/model.ts';
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import type { LockOperation } from '../hooks/use-change.ts';
 import { isChangeOpen } from '../screen-context.ts';
-import { goHome, showChange, showScreen } from '../ui-state.ts';
+import { type ClosedPlan, goHome, showChange, showScreen } from '../ui-state.ts';
 import { DISABLED, goTo, type KeyBinding, NOT_ON_BAR, type Ui, watchScreens } from './key-binding.ts';
+import { openChangePlan } from './open-plan.ts';
 import { whyReadOnly } from './refusals.ts';
 
 /**
@@ -32,13 +36,33 @@ export const isLockedOut = (view: LockView | null): boolean =>
 
 /**
  * Discards the open plan and shows the lock screen, for when somebody else has locked the cluster. The plan's checks
- * would mistake that person's half-done change for faults, and advise repairing them.
+ * would mistake that person's half-done change for faults, and advise repairing them. `shown`: what the plan is for.
  */
-export const closePlanForLock = ({ maintenance, update, say }: Ui) => {
+export const closePlanForLock = ({ maintenance, session, update }: Ui, shown: ChangeRequest) => {
+  const { planned, typedRequest } = maintenance.current();
+  const nameOf = viewNames(session.snapshot().view).host;
+  const title = describeChangeKind(
+    shown.kind,
+    shown.target && nameOf(shown.target),
+    shown.newHosts?.map(nameOf),
+  );
+  const request = planned && { ...(typedRequest ?? planned), reason: planned.reason };
   maintenance.cancelPlan();
-  const showLock = showScreen({ screen: 'lock' });
-  update((state, viewport) => showLock(goHome(state, viewport), viewport));
-  say('The cluster is locked, so your plan was closed. Nothing was changed.');
+  const showLock = showScreen({ screen: 'lock', closedPlan: { title, request } });
+  update((state, viewport) => showLock(goHome({ ...state, notice: null }, viewport), viewport));
+};
+
+/**
+ * Opens a new plan for the request of a closed one, so every check and confirmation starts over. If the change is no
+ * longer possible, the lock screen says why.
+ */
+export const reopenClosedPlan = (ui: Ui, { title, request }: ClosedPlan): void => {
+  if (request === null) return;
+  void openChangePlan(ui, request, (refusal) => {
+    if (ui.state().at.screen !== 'lock') return ui.say(refusal);
+    const closedPlan = { title, request: null, refusal };
+    ui.update((state) => ({ ...state, at: { screen: 'lock', closedPlan }, notice: null }));
+  });
 };
 
 /** Whether the lock may be forced: its owner has left, or it is unreadable and not from a newer release. */

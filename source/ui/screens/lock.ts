@@ -188,6 +188,20 @@ function refusalLines({ lock: { refused }, columns }: ScreenContext): readonly L
   return lines;
 }
 
+/** Draws which plan was closed because of the lock, and what becomes of it; nothing if none was. */
+function closedPlanLines({ state: { at }, columns }: ScreenContext): readonly Line[] {
+  if (at.screen !== 'lock' || at.closedPlan === undefined) return [];
+  const { title, request, refusal } = at.closedPlan;
+  const room = mainTextWidth(columns);
+  let next = 'It opens again when the lock is free, if you stay on this screen.';
+  if (request === null) next = 'Run your command again when the lock is free.';
+  if (refusal !== undefined) next = `It can't be opened again: ${refusal}`;
+  return [
+    ...paragraph(`Because of a lock, your plan was closed: ${title}. Nothing was changed.`, room, 'strong'),
+    ...paragraph(next, room),
+  ];
+}
+
 /**
  * Draws the lock screen: who changes the cluster or what was left unfinished, and the keys to deal with it.
  * `dialogLines`: the lines of an open dialog, which replace the keys.
@@ -204,7 +218,12 @@ export function lockScreen(context: ScreenContext, dialogLines: readonly Line[] 
     columns,
     title,
     refused === null ? tone : 'critical',
-    separated(refusalLines(context), lines, dialogLines ?? offeredKeys(context, 'lock')),
+    separated(
+      refusalLines(context),
+      closedPlanLines(context),
+      lines,
+      dialogLines ?? offeredKeys(context, 'lock'),
+    ),
   );
   const room = bodyHeight(context);
   const { below, aside } = detailsOf('LOCK ON THE PEERS', columns, room, (width) =>

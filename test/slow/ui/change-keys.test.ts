@@ -502,6 +502,67 @@ it.each([
   await screen.ended;
 });
 
+describe('a plan that is open when another console takes the lock', () => {
+  /** Opens a plan with a ticket for `admin@h6`, and lets a colleague take the lock. `release` frees it again. */
+  const whileLocked = (body: (at: At, release: () => void, prepared: unknown[]) => Promise<void>) => {
+    let lock: LockView = { kind: 'free' };
+    const prepared: unknown[] = [];
+    const prepare = async (word: unknown) => void prepared.push(word);
+    return withConsole(
+      async (at) => {
+        const setLock = (next: LockView) => {
+          lock = next;
+          const model = at.screen.session.snapshot();
+          at.screen.session.set({ ...model, now: model.now + 60_000 });
+        };
+        await at.screen.press('a');
+        await at.sees('▸ h6');
+        await at.screen.press(paste(`admin@${host('h6')}`));
+        await at.sees('Address: admin@');
+        await at.screen.press('\r');
+        await at.sees('PLAN');
+        await at.asks('y start');
+        await at.type('eCHG-7\r');
+        await at.sees('Ticket or reason: CHG-7', 'y start');
+        setLock(locks.held);
+        await at.sees('━ locked by', 'your plan was closed: add h6. Nothing was changed.');
+        await body(at, () => setLock({ kind: 'free' }), prepared);
+      },
+      { over: { lock: async () => lock, prepare } },
+    );
+  };
+  const planned = `plan add-peer ${host('h6')}`;
+
+  it('is checked again once the lock is free, keeps its login and ticket, and waits for y', () =>
+    whileLocked(async (at, release, prepared) => {
+      release();
+      await at.sees('PLAN');
+      await at.asks('Add h6 (10.77.0.16)?', 'Ticket or reason: CHG-7', 'y start');
+      expect(at.service.asked).toEqual([planned, planned]);
+      expect(prepared).toEqual([`admin@${host('h6')}`, `admin@${host('h6')}`]);
+      expect(at.service.change().sent).toEqual([]);
+    }));
+
+  it('says why if it has become impossible', () =>
+    whileLocked(async (at, release) => {
+      Object.assign(at.service, { plan: () => ({ ok: false, why: 'h6 is a peer already.' }) });
+      release();
+      await at.sees('━ lock free', 'closed: add h6.', "It can't be opened again: h6 is a peer already.");
+    }));
+
+  it('is dropped by Esc', () =>
+    whileLocked(async (at, release) => {
+      await at.screen.press(esc);
+      await at.sees('q quit');
+      await at.screen.press('l');
+      await at.sees('━ locked by');
+      release();
+      await at.sees('Nobody is changing the cluster.');
+      expect(at.screen.text()).not.toContain('your plan');
+      expect(at.service.asked).toEqual([planned]);
+    }));
+});
+
 it('a failed start shows its reason at once, and o its log', () =>
   withConsole(
     async ({ screen, service, sees, asks }) => {
