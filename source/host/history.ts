@@ -112,7 +112,7 @@ const SAME_START: Millis = 60_000;
 
 /**
  * Corrects the events of the unit by the running container. Weave may be launched by hand or by Docker, and some units
- * leave it running when they stop.
+ * leave it running when they stop, or attach to it when they start.
  */
 function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment): readonly UnitEvent[] {
   const { container, unit } = moment.facts;
@@ -122,8 +122,18 @@ function withContainerStart(events: readonly UnitEvent[], moment: HistoryMoment)
   if (wall === null) return events;
   // A stop of the unit after the start of the container did not stop weave, since that container still runs.
   const kept = events.filter((event) => event.kind !== 'stopped' || event.wall < wall);
-  const isLogged = kept.some((event) => event.kind === 'started' && Math.abs(event.wall - wall) < SAME_START);
-  return isLogged ? kept : [...kept, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
+  // The unit that launched the container logs its start just before it, or just after it if it waits for the launch.
+  const before = kept.findLast((event) => event.wall <= wall);
+  const after = kept.find((event) => event.kind === 'started' && event.wall > wall);
+  const isNear = (event?: UnitEvent) => event?.kind === 'started' && Math.abs(event.wall - wall) < SAME_START;
+  const launch = [before, after].find(isNear);
+  const marked = kept.map(
+    (event): UnitEvent =>
+      event.kind === 'started' && event.wall > wall && event !== launch
+        ? { ...event, isUnitOnly: true }
+        : event,
+  );
+  return launch ? marked : [...marked, { wall, kind: 'started' } as const].sort((a, b) => a.wall - b.wall);
 }
 
 /** Parses when the host booted, and when weave's unit started and stopped. */

@@ -13,6 +13,8 @@ export type UnitEvent = { readonly wall: number } & (
        * so a boot that directly follows this event means that the host crashed.
        */
       readonly isOfUnit?: true;
+      /** Set if weave's container was already running, as in `adopt`, so that only the unit started. */
+      readonly isUnitOnly?: true;
     }
   | { readonly kind: 'stopped' }
   /** `cause` is in our own words, such as `exit code 137`; empty if the journal names none. */

@@ -17,6 +17,7 @@ const LOOP_TIME: Millis = 300_000;
 const MIN_LOOP_FAILURES = 3;
 
 type HostEvent = UnitEvent | { readonly wall: number; readonly kind: 'booted' };
+type Start = Extract<UnitEvent, { kind: 'started' }>;
 type Failure = Extract<UnitEvent, { cause: string }>;
 
 const isFailure = (event: HostEvent): event is Failure => 'cause' in event;
@@ -67,6 +68,14 @@ const isRestart = (stop: HostEvent | undefined, start: HostEvent | undefined): b
 
 type Description = { readonly what: string; readonly severity: Entry['severity'] };
 
+/** Says what has started: weave, or only its unit. */
+function describeStart(start: Start, previous: HostEvent | undefined, next: HostEvent | undefined): string {
+  if (start.isUnitOnly) return 'unit started, weave kept running';
+  // A unit that follows a launcher may have only attached to weave. Once that run is over, Docker can't tell.
+  const mayHaveAttached = start.isOfUnit && previous?.kind === 'started' && !previous.isOfUnit && next;
+  return mayHaveAttached ? "weave's unit started" : 'weave started';
+}
+
 /** Describes an event that is no part of a restart. `isChanging`: a running change touches the host. */
 function describeEvent(
   event: HostEvent,
@@ -82,7 +91,10 @@ function describeEvent(
       return { what: 'booted', severity: 'info' };
     }
     case 'started':
-      return { what: 'weave started', severity: previous && isFailure(previous) ? 'good' : 'info' };
+      return {
+        what: describeStart(event, previous, next),
+        severity: previous && isFailure(previous) ? 'good' : 'info',
+      };
     case 'stopped':
       return { what: 'weave stopped', severity: next || isChanging ? 'info' : 'warning' };
     default: {

@@ -6,7 +6,13 @@ import { timelineGaps } from '../../../source/findings/timeline/gaps.ts';
 import { buildTimeline, type TimelineSources } from '../../../source/findings/timeline/index.ts';
 import { provenOnset } from '../../../source/findings/timeline/onset.ts';
 import type { Absence } from '../../../source/findings/timeline/view-change.ts';
-import { type HostHistory, runKey } from '../../../source/host/history.ts';
+import {
+  HISTORY_BEGIN,
+  HISTORY_END,
+  type HostHistory,
+  readHistory,
+  runKey,
+} from '../../../source/host/history.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { UnitEvent } from '../../../source/host/unit-events.ts';
 import type { LockNote } from '../../../source/lock/note.ts';
@@ -94,6 +100,79 @@ describe('the events of hosts', () => {
     ],
     ['the loss of a removed peer is none', [lost([7], 599)], []],
   ])('%s', (_, histories, lines) => expect(linesOf(withHistories(mesh(3), histories))).toEqual(lines));
+
+  type Message = readonly [seconds: number, text: string];
+  const [start, stop, end] = ['Started W.', 'Stopped W.', 'weave.service: Deactivated successfully.'];
+  const launch: readonly Message[] = [
+    [904, start],
+    [897, end],
+  ];
+  const attached = 'info a: unit started, weave kept running';
+  const launched = '904 info a: weave started';
+
+  // The numbers are how many seconds ago the running container started, and the host booted.
+  it.each<readonly [string, readonly Message[], number, number | null, readonly string[]]>([
+    ['adopt does not start weave', [...launch, [600, start]], 900, null, [`600 ${attached}`, launched]],
+    ['adopt right after the launch', [...launch, [880, start]], 900, null, [`880 ${attached}`, launched]],
+    [
+      'adopt after a launch by hand',
+      [[600, start]],
+      900,
+      null,
+      [`600 ${attached}`, '900 info a: weave started'],
+    ],
+    [
+      'a restart of only the unit',
+      [
+        [898, start],
+        [605, stop],
+        [600, start],
+      ],
+      900,
+      null,
+      [`600 ${attached}`, '898 info a: weave started'],
+    ],
+    [
+      'a real restart right after a start',
+      [
+        [104, start],
+        [102, stop],
+        [95, start],
+      ],
+      100,
+      null,
+      ['95 info a: weave restarted', '104 info a: weave started'],
+    ],
+    [
+      'a real start by the new unit',
+      [...launch, [600, start]],
+      603,
+      null,
+      ['600 info a: weave started', launched],
+    ],
+    [
+      'a crash after adopt',
+      [...launch, [600, start], [50, start]],
+      53,
+      60,
+      [
+        '50 info a: weave started',
+        '60 warning a: booted after a crash or power cut',
+        "600 info a: weave's unit started",
+        launched,
+      ],
+    ],
+  ])('tell the unit from weave: %s', (_, messages, containerAge, uptime, lines) => {
+    const output = [
+      HISTORY_BEGIN,
+      ...messages.map(([seconds, text]) => `= journal ${iso(seconds)} a systemd[1]: ${text}`),
+      ...(uptime === null ? [] : [`= uptime ${uptime}`]),
+      HISTORY_END,
+    ].join('\n');
+    const container = known(containerFacts({ startedAt: iso(containerAge) }));
+    const history = readHistory(output, ['unit'], { wall: NOON, skew: 0, facts: hostFacts({ container }) });
+    expect(linesOf(withHistories(mesh(3), [history ?? {}]))).toEqual(lines);
+  });
 
   it.each<readonly [string, readonly UnitEvent[], Absence['kind'], number, boolean]>([
     ['a failure that the host tells, too', [failed(62)], 'stopped', 60, false],
