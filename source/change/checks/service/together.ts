@@ -23,17 +23,31 @@ import { describeMove } from '../membership/absent-peer.ts';
 const issueIfNotRead = (context: CheckContext, id: HostAddress) => checkHostFacts(context, id, () => null);
 
 /**
+ * Returns the issue for entries of PEERS that match no host of the config. If SSH and weave use different networks, a
+ * host that has never answered can't be matched to its entry, so the config may be right after all.
+ */
+const issueForUnmatchedPeers = ({ view }: CheckContext, consequence: string) => {
+  const unmatched = view.missingInConfig.hosts.filter((id) => !view.elsewhere.has(id));
+  if (unmatched.length === 0) return null;
+  const subject = hostsWithVerb(unmatched, 'is', 'are');
+  const unlistedMembers = view.peers.filter(({ id }) => view.missingInConfig.unlistedMembers.includes(id));
+  const silentHosts = [...view.outside, ...unlistedMembers.map(({ host }) => host)]
+    .filter(({ lastReading, lastReport }) => lastReading === null && lastReport === null)
+    .map(({ peer }) => peer.address);
+  if (silentHosts.length === 0)
+    return msg`${subject} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`;
+  const doubt = msg`${listHosts(silentHosts)} can't be read, and may be the same under another address.`;
+  return msg`${subject} in PEERS, but not among the hosts that answer. ${consequence} ${doubt} If so, bring it back or fix SSH first. If not, correct the config or PEERS.`;
+};
+
+/**
  * Checks that every peer of the cluster can be reached. `consequence` says what would become of one that is
  * left out.
  */
 export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): Check =>
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
-    const { missingInConfig, elsewhere: inOtherCluster } = context.view;
-    const notInConfig = missingInConfig.hosts.filter((id) => !inOtherCluster.has(id));
     return mergeIssues([
-      notInConfig.length === 0
-        ? null
-        : msg`${hostsWithVerb(notInConfig, 'is', 'are')} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`,
+      issueForUnmatchedPeers(context, consequence),
       ...ids.map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return issueIfNotRead(context, id);
