@@ -1,6 +1,7 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
+import { findUnidentifiedHosts } from '../../cluster/members/unidentified-hosts.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { FindingContext, RawFinding } from '../finding.ts';
 
@@ -24,10 +25,8 @@ const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Messa
  * Advises to add the lacking peers, and warns if that could list a host twice. For example, the config has `db1` and
  * PEERS has 10.0.0.5: until db1 has been read, the console can't tell whether they are the same host.
  */
-const adviceToAdd = ({ peers, missingInConfig }: FindingContext, it: 'it' | 'them'): Message => {
-  const unidentified = peers.filter(
-    ({ id, host }) => missingInConfig.unlistedMembers.includes(id) && host.lastReading === null,
-  );
+const adviceToAdd = (context: FindingContext, it: 'it' | 'them'): Message => {
+  const unidentified = findUnidentifiedHosts(context);
   if (unidentified.length === 0) return `Add ${it} to the config here.`;
   const suspicion =
     it === 'it' ? 'may be the same host. If not, add it' : 'may be among them. Add only the others';

@@ -23,3 +23,11 @@ it('says that an unknown entry of PEERS may be a member that was never read', ()
 it('does not suspect a silent member that has its own entry', () => {
   expect(adviceWithSilent(address(2))).toMatch(/^Add it to the config here\./);
 });
+
+it('also suspects a silent host that counts as no member, because PEERS has only addresses', () => {
+  const list = { file: file(all(3)) };
+  const configured = [...hosts(2, { 0: list, 1: list }), hostState('192.168.0.3', silent())];
+  const findings = collectFindings(buildView('c', configured, { now: 1000 }));
+  const finding = findings.find(({ title }) => render(title).endsWith('not in the config here'));
+  expect(render(finding?.remedy ?? '')).toMatch(/^192\.168\.0\.3 can't be read, and may be the same host\./);
+});

@@ -9,6 +9,7 @@ import {
 } from '../../../base/text/message.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { findUnidentifiedHosts } from '../../../cluster/members/unidentified-hosts.ts';
 import {
   findUnconfiguredPeers,
   hasNoFullList,
@@ -79,23 +80,16 @@ export const peerListWithout = (
 };
 
 /**
- * Says that PEERS has `entries` that match no host. One may be a member that the config has under another
- * address, which can't be found out while that member is unreadable.
+ * Says that PEERS has `entries` that match no host. One may be a host that the config has under another
+ * address, which can't be found out while that host is unreadable.
  */
-const describeUnconfigured = (
-  context: CheckContext,
-  entries: readonly string[],
-  members: readonly HostAddress[],
-): Message => {
-  const listed = resolvePeerList(context, firstPeerList(context, members));
-  const unmatched = members.filter(
-    (id) => !listed.includes(id) && lookUpHost(context, id).lastFacts === null,
-  );
+const describeUnconfigured = ({ view }: CheckContext, entries: readonly string[]): Message => {
+  const unidentified = findUnidentifiedHosts(view);
   const problem = msg`PEERS names ${listHosts(entries)}, which the config here doesn't have.`;
-  if (unmatched.length === 0) return msg`${problem} Add it there first.`;
+  if (unidentified.length === 0) return msg`${problem} Add it there first.`;
   const advice =
-    'Name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config.';
-  return msg`${problem} That may be ${listHosts(unmatched)}, which can't be read. ${advice}`;
+    'If so, name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config. If not, add it there first.';
+  return msg`${problem} That may be ${listHosts(unidentified)}, which can't be read. ${advice}`;
 };
 
 /**
@@ -154,7 +148,7 @@ function incompleteListIssue(
   const hasListInAnyFile = unconfigured.by === 'files';
   // Having no list at all is fine, because a single peer needs none.
   if (!hasListInAnyFile) return null;
-  if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts, members);
+  if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts);
   return unlistedMembersIssue(context, members, checkedHosts, leaving);
 }
 

@@ -1,6 +1,7 @@
 import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
+import { findUnidentifiedHosts } from '../../../cluster/members/unidentified-hosts.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
@@ -30,10 +31,7 @@ const issueForUnmatchedPeers = ({ view }: CheckContext, consequence: string) => 
   const unmatched = view.missingInConfig.hosts.filter((id) => !view.elsewhere.has(id));
   if (unmatched.length === 0) return null;
   const subject = hostsWithVerb(unmatched, 'is', 'are');
-  const unlistedMembers = view.peers.filter(({ id }) => view.missingInConfig.unlistedMembers.includes(id));
-  const silentHosts = [...view.outside, ...unlistedMembers.map(({ host }) => host)]
-    .filter(({ lastReading, lastReport }) => lastReading === null && lastReport === null)
-    .map(({ peer }) => peer.address);
+  const silentHosts = findUnidentifiedHosts(view);
   if (silentHosts.length === 0)
     return msg`${subject} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`;
   const doubt = msg`${listHosts(silentHosts)} can't be read, and may be the same under another address.`;
