@@ -8,7 +8,8 @@ import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
-import { loggedAcceptances, loggedOperators } from './record.ts';
+import { loggedAcceptances } from './acceptances.ts';
+import { loggedOperators } from './sessions.ts';
 
 // A change can be interrupted and then resumed by another operator, on another machine. The "handover" is the summary
 // that the cluster's lock record keeps for them: what is done, what may have run, and what is left. A stage is one or

@@ -10,7 +10,8 @@ import { type Step, stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
 import { createLogReader } from './log-reader.ts';
 import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
-import { buildChangeRecord, type ChangeRecord, foreignHandovers } from './record.ts';
+import { buildChangeRecord, type ChangeRecord } from './record.ts';
+import { foreignHandovers } from './sessions.ts';
 
 // Sums up a change that is over: its outcome, and its "undo", the instructions by which a person can reverse it.
 // A change can be paused on one operator's machine and resumed on another. Each machine logs only its own part.

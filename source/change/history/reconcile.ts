@@ -8,8 +8,9 @@ import { restartPeer } from '../procedures/restart.ts';
 import { restartAllPeers } from '../procedures/restart-all.ts';
 import { restartAllTogether } from '../procedures/restart-together.ts';
 import { nothingToUndo } from '../steps/undo.ts';
+import { MOVED_ON, outcomeTexts, problemKinds } from './endings.ts';
 import { namesChange, readLoggedText, readLoggedUndo, withClusterOptions } from './logged-text.ts';
-import { type ChangeRecord, MOVED_ON, outcomeTexts, problemKinds } from './record.ts';
+import type { ChangeRecord } from './record.ts';
 
 // Brings the record of a change up to date (`reconcileRecord`). The record comes from one console's log, but another
 // console may since have resumed or ended the change, or made a later one. The evidence is on the peers: the cluster's

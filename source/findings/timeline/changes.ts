@@ -1,10 +1,11 @@
 import { type Group, groupsBy, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { upperFirst } from '../../base/text/formatting.ts';
+import { outcomeTexts } from '../../change/history/endings.ts';
 import { titleWithoutAddresses } from '../../change/history/logged-text.ts';
 import { recordedOutcome } from '../../change/history/outcome.ts';
 import type { ObservedLock } from '../../change/history/reconcile.ts';
-import { type ChangeRecord, outcomeTexts } from '../../change/history/record.ts';
+import type { ChangeRecord } from '../../change/history/record.ts';
 import { describeChangeKind, isChangeKind } from '../../change/procedures/index.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';

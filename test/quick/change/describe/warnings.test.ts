@@ -4,7 +4,7 @@ import type { CheckRecord } from '../../../../source/change/checks/check.ts';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { groupWarnings } from '../../../../source/change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../../../source/change/engine/evaluate-step.ts';
-import { loggedAcceptances } from '../../../../source/change/history/record.ts';
+import { loggedAcceptances } from '../../../../source/change/history/acceptances.ts';
 import { fitsOnScreen } from '../../../../source/ui/screens/change.ts';
 import { host, peersLine } from '../../../support/cluster/world.ts';
 import { type PlayedChange, playChange, procedureFor } from '../../../support/plans/played-change.ts';

@@ -1,0 +1,57 @@
+import type { OpenedEntry } from '../../journal/entry.ts';
+import { findProcedure } from '../procedures/index.ts';
+import { finalClosedEntry, type Log } from './sessions.ts';
+
+// The ways in which a change can end, their texts, and how a log tells which one it was.
+
+/** What became of a change whose lock is gone, if nothing more is known. */
+export const MOVED_ON = 'finished or unlocked';
+
+/** The text for each way in which a change can end. */
+export const resultTexts = {
+  finished: 'done',
+  paused: 'paused, not finished',
+  'moved-on': `paused, then ${MOVED_ON}`,
+  untouched: 'stopped before anything was changed',
+  /** Paused after some work, with nothing half done. A new change of the same kind does the rest. */
+  resting: 'paused, lock released',
+  /** Left after a command was sent, with nothing to resume, as while waiting for `weave prime`. */
+  unwatched: 'stopped watching',
+  'lost-lock': 'stopped: the lock was lost',
+  /** The last session has no `closed` entry: it still runs, or its console died. */
+  open: 'not finished',
+} as const;
+
+/** The text in place of `done` if all steps are over, but something is still wrong. */
+export const problemTexts = {
+  traffic: 'finished, but traffic fails',
+  containers: 'finished, but containers are missing',
+  untested: 'finished, but traffic is not proved',
+} as const;
+
+/** A way in which a change can end. */
+export type Ending = keyof typeof resultTexts;
+
+/** Something that may still be wrong after the last step. */
+export type ProblemKind = keyof typeof problemTexts;
+export const problemKinds = Object.keys(problemTexts) as readonly ProblemKind[];
+
+/** The text for each outcome that the audit log of the peers may name. Its keys are stored there. */
+export const outcomeTexts: ReadonlyMap<string, string> = new Map(
+  Object.entries({ ...resultTexts, ...problemTexts, 'rolled-back': 'rolled back', 'given-up': 'given up' }),
+);
+
+/** Returns how a change ended by its log, whose first entry is `opened`. `hasChangedHosts`: a command may have had an effect. */
+export function loggedEnding(log: Log, opened: OpenedEntry, hasChangedHosts: boolean): Ending {
+  const closed = finalClosedEntry(log);
+  if (closed === undefined) return 'open';
+  const hasCommandOrManualStep = log.some(({ kind }) => kind === 'intent' || kind === 'said');
+  // A pause releases the lock if nothing is half done. If the entry lacks `released`, assume a release only for a new
+  // change that paused before any work.
+  const wasLeftUnstarted =
+    closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !hasCommandOrManualStep;
+  const wasReleasedAtPause = closed.released ?? wasLeftUnstarted;
+  if (!wasReleasedAtPause) return closed.how;
+  if (!hasChangedHosts) return 'untouched';
+  return findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
+}
