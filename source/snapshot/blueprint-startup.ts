@@ -1,30 +1,18 @@
 import { displayPath, findWeaveCalls } from '../host/files/unit-directives.ts';
 import type { HostFacts } from '../host/host-facts.ts';
 import { analyzeStartup } from '../host/startup/startup.ts';
-import type { Argument, Variable } from '../host/startup/startup-model.ts';
+import type { Argument } from '../host/startup/startup-model.ts';
+import { copyOption, copyVariable, isCidrRange, isSafeWord, type StandIn, safeEntries } from './safe-copy.ts';
 
-// Generates the systemd unit and the environment file for a simulated copy of a real host. The simulation's scripts
-// read these files on the user's machine, so only shell-safe words are copied. Passwords and unknown variables get
-// numbered stand-ins, such as `value-3`. All environment files of the host are merged into one.
-
-/** Whether a word from a host is safe to write into the files of a simulated host. */
-export const isSafeWord = (word: string | null | undefined): word is string =>
-  /^\w[\w.:-]{0,252}$/.test(word ?? '');
-/** Whether a word is an IPv4 range in CIDR notation, with a prefix of at most 30 bits. */
-export const isCidrRange = (word: string | null | undefined): word is string =>
-  /^\d{1,3}(\.\d{1,3}){3}\/([12]?\d|30)$/.test(word ?? '');
-/** Removes the port from an entry of PEERS. The simulation has only weave's default port. */
-export const withoutPort = (entry: string): string => entry.replace(/^([^:]+):\d+$/, '$1');
-/** Returns the entries of PEERS without their ports, and drops those that are not safe words. */
-export const safeEntries = (entries: readonly string[]): readonly string[] =>
-  entries.map(withoutPort).filter(isSafeWord);
-
-/** Matches the variables that are copied unchanged. Others, such as PATH, could affect programs that run locally. */
-const HARMLESS =
-  /^(?:WEAVE_(?:MTU|NO_[A-Z_]+|DEBUG)|CHECKPOINT_DISABLE|CONN_LIMIT|DOCKER_API_VERSION)=[\w.]*$/;
+// A snapshot of a real cluster can be opened as a simulation. This file writes the systemd unit and the environment file
+// of each simulated host ("the copy"), so that it starts weave as the real host does. All environment files of the real
+// host are merged into one. Passwords and unknown variables get numbered stand-ins.
 
 const USUAL_FILE = '/etc/sysconfig/weave';
-/** Matches a path for the environment file that can't collide with the other files and folders of a simulated host. */
+/**
+ * Matches a path under /etc with `weave` in it, such as /etc/default/weave. The copy keeps such a path for its
+ * environment file, since it can't collide with the other files of a simulated host.
+ */
 const SAFE_PATH = /^(?=.*weave)\/etc(?!\/systemd|\/machine-id)(?:\/\w[\w.-]{0,99}){1,4}$/;
 const SCRIPT = '/usr/local/bin/weave';
 
@@ -46,23 +34,13 @@ export const noStartup: StartupBlueprint = {
   environmentFile: null,
 };
 
+/** The values that the copy gets in place of the real host's. */
 type Substitutes = {
-  /** Returns a numbered stand-in for a value, such as `value-3`. Equal values get the same number. */
-  readonly serial: (value: string) => string;
+  readonly serial: StandIn;
   /** A number that is the same for hosts with the same unit, so that the copies differ where the originals do. */
   readonly variant: number;
   /** The address range of weave on the host. */
   readonly range: string;
-};
-
-/** Formats a launch option for the copy, with `password` in place of the real one; null if it isn't safe to copy. */
-const copyOption = ({ option, value }: Argument, password: string): string | null => {
-  if (option === null) return null;
-  if (option === 'password') return value === '' ? null : `--password=${password}`;
-  if (/^no-[a-z-]+$/.test(option)) return `--${option}`;
-  const isSafeRange = /^ipalloc-(?:range|default-subnet)$/.test(option) && isCidrRange(value);
-  const isSafeSetting = /^(?:name|nickname|mtu|conn-limit|log-level)$/.test(option) && isSafeWord(value);
-  return isSafeRange || isSafeSetting ? `--${option}=${value}` : null;
 };
 
 /** Whether a whole option comes from a variable, such as PEERS. Otherwise it is written in the unit. */
@@ -74,15 +52,6 @@ const optionWords = (options: readonly Argument[], password: string): readonly s
 /** Returns the name of the variable that lists the peers in the copy: the real one if it is safe, or else PEERS. */
 const listVariable = ({ file }: HostFacts): string =>
   /^\w*(?:PEER|OPT|ARG)\w*$/.test(file.variable) ? file.variable : 'PEERS';
-
-/** Formats a variable as a line for the copy. A value that is not known to be harmless gets a substitute. */
-const copyVariable = (name: string, { value, digest }: Variable, serial: Substitutes['serial']): string => {
-  if (HARMLESS.test(`${name}=${value}`)) return `${name}=${value}\n`;
-  // With the prefix COPY_OF_ the variable has no effect, but still shows where hosts differ.
-  const copiedName = name === 'WEAVE_PASSWORD' ? name : `COPY_OF_${name}`;
-  const standIn = value === '' ? '' : serial(digest ?? value);
-  return `${copiedName}=${standIn}\n`;
-};
 
 /** Writes the environment file of a simulated host. */
 const environmentText = (facts: HostFacts, { serial }: Substitutes): string => {
@@ -129,12 +98,14 @@ const unitText = (facts: HostFacts, path: string, substitutes: Substitutes): str
   const description = variant === 1 ? 'Weave Network' : `Weave Network (variant ${variant})`;
   const attach = 'ExecStart=/usr/bin/docker attach weave';
 
-  // After the launch, a unit `remains` active without a process, stays `attached` to the container, or just ends.
+  // `weave launch` exits once weave runs. After that, the unit either `remains` active without a process, stays
+  // `attached` to weave's container, or ends.
   const lines = ['[Unit]', `Description=${description}`, '[Service]'];
   if (mode === 'remains') lines.push('Type=oneshot', 'RemainAfterExit=yes');
   lines.push(`EnvironmentFile=-${path}`);
   if (resetsWeave) lines.push(`ExecStartPre=${SCRIPT} reset --force`);
-  // If the console can't work out the real list of peers, `$(true)` makes that of the copy unclear to it, too.
+  // The console can't tell the list of peers if a shell computes it. Where that is so on the real host, the copy gets
+  // a harmless command substitution, so that the console reports the same problem there.
   if (list.kind === 'unclear') lines.push(`ExecStartPre=/bin/sh -c '${launch} $(true)'`, attach);
   else if (mode === 'attached') lines.push(`ExecStartPre=${launch}`, attach);
   else lines.push(`ExecStart=${launch}`);

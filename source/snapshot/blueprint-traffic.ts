@@ -1,7 +1,7 @@
 import { bridgeMtu } from '../cluster/traffic/path-faults.ts';
 import type { Container } from '../host/containers.ts';
 import type { HostFacts } from '../host/host-facts.ts';
-import { isSafeWord } from './blueprint-startup.ts';
+import { isSafeWord } from './safe-copy.ts';
 
 // A blueprint describes how to build a simulated copy of a real host from a snapshot of its facts. This file covers the
 // containers and their traffic. DNS names are copied only if they are safe to write into the simulation's files.

@@ -9,16 +9,9 @@ import { analyzeStartup, launchPeers } from '../host/startup/startup.ts';
 import type { Tombstone } from '../host/tombstone.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { ConnectionFault, RingEntry } from '../weave/peer-report.ts';
-import {
-  isCidrRange,
-  isSafeWord,
-  noStartup,
-  type StartupBlueprint,
-  safeEntries,
-  startupBlueprint,
-  withoutPort,
-} from './blueprint-startup.ts';
+import { noStartup, type StartupBlueprint, startupBlueprint } from './blueprint-startup.ts';
 import { type ContainerBlueprint, containerBlueprints, pathBlueprint } from './blueprint-traffic.ts';
+import { isCidrRange, isSafeWord, safeEntries, withoutPort } from './safe-copy.ts';
 
 // A rehearsal tries a change on a simulated copy of the cluster, on this machine. This file describes that copy from
 // what is known of each real host: weave's `report`, and the `facts` read over SSH. Either is null if it is missing.

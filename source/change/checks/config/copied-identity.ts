@@ -15,8 +15,11 @@ import { type ConfigCopy, membersExcept, sourceFile } from './config-copy.ts';
 import type { WrittenFileLookup } from './copied-files.ts';
 
 // The check that a host (the target, `id`) keeps its own name and address when it gets the environment file of another
-// (the source, `from`). Shared settings are copied. Host-specific ones, such as a peer's name, stay as the target has
-// them. The `rules` of a copy tell the two kinds apart. The check returns null to pass, or a message to block.
+// (the source, `from`). The `rules` of the copy sort settings into shared ones, which are copied, and host-specific ones,
+// which stay as the target has them. Three things can go wrong:
+// 1. The target's host-specific values, such as its nickname, can't be kept in the new file. This blocks.
+// 2. A setting counts as shared, but holds the name or address of one of the two hosts. This blocks, too.
+// 3. The source listens on an address of its own, which isn't copied. This warns.
 
 /** Returns the names of the settings in an environment file that make weave listen on an address of its own host. */
 const hostSpecificListeners = (text = ''): readonly string[] =>
@@ -62,6 +65,10 @@ function identitySettings(
 const listRedacted = ({ sourceFacts }: ConfigCopy, names: readonly string[], fileText = ''): string =>
   names.map((name) => clean(redactSettingName(name, passedVariables(sourceFacts), fileText), 80)).join(', ');
 
+/** The message for a host whose name or address is in these settings, which a copy would treat as shared. */
+const identityInSharedSettings = (host: HostAddress, settingNames: string) =>
+  msg`The file on ${hostRef(host)} has its own name or address in ${settingNames}. Edit the file by hand.`;
+
 /**
  * Returns `newText` with the host-specific values of `oldText` put in, or null if that can't be done safely.
  * `derive` leaves a setting as it is if `oldText` has no value for it.
@@ -93,7 +100,7 @@ function warnOfUncopiedListeners(
 
 /**
  * Checks that a copied environment file leaves the target its own name and address, and doesn't give it those of the
- * source. Two peers that start with the same name break the mesh.
+ * source. Two peers that start with the same name break the mesh. The check returns null to pass, or a message to block.
  */
 export const keepsOwnIdentity = (
   getCopy: CopyLookup,
@@ -112,20 +119,18 @@ export const keepsOwnIdentity = (
       if (!keepsHostSpecificValues(copy, oldText, newText))
         return msg`${path} on ${hostRef(id)} can't keep its own name or address. Edit it by hand.`;
 
-      const ofTarget = { host: id, settings: sharedSettings(oldText, rules) };
+      const sourceText = sourceFile(copy, path)?.content?.reveal();
       // The shared settings of the new text are those that came from the source.
       const ofSource = { host: from, settings: sharedSettings(newText ?? '', rules) };
-      const sourceText = sourceFile(copy, path)?.content?.reveal();
-      const takenFromSource = listRedacted(
-        copy,
-        identitySettings(context, copy, ofSource, ofTarget),
-        sourceText,
-      );
-      const lostByTarget = listRedacted(copy, identitySettings(context, copy, ofTarget, ofSource), oldText);
-      if (takenFromSource !== '')
-        return msg`The file on ${hostRef(from)} has its own name or address in ${takenFromSource}. Edit the file by hand.`;
-      if (lostByTarget !== '')
-        return msg`The file on ${hostRef(id)} has its own name or address in ${lostByTarget}. Edit the file by hand.`;
+      const ofTarget = { host: id, settings: sharedSettings(oldText, rules) };
+
+      const copiedFromSource = identitySettings(context, copy, ofSource, ofTarget);
+      if (copiedFromSource.length > 0)
+        return identityInSharedSettings(from, listRedacted(copy, copiedFromSource, sourceText));
+
+      const lostByTarget = identitySettings(context, copy, ofTarget, ofSource);
+      if (lostByTarget.length > 0)
+        return identityInSharedSettings(id, listRedacted(copy, lostByTarget, oldText));
 
       return warnOfUncopiedListeners({ from, id, path }, sourceText, newText);
     }),
