@@ -11,7 +11,7 @@ import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { waitUntil } from '../../source/session/emitter.ts';
 import { withGoal } from '../support/change/change-console.ts';
-import { drive } from '../support/change/change-driver.ts';
+import { asked, drive } from '../support/change/change-driver.ts';
 import type { Site } from '../support/change/change-site.ts';
 import { environmentOf } from '../support/change/change-state.ts';
 import { addresses, begin, changeTest, resume, run, unfinished } from '../support/change/change-test.ts';
@@ -33,16 +33,6 @@ const restarts = (site: Site) =>
 const editAll = (site: Site, place: string, edit: (text: string) => string) => {
   for (const { files } of machines(site)) files.write(place, edit(files.read(place) ?? ''));
 };
-
-/** Resolves with the question's id once the step with this id asks. */
-const asked = (change: ActiveChange, id: string) =>
-  waitUntil(change, () => {
-    const { run, steps } = change.snapshot();
-    const phase = run.phases[run.at];
-    for (const { check, level } of currentUnresolvedChecks(run))
-      if (level === 'warn') setImmediate(() => change.send({ kind: 'acknowledged', check }));
-    return steps[run.at]?.id === id && phase?.phase === 'ready' ? phase.confirmationId : null;
-  });
 
 /**
  * Confirms the step with this id. The engine ignores a confirmation while its readings are old or its lock is in doubt, as

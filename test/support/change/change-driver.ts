@@ -1,8 +1,9 @@
 import { render } from '../../../source/base/text/render.ts';
 import type { CheckRecord } from '../../../source/change/checks/check.ts';
-import { unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
+import { currentUnresolvedChecks, unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
 import { optionalReason } from '../../../source/change/steps/step.ts';
 import type { ActiveChange, ChangeState } from '../../../source/session/change/model.ts';
+import { waitUntil } from '../../../source/session/emitter.ts';
 import { textOf } from '../plans/messages.ts';
 
 /** How the human in front of the checklist behaves. */
@@ -71,6 +72,30 @@ const is =
 
 /** How long (ms) nothing may move before that is a failure: it ends a hang, and measures nothing. */
 const patience = 150_000;
+
+/**
+ * Resolves with the question's id once the step with this id asks, and accepts all warnings on the way. Throws, with the
+ * whole checklist, if the change ends or stands still before that.
+ */
+export async function asked(change: ActiveChange, id: string): Promise<number> {
+  const gaveUp = Promise.withResolvers<'never'>();
+  const timer = setTimeout(() => gaveUp.resolve('never'), patience);
+  let lastStep = change.snapshot().run.at;
+  const question = () => {
+    const { run, steps } = change.snapshot();
+    if (run.ended !== null) return 'never';
+    if (run.at !== lastStep) timer.refresh();
+    lastStep = run.at;
+    for (const { check, level } of currentUnresolvedChecks(run))
+      if (level === 'warn') setImmediate(() => change.send({ kind: 'acknowledged', check }));
+    const phase = run.phases[run.at];
+    return steps[run.at]?.id === id && phase?.phase === 'ready' ? phase.confirmationId : null;
+  };
+  const answer = await waitUntil(change, question, gaveUp.promise);
+  clearTimeout(timer);
+  if (answer === 'never') throw new Error(`The step ${id} never asked.\n${screenText(change.snapshot())}`);
+  return answer;
+}
 
 /** Drives a change to its end, one confirmed step after the other. Throws, with the whole checklist, where a human would be stuck. */
 export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Driven> =>
