@@ -161,7 +161,7 @@ describe('containers', () => {
       'a removal',
       'remove-peer',
       'h2',
-      "4 containers on h2 will lose the weave network: c n m p. Move them first. Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: c n.",
+      "4 containers on h2 will lose the weave network: c n m p. Start them on another host first. Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: c n.",
     ],
   ])('get one warning before %s', (_, kind, target, expected) => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
@@ -173,7 +173,7 @@ describe('containers', () => {
     const [resetting] = recordedWorld('reset-at-each-start').readings.values();
     const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
     expect(said('preflight', 'containers', context)).toBe(
-      "warn: 1 container on h2 will lose the weave network: c. Move those on h2 first, because they won't get it back.",
+      "warn: 1 container on h2 will lose the weave network: c. Those on h2 won't get it back, so start them on another host first.",
     );
   });
 
@@ -187,7 +187,7 @@ describe('containers', () => {
         changeOf('remove-peer', five, 'h2'),
       ),
     ).toBe(
-      'warn: 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Move them first.',
+      'warn: 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Start them on another host first.',
     );
   });
 

@@ -139,7 +139,7 @@ export const warnOfContainerOutage = (
       const { occupied } = describeContainers(context, ids);
       const resetHosts = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
       if (resetHosts.length > 0)
-        return msg`${loss}: ${names}. Move those on ${listHosts(resetHosts)} first, because they won't get it back.`;
+        return msg`${loss}: ${names}. Those on ${listHosts(resetHosts)} won't get it back, so start them on another host first.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const estimate = mayReboot ? 'at least' : 'about';
       const perHost = hostCount > 1 ? ' on each host' : '';
@@ -165,6 +165,6 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
         proxied.length > 0
           ? ` Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: ${listSome(proxied)}.`
           : '';
-      return msg`${loss}: ${names}. Move them first.${proxyNote}`;
+      return msg`${loss}: ${names}. Start them on another host first.${proxyNote}`;
     },
   );
