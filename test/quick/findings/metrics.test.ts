@@ -5,7 +5,9 @@ import { expect, it } from 'vitest';
 import { formatMetrics, type MeasuredCluster, metrics } from '../../../source/findings/metrics.ts';
 import type { Model } from '../../../source/session/model.ts';
 import { shutOut } from '../../support/cluster/cluster-facts.ts';
+import { hosts } from '../../support/cluster/mesh.ts';
 import { needs } from '../../support/runner/requirements.ts';
+import { modelOf } from '../../support/screens/models.ts';
 import { models } from '../../support/screens/samples.ts';
 import { cutOff, lastTest, withContainers } from '../../support/screens/traffic-samples.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
@@ -56,11 +58,8 @@ it('exports neither 0 nor 1 for a peer, a lock or a sum that is not known', () =
   expect(all.filter((line) => /^(lock|addresses|traffic)/.test(line))).toEqual([]);
 });
 
-const hostile = (): Model => {
-  const model = models.healthy();
-  const peers = model.view.peers.map((peer) => ({ ...peer, nickname: 'x"} 1\nup{a="\u001b[2J\\' }));
-  return { ...model, view: { ...model.view, peers } };
-};
+const nickname = 'x"} 1\nup{a="\u001b[2J\\';
+const hostile = (): Model => modelOf(hosts(3, {}, [], { 0: { nickname }, 1: { nickname }, 2: { nickname } }));
 const oddNames = ['a"b', 'a\\', 'a b', 'a\u00a0b', 'a\nb', 'a\ud800', 'a\ud801', '東京', '#{},='];
 const odd = oddNames.map((name) => measured(name, hostile()));
 

@@ -3,7 +3,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { viewChanges } from '../../../source/findings/timeline/events.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
-import { bareHost, unitFacts } from '../../support/cluster/host-facts.ts';
+import { bareHost, known, unitFacts } from '../../support/cluster/host-facts.ts';
 import { down, facts, hostState, problem, silent } from '../../support/cluster/host-state.ts';
 import {
   address,
@@ -11,6 +11,7 @@ import {
   failed,
   live,
   mesh,
+  name,
   type Over,
   others,
   hosts as readHosts,
@@ -220,20 +221,11 @@ it('does not call a peer back because a change hides its findings', () => {
 });
 
 it('does not repeat a finding that more or fewer peers report', () => {
+  const mark = { name: name(8), nickname: 'i', address: address(8), at: null, run: 'r' };
+  const marked = { reclaimed: known([{ ...mark, executor: address(0), begun: true }]) };
   const about = (...seenBy: readonly string[]) => {
-    const mark = {
-      name: 'aa:00:00:00:00:09',
-      nickname: 'z',
-      address: '10.0.0.9',
-      at: null,
-      run: 'r',
-      marked: [],
-    };
-    return {
-      ...view(mesh(3)),
-      removed: [mark],
-      returned: [{ ...mark, seenBy, isMember: false, isStale: true }],
-    };
+    const reports = [0, 1, 2].map((at) => (seenBy.includes(address(at)) ? { sees: [0, 1, 2, 8] } : {}));
+    return view(readHosts(3, { 0: marked, 1: marked, 2: marked }, [], { ...reports }));
   };
   expect(collectFindings(about('10.0.0.3'))).toMatchObject([{ peers: ['10.0.0.3'] }]);
   expect(viewChanges(about('10.0.0.3'), about('10.0.0.3', '10.0.0.1'))).toEqual([]);

@@ -385,7 +385,7 @@ const disagreeing = (): Stage => {
 
 it('the hosts to copy from keep their places, and say what was read of them since', () => {
   const differs = models.differs();
-  const unread = { ...differs, view: { ...differs.view, peers: models.unseen().view.peers } };
+  const unread = models.unseen();
   return withConsole(
     async ({ screen, sees, service }) => {
       await screen.press('A');

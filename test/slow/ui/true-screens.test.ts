@@ -8,12 +8,12 @@ import { parsePeerLock } from '../../../source/lock/answers.ts';
 import { buildLockView } from '../../../source/session/change/lock-view.ts';
 import { readLockStatus } from '../../../source/session/lock/lock-client.ts';
 import { silent } from '../../support/cluster/host-state.ts';
-import { host } from '../../support/cluster/world.ts';
+import { host, traced } from '../../support/cluster/world.ts';
 import { ids } from '../../support/demo/build.ts';
 import { WatchedBench } from '../../support/demo/watched-bench.ts';
 import { playChange, procedureFor } from '../../support/plans/played-change.ts';
 import { five } from '../../support/plans/recorded-changes.ts';
-import { changeOf } from '../../support/plans/steps.ts';
+import { changeOf, worldAt } from '../../support/plans/steps.ts';
 import { changes, locks, models } from '../../support/screens/samples.ts';
 import type { Shown } from '../../support/screens/scenes.ts';
 import { frame, plain } from '../../support/screens/scenes.ts';
@@ -121,13 +121,21 @@ it.each([
 });
 
 it('advises no reset while the lock of a change forbids it', () => {
-  const model = models.healthy();
-  const mark = { name: 'x', nickname: 'h3', address: host('h3'), at: null, run: 'r1', marked: [] };
-  const view = {
-    ...model.view,
-    removed: [mark],
-    returned: [{ ...mark, isMember: true, seenBy: [], isStale: true }],
+  const { name } = traced('11-rmpeer/c-removed-peer-returned', 'h5');
+  const mark = {
+    name,
+    nickname: 'h5',
+    address: host('h5'),
+    at: null,
+    run: 'r1',
+    executor: null,
+    begun: true,
   };
+  const model = models.healthy();
+  const { view } = worldAt('11-rmpeer/c-removed-peer-returned', ['h1', 'h5'])({
+    now: model.now,
+    hosts: { h1: { reclaimed: { known: true, value: [mark] } } },
+  });
   const change = playChange(procedureFor('add-peer', host('h6')));
   expect(
     textOf({ model: { ...model, view }, change, at: { screen: 'change' } }).replace(/\s+/g, ' '),

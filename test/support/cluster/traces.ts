@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { HostState } from '../../../source/host/host-state.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
@@ -18,6 +18,9 @@ export const traceFolders: readonly string[] = [
 export function traceBytes(path: string): string {
   return readFileSync(join(traces, path), 'utf8').replaceAll('10.78.', '10.77.');
 }
+
+export const hasTrace = (folder: string, host: string): boolean =>
+  existsSync(join(traces, folder, `${host}.report.json`));
 
 export function reportOf(bytes: string): PeerReport {
   const read = readReport(bytes);

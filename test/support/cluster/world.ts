@@ -5,12 +5,10 @@ import type { Procedure } from '../../../source/change/procedure.ts';
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import type { Step } from '../../../source/change/steps/step.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
-import type { ClusterView, PeerView } from '../../../source/cluster/cluster-view.ts';
-import { currentReports } from '../../../source/cluster/ipam/owners.ts';
-import { buildPeerDirectory } from '../../../source/cluster/members/peer-directory.ts';
+import { allHosts, type RunningChange } from '../../../source/cluster/cluster-view.ts';
 import { whyListNotEditable } from '../../../source/host/files/environment-file.ts';
 import type { FileState, HostFacts, UnitFile } from '../../../source/host/host-facts.ts';
-import type { HostReading, HostState, PollResult } from '../../../source/host/host-state.ts';
+import type { HostReading, PollResult } from '../../../source/host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../../source/host/inventory.ts';
 import { parseVariables } from '../../../source/host/startup/read-setup.ts';
 import { unitText } from '../../../source/remote/unit.ts';
@@ -45,76 +43,56 @@ export const tracedAll = (folder: string, ...names: string[]): Record<HostAddres
 /** What looking at a peer gave: a report, or the kind of problem it had. */
 export type Look = PeerReport | 'timeout' | 'refused' | null;
 
-const pollOf = (look: Look, at: number): PollResult | null => {
-  if (typeof look === 'string') return silent({ kind: look, text: `no answer (${look})` }, at);
-  return look && told(look, at);
+/** Only weave's port refuses. A timeout is that of SSH, unless the host could be read. */
+const pollOf = (look: Look, at: number, reading: HostReading | null): PollResult | null => {
+  if (typeof look !== 'string') return look && told(look, at);
+  const layer = look === 'refused' || reading?.kind === 'facts' ? 'weave' : 'ssh';
+  return silent({ kind: look, layer, text: `no answer (${look})` }, at);
 };
-
-const watched = (address: HostAddress, look: Look, at: number, last?: PeerReport): HostState => {
-  const poll = pollOf(look, at);
-  if (last === undefined || poll?.kind === 'report') return hostState(address, poll);
-  return hostState(address, poll, { lastReport: told(last, at) });
-};
-
-const peerView = (host: HostState): PeerView => ({
-  id: host.peer.address,
-  host,
-  state: 'ready',
-  nickname: null,
-  name: null,
-  version: null,
-  links: { established: 0, expected: 0 },
-  ipam: { phase: 'unknown', quorum: null, known: null, owned: null, share: null },
-  drift: [],
-  seenBy: [],
-  reported: null,
-});
 
 /**
- * A world for checks, which go by what peers and hosts say and not by what the screens make of it: that part of the view
- * is empty. `outside` are hosts that are no members; `last` is what a peer told before it fell silent.
+ * A world for checks, with the view that the product builds of these hosts. `looks` has the hosts that are meant as
+ * members, and `outside` the others. It throws if the product sorts them otherwise, so that a fixture can't describe a
+ * site that it doesn't mean.
  */
 export const worldOf = (given: {
   readonly looks?: Readonly<Record<HostAddress, Look>>;
   readonly outside?: Readonly<Record<HostAddress, Look>>;
+  /** What a host told before it fell silent. */
   readonly last?: Readonly<Record<HostAddress, PeerReport>>;
   readonly readings?: readonly Inspection[];
+  /** What polling has read of a host, where that is not what the change has read. */
+  readonly polled?: readonly Inspection[];
+  /** The world that the console saw before. It remembers the members, reports and readings of that. */
+  readonly earlier?: CheckContext;
+  readonly change?: RunningChange;
+  /** Lets any of the hosts count as members, as before a cluster exists, or in the middle of a change of PEERS. */
+  readonly anyMembers?: boolean;
   readonly saved?: SavedState;
-  readonly removed?: ClusterView['removed'];
   readonly now?: number;
   /** How old the looks are, in ms. */
   readonly age?: number;
 }): CheckContext => {
-  const now = given.now ?? 100_000;
-  const at = now - (given.age ?? 500);
-  const peers = Object.entries(given.looks ?? {}).map(([id, look]) =>
-    peerView(watched(id, look, at, given.last?.[id])),
-  );
-  const view: ClusterView = {
-    ...buildView('prod', [], { now }),
-    peers,
-    reports: currentReports(peers.map((peer) => peer.host)),
-    quorum: {
-      ipam: { phase: 'unknown', quorum: null, known: null },
-      mesh: { configured: 0, connected: 0, majority: 0, cliques: [], answering: 0, majorityState: 'unknown' },
-    },
-    removed: given.removed ?? [],
-    outside: Object.entries(given.outside ?? {}).map(([id, look]) => watched(id, look, at)),
-    memory: {
-      members: null,
-      directory: buildPeerDirectory(peers.map((peer) => peer.host)),
-      links: new Map(),
-      pending: new Map(),
-      differences: new Map(),
-      linkedAt: new Map(),
-    },
-  };
-  return {
-    now,
-    view,
-    readings: new Map((given.readings ?? []).map((one) => [one.host, one])),
-    saved: given.saved ?? {},
-  };
+  const { looks = {}, outside = {}, last = {}, change, saved = {}, now = 100_000, age = 500 } = given;
+  const at = now - age;
+  const previous = given.earlier?.view;
+  const readings = new Map((given.readings ?? []).map((one) => [one.host, one]));
+  const hosts = Object.entries({ ...looks, ...outside }).map(([id, look]) => {
+    const reading = given.polled?.find((one) => one.host === id) ?? readings.get(id) ?? null;
+    const poll = pollOf(look, at, reading);
+    const state = hostState(id, poll, { reading });
+    const before = previous && allHosts(previous).find(({ peer }) => peer.address === id);
+    return {
+      ...state,
+      lastReport: state.lastReport ?? (last[id] && told(last[id], at)) ?? before?.lastReport ?? null,
+      lastReading: state.lastReading ?? before?.lastReading ?? null,
+    };
+  });
+  const view = buildView('prod', hosts, { now, previous, change });
+  const [meant, members] = [Object.keys(looks), view.peers.map(({ id }) => id)];
+  if (!given.anyMembers && `${members}` !== `${meant}`)
+    throw new Error(`The members of this fixture are ${members}, and not ${meant}.`);
+  return { now, view, readings, saved };
 };
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -181,7 +159,12 @@ export const unitFileOf = ({
 export const noUnitFile = unitFileOf({ path: '', digest: null, content: null });
 
 const six = ['h1', 'h2', 'h3', 'h4', 'h5', 'h6'].map((name) => host(name));
-const memberFile = fileOf([peersLine('h1', 'h2', 'h3', 'h4', 'h5'), 'WEAVE_MTU=1400']);
+
+/** The environment file of a member of this cluster. */
+export const memberFileOf = (members: readonly string[]): FileState =>
+  fileOf([peersLine(...members), 'WEAVE_MTU=1400']);
+
+const memberFile = memberFileOf(['h1', 'h2', 'h3', 'h4', 'h5']);
 
 /** Facts of a host with the documented unit, where weave runs. */
 export const factsOf = (name: string, given: Partial<HostFacts> = {}): HostFacts => ({

@@ -8,7 +8,7 @@ import { transition } from '../../../source/change/engine/transition.ts';
 import { buildLogEntry, loggedOutcome } from '../../../source/change/history/entries.ts';
 import { handoverFromLock } from '../../../source/change/history/handover.ts';
 import type { Procedure } from '../../../source/change/procedure.ts';
-import { procedures } from '../../../source/change/procedures/index.ts';
+import { procedures, runningChange } from '../../../source/change/procedures/index.ts';
 import { trafficOf } from '../../../source/change/steps/step.ts';
 import type { HostAddress } from '../../../source/host/inventory.ts';
 import type { JournalEntry } from '../../../source/journal/entry.ts';
@@ -22,9 +22,7 @@ import type {
   HumanEvent,
 } from '../../../source/session/change/model.ts';
 import { trafficTestOf } from '../cluster/containers.ts';
-import { down } from '../cluster/host-state.ts';
 import { host, peer, worldOf } from '../cluster/world.ts';
-import { modelOf } from '../screens/models.ts';
 import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
 import { exampleParams } from './steps.ts';
 
@@ -57,18 +55,10 @@ const record: LockRecord = {
 
 export const lockRecord = record;
 
-/** What the hosts of a change are like at this moment; the view is what a console would make of it. */
-const lookAt = (stage: Stage, now: number): CheckContext => {
+/** What the hosts of a change are like at this moment, and the view that a console makes of them. */
+const lookAt = (stage: Stage, now: number, console: Parameters<typeof worldOf>[0]): CheckContext => {
   const readings = [...stage.readings.values()].map((one) => ({ ...one, at: now }));
-  const seen = worldOf({ now, looks: stage.reports, outside: stage.outside ?? {}, readings });
-  const hosts = seen.view.peers.map(({ id, host }) => {
-    const found = readings.find((one) => one.host === id);
-    if (found?.kind !== 'facts') return host;
-    const reading = { kind: 'facts', at: now, facts: found.facts, skew: 0 } as const;
-    const poll = stage.reports[id] === 'refused' ? { ...down, at: now } : host.poll;
-    return { ...host, poll, reading, lastReading: reading };
-  });
-  return { ...seen, view: { ...modelOf(hosts, { now }).view, outside: seen.view.outside ?? [] } };
+  return worldOf({ ...console, now, looks: stage.reports, outside: stage.outside, readings });
 };
 
 /** A change or its plan by the program's own rules, on recorded hosts and a clock that only a test moves. */
@@ -122,6 +112,8 @@ export function playChange(
   let now = resumes ? 700_000 : 100_000;
   let running: Sent | null = null;
   let model: ChangeState | null = null;
+  let seen: CheckContext | undefined;
+  const underWay = plan ? undefined : runningChange(procedure.kind, procedure.target);
   let over = () => {};
   const ran: string[] = [];
   const sent: HumanEvent[] = [];
@@ -192,9 +184,11 @@ export function playChange(
         const step = procedure.steps(run.saved)[run.at];
         const traffic = step && trafficOf(step);
         const test = traffic && (stage.traffic ?? trafficTestOf(traffic.hosts));
+        // Whoever resumes finds PEERS half changed.
+        seen = lookAt(stage, now, { change: underWay, earlier: seen, anyMembers: resumes !== undefined });
         tell({
           kind: 'context',
-          context: { ...lookAt(stage, now), ...(test && { traffic: { step: step.id, at: now, test } }) },
+          context: { ...seen, ...(test && { traffic: { step: step.id, at: now, test } }) },
         });
       }
     },

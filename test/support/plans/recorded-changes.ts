@@ -74,7 +74,11 @@ export const playRemove = (stage: Stage) => (effect: Extract<RunEffect, { kind: 
   const become = (given: Given) => stage.readings.set(at, inspectionOf('h3', { facts: before, ...given }));
   if (effect.step === 'disable') become({ unit: unitOf({ enabled: 'disabled' }) });
   if (effect.step === 'reset') {
-    stage.reports = tracedAll('19-golden-remove/5-after-reset', ...rest);
+    stage.reports = {
+      ...stage.reports,
+      ...tracedAll('19-golden-remove/5-after-reset', ...rest),
+      [at]: 'refused',
+    };
     become({
       unit: unitOf({ active: 'inactive', sub: 'dead', enabled: 'disabled' }),
       container: noContainer,

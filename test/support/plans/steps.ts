@@ -12,14 +12,17 @@ import { storeUpgradeTarget } from '../../../source/change/procedures/params/upg
 import type { SavedState } from '../../../source/change/saved-state.ts';
 import type { PeerReport, RingEntry } from '../../../source/weave/peer-report.ts';
 import { trafficTestOf } from '../cluster/containers.ts';
+import { hasTrace } from '../cluster/traces.ts';
 import {
   type Given,
   host,
   type Inspection,
   inspectionOf,
   type Look,
+  memberFileOf,
   peer,
   stepOf,
+  traced,
   tracedAll,
   worldOf,
 } from '../cluster/world.ts';
@@ -35,14 +38,17 @@ type Changes = Omit<NonNullable<Parameters<typeof worldOf>[0]>, 'looks' | 'readi
   readonly unlocked?: CheckContext['unlocked'];
 };
 
-/** The peers of a recorded cluster, and their hosts as usual; what is given of some differs. Other hosts are no members. */
+/**
+ * The peers of a recorded cluster, and their hosts as usual; what is given of some differs. Other hosts are no members.
+ * The trace needs no report of a member whose look is given.
+ */
 export const worldAt =
   (folder: string, members: readonly string[] = five) =>
   ({ reports = {}, hosts = {}, unlocked, ...given }: Changes = {}): CheckContext => {
-    const recorded = tracedAll(folder, ...members);
+    const recorded = tracedAll(folder, ...members.filter((name) => hasTrace(folder, name)));
     const look = (name: string): Look => {
       const [report, change] = [recorded[host(name)], reports[name]];
-      if (change === undefined) return report ?? null;
+      if (change === undefined) return members.includes(name) ? (report ?? traced(folder, name)) : null;
       return typeof change === 'function' ? change(report as PeerReport) : change;
     };
     const looksOf = (names: readonly string[]) =>
@@ -50,6 +56,7 @@ export const worldAt =
     const others = [...new Set([...Object.keys(reports), ...Object.keys(hosts)])].filter(
       (name) => !members.includes(name),
     );
+    const file = memberFileOf(members);
     const context = worldOf({
       last: recorded,
       ...given,
@@ -57,7 +64,7 @@ export const worldAt =
       outside: looksOf(others),
       readings: [...members, ...others].map((name) => {
         const it = hosts[name] ?? {};
-        return 'kind' in it ? it : inspectionOf(name, it);
+        return 'kind' in it ? it : inspectionOf(name, it.facts ? it : { file, ...it });
       }),
     });
     return unlocked === undefined ? context : { ...context, unlocked };

@@ -49,7 +49,7 @@ it.each<[string, boolean, Partial<HostFacts>, RegExp]>([
     'names the peer whose packet got no answer',
     true,
     answer(false),
-    /^warn: UDP port 6784 of \S+ gave no sign of being open to 10\.77\.0\.12\. /,
+    /^warn: UDP port 6784 of h6 gave no sign of being open to h2\. /,
   ],
   [
     'leaves a host that is not reached at all to the check of TCP',

@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { planPage, planScripts } from '../../../../source/change/describe/plan.ts';
 import type { ChangeKind } from '../../../../source/change/procedures/index.ts';
-import { host } from '../../../support/cluster/world.ts';
+import { host, worldOf } from '../../../support/cluster/world.ts';
 import { playChange, procedureFor } from '../../../support/plans/played-change.ts';
+import { addStage } from '../../../support/plans/recorded-changes.ts';
 
 const seen = (kind: ChangeKind, name: string) => {
   const procedure = procedureFor(kind, host(name));
@@ -27,13 +28,11 @@ describe('a plan', () => {
   it('names what is in the way, the word to type, and leaves out what needs no change', async () => {
     await expect(`${pageOf('remove-peer', 'h3')}\n`).toMatchFileSnapshot('../../../golden/plan-remove.txt');
     const { procedure, context } = seen('add-peer', 'h6');
-    const alone = {
-      ...context,
-      view: {
-        ...context.view,
-        peers: context.view.peers.map((peer) => ({ ...peer, host: { ...peer.host, poll: null } })),
-      },
-    };
+    const alone = worldOf({
+      looks: Object.fromEntries(context.view.peers.map(({ id }) => [id, null])),
+      outside: { [host('h6')]: null },
+      readings: [...addStage().readings.values()],
+    });
     expect(planPage(procedure, alone).join('\n')).toMatch(/^(✖ blocked|\? not known): /m);
   });
 

@@ -56,6 +56,8 @@ const saved = { list: six.map(host), template: [host('h1')], away: [] };
 const weave = (reports: Changes['reports']): Changes => ({ reports });
 const files = (name: string, ...lines: string[]): Changes => ({ hosts: { [name]: { file: fileOf(lines) } } });
 
+const ownedByStranger = withEntries(() => ({ owner: 'stranger', known: false }));
+
 const withLimit = (limit: number): Changes => {
   const file = fileOf([peersLine(...five).replace('"', `"--conn-limit ${limit} `)]);
   return { hosts: Object.fromEntries(five.map((name) => [name, { file }])) };
@@ -233,9 +235,17 @@ describe('before a host is added', () => {
       weave({ h1: withEntries(({ nickname }) => ({ known: nickname !== 'h5' })) }),
     ],
     [
-      'a peer says an unknown stranger owns all addresses',
+      'a peer says a name that no host has owns all addresses',
+      'block same-ring !, warn owners-in-sight',
+      weave({ h1: ownedByStranger }),
+    ],
+    [
+      'a peer says an unknown stranger owns all addresses, and PEERS has a host that the config lacks',
       'block owners-in-sight',
-      weave({ h1: withEntries(() => ({ owner: 'stranger', known: false })) }),
+      {
+        reports: { h1: ownedByStranger },
+        hosts: Object.fromEntries(five.map((name) => [name, { file: fileOf([peersLine(...five, 'h7')]) }])),
+      },
     ],
     // Two members that never answered here are cut off.
     [
@@ -279,22 +289,14 @@ it('starts neither for an address that weave can not take, nor beside two cluste
 it.each<Record<string, string>>([{ WEAVE_PORT: '6790' }, { WEAVE_PORT: '1', PEERS: '--port 6790' }])(
   'knocks at the port of each peer, and names all hosts at once: %j',
   (settings) => {
-    const context = adding(spare({ reaches: new Map(five.map((name) => [host(name), 'timeout'])) }));
-    const lastReading = inspectionOf('h1', {
-      hostname: '',
-      file: fileOf([peersLine(...five)], { settings }),
+    const file = fileOf([peersLine(...five)], { settings });
+    const context = adding({
+      ...spare({ reaches: new Map(five.map((name) => [host(name), 'timeout'])) }),
+      polled: five.slice(0, 4).map((name) => inspectionOf(name, { hostname: '', file })),
     });
-    const peers = context.view.peers.map((one) =>
-      one.id === host('h5') ? one : { ...one, host: { ...one.host, lastReading } },
-    );
-    const view = { ...context.view, peers };
-    const { args } = add.readHost(host('h6'), { view });
+    const { args } = add.readHost(host('h6'), { view: context.view });
     expect(args.filter((word) => /^67\d\d$/.test(word)).join(' ')).toBe('6790 6790 6790 6790 6783 6790');
-    expect(
-      planPage(add, { ...context, view })
-        .join()
-        .replaceAll('10.77.0.1', 'h'),
-    ).toContain(
+    expect(planPage(add, context).join().replaceAll('10.77.0.1', 'h')).toContain(
       "h6 can't reach port 6790 of h1 h2 h3 h4 (timeout). h6 can't reach port 6783 of h5 (timeout). Open 6790/tcp and 6790-6791/udp.",
     );
   },
@@ -422,7 +424,11 @@ describe('PEERS on a member', () => {
 
   it('may call the peers by name', () => {
     const named = { file: fileOf([`PEERS="${five.join(' ')}"`]) };
-    const context = adding({ hosts: Object.fromEntries(five.map((name) => [name, named])) });
+    const h6 = spareOf('h6', {
+      resolves: new Map([...five, host('h6')].map((entry) => [entry, true])),
+      reaches: new Map(five.map((entry) => [entry, 'open'])),
+    });
+    const context = adding({ hosts: { ...Object.fromEntries(five.map((name) => [name, named])), h6 } });
     expect(issues(add, 'preflight', context)).toBe('');
     const noted = stepOf(add, 'preflight').saveState?.(context) ?? {};
     const command = stepCommand(stepOf(add, `list:${host('h2')}`, noted), context);

@@ -45,9 +45,10 @@ const unknown = { known: false, because: 'nobody knows' } as const;
 const each = <T>(value: (name: string) => T, names = five) =>
   Object.fromEntries(names.map((name) => [name, value(name)]));
 
-/** A host with docker and the weave script, and nothing else. */
+/** A host with docker and the weave script, and nothing else. It is read before it is polled, so weave may answer. */
 const bare = (name: string, facts: Parameters<typeof factsOf>[1] = {}, given: Given = {}) =>
   inspectionOf(name, {
+    at: 99_000,
     facts: factsOf(name, { unit: noUnit, container: noContainer, ...facts }),
     file: noFile,
     unitFile: noUnitFile,
@@ -60,6 +61,7 @@ type Changes = NonNullable<Parameters<typeof idle>[0]>;
 const fresh = ({ reports, hosts, ...given }: Changes = {}) =>
   idle({
     saved,
+    anyMembers: true,
     ...given,
     reports: { ...each(() => 'refused' as const), ...reports },
     hosts: { ...each((name) => bare(name)), ...hosts },

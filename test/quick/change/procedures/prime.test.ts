@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
+import { stoppedHost } from '../../../support/cluster/host-facts.ts';
 import {
   fileOf,
   host,
@@ -137,12 +138,11 @@ describe('the prime', () => {
     expect(progress?.(twoUp('b-blocked')).stillRuns).toMatch(/^weave prime keeps waiting on /);
     expect(progress?.(twoUp('g-after')).stillRuns).toBeNull();
     const since = 70_000;
-    const down = idle({ reports: { h1: 'refused' } });
-    const peers = down.view.peers.map((one) => ({ ...one, state: 'stopped' as const }));
+    const down = idle({ reports: { h1: 'refused' }, hosts: { h1: stoppedHost } });
     expect(hopeless?.(twoUp('b-blocked'), since)).toBeNull();
     expect(hopeless?.(idle({ reports: { h1: 'timeout' } }), since)).toBeNull();
     expect(hopeless?.(twoUp('a-before-prime'), 95_000)).toBeNull();
     expect(textOf(hopeless?.(twoUp('a-before-prime'), since))).toMatch(/weave was restarted there/);
-    expect(textOf(hopeless?.({ ...down, view: { ...down.view, peers } }, since))).toMatch(/is stopped/);
+    expect(textOf(hopeless?.(down, since))).toMatch(/is stopped/);
   });
 });

@@ -60,22 +60,15 @@ const marking = (name: string, marks: readonly Tombstone[], given: Given = {}): 
 });
 
 /** Two peers of a real cluster in which h5 was dead. */
-const before = worldAt('11-rmpeer/a-h5-dead', ['h1', 'h2']);
+const before = worldAt('11-rmpeer/a-h5-dead', members);
 type Changes = NonNullable<Parameters<typeof before>[0]>;
-const h5 = worldAt('11-rmpeer/c-removed-peer-returned', ['h5']);
-const dead = ({ reports = {}, hosts, last, ...given }: Changes = {}): CheckContext => {
-  const { h5: own = 'timeout', ...others } = reports;
-  const context = before({
+const dead = ({ reports, hosts, ...given }: Changes = {}, world = before): CheckContext =>
+  world({
+    last: {},
     ...given,
-    reports: others,
-    hosts: { h1: { file }, h2: { file }, h5: notInspected('h5'), ...hosts },
+    reports: { h5: 'timeout', ...reports },
+    hosts: { h5: notInspected('h5'), ...hosts },
   });
-  const dark = h5({ reports: { h5: own }, last: last ?? {}, now: given.now });
-  return {
-    ...context,
-    view: { ...context.view, peers: [...context.view.peers, ...dark.view.peers], outside: [] },
-  };
-};
 const saved = stepOf(remove, 'preflight').saveState?.(dead()) ?? {};
 const marked = { h1: marking('h1', [markOf()]), h2: marking('h2', [markOf()]) };
 const returned = traced('11-rmpeer/c-removed-peer-returned', 'h5');
@@ -217,7 +210,7 @@ describe('rmpeer', () => {
     ['the executor times out', 'block executor !', { reports: { h1: 'timeout' } }],
     [
       'the executor disagrees on who owns a range',
-      'block same-ring !, block executor !',
+      'block same-ring !, block tokens !, block executor !',
       { reports: { h1: withEntries(({ token }) => (token === '10.44.0.0' ? { owner: 'x' } : {})) } },
     ],
     [
@@ -398,7 +391,11 @@ describe('the name of a peer that never answered here', () => {
     const reports = Object.fromEntries(
       ['h1', 'h2'].map((name) => [host(name), missingH4(traced('11-rmpeer/a-h5-dead', name))]),
     );
-    const context = worldOf({ looks: { ...reports, 'h5.example': 'timeout' } });
+    const named = fileOf([`PEERS="${host('h1')} ${host('h2')} h5.example"`]);
+    const context = worldOf({
+      looks: { ...reports, 'h5.example': 'timeout' },
+      readings: ['h1', 'h2'].map((name) => inspectionOf(name, { file: named })),
+    });
     expect(stepOf(change, 'preflight').saveState?.(context)).toMatchObject({
       name: [NAME],
       nickname: ['h5'],
@@ -427,15 +424,15 @@ describe('other peers that are silent', () => {
     ...report,
     peers: report.peers.filter(({ nickname }) => /^h[12]$/.test(nickname)),
   });
-  const world = (h6: Inspection, change = alone): CheckContext => {
-    const given = dead({
-      last: { [host('h5')]: { ...returned, name: NAME } },
-      reports: { h1: change, h2: change },
-      hosts: { h6 },
-    });
-    const silent = worldOf({ looks: { [host('h6')]: 'timeout' } }).view.peers;
-    return { ...given, view: { ...given.view, peers: [...given.view.peers, ...silent] } };
-  };
+  const world = (h6: Inspection, change = alone): CheckContext =>
+    dead(
+      {
+        last: { [host('h5')]: { ...returned, name: NAME } },
+        reports: { h1: change, h2: change, h6: 'timeout' },
+        hosts: { h6 },
+      },
+      worldAt('11-rmpeer/a-h5-dead', [...members, 'h6']),
+    );
 
   it('may be skipped by a person only if nothing shows that they live', () => {
     const told = (given: CheckContext) => /(\w+) told:h6/.exec(issues(four, 'preflight', given))?.[1];

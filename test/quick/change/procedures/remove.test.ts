@@ -160,7 +160,8 @@ describe('after its reset', () => {
       const context = reset({
         saved,
         reports: { h3: own, h4: old[host('h4')] ?? null },
-        hosts: { h3: clean },
+        // A later reading would show that what answers there is not weave.
+        hosts: { h3: { ...clean, at: 99_000 } },
       });
       return runChecks(stepOf(remove, 'reset').postconditions, context).some(({ because }) =>
         render(because).includes('Start weave there again'),
@@ -213,13 +214,8 @@ describe('after its reset', () => {
   });
 
   it("its address is noted with the site's port, although no peer is linked with it", () => {
-    const context = removing();
     const file = fileOf([peersLine(...six), 'WEAVE_PORT=6790']);
-    const lastReading = inspectionOf('h1', { file });
-    const peers = context.view.peers.map((one) =>
-      one.id === host('h1') ? { ...one, host: { ...one.host, lastReading } } : one,
-    );
-    const onOtherPort = { ...context, view: { ...context.view, peers } };
+    const onOtherPort = removing({ hosts: { h1: { file } } });
     const noted = captureConnectTargets(onOtherPort, host('h9'), [host('h1')]);
     expect(removalState.read(noted).endpoints).toContain(`${host('h9')}:6790`);
   });

@@ -92,7 +92,10 @@ const returned = traced('11-rmpeer/c-removed-peer-returned', 'h5');
 const reaches = new Map([...factsOf('h1').reaches, [host('h5'), 'refused' as const]]);
 /** Two peers of a real cluster in which h5 was dead. This console has seen h5 alive. */
 const afterDeath = ({ reports, hosts }: Changes = {}) =>
-  worldAt('11-rmpeer/a-h5-dead', ['h1', 'h2'])({
+  worldAt(
+    '11-rmpeer/a-h5-dead',
+    members,
+  )({
     last: { [host('h5')]: returned },
     reports: { h5: 'timeout', ...reports },
     hosts: { h1: { file, reaches }, h2: { file, reaches }, h5: notInspected('h5'), ...hosts },
@@ -182,7 +185,7 @@ describe('replacing a reinstalled peer', () => {
     const started = {
       ...world({
         reports: { h5: { ...returned, name } },
-        hosts: { h1: { file, reclaimed: { known: true, value: [mark] } } },
+        hosts: { h1: { file, reclaimed: { known: true, value: [mark] } }, h5: { file } },
       }),
       saved,
     };

@@ -10,6 +10,7 @@ import {
   fileOf,
   host,
   inspectionOf,
+  memberFileOf,
   noContainer,
   notInspected,
   peersLine,
@@ -24,7 +25,6 @@ import {
   including,
   issues,
   missing,
-  withEntries,
   worldAt,
 } from '../../../support/plans/steps.ts';
 
@@ -45,24 +45,28 @@ const ringOf = (ipam: PeerReport['ipam'] | undefined) => (report: PeerReport) =>
 const toFour = <T>(value: T) => Object.fromEntries(four.map((name) => [name, value]));
 const healthy = worldAt('18-golden-add/0-before');
 type Changes = NonNullable<Parameters<typeof healthy>[0]>;
-const back = ({ reports, ...given }: Changes = {}): CheckContext =>
-  healthy({ ...given, reports: { ...toFour(ringOf(survivor)), h5: ringOf(returned), ...reports } });
-/** The same host, which is no member. */
-const asSpare = (context: CheckContext): CheckContext => {
-  const [own, others] = [true, false].map((is) =>
-    context.view.peers.filter((peer) => (peer.id === id) === is),
-  );
-  return {
-    ...context,
-    view: { ...context.view, peers: others ?? [], outside: (own ?? []).map((peer) => peer.host) },
-  };
+const back = ({ reports, ...given }: Changes = {}, world = healthy): CheckContext =>
+  world({ ...given, reports: { ...toFour(ringOf(survivor)), h5: ringOf(returned), ...reports } });
+/** The same site, where no peer lists h5. Its own list names only the others. */
+const asSpare: typeof healthy = ({ reports, hosts, ...given } = {}) => {
+  const own = reports?.h5;
+  const recorded = traced('18-golden-add/0-before', 'h5');
+  return worldAt(
+    '18-golden-add/0-before',
+    four,
+  )({
+    last: { [id]: recorded },
+    ...given,
+    reports: { ...reports, h5: typeof own === 'function' ? own(recorded) : (own ?? recorded) },
+    hosts: { ...hosts, h5: { file: memberFileOf(four), ...hosts?.h5 } },
+  });
 };
 const down = factsOf('h5', {
   unit: unitOf({ active: 'inactive', sub: 'dead' }),
   container: known({ status: 'exited', exitCode: 0, restartPolicy: 'no' }),
 });
-const stopped = ({ reports, hosts, ...given }: Changes = {}) =>
-  back({ ...given, reports: { h5: 'refused', ...reports }, hosts: { h5: { facts: down }, ...hosts } });
+const stopped = ({ reports, hosts, ...given }: Changes = {}, world = healthy) =>
+  back({ ...given, reports: { h5: 'refused', ...reports }, hosts: { h5: { facts: down }, ...hosts } }, world);
 const clean = inspectionOf('h5', {
   facts: { ...down, container: noContainer },
   leftovers: { container: false, volume: false, bridge: false },
@@ -151,14 +155,16 @@ describe('before stale data is reset', () => {
     const context = back({ reports: { h5: lag } });
     const conflicts = [{ kind: 'claimed', certain: true, peers: [id] }] as never;
     expect(issues(member, 'preflight', { ...context, view: { ...context.view, conflicts } })).toBe('');
-    const refused = (address: string) => (report: PeerReport) => {
-      const [row] = report.connections;
-      const fault = 'ring-conflict' as const;
-      return { ...lag(report), connections: row ? [{ ...row, fault, peer: null, address }] : [] };
+    const refused = (address: string, fault: 'ring-conflict' | 'seeded-apart') => {
+      const h5 = (report: PeerReport) => {
+        const [row] = report.connections;
+        return { ...lag(report), connections: row ? [{ ...row, fault, peer: null, address }] : [] };
+      };
+      return issues(member, 'preflight', back({ reports: { h5 } }));
     };
-    const of = (address: string) => issues(member, 'preflight', back({ reports: { h5: refused(address) } }));
-    expect(of(`${host('h1')}:6783`)).not.toContain('minority');
-    expect(of('10.77.0.99:6783')).toContain('block minority !');
+    for (const fault of ['ring-conflict', 'seeded-apart'] as const)
+      expect(refused(`${host('h1')}:6783`, fault)).not.toContain('minority');
+    expect(refused('10.77.0.99:6783', 'seeded-apart')).toContain('block minority !');
   });
 
   it('a person decides between two peers', () => {
@@ -173,16 +179,23 @@ describe('before stale data is reset', () => {
   });
 
   it('no address may get lost, also if nobody knows the name of the peer', () => {
-    expect(issues(stranger, 'preflight', asSpare(back()))).toBe('');
+    expect(issues(stranger, 'preflight', back({}, asSpare))).toBe('');
     const owning = { reports: toFour(ringOf(healthy().view.peers[0]?.host.lastReport?.report.ipam)) };
-    expect(issues(stranger, 'preflight', asSpare(back(owning)))).toContain('block orphans !');
-    const unseen = withEntries(({ nickname }) => ({ known: nickname !== 'h5' }));
-    const nameless = healthy({
+    expect(issues(stranger, 'preflight', back(owning, asSpare))).toContain('block orphans !');
+    const unseen = (report: PeerReport): PeerReport => {
+      const blind = blindTo('h5')(report);
+      const peers = blind.peers.map((one) => ({
+        ...one,
+        links: one.links?.filter(({ nickname }) => nickname !== 'h5') ?? null,
+      }));
+      return { ...blind, peers };
+    };
+    const nameless: Changes = {
       reports: { ...toFour(unseen), h5: 'refused' },
       last: {},
       hosts: { h5: { facts: { ...down, hostname: 'renamed' } } },
-    });
-    expect(issues(member, 'preflight', nameless)).toContain('unknown minority !');
+    };
+    expect(issues(member, 'preflight', healthy(nameless))).toContain('unknown minority !');
     expect(issues(stranger, 'stop', asSpare(nameless))).toContain('warn orphans !');
   });
 });
@@ -195,7 +208,7 @@ describe('while it is reset', () => {
   it('weave is down: a running one would hand its wrong data to the others', () => {
     expect(blocks(member, 'wipe', back())).toBe('block stopped !');
     expect(blocks(member, 'wipe', stopped())).toBe('');
-    expect(blocks(stranger, 'wipe', asSpare(stopped()))).toBe('block disabled');
+    expect(blocks(stranger, 'wipe', stopped({}, asSpare))).toBe('block disabled');
     expect(missing(member, 'wipe', stopped(), saved)).toBe('block nothing-left');
     expect(missing(member, 'wipe', stopped({ hosts: { h5: clean } }), saved)).toBe('');
   });

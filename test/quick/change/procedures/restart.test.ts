@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
-import type { HostState } from '../../../../source/host/host-state.ts';
 import { readHostCommand } from '../../../../source/remote/read-host.ts';
 import { container as attached, containersOf, trafficTestOf } from '../../../support/cluster/containers.ts';
 import {
@@ -169,14 +168,11 @@ describe('before a peer is stopped', () => {
     expect(issues(one, 'preflight', healthy({ reports }))).toBe('block encrypts:h2');
     expect(issues(one, 'preflight', healthy({ hosts, reports }))).toBe('');
     const polled = (running: (name: string) => string | null) => {
-      const context = healthy({ hosts, reports });
-      const peers = context.view.peers.map((member, at) => {
-        const digests = { passwordDigest: 'new', runningPasswordDigest: running(five[at] ?? '') };
-        const file = { ...secret.file, ...digests };
-        const reading = { ...inspectionOf('h1', { facts: factsOf('h1', { file }) }) };
-        return { ...member, host: { ...member.host, reading } };
+      const readings = five.map((name) => {
+        const file = { ...secret.file, passwordDigest: 'new', runningPasswordDigest: running(name) };
+        return inspectionOf(name, { file });
       });
-      return issues(one, 'preflight', { ...context, view: { ...context.view, peers } });
+      return issues(one, 'preflight', healthy({ hosts, reports, polled: readings }));
     };
     expect(polled(() => 'old')).toBe('block encrypts:h2');
     // Its own does not matter: the restart changes it.
@@ -201,20 +197,11 @@ describe('before a peer is stopped', () => {
       ...clean,
       facts: factsOf(name, { unit: unitOf({ active: '' }), container: noContainer }),
     });
-    const waiting = worldAt('02-prime-2of5/b-blocked', ['h1', 'h2'])();
     const names = ['h3', 'h4', 'h5'];
-    const rest = worldAt(
-      '01-launched-idle',
-      names,
-    )({
+    const world = worldAt('02-prime-2of5/b-blocked')({
       reports: Object.fromEntries(names.map((name) => [name, 'refused'])),
       hosts: Object.fromEntries(names.map((name) => [name, off(name)])),
     });
-    const world = {
-      ...waiting,
-      view: { ...waiting.view, peers: [...waiting.view.peers, ...rest.view.peers] },
-      readings: new Map([...waiting.readings, ...rest.readings]),
-    };
     const restart = (name: string) => issues(changeOf('restart-peer', five, name), 'preflight', world);
     expect(restart('h3')).toBe('warn seen:h4, warn seen:h5');
     expect(restart('h1')).toContain('warn nothing-pending, block majority');
@@ -247,23 +234,19 @@ describe('a stopped peer', () => {
   });
 
   it('has rebooted as soon as polling sees it', () => {
-    const silent = stopped(h2(notInspected('h2')));
     const polled = (at: number) => {
-      const lastReading: HostState['lastReading'] = inspectionOf('h2', {
-        at,
-        facts: factsOf('h2', { bootId: known('other') }),
-      });
-      const peers = silent.view.peers.map((member) => ({ ...member, host: { ...member.host, lastReading } }));
-      return missing(one, 'work', { ...silent, view: { ...silent.view, peers } }, boot);
+      const reading = inspectionOf('h2', { at, facts: down, bootId: known('other') });
+      return missing(one, 'work', stopped({ ...h2(notInspected('h2')), polled: [reading] }), boot);
     };
     expect([polled(105_000), polled(90_000)]).toEqual(['', 'block rebooted']);
   });
 
   it('starts only if it is the same peer, and the lock is held there again', () => {
-    const mark = { name: nameOf2, address: id, nickname: 'h2', at: null, run: 'r0', marked: [host('h1')] };
-    expect(issues(one, 'start', stopped({ removed: [mark] }))).toBe('block not-reclaimed');
+    const mark = { name: nameOf2, address: id, nickname: 'h2', at: null, run: 'r0' };
+    const marked = eachOther({ reclaimed: known([{ ...mark, executor: host('h1'), begun: true }]) });
+    expect(issues(one, 'start', stopped({ hosts: marked }))).toBe('block not-reclaimed');
     const leftovers = { container: false, volume: false, bridge: false };
-    const wiped = stopped({ removed: [mark], hosts: { h2: { facts: down, leftovers } } });
+    const wiped = stopped({ hosts: { ...marked, h2: { facts: down, leftovers } } });
     expect(issues(one, 'start', wiped)).toBe('block ring-kept');
     expect(issues(one, 'start', stopped({ unlocked: new Map([[id, 'it is gone']]) }))).toBe('block locked !');
     expect(issues(one, 'work', healthy(), boot)).toBe('warn down');

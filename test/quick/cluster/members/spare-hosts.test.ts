@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { spareHosts } from '../../../../source/cluster/members/spare-hosts.ts';
-import { host } from '../../../support/cluster/world.ts';
-import { clusterOf } from '../../../support/demo/watched-bench.ts';
+import { host, spareOf, traced } from '../../../support/cluster/world.ts';
+import { worldAt } from '../../../support/plans/steps.ts';
 
 it('a host outside the cluster is a spare only if its weave has no links', () => {
-  const view = clusterOf(3, 1).view();
-  const linked = view.peers.map((peer) => peer.host);
-  expect(spareHosts({ ...view, outside: [...linked, ...view.outside] })).toEqual([host('h4')]);
+  const trace = '18-golden-add/3-after-launch';
+  const { view } = worldAt(trace)({ reports: { h6: traced(trace, 'h6') }, hosts: { h7: spareOf('h7') } });
+  expect(spareHosts(view)).toEqual([host('h7')]);
 });
