@@ -1,5 +1,7 @@
 import type { Millis } from './base/time.ts';
+import type { ClusterView } from './cluster/cluster-view.ts';
 import type { ConnectionProblem } from './host/connection-problem.ts';
+import type { IdentityRecord } from './host/identity-record.ts';
 import type { HostAddress, HostPort, Route } from './host/inventory.ts';
 import type { Slowness } from './host/slowness.ts';
 import type { JournalEntry } from './journal/entry.ts';
@@ -108,4 +110,10 @@ export interface Faults {
   }[];
   /** Performs an action, and resolves with a sentence about what was done. */
   run(id: string): Promise<string>;
+}
+
+/** Where a console remembers who the hosts of a cluster are. Neither method throws. `wall` is the current time. */
+export interface IdentityStore {
+  load(view: ClusterView, wall: number): readonly IdentityRecord[];
+  save(view: ClusterView, wall: number): void;
 }

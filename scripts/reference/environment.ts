@@ -28,6 +28,10 @@ export const localFiles: readonly Definition[] = [
     '~/.local/state/weave-console/traffic/',
     'The last traffic test of each cluster. You can delete these files.',
   ],
+  [
+    '~/.local/state/weave-console/peers/',
+    'Which peer each host was when this machine last saw it. You can delete these files.',
+  ],
   ['~/.cache/weave-console/', 'Compiled code, for a faster start. You can delete this folder.'],
 ];
 

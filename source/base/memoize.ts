@@ -16,3 +16,25 @@ export const memoize = <Value extends object, OtherArgs extends readonly unknown
     return result;
   };
 };
+
+/** Returns a function that computes a value at its first call, and returns the same one from then on. */
+export const lazy = <Result>(compute: () => Result): (() => Result) => {
+  let computed: { readonly result: Result } | undefined;
+  return () => {
+    computed ??= { result: compute() };
+    return computed.result;
+  };
+};
+
+const listKey = memoize((list: readonly string[]): string => list.toSorted().join('\n'));
+
+/**
+ * Caches a function of a list of peers, whatever their order. Most hosts have the same list, so it is read only once.
+ */
+export const memoizeByList = <Result>(read: (list: readonly string[]) => Result): typeof read => {
+  const cache = new Map<string, Result>();
+  return (list) => {
+    if (!cache.has(listKey(list))) cache.set(listKey(list), read(list));
+    return cache.get(listKey(list)) as Result;
+  };
+};

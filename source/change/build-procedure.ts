@@ -153,11 +153,10 @@ export const buildProcedure = (
   const { kind } = spec;
   const params = spec.params?.restore(storedParams);
   if (spec.params && params === undefined) throw new RangeError(`${kind} needs parameters`);
-  // The state that a run saves from step to step begins with just the parameters.
-  const initialState = spec.params ? storedParams.saved : {};
 
   const input = { id: runId, members, knownHosts, params };
   const { hosts = members, ...checklist } = buildChecklist(spec, input, target, newHosts);
+  const initialState = { ...(spec.params && storedParams.saved), ...checklist.initialState };
 
   const newIds = hostAddresses(newHosts);
   const named = { target: checklist.target ?? null, newHosts: newIds };

@@ -135,6 +135,8 @@ export type ParamsSpec<Params> = {
 
   // Converting between the three forms
 
+  /** Returns the arguments that follow from the word by which a person named the target. */
+  readonly impliedBy?: (word: string, view: ClusterView) => Arguments;
   readonly resolve: (args: Arguments, lookups: Lookups) => StoredParams | Promise<StoredParams>;
   /** Like `resolve`, but asks no host. It serves to pre-check a change that is suggested as the fix of a problem. */
   readonly resolveFromView?: (args: Arguments, view: ClusterView) => StoredParams;

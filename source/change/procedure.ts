@@ -5,7 +5,7 @@ import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.t
 import type { Command } from '../remote/command.ts';
 import type { PeerName } from '../weave/peer-report.ts';
 import type { CheckContext } from './checks/check.ts';
-import type { ArgumentSpec, Arguments, ParamsSpec } from './params.ts';
+import type { ArgumentSpec, Arguments, ParamsSpec, Prompt } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
 
@@ -32,6 +32,14 @@ export type TargetedInput<Params = unknown> = ProcedureInput<Params> & {
   readonly others: readonly HostConfig[];
 };
 
+/** An alternative to a plan: the arguments to override when it is planned again, or a question for them. */
+export type PlanChoice = {
+  /** The description in the plan. */
+  readonly does: string;
+  /** The short text in the key bar. */
+  readonly label: string;
+} & ({ readonly args: Arguments } | { readonly prompt: Prompt });
+
 /** The title and steps of one change, as a procedure builds them. */
 export type Checklist = {
   readonly title: Message;
@@ -43,15 +51,10 @@ export type Checklist = {
   readonly about?: readonly Message[];
   /** Returns further lines for the plan, which depend on what the hosts say. */
   readonly aboutHosts?: (context: CheckContext) => readonly Message[];
-  /** An alternative that the plan offers, such as typing a password instead of generating one. */
-  readonly choice?: {
-    /** The description in the plan. */
-    readonly does: string;
-    /** The short text in the key bar. */
-    readonly label: string;
-    /** The arguments to override when the change is planned again. */
-    readonly args: Arguments;
-  };
+  /** What a run starts with besides its parameters. */
+  readonly initialState?: SavedState;
+  /** Returns the alternative that the plan offers, if any, such as typing a password instead of generating one. */
+  readonly choice?: (context: CheckContext) => PlanChoice | undefined;
   /**
    * The steps that undo the unfinished change, to which a person can switch at any step. They begin with the
    * same pre-check, which doesn't run again.
@@ -90,7 +93,7 @@ export type Procedure = Checklist &
     readonly kind: string;
     /** The hosts that the command names after the target, if there are any. */
     readonly newHosts?: readonly HostAddress[];
-    /** The saved state that a run starts with: the parameters. */
+    /** The saved state that a run starts with, including the parameters. */
     readonly initialState: SavedState;
     /** Returns the command that reads a host for the step at `position`. */
     readonly readHost: (host: HostAddress, position?: ReadPosition) => Command<'reads'>;

@@ -105,6 +105,12 @@ export const removalState = defineState({
   /** Its weave peer name. Null if it has none, or owns no addresses. */
   peerName: textField('name'),
   nickname: textField('nickname'),
+  /** How the peer name was known: the source of the evidence, and the date of a record. */
+  nameSource: textField('name-source'),
+  nameDate: numberField('name-date'),
+  /** The peer name that a person chose for the dead host `chosenFor`. Null if they said that it owns no addresses. */
+  chosenName: textField('chosen-name'),
+  chosenFor: textField('chosen-for'),
   /** The address ranges that it owned. */
   ownedRanges: listField('owned'),
   /** The `IP:PORT` pairs at which the other peers connected to it. */

@@ -1,5 +1,6 @@
 import type { Millis } from '../base/time.ts';
 import type { HostState } from '../host/host-state.ts';
+import type { IdentityRecord } from '../host/identity-record.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { stateWithoutReport } from '../host/peer-state.ts';
 import type { ClusterView, RunningChange } from './cluster-view.ts';
@@ -11,7 +12,6 @@ import { findRingConflicts } from './ipam/ring-conflicts.ts';
 import type { ReportedLinks } from './link-states.ts';
 import { type ClassifiedHosts, classifyHosts } from './members/classify-hosts.ts';
 import { isFresh } from './members/fresh-cluster.ts';
-import { buildPeerDirectory } from './members/peer-directory.ts';
 import { findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
 import { findIndirectPeers } from './partial-mesh.ts';
@@ -31,6 +31,9 @@ type Options = {
   /** The command-line options that select the cluster, such as `--cluster prod`. */
   readonly naming?: string;
   readonly traffic?: TrafficTest;
+  /** Who the hosts were, for those that can't say it now. */
+  readonly records?: readonly IdentityRecord[];
+  readonly awaitsRecords?: boolean;
   /** Gives the hosts labels. `frozen` keeps those of the previous view. */
   readonly labels?: 'current' | 'frozen';
 };
@@ -42,18 +45,27 @@ type Options = {
 export function buildView(
   name: string,
   hosts: readonly HostState[],
-  { now, previous, change = null, naming = previous?.naming, traffic, labels }: Options,
+  {
+    now,
+    previous,
+    change = null,
+    naming = previous?.naming,
+    traffic,
+    labels,
+    records,
+    awaitsRecords,
+  }: Options,
 ): ClusterView {
   const memory = previous?.memory;
   const target = change?.target ?? null;
 
   // `members` are the peers of this cluster, and `outside` all other hosts of the config.
   // `elsewhere` are the hosts that belong to another cluster, and `ours` all that don't.
-  const classified = classifyHosts(hosts, previous, change);
-  const { ours, members, outside, elsewhere, removed, duplicates, knownMembers } = classified;
+  const classified = classifyHosts(hosts, records, previous, change);
+  const { identities, ours, members, outside, elsewhere, removed, duplicates, knownMembers } = classified;
 
   // The links: who is connected to whom, according to the status report of each member's weave.
-  const directory = buildPeerDirectory(members, memory?.directory);
+  const { directory } = identities;
   const reports = reuseIfUnchanged(currentReports(members), previous?.reports);
   const linksOfPeers = linksByPeer(reports, directory, memory?.links);
   const groups = findConnectedGroups(directory.ids, linksOfPeers, stoppedHosts(members));
@@ -70,12 +82,12 @@ export function buildView(
   );
 
   // The configuration: rules such as that each host lists all peers.
-  const { results, missingInConfig } = checkRules(classified, directory, reports, previous, change);
+  const { results, missingInConfig } = checkRules(classified, reports, previous, change);
 
   // The state of each peer. Two peers are `indirect` if neither dials the other, so they need no direct link.
   const indirect = findIndirectPeers(members, linksOfPeers, directory);
   const missingLinks = findMissingLinks(reports, linksOfPeers, target, indirect);
-  const peers = buildPeerViews(members, directory, linksOfPeers, indirect, {
+  const peers = buildPeerViews(members, identities, linksOfPeers, indirect, {
     results,
     clusters,
     missingLinks,
@@ -88,6 +100,8 @@ export function buildView(
     naming,
     labels: labels && hostLabels({ peers, outside }, previous?.labels, labels === 'frozen'),
     at: now,
+    identities,
+    awaitsRecords,
     reports,
     peers,
     quorum: {
@@ -111,7 +125,6 @@ export function buildView(
     traffic,
     memory: {
       members: knownMembers,
-      directory,
       links: linksOfPeers,
       pending: trackPendingLinks(members, linksOfPeers, memory?.pending),
       linkedAt: trackNewLinks(peers, previous, now),
@@ -130,7 +143,7 @@ function stoppedHosts(hosts: readonly HostState[]): ReadonlySet<HostAddress> {
 /** Returns the failed links, except those to hosts of another cluster. `to` is null if the other end is no member. */
 function ownLinkFaults(
   linksOfPeers: ReadonlyMap<HostAddress, ReportedLinks>,
-  { elsewhere, hostOf }: ClassifiedHosts,
+  { elsewhere, identities: { hostOf } }: ClassifiedHosts,
 ): ClusterView['faults'] {
   const isInOtherCluster = (address: string) => elsewhere.has(hostOf(address) ?? '');
   return [...linksOfPeers.values()]

@@ -4,12 +4,12 @@ import type { HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { PeerState } from '../host/peer-state.ts';
 import type { IpamStatus, PeerName } from '../weave/peer-report.ts';
+import type { Identities } from './identity/identities.ts';
 import type { HostReport } from './ipam/owners.ts';
 import type { AddressSpace, RingVersion } from './ipam/ring.ts';
 import type { RingConflict, RingDifferenceTimes } from './ipam/ring-conflicts.ts';
 import type { LinkFault, ReportedLinks } from './link-states.ts';
 import type { ForeignHosts } from './members/other-clusters.ts';
-import type { PeerDirectory } from './members/peer-directory.ts';
 import type { RemovedPeer, ReturnedPeer } from './members/removed-peers.ts';
 import type { MissingLink } from './missing-links.ts';
 import type { PendingLinks } from './pending-links.ts';
@@ -56,7 +56,7 @@ export type PeerView = {
   readonly id: HostAddress;
   readonly host: HostState;
   readonly state: PeerState;
-  /** The nickname and name, as the peer reports them or else as the other peers do; null if not known. */
+  /** Null if not known. Either may be a guess: `identities.peerOf` tells. */
   readonly nickname: string | null;
   readonly name: PeerName | null;
   readonly version: string | null;
@@ -106,8 +106,6 @@ export type MeshMajority = {
 type Memory = {
   /** The members according to the last lists of peers that could be read; null if none ever could. */
   readonly members: ReadonlySet<HostAddress> | null;
-  /** Which peer name and endpoint belongs to which host. */
-  readonly directory: PeerDirectory;
   /** The links that each peer reports. */
   readonly links: ReadonlyMap<HostAddress, ReportedLinks>;
   /** The links that weave reports as pending: TCP works, and UDP has not answered yet. */
@@ -141,6 +139,9 @@ export type ClusterView = {
   /** Set in a view for people. Without it, as for JSON and metrics, texts have the full names of hosts. */
   readonly labels?: HostLabels;
   readonly at: Millis;
+  readonly identities: Identities;
+  /** Set while the logs that may tell who a missing host is are being read. */
+  readonly awaitsRecords?: boolean;
   /** The members of the cluster. */
   readonly peers: readonly PeerView[];
   /** The reports of the members that answer. */

@@ -6,7 +6,7 @@ import {
   currentFault,
   type PeerReport,
 } from '../weave/peer-report.ts';
-import type { PeerDirectory } from './members/peer-directory.ts';
+import type { PeerDirectory } from './identity/directory.ts';
 
 // Derives from the peers' status reports which links work, and why the others don't.
 

@@ -1,8 +1,8 @@
 import type { Host, HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { launchOption, launchPeers } from '../host/startup/startup.ts';
+import type { PeerDirectory } from './identity/directory.ts';
 import { type ReportedLinks, reportedLinks } from './link-states.ts';
-import type { PeerDirectory } from './members/peer-directory.ts';
 import { type RuleContext, selectHosts } from './rules/rule.ts';
 
 // With `--no-discovery` a peer dials only those that it lists.

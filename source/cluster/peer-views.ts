@@ -6,9 +6,10 @@ import { upgradeProgress } from '../host/release.ts';
 import { ipamStatus, type PeerName } from '../weave/peer-report.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
 import { isWaitPassing } from './containers.ts';
+import type { PeerDirectory } from './identity/directory.ts';
+import type { Identities } from './identity/identities.ts';
 import type { RingVersion } from './ipam/ring.ts';
 import type { ReportedLinks } from './link-states.ts';
-import type { PeerDirectory } from './members/peer-directory.ts';
 import type { IndirectPeers } from './partial-mesh.ts';
 import { driftRules } from './rules/consistency-rules.ts';
 import { hostsInState } from './rules/rule.ts';
@@ -16,7 +17,7 @@ import { hostsInState } from './rules/rule.ts';
 /** Builds the view of each member: its state, its links, its share of the addresses, and the settings that differ. */
 export function buildPeerViews(
   members: readonly HostState[],
-  directory: PeerDirectory,
+  { directory, peerOf }: Identities,
   reported: ReadonlyMap<HostAddress, ReportedLinks>,
   indirect: IndirectPeers,
   { results, clusters, missingLinks }: Pick<ClusterView, 'results' | 'clusters' | 'missingLinks'>,
@@ -28,9 +29,9 @@ export function buildPeerViews(
     const report = currentReport(host);
     const reportedLinks = reported.get(id) ?? null;
     const linkCounts = countLinks(id, members.length, directory, reported, indirect);
-    // A ref is weave's name and nickname for a peer. `likely` is a guess for the only member whose name is unknown.
     const ref = directory.refs.get(id);
-    const refOrGuess = directory.likely?.id === id ? directory.likely.ref : ref;
+    // What a host calls itself is better than a guess.
+    const refOrGuess = ref ?? (host.lastReading ? null : peerOf(id));
     const ring = ringForPeer(id, refOrGuess?.name, clusters);
     const share = shareInRing(ring, refOrGuess?.name, Boolean(ref));
     const driftKinds = hostsByDriftKind.filter(({ hosts }) => hosts.includes(id)).map(({ kind }) => kind);

@@ -1,9 +1,9 @@
 import type { Millis } from '../base/time.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ClusterView, PeerView, RunningChange } from './cluster-view.ts';
+import type { PeerDirectory } from './identity/directory.ts';
 import type { HostReport } from './ipam/owners.ts';
 import { hasOneSidedLink, type ReportedLinks, reportedLinks } from './link-states.ts';
-import type { PeerDirectory } from './members/peer-directory.ts';
 
 // What a new view of the cluster takes over from the previous one.
 

@@ -1,3 +1,4 @@
+import { weaveEndpoint } from '../host/address.ts';
 import type { Blueprint, HostBlueprint } from '../snapshot/blueprint.ts';
 import { parseArguments } from '../weave/launch-arguments.ts';
 import { hostPaths, wantsLink } from './machine/files.ts';
@@ -8,10 +9,10 @@ import { offlineScripts, standInScript } from './sandbox/scripts.ts';
 import { startTime } from './scenarios.ts';
 import type { Stage } from './stage.ts';
 import { addressNumber, createContainer } from './world/containers.ts';
-import type { Host } from './world/host.ts';
-import { derivePeerName } from './world/host.ts';
+import { derivePeerName, type Host, runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 import { parseRange, type Ring } from './world/ring.ts';
+import type { World } from './world/world.ts';
 
 // Builds a simulated copy of a real cluster, on which a change can be rehearsed. A blueprint is what a snapshot of that
 // cluster says about its hosts.
@@ -133,6 +134,16 @@ const restoreWeave = (machine: Machine, original: HostBlueprint): void => {
     machine.unit = { active: 'failed', sub: 'failed', result: 'exit-code', mainStatus: 1 };
 };
 
+/** Lets the other peers log a link with a copy that is down, if the real cluster could tell which peer it is. */
+const logFormerLink = (world: World, { address }: Host, { weave }: HostBlueprint): void => {
+  if (!weave?.name) return;
+  const line = `->[${weaveEndpoint(address)}|${weave.name}(${weave.nickname ?? ''})]: connection deleted`;
+  for (const other of world.hosts.values()) {
+    const weaver = runningWeaver(other);
+    if (weaver && other.address !== address) world.log(weaver, line);
+  }
+};
+
 /** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
 export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
   const { world } = stage;
@@ -146,6 +157,8 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
     restoreWeave(machine, original);
     if (state === 'off') world.powerOff(host.id);
   }
+  for (const [{ host }, original] of copies)
+    if (original.state !== 'running') logFormerLink(world, host, original);
   // The peers connect in the first half of the time before the demo starts. Only then do some hang or start an
   // election.
   await stage.pass(startTime / 2);

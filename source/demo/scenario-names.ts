@@ -8,6 +8,7 @@ export const scenarioDescriptions = {
   'waiting-for-quorum': 'weave prime waits for stopped peers',
   partition: 'the network is cut in two',
   'dead-peer': 'the last peer is powered off',
+  'two-dead-peers': 'the last two peers are powered off',
   'stopped-peer': 'weave is stopped on the last peer',
   drift: 'the peers differ in PEERS and in their units',
   'not-uniform': 'the list of peers is in the unit, and is incomplete',

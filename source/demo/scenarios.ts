@@ -98,6 +98,9 @@ const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   },
   partition: healthyThen((stage) => stage.world.cut(...stage.sides)),
   'dead-peer': healthyThen((stage) => stage.world.powerOff(last(stage.peers).host.id)),
+  'two-dead-peers': healthyThen(({ world, peers }) => {
+    for (const { host } of peers.slice(1).slice(-2)) world.powerOff(host.id);
+  }),
   'stopped-peer': healthyThen((stage) => stage.complete(last(stage.peers).stop())),
   // One peer doesn't start weave at boot, one has an incomplete list of peers, and one has an edited unit.
   drift: healthyThen((stage) => {

@@ -27,9 +27,9 @@ import {
 } from '../cluster/cluster-view.ts';
 import type { Severity } from '../cluster/describe/peer-status.ts';
 import { withDetectedSetup } from '../cluster/host-layout.ts';
+import type { PeerDirectory } from '../cluster/identity/directory.ts';
 import type { RingVersion } from '../cluster/ipam/ring.ts';
 import type { LinkFault } from '../cluster/link-states.ts';
-import type { PeerDirectory } from '../cluster/members/peer-directory.ts';
 import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
 import { hostsInState, type RuleResult } from '../cluster/rules/rule.ts';
@@ -171,7 +171,7 @@ export const createFindingContext = (view: ClusterView): FindingContext => {
     const isAffectedByChange = changing.includes(to) || changing.includes(fault.from);
     if (!isAffectedByChange) brokenLinks.push({ to, ...fault });
   }
-  return { ...view, changing, directory: view.memory.directory, peers, spares, brokenLinks };
+  return { ...view, changing, directory: view.identities.directory, peers, spares, brokenLinks };
 };
 
 /** The `because` text of the findings that say that a peer made a second cluster instead of joining. */

@@ -62,6 +62,12 @@ export const withUserOf = (destination: string, host: string): string => {
 /** Returns a host name without its domain. An IP address stays as it is. */
 export const shortName = (name: string): string => (isIp(name) ? name : name.replace(/\..*/, ''));
 
+/** Whether two host names can be those of one host: they are equal, or one is the other without its domain. */
+export const isSameHostName = (a: string, b: string): boolean => {
+  const [one, other] = [hostPart(a), hostPart(b)];
+  return one === other || one === shortName(other) || other === shortName(one);
+};
+
 /** Returns an entry of PEERS without `:6783`. Any other port stays. */
 export const withoutDefaultPort = (entry: string): string => entry.replace(/:6783$/, '');
 

@@ -72,7 +72,7 @@ export type HistoryMoment = {
  * Converts a time by the host's clock to ours; null if it is not a valid time.
  * A time in the future becomes now: the host's clock was set back since.
  */
-function toOurClock(iso: string | undefined, { wall: now, skew }: HistoryMoment): number | null {
+export function toOurClock(iso: string | undefined, { wall: now, skew }: HistoryMoment): number | null {
   if (iso === undefined || !/^\d{4}-\d\d-\d\dT[\d:.]{8,18}(?:Z|[+-]\d\d:?\d\d)$/.test(iso)) return null;
   const time = Date.parse(iso);
   const corrected = time - (skew !== null && Math.abs(skew) >= MIN_SKEW ? skew : 0);

@@ -49,6 +49,8 @@ export type HostReading = { readonly at: Millis; readonly slowness?: Slowness } 
   | { readonly kind: 'none'; readonly why: ConnectionProblem }
 );
 
+export type FactsReading = Extract<HostReading, { kind: 'facts' }>;
+
 /** What the session remembers of a host. */
 export type HostState = {
   readonly peer: HostConfig;
@@ -61,7 +63,7 @@ export type HostState = {
   /** The result of the latest reading; null before the first. */
   readonly reading: HostReading | null;
   /** The last reading that gave facts. */
-  readonly lastReading: Extract<HostReading, { kind: 'facts' }> | null;
+  readonly lastReading: FactsReading | null;
   /** What the host tells of its past. Only the console and a snapshot read that. */
   readonly history?: HostHistory;
 };

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
+import { sightingSchema, usableRows } from '../host/identity-record.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { handover } from '../journal/handover.ts';
 
@@ -71,6 +72,8 @@ const record = z
     peers,
     /** The order in which the change takes its hosts, as positions in `peers`. Missing up to 0.3.0. */
     order: z.array(count).max(1000).readonly().optional(),
+    /** Who the `peers` were when the lock was taken, for a console that never saw them. Missing up to 0.4.0. */
+    identities: usableRows(sightingSchema.extend({ id: text(255) })).optional(),
     /** Set if a person continued without a majority: the peers that hold the lock. */
     survivors: peers.nullable(),
   })
@@ -190,6 +193,18 @@ export const boundedNotes = (given: NonNullable<LockStep['notes']>): NonNullable
     kept.push(entry);
   }
   return Object.fromEntries(kept);
+};
+
+/** The maximum JSON length of the `identities` in a lock record, which is written again at every step. */
+const IDENTITIES_LIMIT = 12_288;
+
+/** Returns as many of these rows as a lock record has room for, from the first on. */
+export const boundedIdentities = <Row>(rows: readonly Row[]): readonly Row[] => {
+  let length = 0;
+  return rows.filter((row) => {
+    length += JSON.stringify(row).length + 1;
+    return length <= IDENTITIES_LIMIT;
+  });
 };
 
 type Identity = Pick<LockRecord, 'id' | 'epoch' | 'session'>;

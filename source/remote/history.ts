@@ -10,11 +10,11 @@ const uptimeFile = ({ bootIdFile }: HostConfig): string => {
   return `${procFolder}/uptime`;
 };
 
-/**
- * Builds the command that reads these parts of a host's history. It runs by sudo only if that is known to work, as
- * `hasSudo` says, or if the password was given. So it neither fails nor asks for lack of root.
- * `container` is WEAVE_CONTAINER_NAME.
- */
+/** Logs are read by sudo only if that is known to work, or if the password was given. So nothing fails or asks. */
+const privilege = (peer: HostConfig, hasSudo: boolean) =>
+  ({ privileged: peer.sudo === 'prompt' ? 'if-possible' : hasSudo }) as const;
+
+/** Builds the command that reads these parts of a host's history. `container` is WEAVE_CONTAINER_NAME. */
 export const readHistoryCommand = (
   peer: HostConfig,
   parts: readonly HistoryPart[],
@@ -23,6 +23,18 @@ export const readHistoryCommand = (
 ): Command<'reads'> => {
   const args = [unitName(peer.unit), peer.stateDir, uptimeFile(peer), parts.join()];
   if (container) args.push(container);
-  const privileged = peer.sudo === 'prompt' ? 'if-possible' : hasSudo;
-  return reads('history', scripts.history, args, 30_000, { privileged });
+  return reads('history', scripts.history, args, 30_000, privilege(peer, hasSudo));
+};
+
+/** How many lines of weave's log are searched. Weave keeps logging its attempts to reach a dead peer. */
+const LINK_LOG_LINES = 50_000;
+
+/** Builds the command that reads from weave's log which peer was linked at which address. */
+export const readLinkLogCommand = (
+  peer: HostConfig,
+  hasSudo: boolean,
+  container: string | null = null,
+): Command<'reads'> => {
+  const args = [unitName(peer.unit), String(LINK_LOG_LINES), ...(container ? [container] : [])];
+  return reads('link-log', scripts.linkLog, args, 10_000, privilege(peer, hasSudo));
 };

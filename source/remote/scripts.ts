@@ -29,6 +29,7 @@ import libUpgrade from './scripts/lib/upgrade.sh' with { type: 'text' };
 import libWeaveSettings from './scripts/lib/weave-settings.sh' with { type: 'text' };
 import libWeaveSetup from './scripts/lib/weave-setup.sh' with { type: 'text' };
 import libWrite from './scripts/lib/write.sh' with { type: 'text' };
+import linkLog from './scripts/link-log.sh' with { type: 'text' };
 import lockFence from './scripts/lock/fence.sh' with { type: 'text' };
 import lockLease from './scripts/lock/lease.sh' with { type: 'text' };
 import lockLeaseLaunch from './scripts/lock/lease-launch.sh' with { type: 'text' };
@@ -149,6 +150,7 @@ export const scripts = {
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
   history: assemble(history),
+  linkLog: assemble(linkLog),
   imagesLoad: assemble(imagesLoad),
   imagesPull: assemble(imagesPull),
   imagesSend: assemble(imagesSend),

@@ -10,8 +10,8 @@ const hostTimeout = 5000;
  */
 export const createFirstReadCheck = (): ((view: ClusterView, now: number) => boolean) => {
   let polledAt: number | null = null;
-  return ({ peers }, now) => {
-    if (peers.some(({ host }) => host.poll === null)) return false;
+  return ({ peers, awaitsRecords }, now) => {
+    if (awaitsRecords || peers.some(({ host }) => host.poll === null)) return false;
     polledAt ??= now;
     return peers.every(wasRead) || now - polledAt > hostTimeout;
   };

@@ -3,6 +3,7 @@ import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
 import type { PrimeWaits } from '../cluster/ipam/election.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { ViewChange } from '../findings/timeline/view-change.ts';
+import type { Sighting } from '../host/identity-record.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import type { RetryOptions } from '../ports.ts';
 
@@ -72,6 +73,8 @@ export interface Session {
   setChange(change: RunningChange | null): void;
   /** Tells the state of the lock, as any text. When that changes, the audit log of the peers is read again. */
   setLockState(state: string): void;
+  /** Tells who the hosts of a change were when it took the lock. */
+  addSightings(sightings: readonly Sighting[] | undefined): void;
   /** Whether the PEERS files of all reachable hosts were read since the last change. They say who is a member. */
   filesRead(): boolean;
   /** Stops polling and closes all connections. */

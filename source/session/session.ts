@@ -10,11 +10,12 @@ import type { RetryOptions } from '../ports.ts';
 import { waitForCondition } from './emitter.ts';
 import type { Session } from './model.ts';
 import { type HistoryReader, watchHistories } from './polling/history.ts';
-import type { RawAnswers } from './polling/host-poller.ts';
+import type { PollingParts } from './polling/poll-once.ts';
 import { type HostPoller, startPolling } from './polling/polling.ts';
 import { createChangeTracker } from './view/change-tracker.ts';
 import { createHostStates } from './view/host-states.ts';
 import { createModelStore, type ModelStore } from './view/model-store.ts';
+import { createRecordKeeper } from './view/record-keeper.ts';
 import { startViewTimer } from './view/view-timer.ts';
 
 // Answers flow one way: `polling` fetches them, `hosts` keeps the latest of each host, `timer` decides when to
@@ -22,11 +23,7 @@ import { startViewTimer } from './view/view-timer.ts';
 // A poll fetches weave's report, and a reading collects a host's facts by script. A change is a maintenance procedure.
 
 /** The dependencies of a session: the hosts, a way to poll each of them, and a clock. */
-export type SessionParts = {
-  readonly inventory: Inventory;
-  /** Creates the poller of a host. */
-  readonly pollerOf: (peer: HostConfig, raw?: RawAnswers) => HostPoller;
-  readonly clock: Clock;
+export type SessionParts = PollingParts & {
   /** Lets these hosts connect at once, although the last attempt failed a moment ago. */
   readonly retryNow: (ids?: readonly HostAddress[], options?: RetryOptions) => void;
   readonly close: () => Promise<void>;
@@ -78,7 +75,13 @@ const readUnitLog = async (
 };
 
 /** Whether all members were read since the time `since`, and all other hosts at least once. */
-const areFilesRead = ({ peers, outside }: ClusterView, hostCount: number, since: Millis): boolean => {
+const areFilesRead = (
+  { peers, outside, awaitsRecords }: ClusterView,
+  hostCount: number,
+  since: Millis,
+): boolean => {
+  // Records may show that a silent host is a member.
+  if (awaitsRecords) return false;
   // A host that was just added is missing from this view, so it can't count as read.
   if (peers.length + outside.length < hostCount) return false;
   return peers.every(wasReadSince(since)) && outside.every((host) => wasRead({ host }));
@@ -91,6 +94,7 @@ const areFilesRead = ({ peers, outside }: ClusterView, hostCount: number, since:
 export const openSession = (parts: SessionParts): Session => {
   const { clock, inventory, readInterval = defaultReadInterval(inventory) } = parts;
   let traffic = parts.lastTraffic ?? undefined;
+  let isStopped = false;
   /** The lock's last known state, and how often it has changed. Each time, the hosts' audit logs are read again. */
   const lock = { state: null as string | null, changes: 0 };
   const pollers = new Map<HostAddress, HostPoller>();
@@ -106,6 +110,15 @@ export const openSession = (parts: SessionParts): Session => {
   // A history needs no view of its own: the next tick shows it.
   const histories = parts.history && watchHistories(parts.history.read, clock, hosts.addHistory);
 
+  const records = createRecordKeeper({
+    clock,
+    store: parts.identityStore,
+    pollerOf: ({ address }) => pollers.get(address),
+    onRead: () => {
+      if (!isStopped) timer.rebuildSoon();
+    },
+  });
+
   /** Hosts keep their labels while a plan or a change is open. */
   const labelMode = (): 'frozen' | 'current' | undefined => {
     if (!parts.hasLabels) return undefined;
@@ -115,18 +128,22 @@ export const openSession = (parts: SessionParts): Session => {
   const rebuild = (): void => {
     const now = clock.now();
     const previous = snapshot().view;
-    const view = buildView(snapshot().inventory.cluster, hosts.all(), {
-      now,
-      previous,
-      change: change.current(previous),
-      traffic,
-      labels: labelMode(),
-    });
+    const build = () =>
+      buildView(snapshot().inventory.cluster, hosts.all(), {
+        now,
+        previous,
+        change: change.current(previous),
+        traffic,
+        labels: labelMode(),
+        ...records.forView(),
+      });
+    let view = build();
+    if (records.update(previous, view, store.isSettled(view))) view = build();
     store.publishView(view, now);
     // Spares that became members were polled slowly until now.
     polling.pollNow(view.peers.map(({ id }) => id).filter((id) => isSpare(previous, id)));
     // Histories wait until the first readings are in, so that they don't delay the dashboard.
-    if (store.isSettled() && parts.history?.isWanted()) histories?.update(view, lock.changes);
+    if (store.isSettled(view) && parts.history?.isWanted()) histories?.update(view, lock.changes);
   };
 
   const onEvent = (event: HostEvent): void => {
@@ -195,8 +212,12 @@ export const openSession = (parts: SessionParts): Session => {
       if (lock.state !== null && state !== lock.state) lock.changes += 1;
       lock.state = state;
     },
+    addSightings: (sightings = []) => {
+      if (records.carry(sightings)) timer.rebuildNow();
+    },
     filesRead: () => areFilesRead(snapshot().view, hosts.all().length, change.filesChangedAt()),
     stop: async () => {
+      isStopped = true;
       timer.stop();
       polling.stop();
       histories?.stop();

@@ -69,6 +69,7 @@ const anonymizeLockRecord = (alias: Alias, raw: string | null): string | null =>
     newHosts: newHosts?.map(alias),
     reason: REDACTED,
     peers: peers.map(alias),
+    identities: undefined,
     survivors: survivors?.map(alias) ?? null,
     step: step && { index: step.index, of: step.of, place: step.place, sent: step.sent, id: alias(step.id) },
   });
@@ -155,12 +156,18 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   // Pseudonyms are numbered by first use. The addresses get theirs first, so that the hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
   const hosts = renamed.map((host) => anonymizeHost(host, alias, ranges, containers));
+  const records = snapshot.records?.map((record) => ({
+    ...record,
+    name: alias(record.name),
+    nickname: alias(record.nickname),
+    addresses: record.addresses.map((address) => alias(address)),
+  }));
   // Events come after the hosts, whose answers have filled `aliasedWords`.
   const events = snapshot.events.map((event) => ({
     ...event,
     text: anonymizeEventText(event.text, alias, aliasedWords),
   }));
-  const anonymous = { ...snapshot, cluster: 'anonymous', events, hosts };
+  const anonymous = { ...snapshot, cluster: 'anonymous', events, hosts, records };
   if (snapshot.traffic) anonymous.traffic = anonymizeTraffic(alias, snapshot.traffic);
   return anonymous;
 };

@@ -5,6 +5,7 @@ import { tryParseJson } from '../base/text/json.ts';
 import { dropSchema } from '../cluster/traffic/drop.ts';
 import { dnsResults, pairResults, pathFaults, type TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import { problemKinds } from '../host/connection-problem.ts';
+import { recordSources, sightingSchema, usableRows } from '../host/identity-record.ts';
 
 // The file format of a snapshot: the saved answers of a cluster's hosts, to be opened elsewhere. Such a file may come
 // from anybody, so its sizes are limited and its words are checked.
@@ -152,6 +153,8 @@ const snapshot = z.lazy(() =>
      * The last traffic test from the machine that took the snapshot. If it is invalid, the snapshot opens without it.
      */
     traffic: storedTraffic.optional().catch(undefined),
+    /** Who the missing hosts were. */
+    records: usableRows(sightingSchema.extend({ source: z.enum(recordSources) })).optional(),
     hosts: list(host, MAX_PEER_ROWS).refine(
       (all) => all.length > 0 && new Set(all.map(({ address }) => address)).size === all.length,
     ),

@@ -21,7 +21,7 @@ const LOCK_CHECKSUM = /(?<=^sum ).+/;
 const safeText = (text: string): string => redactLabelledSecrets(text).replace(DIGEST, '(removed)');
 
 /**
- * Redacts a lock record. Its notes go: they are only for a resume, and may have digests of files.
+ * Redacts a lock record. Its notes and identities go: they are only for a resume, and notes may have digests of files.
  * Of an unreadable record, which may hold anything, at most the schema number stays.
  */
 const safeRecord = (raw: string | null): string | null => {
@@ -29,7 +29,7 @@ const safeRecord = (raw: string | null): string | null => {
   if (raw === null || read.kind === 'absent') return null;
   if (read.kind === 'broken') return read.isNewer ? JSON.stringify(JSON.parse(raw), ['schema']) : '{}';
   return JSON.stringify(JSON.parse(serializeRecord(read.record)), (key, value) => {
-    if (key === 'notes') return undefined;
+    if (key === 'notes' || key === 'identities') return undefined;
     return typeof value === 'string' ? safeText(value) : value;
   });
 };

@@ -155,6 +155,21 @@ it.each([
     'give all the same WEAVE_PASSWORD',
   ],
   [
+    'a dead host is not taken for another with the same host name',
+    'seed 397 peers 5 names; 0s add cleo h6; 100s die h6; 100s die h1; 200s remove-dead anna h6',
+    'anna began reclaim-peer',
+  ],
+  [
+    'the numbering of the hosts never chooses the peer for rmpeer',
+    'seed 1318 peers 5 two-networks; 0s die h6; 0s split h5 900s; 0s cut anna h5 900s; 56s remove-dead anna h6',
+    'Nothing on record says which peer',
+  ],
+  [
+    'a change is resumed by a console that has other names for the hosts',
+    'seed 146 peers 3 names two-networks; 70s add anna h4; ran:unit-enable-now#1 split receiver 90s',
+    'dora resumed add-peer',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
     'the config here has 10.0.0.3 instead',

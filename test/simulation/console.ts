@@ -23,35 +23,52 @@ type Parts = {
   readonly routes: readonly Route[];
   /** The addresses in its config. */
   readonly configured: readonly string[];
+  /** Whether it is in the network for logins. It reaches only the addresses of one network. */
+  readonly usesLogins?: boolean;
   readonly tapOf: (host: Host) => Tap;
   readonly onEntry: (entry: JournalEntry) => void;
 };
 
 /** The product's session, lock client and maintenance service on simulated ports. */
-export const openConsole = ({ who, world, random, routes, configured, tapOf, onEntry }: Parts) => {
+export const openConsole = ({
+  who,
+  world,
+  random,
+  routes,
+  configured,
+  usesLogins,
+  tapOf,
+  onEntry,
+}: Parts) => {
   const clock = new Process(world, random);
-  const links = new Map(
-    routes.map((route) => [route.host.address, new Ssh(route, clock, tapOf(route.host))]),
-  );
+  const links = new Map(routes.map((route) => [route, new Ssh(route, clock, tapOf(route.host))]));
+  const reachableAt = (host: Host) =>
+    usesLogins ? [host.calledBy('login')] : [host.address, host.calledBy('name')];
+  /** The SSH host of each host that was polled. It stays when a resume renames the host. */
+  const logins = new Map<string, string>();
+  const routeTo = (address: string) =>
+    routes.find(({ host }) => reachableAt(host).includes(logins.get(address) ?? address));
   const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
-  const ssh = (address: string) => links.get(address) ?? nowhere;
+  const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
   const hosts = configured.map((address) => inventoryPeer({ address }));
   // Slow polling costs less, and gives the checks older facts.
   const interval = random.next() < 0.1 ? 2_000 : 10_000;
   const session = openSession({
     inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
-    pollerOf: (peer) =>
-      createHostPoller(
+    pollerOf: (peer) => {
+      logins.set(peer.address, peer.host);
+      return createHostPoller(
         {
           shell: ssh(peer.address),
           tunnel: ssh(peer.address),
-          slowness: () => routes.find(({ host }) => host.address === peer.address)?.host.slowness(),
+          slowness: () => routeTo(peer.address)?.host.slowness(),
         },
         peer,
         clock,
         () => 'salt',
-      ),
+      );
+    },
     retryNow: () => {},
     close: async () => {},
   });

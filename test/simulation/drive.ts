@@ -18,6 +18,8 @@ type Parts = {
   readonly patience: number;
   /** Whether they skip an optional step that is stuck. */
   readonly skips: boolean;
+  /** Returns the address of the host that the console calls so. */
+  readonly addressOf: (word: string) => string;
   readonly reboot: (address: string) => void;
 };
 
@@ -27,7 +29,7 @@ type Parts = {
  */
 export const drive = async (
   change: ActiveChange,
-  { turn, process, history, log, patience, skips, reboot }: Parts,
+  { turn, process, history, log, patience, skips, addressOf, reboot }: Parts,
 ): Promise<string | null> => {
   const accepted = new Set<string>();
   const retried = new Set<string>();
@@ -70,7 +72,7 @@ export const drive = async (
     if (phase.phase === 'ready') {
       if (step.action.kind === 'human' && step.id !== 'trial' && step.on !== null) {
         if (process.random() < 0.8) return skip();
-        reboot(step.on);
+        reboot(addressOf(step.on));
       }
       const [group, rest] = [process.random() < 0.8, process.random() < 0.5];
       const isLater = (one: Step) =>
@@ -87,7 +89,7 @@ export const drive = async (
           .slice(1)
           .flatMap((one) => (one.action.kind === 'command' ? stepHosts(one) : []))
           .map((on) => ({ on, command: null })),
-      ];
+      ].map(({ on, command }) => ({ on: on && addressOf(on), command }));
       return change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group, rest });
     }
     if (process.random() < 0.1) change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed });
@@ -121,7 +123,7 @@ export const drive = async (
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     if (skips && !isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');
-      for (const one of stepsSkippedTogether(run, step)) history.skipped.add(one.on);
+      for (const one of stepsSkippedTogether(run, step)) history.skipped.add(one.on && addressOf(one.on));
       log.say(`${turn.who} skips ${why()}`);
       return skip();
     }

@@ -2,6 +2,19 @@ import { seededRandom } from '../../source/demo/world/random.ts';
 import { EVENING, plots } from './plots.ts';
 import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
 
+/** The share of runs that have these traits. The other runs have neither. */
+const NAMING_SHARES = { names: 0.25, 'two-networks': 0.2, 'names two-networks': 0.15 };
+
+/** Draws the traits of `NAMING_SHARES`. It has its own random numbers, so that a seed keeps its events whatever the shares. */
+const namingTraits = (seed: number): string => {
+  let rest = seededRandom(seed ^ 0x2545f491).next();
+  for (const [traits, share] of Object.entries(NAMING_SHARES)) {
+    if (rest < share) return ` ${traits}`;
+    rest -= share;
+  }
+  return '';
+};
+
 /** Most faults are tied to a command: at a random time they would nearly always hit a console that only waits. */
 export const generate = (seed: number): Schedule => {
   const random = seededRandom(seed);
@@ -120,5 +133,5 @@ export const generate = (seed: number): Schedule => {
     ),
     ...some(0.06, ...outlived(`sent:change#${1 + random.below(4)}`)),
   ];
-  return parseSchedule(lines.join(';'));
+  return parseSchedule(lines.with(0, `${lines[0]}${namingTraits(seed)}`).join(';'));
 };

@@ -14,7 +14,8 @@ import type { Log } from './log.ts';
 import { formerAddress } from './world/addresses.ts';
 import type { Cluster } from './world/cluster.ts';
 import { Route } from './world/connection.ts';
-import type { Host } from './world/host.ts';
+import { addressOf, type Host } from './world/host.ts';
+import type { Style } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
 
 export type Site = Cluster & {
@@ -25,6 +26,8 @@ export type Site = Cluster & {
   readonly isStrict: boolean;
   /** Whether the run began with two clusters. */
   readonly wasSplit: boolean;
+  /** Whether a host has a new address. */
+  readonly hasMoved: boolean;
   /** Is told of each entry in the log of a change. */
   readonly onEntry: (person: Person, entry: JournalEntry) => void;
 };
@@ -42,6 +45,7 @@ export class Person {
   /** Of the last job. */
   obstacle: string | null = null;
   readonly #site: Site;
+  readonly #style: Style;
   readonly #random: Random;
   #jobs: Job[] = [];
   #change: ActiveChange | null = null;
@@ -50,7 +54,15 @@ export class Person {
     this.name = name;
     this.routes = site.hosts.map((host) => new Route(host));
     this.#site = site;
+    this.#style = site.naming.configStyles.get(name) ?? 'address';
     this.#random = random;
+  }
+
+  /** Returns what this person's config calls the host that has or had this address. */
+  #wordFor(address: string): string {
+    if (this.#style === 'address') return address;
+    const host = this.#site.hosts.find((one) => formerAddress(one.address) === formerAddress(address));
+    return host?.calledBy(this.#style) ?? address;
   }
 
   async #do(job: Job): Promise<void> {
@@ -64,7 +76,8 @@ export class Person {
       world,
       random: this.#random,
       routes: this.routes,
-      configured: knowsMove ? addresses : addresses.map(formerAddress),
+      configured: (knowsMove ? addresses : addresses.map(formerAddress)).map((one) => this.#wordFor(one)),
+      usesLogins: this.#style === 'login',
       tapOf: (host) => tap(this, host),
       onEntry: (entry) => onEntry(this, entry),
     });
@@ -100,17 +113,25 @@ export class Person {
       log,
       patience: isStrict ? 90_000 : this.patience,
       skips: !isStrict,
+      addressOf: (word) => addressOf(hosts, word),
       reboot: (address) => reboot(hosts.find((host) => host.address === address) as Host, 11_000),
     });
   }
 
   begin(wish: Wish): void {
-    const { target, newHosts, args } = wish;
+    const target = wish.target && this.#wordFor(wish.target);
+    const newHosts = wish.newHosts?.map((address) => this.#wordFor(address));
+    const args =
+      typeof wish.args?.host === 'string' ? { ...wish.args, host: this.#wordFor(wish.args.host) } : wish.args;
     const reason = this.#site.history.asked(wish);
     void this.#do(async (console) => {
       const { service } = console;
       for (const host of [target, ...(newHosts ?? [])]) await service.prepare(host);
-      const kind = chooseKind(wish.kind, wish, console.session.snapshot().view);
+      const kind = chooseKind(
+        wish.kind,
+        { ...wish, target, newHosts, args },
+        console.session.snapshot().view,
+      );
       const params = await service.resolveParams(kind, args).catch((error: unknown) => {
         if (error instanceof UsageProblem) return error;
         throw error;

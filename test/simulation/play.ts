@@ -19,6 +19,7 @@ import { Person } from './person.ts';
 import { people as names, type Schedule } from './schedule.ts';
 import { startCluster } from './world/cluster.ts';
 import { type Host, isChange, unwrap } from './world/host.ts';
+import { describeNaming } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
 
 /** No console needs longer once the faults are over. */
@@ -36,6 +37,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const { world, hosts } = cluster;
   const startedAt = world.now;
   const log = new Log(() => world.now - startedAt);
+  for (const line of describeNaming(cluster.naming)) log.say(line);
   const history = new History(hosts.slice(0, peers));
   const judgeCommand = commandJudge(hosts, history, log);
   const judgeResult = resultJudge(hosts, history, log);
@@ -90,7 +92,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
       pass(
         'logged:change',
         person,
-        hosts.find(({ address }) => address === entry.on),
+        hosts.find(({ words }) => words.some((word) => word === entry.on)),
       );
   };
 
@@ -129,6 +131,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     log,
     isStrict: traits.includes('strict'),
     wasSplit: traits.includes('apart'),
+    hasMoved: traits.includes('moved'),
     tap,
     onEntry,
   };

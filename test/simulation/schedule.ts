@@ -101,9 +101,11 @@ export type Event = {
  * - `apart`: the smaller half of the peers was seeded apart from the others.
  * - `moved`: the last peer has a new address, which only the config of `cleo` has.
  * - `encrypted`: the peers have a password.
+ * - `names`: the hosts have qualified names, and two share the short name `db1`. PEERS and each config may use the names.
+ * - `two-networks`: the hosts have a second address, by which alone some or all configs know them.
  * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
-const traits = ['new', 'apart', 'moved', 'encrypted', 'strict'] as const;
+const traits = ['new', 'apart', 'moved', 'encrypted', 'names', 'two-networks', 'strict'] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
 export type Setup = {

@@ -7,7 +7,7 @@ import packageJson from '../../package.json' with { type: 'json' };
 import type { DemoHost } from '../../source/demo/cluster.ts';
 import { runCli, startCli } from '../support/program/cli.ts';
 import { found, readStatus } from '../support/program/status.ts';
-import { built, sharedCache } from '../support/runner/programs.ts';
+import { built, sharedCache, sharedHome } from '../support/runner/programs.ts';
 import { findOldNode, needs } from '../support/runner/requirements.ts';
 
 /** A client that leaves between the opening of its session and its command. */
@@ -36,7 +36,9 @@ describe('the program as it ships', () => {
 
   it('says in one line that a node is too old', needs('an old Node.js'), () => {
     const { path = '', version = '' } = findOldNode() ?? {};
-    const run = promisify(execFile)(path, [built('cli'), 'status'], { env: sharedCache() });
+    const run = promisify(execFile)(path, [built('cli'), 'status'], {
+      env: { HOME: sharedHome(), ...sharedCache() },
+    });
     return expect(run).rejects.toMatchObject({
       code: 2,
       stdout: '',

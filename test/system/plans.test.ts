@@ -111,7 +111,7 @@ describe('plans', () => {
     demo = await startDemo({ scenario, seed: scenario === 'clones' ? 8 : 7, speed: 0.2 });
     const { inventory } = await loadCluster({ config: demo.configFile, color: false });
     const { parts, read } = await connect(inventory);
-    const view = await pollOnce(inventory, parts.pollerOf, parts.clock, ['127.77.0.16']);
+    const view = await pollOnce({ ...parts, inventory }, ['127.77.0.16']);
     const shells = new Map(inventory.hosts.map(({ address }) => [address, readingOnce(read(address))]));
     const shell = (host: string) => shells.get(host) ?? read(host);
     const lines = await Promise.all(

@@ -97,6 +97,15 @@ const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
     fixes: ['reclaim-peer 15'],
     named: ['h5 is down'],
   },
+  'two-dead-peers': {
+    code: 3,
+    ipam: ready,
+    connected: 3,
+    groups: ['11 12 13'],
+    states: [...five('ready ready').slice(2), 'silent unknown', 'silent unknown'],
+    findings: ['warning owner-unreachable: 14 15'],
+    named: ['h4 h5 are down'],
+  },
   'moved-host': {
     code: 3,
     ipam: ready,

@@ -2,9 +2,9 @@ import { memoize } from '../../base/memoize.ts';
 import { endSentence } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import type { PeerView } from '../../cluster/cluster-view.ts';
+import { allHosts } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
+import { type Identities, reviseIdentities } from '../../cluster/identity/identities.ts';
 import type { RuleContext } from '../../cluster/rules/rule.ts';
 import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connection-problem.ts';
@@ -40,7 +40,7 @@ export type CheckedHost = Host & {
   readonly problem: ConnectionProblem | null;
   /** The facts that were last read from the host, however long ago. */
   readonly lastFacts: HostFacts | null;
-  /** The peer name, from the host's last report or else from what the other peers report about its address. */
+  /** The peer name; null unless it is known or likely. What can't be undone must ask `identitiesOf` how sure it is. */
   readonly name: PeerName | null;
   readonly nickname: string;
   /** What the session remembers of the host. Null if the session doesn't poll it. */
@@ -71,13 +71,20 @@ function describeSilence(poll: HostState['poll']): string | null {
   return kind === 'refused' && layer === 'ssh' ? `SSH ${silenceTexts[kind]}` : silenceTexts[kind];
 }
 
-/** Combines a host's polled `state`, its reading for this change, and the names that other peers report for it. */
-const checkedHost = (
-  context: CheckContext,
-  id: HostAddress,
-  state: HostState | null = null,
-  reportedByOthers: Pick<PeerView, 'name' | 'nickname'> | null = null,
-): CheckedHost => {
+/** Returns the table of identities as a change sees it: with its own readings, and the peer name that a person chose. */
+export const identitiesOf = memoize(({ view, readings, saved }: CheckContext): Identities => {
+  const hosts = allHosts(view).map((host) => {
+    const reading = readings.get(host.peer.address);
+    return reading?.kind === 'facts' ? { ...host, reading, lastReading: reading } : host;
+  });
+  const { chosenName: name, chosenFor: id } = removalState.read(saved);
+  return reviseIdentities(view.identities, { hosts, choice: id && name ? { id, name } : undefined });
+});
+
+/** Combines a host's polled `state`, its reading for this change, and its row in the table of identities. */
+const checkedHost = (context: CheckContext, id: HostAddress, state: HostState | null = null): CheckedHost => {
+  const { directory, peerOf } = identitiesOf(context);
+  const peer = directory.ids.includes(id) ? directory.refs.get(id) : peerOf(id);
   const reading = context.readings.get(id);
   const { facts, skew } = reading?.kind === 'facts' ? reading : { facts: null, skew: null };
   const lastPoll = state?.poll;
@@ -88,29 +95,19 @@ const checkedHost = (
     silence: describeSilence(poll),
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
-    name: state?.lastReport?.report.name || (reportedByOthers?.name ?? null),
-    nickname: state?.lastReport?.report.nickname || (reportedByOthers?.nickname ?? ''),
+    name: peer?.name ?? (state?.lastReport?.report.name || null),
+    nickname: peer?.nickname ?? '',
     state,
   };
 };
 
 /** Returns all hosts of a context by address, and a function that finds the host for an entry of PEERS. */
 const indexHosts = memoize((context: CheckContext) => {
-  const { peers, outside: nonMembers } = context.view;
   const hosts = new Map<HostAddress, CheckedHost>();
-  for (const peer of peers) hosts.set(peer.id, checkedHost(context, peer.id, peer.host, peer));
-  for (const state of nonMembers)
+  for (const state of allHosts(context.view))
     hosts.set(state.peer.address, checkedHost(context, state.peer.address, state));
   for (const id of context.readings.keys()) if (!hosts.has(id)) hosts.set(id, checkedHost(context, id));
-
-  // Entries are resolved by the facts that were read for this change, where there are any.
-  const states: HostState[] = [];
-  for (const { id, state } of hosts.values()) {
-    if (state === null) continue;
-    const reading = context.readings.get(id);
-    states.push(reading?.kind === 'facts' ? { ...state, lastReading: reading } : state);
-  }
-  return { hosts, hostOf: createEntryResolver(states) };
+  return { hosts, hostOf: identitiesOf(context).hostOf };
 });
 
 /** Returns what is known about the host with this address. For an unknown host, its report and facts are null. */
@@ -208,10 +205,8 @@ export const confirmationName = (context: CheckContext, id: HostAddress, givenNa
   const host = lookUpHost(context, id);
   const hostName = host.nickname || host.lastFacts?.hostname;
   const name = givenName ?? hostName ?? '';
-  const hasName = (peer: PeerView) =>
-    peer.host.lastReport?.report.nickname === name ||
-    lookUpHost(context, peer.id).lastFacts?.hostname === name;
-  const isShared = context.view.peers.some((peer) => peer.id !== id && hasName(peer));
+  const hasName = (other: CheckedHost) => [other.nickname, other.lastFacts?.hostname].includes(name);
+  const isShared = context.view.peers.some((peer) => peer.id !== id && hasName(lookUpHost(context, peer.id)));
   const isEasyToType = /^[\w.-]+$/.test(name);
   return isEasyToType && !isShared ? labelOfName(context.view, name) : id;
 };

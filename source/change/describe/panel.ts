@@ -173,8 +173,11 @@ export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] =
  * Returns the action that plans the same change again with the alternative arguments that its procedure offers
  * (`choice`). The list is empty if there is no alternative, or if the change has started.
  */
-export const choiceAction = ({ procedure: { choice }, lock }: Run): readonly PanelAction[] =>
-  choice && lock.kind === 'none' ? [panelAction('choice', choice.does, choice.label)] : [];
+export const choiceAction = ({ procedure, context, lock }: Run): readonly PanelAction[] => {
+  const choice = lock.kind === 'none' && context ? procedure.choice?.(context) : undefined;
+  return choice ? [panelAction('choice', choice.does, choice.label)] : [];
+};
+
 /** The action that discards a plan. */
 export const cancelAction = panelAction('cancel', 'cancel');
 

@@ -6,6 +6,7 @@ import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { detailLines } from './effects.ts';
 import {
+  choiceAction,
   type DraftPanel,
   indentedLine,
   leaveAction,
@@ -90,6 +91,9 @@ function acceptLabel(count: number): string {
  */
 export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): DraftPanel => {
   const pending = groupWarnings(currentUnresolvedChecks(run));
+  // A choice that asks a question may be the answer to a warning.
+  const choice = run.context && run.procedure.choice?.(run.context);
+  const questionAction = choice && 'prompt' in choice ? choiceAction(run) : [];
   const panelWithFirst = (count: number): DraftPanel => {
     const shown = pending.slice(0, count);
     const accepts = shown.flatMap(({ results }) => results);
@@ -105,7 +109,7 @@ export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => 
         ),
         ...lockHintLines(run, accepts.flatMap(resultTexts), { canGoOn: true }),
       ],
-      [panelAction('accept', `${acceptLabel(count)}${next}`, 'accept'), leaveAction(run)],
+      [panelAction('accept', `${acceptLabel(count)}${next}`, 'accept'), ...questionAction, leaveAction(run)],
     );
     return { ...built, accepts };
   };

@@ -130,11 +130,11 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
     ],
     hosts: [...members, ...outsideSuppliers],
     afterwards: network.afterwards,
-    choice: {
+    choice: () => ({
       does: 'choose the IP range and encryption',
       label: 'range, encryption',
       args: { ask: 'range' },
-    },
+    }),
     steps: (saved) => {
       // The steps are built again once the pre-check has saved these values. Until then, the defaults apply.
       const { absentPeers: away = [], peerList = ids, copySource } = changeState.read(saved);

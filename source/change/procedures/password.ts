@@ -94,7 +94,11 @@ function describeNewPassword({ isChosen }: NewPassword, all: readonly string[]):
         );
       return [...notes, ...describeNoRollback(context, all)];
     },
-    choice: { does: 'type a password of your own', label: 'own password', args: { askPassword: true } },
+    choice: () => ({
+      does: 'type a password of your own',
+      label: 'own password',
+      args: { askPassword: true },
+    }),
     afterwards:
       'The password is only in the environment file of each peer. The backups beside it have the old one, if there was one.',
     undo: msg`${askPassword}, and type the old one from a backup of the environment file. If there was none: ${turnOff}.`,

@@ -17,6 +17,7 @@ import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { peerNameChoice, removeDeadParams } from './params/peer-name.ts';
 
 // The `remove-dead` command. A dead peer can't hand over the IP addresses that it owns, so another peer takes them with
 // `weave rmpeer`. Before that, the peers get a "tombstone": a record of the removal, which prevents a second one. The
@@ -32,6 +33,9 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
   const dead = reclaimDeadPeer(plan);
   return {
     title: msg`Remove dead peer ${hostRef(id)}`,
+    aboutHosts: dead.describe,
+    initialState: dead.initialState,
+    choice: peerNameChoice(id),
     afterwards: msg`${dead.reminder} To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
     steps: (saved) => [
       preCheck({
@@ -100,6 +104,7 @@ export const removeDeadPeer = defineProcedure({
   key: { name: 'D' },
   effect: 'removes',
   runsWithoutMajority: true,
+  params: removeDeadParams,
   buildForOldName,
   build: buildChecklist,
 });

@@ -13,7 +13,8 @@ import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { captureReusedName, unlessNameReused, unmarkReusedNameStep } from '../steps/reused-name.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
-import { type AddressChoice, joinParams } from './params/cluster-address.ts';
+import type { AddressChoice } from './params/cluster-address.ts';
+import { peerNameChoice, replaceParams } from './params/peer-name.ts';
 
 // Replacing a dead peer interleaves two changes. `dead` has the parts that give its container addresses to another peer
 // by `weave rmpeer`. `join` has those that configure and start the new host.
@@ -53,7 +54,9 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     title: isReinstalled
       ? msg`Replace ${hostRef(deadHost)} with its new installation`
       : msg`Replace dead peer ${hostRef(deadHost)} with ${hostRef(newHost)}`,
-    aboutHosts: join.describe,
+    aboutHosts: (context) => [...dead.describe(context), ...join.describe(context)],
+    initialState: dead.initialState,
+    choice: peerNameChoice(deadHost),
     hosts: [...others, ...unlessReinstalled([target]), ...join.hosts],
     afterwards: isReinstalled ? undefined : dead.reminder,
     steps: (saved) => [
@@ -100,7 +103,7 @@ const shared = {
   scope: 'member',
   newHosts: 'one',
   runsWithoutMajority: true,
-  params: joinParams,
+  params: replaceParams,
   build: buildChecklist,
 } as const;
 

@@ -9,7 +9,8 @@ import { leaveCluster } from '../steps/leave.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
-import { type AddressChoice, joinParams } from './params/cluster-address.ts';
+import type { AddressChoice } from './params/cluster-address.ts';
+import { replaceParams } from './params/peer-name.ts';
 
 /**
  * Builds the steps that replace a running peer. The new host joins first, so the cluster never has fewer peers than
@@ -76,6 +77,6 @@ export const replacePeer = defineProcedure({
   key: { name: 'X' },
   yieldsToCluster: true,
   effect: 'removes',
-  params: joinParams,
+  params: replaceParams,
   build: buildChecklist,
 });

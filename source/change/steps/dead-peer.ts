@@ -1,4 +1,4 @@
-import { hostRef, msg } from '../../base/text/message.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
@@ -9,6 +9,7 @@ import {
   refusesSsh,
   warnIfSshRefused,
 } from '../checks/membership/dead-host.ts';
+import { describeDeadPeerName, findDeadPeerName } from '../checks/membership/dead-peer-name.ts';
 import { allPeerListsEditable, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
@@ -44,6 +45,12 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
       peersComeFromFile(remaining),
       peerListsComplete(remaining, { leaving: id }),
     ],
+    /** Returns the line of the plan that says which peer the target is. */
+    describe: (context: CheckContext): readonly Message[] => {
+      const line = describeDeadPeerName(id, findDeadPeerName(context, id));
+      return line === null ? [] : [line];
+    },
+    initialState: removalState.write({ chosenFor: id }),
     /** Returns the facts about the target that the first step saves for the later ones. */
     saveState: (context: CheckContext): SavedState => ({
       ...captureDeadPeer(context, remaining, id),

@@ -21,7 +21,11 @@ import type { Check, CheckContext } from '../checks/check.ts';
 import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { deathRecentlyConfirmed, noSignOfLife, warnIfTurnedOn } from '../checks/membership/dead-host.ts';
-import { findDeadPeerName } from '../checks/membership/dead-peer-name.ts';
+import {
+  describeDeadPeerName,
+  findDeadPeerName,
+  savedDeadPeerName,
+} from '../checks/membership/dead-peer-name.ts';
 import { peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/membership/tombstones.ts';
 import { unitDisabled } from '../checks/service/service.ts';
@@ -60,8 +64,9 @@ export const captureDeadPeer = (
   remaining: readonly HostAddress[],
   id: HostAddress,
 ): SavedState => {
-  const found = findDeadPeerName(context, id, remaining);
+  const found = findDeadPeerName(context, id);
   const { name, nickname } = found.kind === 'known' ? found.ref : { name: null, nickname: '' };
+  const evidence = found.kind === 'known' ? found.evidence : undefined;
   const executor = chosenExecutor(context, remaining);
   const report = executor === null ? null : lookUpHost(context, executor).report;
   return {
@@ -70,8 +75,11 @@ export const captureDeadPeer = (
       confirmWord: isPeerName(id) ? id : confirmationName(context, id, nickname),
     }),
     ...removalState.write({
-      peerName: name,
+      // Null would say that it owns no addresses, and a blocked plan would leave rmpeer out.
+      peerName: found.kind === 'unknown' ? undefined : name,
       nickname: nickname || null,
+      nameSource: evidence?.source,
+      nameDate: evidence?.wall,
       executor,
       ownedRanges: name === null || report === null ? [] : formatOwnedRanges(report, name),
     }),
@@ -167,10 +175,12 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
   // The step runs on the executor. Until the pre-check has chosen one, the plan shows the first remaining peer.
   const on = removalState.read(saved).executor ?? remaining[0] ?? id;
   const executorConfig = others.find(({ address }) => address === on);
+  const identity = describeDeadPeerName(id, savedDeadPeerName({ saved }));
+  const effect = msg`${hostRef(on)} gets the addresses. rmpeer runs once, and on no other host.`;
   return step({
     id: 'rmpeer',
     title: msg`Reclaim ${hostRef(id)}'s addresses`,
-    why: msg`${hostRef(on)} gets them. rmpeer runs once, and on no other host.`,
+    why: identity === null ? effect : msg`${identity} ${effect}`,
     on,
     preconditions: [
       ...safeToRunRmpeer(id, remaining, run),

@@ -158,10 +158,10 @@ const openConsoleForChange = async (
   const findHost = (name: string) => findTargetForConsole(kind, name, inventory);
   await procedures[kind].params?.checkHostNames?.(args, scriptReader, findHost);
   // A half-done change can make this one look impossible, so a locked cluster opens anyway and shows its lock.
-  const named = await findHostsForConsole(kind, words, inventory, async (view, read) =>
+  const named = await findHostsForConsole(typed, words, inventory, async (view, read) =>
     isLocked(await readLock(inventory, view, read)),
   );
-  return open({ screen: 'change', request: { kind, ...named, reason, args } });
+  return open({ screen: 'change', request: { kind, ...named, reason } });
 };
 
 /** Runs `resume`: opens the console at the unfinished change, or at the lock screen if there is none. */

@@ -16,7 +16,7 @@ import { createHostReader } from '../../session/read-host.ts';
 import { clusterForChange } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { connect, outsideHostReacher, withPoll } from '../cluster/connect.ts';
-import { resolveHosts } from '../find/find-host.ts';
+import { resolveHosts, withImpliedArguments } from '../find/find-host.ts';
 import { readLock, refuseNewerLock } from '../lock.ts';
 import { hostWords, type TypedChange, typedWords } from './arguments.ts';
 import { resolveParams } from './resolve-params.ts';
@@ -52,14 +52,15 @@ export const withPlan = async <T>(
   cluster: Cluster,
   work: (plan: PlanWithLock) => T | Promise<T>,
 ): Promise<T> => {
-  const { kind, hosts: typedHosts, args } = typed;
+  const { kind, hosts: typedHosts } = typed;
   // The target and the new hosts, without any `USER@`.
   const hostNames = hostWords(typed, cluster.inventory);
   const clusterWithNewHosts = await clusterForChange(kind, typedHosts, cluster);
-  const { inventory, params } = await followMovedHost(kind, args, clusterWithNewHosts);
+  const { inventory, params } = await followMovedHost(kind, typed.args, clusterWithNewHosts);
   const connections = await connect(inventory);
   const planAndWork = async (view: ClusterView, read: PlanParts['read']) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
+    const args = withImpliedArguments(kind, hostNames, typed.args, view);
     const prepared = await preparePlan(inventory, view, {
       kind,
       words: hostNames,
@@ -70,7 +71,7 @@ export const withPlan = async <T>(
       clock: systemClock,
     });
     const addresses = withAddresses(typedHosts, resolveHosts(kind, hostNames, inventory, view));
-    return work({ ...prepared, lock, request: [...typedWords({ ...typed, hosts: addresses })] });
+    return work({ ...prepared, lock, request: [...typedWords({ kind, hosts: addresses, args })] });
   };
   // Passing the names makes the poll wait for these hosts, even if they are not peers yet.
   return withPoll(connections, planAndWork, ...hostNames);

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
+import { createIdentityStore } from '../../disk/known-peers.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import { createHostPoller } from '../../session/polling/host-poller.ts';
@@ -50,6 +51,8 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
       inventory,
       clock: systemClock,
       pollerOf: (peer, raw) => createHostPoller(fleet.reach(peer), peer, systemClock, salt, raw),
+      // The copy in a rehearsal has the peer names of the real cluster.
+      identityStore: inventory.copy ? undefined : createIdentityStore(),
       retryNow: fleet.retryNow,
       close: fleet.close,
     },
@@ -82,7 +85,7 @@ export const withPoll = async <T>(
 ): Promise<T> => {
   const { parts, read, onReports } = 'parts' in hosts ? hosts : await connect(hosts);
   try {
-    return await work(await pollOnce(parts.inventory, parts.pollerOf, parts.clock, wanted, onReports), read);
+    return await work(await pollOnce(parts, wanted, onReports), read);
   } finally {
     await parts.close();
   }

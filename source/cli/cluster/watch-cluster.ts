@@ -132,6 +132,8 @@ export const watchCluster = async (
   const parts = {
     ...connections.parts,
     ...(isReal && { lastTraffic: loadLastTraffic(inventory) }),
+    // A demo leaves nothing behind.
+    ...(faults && { identityStore: undefined }),
     history: {
       read: createHistoryReader(connections.read, connections.parts.clock),
       isWanted: () => needsHistory,

@@ -1,11 +1,12 @@
 import { UsageProblem } from '../../base/text/usage-problem.ts';
+import type { Arguments } from '../../change/params.ts';
 import { impossibleReason } from '../../change/planning.ts';
 import type { NamedHosts } from '../../change/procedure.ts';
-import { type ChangeKind, chooseKind, targetsOldName } from '../../change/procedures/index.ts';
+import { type ChangeKind, chooseKind, procedures, targetsOldName } from '../../change/procedures/index.ts';
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
-import { hostsNamed, ownersNamed } from '../../cluster/describe/names.ts';
+import { hostsNamed } from '../../cluster/describe/names.ts';
 import { fullName, nameWithAddress } from '../../cluster/describe/peer-status.ts';
-import { findOldNames } from '../../cluster/members/old-names.ts';
+import { findOldNames } from '../../cluster/identity/old-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
@@ -37,10 +38,12 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
   // No host matches, so the rest only picks the most helpful error.
   // Weave still knows a dead peer by name as an owner of addresses, but not which host that is.
   const nameless = view.peers.filter(({ nickname }) => nickname === null).map(({ id }) => id);
-  const namesOwnerOfAddresses = ownersNamed(word, view).length > 0;
-  if (namesOwnerOfAddresses && nameless.length > 0)
+  const namesOwner = view.identities
+    .unclaimedOwners()
+    .some(({ name, nickname }) => [name, nickname].includes(word));
+  if (namesOwner && nameless.length > 0)
     throw new UsageProblem(
-      `${quoted} is unreachable. It may be any of ${nameless.join(', ')}. Use the address.`,
+      `${quoted} is unreachable, and nothing on record says which host it is. It may be any of ${nameless.join(', ')}. Use the address.`,
     );
   if (needsLogin(view))
     throw new UsageProblem(
@@ -94,6 +97,20 @@ export const resolveHosts = (
   return { target, newHosts };
 };
 
+/** Returns the arguments of a change, with those that follow from the word for its target. */
+export const withImpliedArguments = (
+  kind: ChangeKind,
+  [word]: readonly string[],
+  args: Arguments,
+  view: ClusterView,
+): Arguments => {
+  const implied = word === undefined ? {} : (procedures[kind].params?.impliedBy?.(word, view) ?? {});
+  return {
+    ...args,
+    ...Object.fromEntries(Object.entries(implied).filter(([key]) => args[key] === undefined)),
+  };
+};
+
 const isConfiguredAddress = (word: string, { hosts }: Inventory): boolean =>
   hosts.some(({ address }) => address === word);
 
@@ -121,22 +138,23 @@ export const findTargetForConsole: typeof findTarget = async (kind, word, invent
  * the change is impossible for them, as for a host that is named twice.
  */
 export const findHostsForConsole = async (
-  kind: ChangeKind,
+  { kind, args }: { readonly kind: ChangeKind; readonly args: Arguments },
   words: readonly string[],
   inventory: Inventory,
   isLocked: (view: ClusterView, read: Connections['read']) => Promise<boolean>,
-): Promise<NamedHosts> => {
+): Promise<NamedHosts & { readonly args: Arguments }> => {
   const [first, ...more] = words;
-  if (first === undefined) return { target: null };
-  if (more.length === 0) return { target: await findTargetForConsole(kind, first, inventory) };
-  const resolveAll = async (view: ClusterView, read: Connections['read']): Promise<NamedHosts> => {
-    if (needsLogin(view)) return { target: first, newHosts: more };
+  if (first === undefined) return { target: null, args };
+  if (more.length === 0 && isConfiguredAddress(first, inventory)) return { target: first, args };
+  const resolveAll = async (view: ClusterView, read: Connections['read']) => {
+    if (needsLogin(view)) return { target: first, newHosts: more, args };
     const hosts = resolveHosts(kind, words, inventory, view);
     const chosen = chooseKind(kind, hosts, view);
-    const why = impossibleReason(chosen, hosts.target, { inventory, view }, hosts.newHosts);
+    const why =
+      more.length === 0 ? null : impossibleReason(chosen, hosts.target, { inventory, view }, hosts.newHosts);
     // Another, half-done change may make this one look impossible. So a locked cluster opens, and shows its lock.
     if (why !== null && !(await isLocked(view, read))) throw new UsageProblem(why);
-    return hosts;
+    return { ...hosts, args: withImpliedArguments(kind, words, args, view) };
   };
   return withPoll(inventory, resolveAll, ...words);
 };

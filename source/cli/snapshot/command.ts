@@ -5,7 +5,6 @@ import { MAX_LOCK_BYTES } from '../../base/limits.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
 import { buildChangeRecord } from '../../change/history/record.ts';
-import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { journalFolder, lastJournal } from '../../disk/journal.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
@@ -18,6 +17,7 @@ import type { Outcome } from '../../remote/command.ts';
 import { readLockCommand } from '../../remote/lock/read.ts';
 import { quote } from '../../remote/quote.ts';
 import { createHistoryReader } from '../../session/polling/history.ts';
+import { viewWithRecords } from '../../session/polling/poll-once.ts';
 import { openSession } from '../../session/session.ts';
 import { anonymizeSnapshot } from '../../snapshot/anonymize.ts';
 import { restoreLockOutcome, storedFacts, storedLock, storedReport } from '../../snapshot/answers.ts';
@@ -105,14 +105,15 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
   await sleep(seconds * 1000);
   const seen = session?.snapshot().events ?? [];
   const disconnect = session?.stop ?? connections.parts.close;
-  const recorded = await Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections))).finally(
-    disconnect,
-  );
+  const recordAll = async () => {
+    const recorded = await Promise.all(inventory.hosts.map((peer) => recordHost(peer, connections)));
+    const states = recorded.map(({ state }) => state);
+    return { recorded, view: await viewWithRecords(connections.parts, states) };
+  };
+  const { recorded, view } = await recordAll().finally(disconnect);
 
-  const { clock } = connections.parts;
-  const states = recorded.map(({ state }) => state);
-  const view = buildView(inventory.cluster, states, { now: clock.now() });
-  const wall = clock.wall();
+  const wall = connections.parts.clock.wall();
+  const identityRecords = view.identities.sources.records;
   // The lock is judged from the recorded answers, without asking the hosts again.
   const lockAnswers = new Map(recorded.map(({ stored }) => [stored.address, restoreLockOutcome(stored)]));
   const replayingShell = (id: string) => ({ read: async () => lockAnswers.get(id) as Outcome });
@@ -127,6 +128,7 @@ export const takeSnapshot = async (options: CommonOptions, seconds = 0): Promise
     cluster: inventory.cluster,
     events: [...buildTimeline({ view, wall, seen, firstSeen: new Map(), records, lock })],
     ...(traffic && traffic.pairs.length <= MOST_SNAPSHOT_PAIRS && { traffic }),
+    ...(identityRecords && { records: identityRecords }),
     hosts: recorded.map(({ stored }) => stored),
   });
 };

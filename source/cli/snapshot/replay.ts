@@ -53,6 +53,7 @@ export const replaySnapshot = (snapshot: Snapshot): Connections => {
           log: async () => ({ kind: 'failed', why: 'A snapshot has no logs.' }),
         };
       },
+      identityStore: { load: () => snapshot.records ?? [], save: () => {} },
       lastTraffic: snapshot.traffic,
       retryNow: () => {},
       close: async () => {},

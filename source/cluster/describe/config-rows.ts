@@ -159,7 +159,10 @@ function compareValues(hosts: readonly Host[], values: readonly (string | null)[
 
 /** Compares the peers, and returns a row for each setting. */
 export const configRows = memoize((view: ClusterView): readonly ConfigRow[] => {
-  const cluster = createRuleContext(view.peers.map(({ host }) => host));
+  const cluster = createRuleContext(
+    view.peers.map(({ host }) => host),
+    view.identities.hostOf,
+  );
   const ids = view.peers.map(({ id }) => id);
   const hosts = selectHosts(cluster, ids);
   return settings.map(({ label, rule, value, mayDiffer = false, showsPeerValue }) => {

@@ -5,45 +5,23 @@ import { type Names, render } from '../../base/text/render.ts';
 import { foldNames } from '../../base/text/short-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
+import { allHosts, type ClusterView } from '../cluster-view.ts';
 import { pathOnHost } from '../host-layout.ts';
-import { createEntryResolver } from '../members/entry-resolver.ts';
+import { possibleHosts } from '../identity/evidence.ts';
 import { hostWithLabel, MAX_UNFOLDED_NAME } from './labels.ts';
 import { fullName, hostDisplayName } from './peer-status.ts';
 
 // Finds the hosts that a typed word means, and chooses the names by which messages show hosts. Weave knows a host by
 // its peer name (like a MAC address) and its nickname. The console adds a label: a short name such as `worker-01`.
 
-/**
- * Returns the owners with this peer name or nickname in the ring, weave's table of which peer owns which IP addresses.
- * The ring still has the names of a host that is down.
- */
-export const ownersNamed = (word: string, view: ClusterView) =>
-  view.space.rings.flatMap(({ shares }) =>
-    shares.filter(({ name, nickname }) => name === word || nickname === word),
-  );
-
-/** Returns all hosts that `word` can mean: by address, SSH host, nickname, peer name or host name, or else by label. */
+/** Returns those of `hosts` that `word` can mean: by the table of identities, or else by their labels. */
 export const hostsNamed = (
   word: string,
   hosts: readonly HostConfig[],
   view: ClusterView,
 ): readonly HostConfig[] => {
-  const owners = ownersNamed(word, view);
-  const isNamedInRing = ({ name, nickname }: PeerView) =>
-    owners.some((owner) => (name === null ? owner.nickname === nickname : owner.name === name));
-  const peers = view.peers.filter(
-    (peer) =>
-      [peer.id, peer.nickname, peer.name].includes(word) ||
-      isNamedInRing(peer) ||
-      // A peer that never ran has no nickname yet. It would be its hostname.
-      (peer.nickname === null && peer.host.lastReading?.facts.hostname === word),
-  );
-  const nonMembers = view.outside.filter(({ lastReading }) => lastReading?.facts.hostname === word);
-  const ids = [...peers.map(({ id }) => id), ...nonMembers.map(({ peer }) => peer.address)];
-  const byPeersEntry = createEntryResolver(allHosts(view))(word);
-  if (byPeersEntry !== null) ids.push(byPeersEntry);
-  const named = hosts.filter(({ address, host }) => [address, host].includes(word) || ids.includes(address));
+  const ids = possibleHosts(view.identities.byWord(word));
+  const named = hosts.filter(({ address }) => ids.includes(address));
   if (named.length > 0) return named;
   const labelled = hostWithLabel(view, word);
   return hosts.filter(({ address }) => address === labelled);

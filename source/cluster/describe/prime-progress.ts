@@ -5,7 +5,6 @@ import type { ClusterView } from '../cluster-view.ts';
 import { configuredConsensus, type Election, findWrongQuorum, isPrimeWaiting } from '../ipam/election.ts';
 import { countSides } from '../ipam/sides.ts';
 import type { LinkFault } from '../link-states.ts';
-import { createEntryResolver } from '../members/entry-resolver.ts';
 import { detectPartition } from '../partitions.ts';
 import { findWeavePort, udpPorts } from '../weave-port.ts';
 import { formatHosts, renderForView } from './names.ts';
@@ -162,7 +161,7 @@ const whyMissing = (
       'one is a clone, and only one can join'
     );
   if (fault !== undefined) return `${name} runs, but ${from} can't connect: ${formatFault(fault)}`;
-  const hostOf = createEntryResolver(view.peers.map(({ host }) => host));
+  const { hostOf } = view.identities;
   const dials = (source: typeof poll, target: HostAddress) =>
     source?.kind === 'report' && source.report.targets.some((entry) => hostOf(entry) === target);
   const electorPoll = view.peers.find((candidate) => candidate.id === elector)?.host.poll;

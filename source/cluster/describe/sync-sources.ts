@@ -10,10 +10,13 @@ import { hostDisplayName } from './peer-status.ts';
 
 // A sync copies weave's configuration from one peer, the source, to the others. This file ranks the possible sources.
 
-type Peers = Pick<ClusterView, 'peers' | 'outside'>;
+type Peers = Pick<ClusterView, 'peers' | 'outside' | 'identities'>;
 
-const checkPeers = (rules: readonly Rule[], { peers }: Peers) => {
-  const cluster = createRuleContext(peers.map(({ host }) => host));
+const checkPeers = (rules: readonly Rule[], { peers, identities }: Peers) => {
+  const cluster = createRuleContext(
+    peers.map(({ host }) => host),
+    identities.hostOf,
+  );
   const ids = peers.map(({ id }) => id);
   return rules.map((rule) => ({ rule, results: rule.check(cluster, ids) }));
 };

@@ -72,7 +72,7 @@ export const readElection = (view: ClusterView, peer: HostAddress): Election | n
   const { poll, lastReport } = peerView.host;
   const answers = poll?.kind === 'report';
   const report = answers ? poll.report : (lastReport?.report ?? null);
-  const links = report && reportedLinks(report, peer, view.memory.directory);
+  const links = report && reportedLinks(report, peer, view.identities.directory);
   const otherMembers = view.peers.map(({ id }) => id).filter((id) => id !== peer);
   const allocated = groupByAllocation(view);
   const split = view.quorum.ipam.phase === 'split';

@@ -9,7 +9,7 @@ import {
   type PeerReport,
   type RingEntry,
 } from '../../weave/peer-report.ts';
-import type { PeerDirectory } from '../members/peer-directory.ts';
+import type { PeerDirectory } from '../identity/directory.ts';
 import {
   entriesByToken,
   type PeerGroups,

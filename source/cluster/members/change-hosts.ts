@@ -2,7 +2,6 @@ import { withoutDefaultPort } from '../../host/address.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
-import { createEntryResolver } from './entry-resolver.ts';
 import { withMeshPeers } from './mesh-peers.ts';
 
 // Selects the hosts for a change: a maintenance procedure, such as adding a peer. The members of the cluster are the
@@ -29,9 +28,7 @@ export const hostsForChange = (
     ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
   );
   const ids =
-    candidates.length > members.size
-      ? withMeshPeers(candidates, createEntryResolver(candidates), members)
-      : members;
+    candidates.length > members.size ? withMeshPeers(candidates, view.identities.hostOf, members) : members;
   return candidates.map(({ peer }) => peer).filter(({ address }) => ids.has(address));
 };
 
@@ -40,7 +37,7 @@ export const hostsForChange = (
  * their PEERS, even if the config lacks it.
  */
 export const lockMembers = (view: ClusterView): readonly HostAddress[] => {
-  const hostOf = createEntryResolver(allHosts(view));
+  const { hostOf } = view.identities;
   const listed = view.peers
     .flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? [])
     .map((entry) => hostOf(entry) ?? withoutDefaultPort(entry));

@@ -1,9 +1,10 @@
 import { majorityOf } from '../../base/majority.ts';
+import { memoizeByList } from '../../base/memoize.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
 import { ringEntries } from '../../weave/peer-report.ts';
-import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 
 // A host normally counts as a member if it is in PEERS, the list of peers with which each host launches weave. But a
 // peer that was down during a removal still lists the removed host. This file recognises such leftover entries.

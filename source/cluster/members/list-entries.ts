@@ -14,7 +14,6 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { type ClusterAddress, possibleIps } from './cluster-address.ts';
-import { createEntryResolver } from './entry-resolver.ts';
 import { findPeerNetwork } from './peer-network.ts';
 
 // Decides how a host is written in PEERS, the list of peers with which each host launches weave.
@@ -25,8 +24,7 @@ import { findPeerNetwork } from './peer-network.ts';
 
 /** Returns the entry that PEERS has for each host. The key null has the first entry that matches no host. */
 const entriesByHost = memoize(
-  ({ peers, outside: nonMembers }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
-    const hostOf = createEntryResolver([...peers.map(({ host }) => host), ...nonMembers]);
+  ({ peers, identities: { hostOf } }: ClusterView): ReadonlyMap<HostAddress | null, string> => {
     const entries = new Set(peers.flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? []));
     // Reversed, so that the first entry for a host wins.
     return new Map([...entries].reverse().map((entry) => [hostOf(entry), entry]));

@@ -2,7 +2,7 @@ import { hostPart, shortName } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { compareNumerically } from '../../host/release.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
-import { createEntryResolver } from './entry-resolver.ts';
+import { locateHosts } from '../identity/locate-hosts.ts';
 
 // A host's `lastReport` is the status that its weave last gave, and `lastReading` what SSH last read of its setup.
 
@@ -54,7 +54,7 @@ export const listedMembers = (host: HostState): ListedMembers | null => {
   const id = host.peer.address;
   const { lastReport, lastReading } = host;
   const list = listedEntries(host);
-  const hostOf = createEntryResolver([host]);
+  const { hostOf } = locateHosts({ hosts: [host] });
   const itself = list.find((entry) => hostOf(entry) === id) ?? null;
   // A peer may connect from another address than the listed one, so links count only if the list is too short.
   const linked = isListTooShort(host, list, itself) ? unlistedLinks(host, list) : [];

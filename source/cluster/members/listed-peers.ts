@@ -1,8 +1,9 @@
 import { hostPart, isIp, isLoopback, rangesOverlap } from '../../host/address.ts';
-import type { HostState } from '../../host/host-state.ts';
+import { type HostState, newHostState } from '../../host/host-state.ts';
 import type { ExpectedPeer } from '../../host/inventory.ts';
-import { isLive } from '../../weave/peer-report.ts';
-import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
+import { certaintyOf } from '../identity/evidence.ts';
+import { buildIdentities } from '../identity/identities.ts';
+import { locateHosts } from '../identity/locate-hosts.ts';
 import type { ListedMembers } from './listed-members.ts';
 
 // The console may have reached only one host of a cluster. This file works out from that host what to expect of the
@@ -23,28 +24,19 @@ const ipOf = (entry: string, { resolved }: ListedMembers): string | null => {
   return ip === undefined || isLoopback(ip) ? null : ip;
 };
 
-/**
- * Identifies the other members that a host lists, by matching their IP addresses with the links in its weave report.
- */
+/** Identifies the other members that a host lists, as if they were hosts of a config that had not answered yet. */
 export const describeListedPeers = (host: HostState, listed: ListedMembers): readonly ListedPeer[] => {
-  const { connections = [], peers = [] } = host.lastReport?.report ?? {};
-  const dialedByAnyPeer = peers.flatMap((peer) => peer.links?.filter(({ outbound }) => outbound) ?? []);
-  const ownLinks = connections.flatMap((row) =>
-    isLive(row) && row.peer ? { ...row.peer, address: row.address } : [],
-  );
-  const linkByIp = new Map([...dialedByAnyPeer, ...ownLinks].map((link) => [hostPart(link.address), link]));
-  const listedPeers = listed.members
-    .filter((entry) => entry !== listed.itself)
-    .map((entry): ListedPeer => {
-      const ip = ipOf(entry, listed);
-      const link = ip === null ? undefined : linkByIp.get(ip);
-      return { entry, ip, name: link?.name ?? null, nickname: link?.nickname ?? null };
-    });
-  // If just one peer has no link, and just one owner of addresses is unreachable, they are likely the same.
-  const unlinked = listedPeers.filter(({ name }) => name === null);
-  const [owner, ...furtherOwners] = findUnreachableOwners(currentReports([host]));
-  if (unlinked.length !== 1 || owner === undefined || furtherOwners.length > 0) return listedPeers;
-  return listedPeers.map((peer) => (peer.name === null ? { ...peer, nickname: owner.nickname } : peer));
+  const entries = listed.members.filter((entry) => entry !== listed.itself);
+  const hosts = [
+    host,
+    ...entries.map((address) => newHostState({ ...host.peer, address, host: address, ssh: undefined })),
+  ];
+  const { peerOf } = buildIdentities(locateHosts({ hosts }), hosts);
+  return entries.map((entry) => {
+    const peer = peerOf(entry);
+    const name = peer && certaintyOf(peer.evidence) === 'seen' ? peer.name : null;
+    return { entry, ip: ipOf(entry, listed), name, nickname: peer?.nickname ?? null };
+  });
 };
 
 /**

@@ -2,7 +2,7 @@ import { majorityOf } from '../../base/majority.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { RunningChange } from '../cluster-view.ts';
-import type { EntryResolver } from './entry-resolver.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 import { everRan, isFresh } from './fresh-cluster.ts';
 import { unreadLinkedHosts, withMeshPeers } from './mesh-peers.ts';
 import { collectLists, haveUniformLists, hostsNamedBy, peerListOf } from './peer-lists.ts';

@@ -1,7 +1,7 @@
 import { hostPart } from '../../host/address.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { EntryResolver } from './entry-resolver.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 
 // Finds further peers of a cluster in the reports of its `members`, the hosts that are already known to be peers.
 // `hostOf` maps an address or a name to a host of the config, or to null.

@@ -12,9 +12,8 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../weave/peer-report.ts';
-import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
+import type { ClusterView, PeerView } from '../cluster-view.ts';
 import type { HostReport } from '../ipam/owners.ts';
-import { createEntryResolver } from './entry-resolver.ts';
 
 // Detects hosts whose IP address has changed. The other peers dial the old address in vain, while the host itself
 // dials them from its new one. So this file pairs the addresses at which nothing answers with linked peers.
@@ -148,12 +147,11 @@ const guessMove = (
  */
 export const findMoves = memoize((view: ClusterView): readonly Move[] => {
   const { peers, reports, removed, change } = view;
-  const { directory } = view.memory;
+  const { directory, hostOf } = view.identities;
   if (change?.target) return [];
   const dead = deadAddresses(reports).filter((address) => isListed(view, address));
   if (dead.length === 0) return [];
   const linked = linkedPeers(view).filter(({ name }) => !removed.some((removal) => removal.name === name));
-  const hostOf = createEntryResolver(allHosts(view));
   // These peers have a name that no member is known to have.
   const unidentified = linked.filter(
     (peer) => directory.byRef(peer) === null && wasPeerBefore(view, peer.name, dead),

@@ -1,10 +1,11 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
+import { memoizeByList } from '../../base/memoize.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
-import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 
 // The config may by mistake include hosts of a second weave cluster, which must not be treated as broken members.
 // This file tells them apart by PEERS (each host's list of peers), and by the peers that their weave knows.

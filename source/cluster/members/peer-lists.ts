@@ -1,11 +1,11 @@
 import { groupsBy, largestFirst, majorityOf } from '../../base/majority.ts';
-import { memoize } from '../../base/memoize.ts';
+import { memoize, memoizeByList } from '../../base/memoize.ts';
 import { isIp, withoutDefaultPort } from '../../host/address.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
-import { type EntryResolver, memoizeByList } from './entry-resolver.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 import { findFormerPeers } from './former-peers.ts';
 
 // Reads which hosts are named in PEERS, the list of peers with which each host launches weave.

@@ -5,8 +5,8 @@ import { runsWeave } from '../../host/peer-state.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import type { Tombstone } from '../../host/tombstone.ts';
 import { seesPeer } from '../../weave/peer-report.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 import { currentReports, groupByOwnership, type HostReport } from '../ipam/owners.ts';
-import type { EntryResolver } from './entry-resolver.ts';
 
 // `weave rmpeer` takes the addresses of a dead peer away. The removal leaves a tombstone on the remaining hosts: a
 // record with the peer's name, the id of the removal (`run`), and the host that is to run rmpeer (`executor`).

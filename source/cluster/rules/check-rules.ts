@@ -12,7 +12,6 @@ import type { HostReport } from '../ipam/owners.ts';
 import type { ClassifiedHosts } from '../members/classify-hosts.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { findNewcomers, overruleNewcomers } from '../members/newcomers.ts';
-import type { PeerDirectory } from '../members/peer-directory.ts';
 import { clockRule, consistencyRules, startAtBootRule } from './consistency-rules.ts';
 import { passwordInUseRule } from './password-rules.ts';
 import { findUnconfiguredPeers } from './peer-list-rules.ts';
@@ -31,19 +30,22 @@ const isApplicable = (rule: Rule, hosts: ClassifiedHosts): boolean =>
  */
 export function checkRules(
   hosts: ClassifiedHosts,
-  { ids: memberIds }: PeerDirectory,
   reports: readonly HostReport[],
   previous: ClusterView | undefined,
   change: RunningChange | null,
 ): Pick<ClusterView, 'results' | 'missingInConfig'> {
-  const { members, outside: nonMembers, hostOf: findHostOfPeerListEntry } = hosts;
+  const { members, outside: nonMembers, identities } = hosts;
+  const memberIds = identities.directory.ids;
   // A host that is joining or leaving is expected to differ, so it is left out.
   const changing = changesMembers(change) ? changedHosts(change) : [];
   const stable = members.filter(({ peer }) => !changing.includes(peer.address));
-  const context = createRuleContext(stable, findHostOfPeerListEntry, changing);
+  const context = createRuleContext(stable, identities.hostOf, changing);
   const newcomers = findNewcomers(reports);
-  const reusableView =
-    previous?.change === change && haveSameAnswers(previous, members, nonMembers) ? previous : undefined;
+  const isUnchanged =
+    previous?.change === change &&
+    previous.identities.sources.records === identities.sources.records &&
+    haveSameAnswers(previous, members, nonMembers);
+  const reusableView = isUnchanged ? previous : undefined;
 
   const resultsOf = (rule: Rule) => {
     // Clocks drift even if nothing else changes.

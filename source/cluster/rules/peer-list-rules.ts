@@ -1,11 +1,11 @@
 import { majorityOf, mostCommon } from '../../base/majority.ts';
+import { memoizeByList } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { changeRef, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
 import type { Host } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
-import { memoizeByList } from '../members/entry-resolver.ts';
 import { isPartialMesh } from '../partial-mesh.ts';
 import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unknownResult } from './rule.ts';
 
@@ -157,8 +157,6 @@ export const activePeerListRule: Rule = {
 export type UnconfiguredPeers = {
   /** The entries that match no member. */
   readonly hosts: readonly string[];
-  /** The members that match no entry. */
-  readonly unlistedMembers: readonly HostAddress[];
   /** How many more peers the list has than there are members. */
   readonly count: number;
   /** Where the list is from: PEERS in the files, or else the targets of the running peers. */
@@ -175,11 +173,10 @@ export const findUnconfiguredPeers = (
     files ?? compareLists(cluster, ids, (host) => nullIfEmpty(dialledList(host))).expected ?? [];
   const namesAnyMember = expected.some((entry) => ids.includes(entry));
   const by = files === null ? 'peers' : 'files';
-  if (!namesAnyMember) return { hosts: [], unlistedMembers: [], count: 0, by };
+  if (!namesAnyMember) return { hosts: [], count: 0, by };
   const stableMembers = ids.filter((id) => !cluster.changing.includes(id));
   return {
     hosts: expected.filter((entry) => !ids.includes(entry)),
-    unlistedMembers: stableMembers.filter((id) => !expected.includes(id)),
     // An entry that matches no host may be a member under another name, so this can be less than `hosts.length`.
     count: Math.max(0, expected.length - stableMembers.length),
     by,

@@ -4,7 +4,7 @@ import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import { createHost, currentHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
-import { createEntryResolver, type EntryResolver } from '../members/entry-resolver.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
 
 /** The input of rules: the hosts that they compare. */
 export type RuleContext = {
@@ -18,7 +18,7 @@ export type RuleContext = {
 /** Creates the input of rules from the latest poll and reading of each host. */
 export const createRuleContext = (
   states: readonly HostState[],
-  hostOf = createEntryResolver(states),
+  hostOf: EntryResolver,
   changing: readonly HostAddress[] = [],
 ): RuleContext => ({
   hosts: new Map(states.map((host) => [host.peer.address, currentHost(host)])),

@@ -1,6 +1,8 @@
 import { listHosts, listNames } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { describeShare } from '../../cluster/describe/identity.ts';
+import { findOldNames, type OldName } from '../../cluster/identity/old-names.ts';
 import {
   findUnreachableOwners,
   reportsSeeingPeer,
@@ -8,7 +10,6 @@ import {
 } from '../../cluster/ipam/owners.ts';
 import { formatSides } from '../../cluster/ipam/sides.ts';
 import type { LinkState } from '../../cluster/link-states.ts';
-import { findOldNames, type OldName } from '../../cluster/members/old-names.ts';
 import type { RemovedPeer } from '../../cluster/members/removed-peers.ts';
 import { detectPartition } from '../../cluster/partitions.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
@@ -32,12 +33,6 @@ import { isRefused } from '../network/broken-links.ts';
 // name belongs to no host any more. It also reports peers that can't get any addresses as a result.
 
 type OwnerFinding = RawFinding<'owner-unreachable'>;
-
-const describeShare = ({ space }: FindingContext, owners: readonly UnreachableOwner[]): string => {
-  const size = owners.reduce((sum, owner) => sum + owner.size, 0);
-  const range = space.rangeSize;
-  return range ? `${Math.max(1, Math.round((size / range) * 100))}% of the addresses` : `${size} addresses`;
-};
 
 /** Sums up what the peers in `from` report about their links to the peers in `to`. */
 const linksBetween = (
@@ -159,6 +154,11 @@ const adviseOnDownOwners = (
       remedy: msg`Check the host itself: it may only be cut off. If it is dead for good: ${consoleCommand('remove-dead', hostRef(other))}.`,
       suggestedChange,
     };
+  const hosts = [...ownerHosts, ...possibleHosts];
+  if (hosts.length > 1 && majorityState === 'held')
+    return {
+      remedy: msg`Fix the hosts or their network. If they are dead for good, remove one after the other: ${consoleCommand('remove-dead', hostRef(hosts[0]))}.`,
+    };
   return {
     remedy: 'Fix the host or its network. If it is dead for good, remove or replace it.',
     suggestedChange,
@@ -171,18 +171,18 @@ const refusesSsh = (context: FindingContext, id: HostAddress | undefined): boole
 };
 
 /**
- * Decides what a finding calls the owners that match no member. They may be members that never answered, whose peer
- * names are unknown. If there are as many of those as unmatched owners, the finding names the members, with weave's
- * nicknames as aliases. Otherwise it has only the nicknames.
+ * Decides what a finding calls the owners that match no member. They may be members whose peer names are unknown. If
+ * there are as many of those as unmatched owners, the finding names the members, with weave's nicknames as aliases.
+ * Otherwise it has only the nicknames.
  */
 const nameUnmatchedOwners = (context: FindingContext, owners: readonly UnreachableOwner[]) => {
-  const unmatched = owners.filter((owner) => context.directory.byOwner(owner) === null);
+  const { byPeer, rows, directory } = context.identities;
+  const unmatched = owners.filter((owner) => byPeer(owner).id === null);
   const nicknames = unmatched.map(({ name, nickname }) => nickname || name);
-  const neverAnswered = membersWhere(
-    context,
-    ({ nickname, host }) => nickname === null && host.lastReading === null,
-  );
-  const possibleHosts = unmatched.length > 0 ? neverAnswered : [];
+  const unknownMembers = rows()
+    .filter(({ id, peer, hasAnswered }) => directory.ids.includes(id) && peer === null && !hasAnswered)
+    .map(({ id }) => id);
+  const possibleHosts = unmatched.length > 0 ? unknownMembers : [];
   if (possibleHosts.length === unmatched.length)
     return { possibleHosts, ids: possibleHosts, labels: possibleHosts.map(hostRef), aliases: nicknames };
   return { possibleHosts, ids: unmatched.map(({ name }) => name), labels: nicknames, aliases: [] };
@@ -193,7 +193,10 @@ const reportDownOwners = (
   context: FindingContext,
   owners: readonly UnreachableOwner[],
 ): readonly OwnerFinding[] => {
-  const ownerHosts = inConfigOrder(context, owners.map(context.directory.byOwner));
+  const ownerHosts = inConfigOrder(
+    context,
+    owners.map((owner) => context.identities.byPeer(owner).id),
+  );
   const areAllStopped =
     ownerHosts.length === owners.length &&
     ownerHosts.every((id) => findMember(context, id)?.state === 'stopped');
@@ -207,6 +210,7 @@ const reportDownOwners = (
     owners.length === 1
       ? { it: 'it', is: 'is', owns: 'It owns' }
       : { it: 'them', is: 'are', owns: 'They own' };
+  const size = owners.reduce((sum, owner) => sum + owner.size, 0);
   const alias = aliases.length > 0 ? ` Weave calls ${it} ${listNames(aliases)}.` : '';
   const mayBeOn =
     owners.length === 1 && refusesSsh(context, ownerHosts[0])
@@ -219,7 +223,7 @@ const reportDownOwners = (
     subject: [...ownerHosts, ...unmatched.ids],
     symptom: 'down',
     title: msg`${who} ${is} down`,
-    because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, owners)}.${alias}${mayBeOn}`,
+    because: msg`No peer can reach ${it}. ${owns} ${describeShare(context, size)}.${alias}${mayBeOn}`,
     ...adviseOnDownOwners(context, owners, { ownerHosts, possibleHosts }),
   };
   return [finding];
@@ -249,7 +253,7 @@ const reportOldName = (context: FindingContext, old: OldName): OwnerFinding => {
       successor === null
         ? `Former peer ${nickname || name} owns addresses`
         : msg`An old name of ${hostRef(successor)} owns addresses`,
-    because: msg`${name} owns ${describeShare(context, [old])}. ${why}`,
+    because: msg`${name} owns ${describeShare(context, old.size)}. ${why}`,
     remedy: removal
       ? alreadyRemovedAdvice(removal)
       : msg`If no machine uses this name any more: ${consoleCommand('remove-dead', name)}.`,
@@ -263,10 +267,10 @@ const reportOldName = (context: FindingContext, old: OldName): OwnerFinding => {
 
 /** Reports peers that own no addresses, and reach nobody who does. `gone` are the owners that may be dead. */
 const reportPeersWithoutAddresses = (context: FindingContext, gone: readonly UnreachableOwner[]) => {
-  const { directory } = context;
+  const { identities } = context;
   const [main = [], ...parts] = context.quorum.mesh.cliques;
   const removals = gone.map((owner) =>
-    consoleCommand('remove-dead', hostRef(directory.byOwner(owner) ?? owner.name)),
+    consoleCommand('remove-dead', hostRef(identities.byPeer(owner).id ?? owner.name)),
   );
   const alone = membersWhere(context, ({ ipam }) => ipam.phase === 'owners-unreachable');
   const isCutOff = parts.length > 0 && !alone.some((id) => main.includes(id));
@@ -286,18 +290,17 @@ const reportPeersWithoutAddresses = (context: FindingContext, gone: readonly Unr
 
 /** Reports owners of addresses that are cut off by a partition, down, or gone. Nobody can hand out their addresses. */
 export const reportUnreachableOwners = (context: FindingContext) => {
-  const { directory, reports } = context;
+  const { directory, identities, reports } = context;
   const up = new Set(context.quorum.mesh.cliques.flat());
   const oldNames = findOldNames(context).filter(({ isSure }) => isSure);
   const isCutOffOrDown = (owner: UnreachableOwner): boolean => {
     const isOldName = oldNames.some(({ name }) => name === owner.name);
     if (isOldName) return false;
-    const isMember = directory.byOwner(owner) !== null;
+    const isMember = identities.byPeer(owner).id !== null;
     // An owner that is not a member, and that some peers still see, is not down.
     return isMember || reportsSeeingPeer(reports, owner.name).length === 0;
   };
   const unreachable = findUnreachableOwners(reports).filter(isCutOffOrDown);
-  // Both `byOwner` and `byRef` find the member with an owner's peer name, but `byRef` never guesses.
   const isUp = (owner: UnreachableOwner) => up.has(directory.byRef(owner) ?? '');
   const cutOff = unreachable.filter(isUp);
   const down = unreachable.filter((owner) => !isUp(owner));

@@ -3,8 +3,6 @@ import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
-import { allHosts } from '../../cluster/cluster-view.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { isPartialMesh } from '../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
@@ -58,7 +56,7 @@ export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
 export const lacksFullList = memoize((context: FindingContext): boolean => {
   const { peers, directory, changing, isFresh: hasWeaveNeverRun } = context;
   const members = peers.map(({ host }) => host);
-  const cluster = createRuleContext(members, createEntryResolver(allHosts(context)), changing);
+  const cluster = createRuleContext(members, context.identities.hostOf, changing);
   // In a partial mesh, hosts have discovery turned off and leave each other out, so short lists are intended.
   if (isPartialMesh(cluster, directory.ids)) return false;
   if (hasWeaveNeverRun) return false;

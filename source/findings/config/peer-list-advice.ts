@@ -3,7 +3,6 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { lockMembers } from '../../cluster/members/change-hosts.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { activePeerListRule, peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -53,7 +52,7 @@ export const isMendedByChange = (context: FindingContext, rule: Rule): boolean =
   const staying = peers.filter(({ id }) => !changingHosts.includes(id));
   const cluster = createRuleContext(
     staying.map(({ host }) => host),
-    createEntryResolver(allHosts(context)),
+    context.identities.hostOf,
     changingHosts,
   );
   const ids = staying.map(({ id }) => id);

@@ -1,7 +1,7 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { doubtAboutUnmatchedEntries } from '../../cluster/describe/identity.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
-import { findUnidentifiedHosts } from '../../cluster/members/unidentified-hosts.ts';
 import { isIpv4 } from '../../host/address.ts';
 import type { FindingContext, RawFinding } from '../finding.ts';
 
@@ -21,18 +21,6 @@ const moveHint = ({ spares }: FindingContext, lacking: readonly string[]): Messa
   return msg` If it is the new address of ${hostRef(from.id)}: ${consoleCommand('move', hostRef(from.id), to)}.`;
 };
 
-/**
- * Advises to add the lacking peers, and warns if that could list a host twice. For example, the config has `db1` and
- * PEERS has 10.0.0.5: until db1 has been read, the console can't tell whether they are the same host.
- */
-const adviceToAdd = (context: FindingContext, it: 'it' | 'them'): Message => {
-  const unidentified = findUnidentifiedHosts(context);
-  if (unidentified.length === 0) return `Add ${it} to the config here.`;
-  const suspicion =
-    it === 'it' ? 'may be the same host. If not, add it' : 'may be among them. Add only the others';
-  return msg`${listHosts(unidentified)} can't be read, and ${suspicion} to the config here.`;
-};
-
 /** Reports peers that PEERS names, but that the config of this console doesn't have. */
 export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'list-drift'> | [] => {
   const { missingInConfig, elsewhere: inOtherClusters, quorum } = context;
@@ -49,6 +37,8 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
   const shortage = lacksMajority
     ? ` ${connected} of ${configured} peers are linked, ${majority} needed.`
     : '';
+  const advice =
+    doubtAboutUnmatchedEntries(context, `add ${it} to the config here`) ?? `Add ${it} to the config here.`;
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';
   return {
     id: 'list-drift',
@@ -57,6 +47,6 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
     subject: ['not-in-config', ...hosts],
     title: msg`${listHosts(hosts)} ${is} not in the config here`,
     because: `${where} names ${it}.${shortage}`,
-    remedy: msg`${adviceToAdd(context, it)} After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
+    remedy: msg`${advice} After a removal: remove ${it} from PEERS, too.${moveHint(context, hosts)}`,
   };
 };

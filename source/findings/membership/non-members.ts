@@ -2,9 +2,9 @@ import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
-import { addedHosts, allHosts } from '../../cluster/cluster-view.ts';
+import { addedHosts } from '../../cluster/cluster-view.ts';
+import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import {
   lastRemovalPerPeer,
@@ -12,7 +12,6 @@ import {
   type RemovedPeer,
   type ReturnedPeer,
 } from '../../cluster/members/removed-peers.ts';
-import { weaveEndpoint } from '../../host/address.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
@@ -154,46 +153,19 @@ const hasNamelessMember = ({ peers }: FindingContext): boolean => peers.some(({ 
 /** A peer in the mesh whose name is not that of a member or of a removed peer. Its address may be unknown (null). */
 type UnknownPeer = ReturnType<typeof findUnknownPeers>[number];
 
-const mayBeMember = (context: FindingContext, { nickname, address }: UnknownPeer): boolean => {
-  if (address !== null) return context.directory.byEndpoint(weaveEndpoint(address)) !== null;
-  // Without an address, it may be a member whose peer name is not known, or has changed.
-  return hasNamelessMember(context) || context.peers.some((peer) => peer.nickname === nickname);
-};
-
-/** Whether the peer has the address, peer name or host name of a spare. `outside` has the raw state of each spare. */
-const isKnownSpare = (
-  { outside: spares }: FindingContext,
-  { name, nickname, address }: UnknownPeer,
-): boolean =>
-  spares.some(
-    ({ peer, lastReport, lastReading }) =>
-      peer.address === address ||
-      lastReport?.report.name === name ||
-      lastReading?.facts.hostname === nickname,
-  );
-
 /** Returns the peers in the mesh that are no host of the config, and that no other finding covers. */
 const findUnexplainedPeers = (context: FindingContext) => {
-  const { removed, outside: spares, peers, missingInConfig, change } = context;
+  const { removed, peers, missingInConfig, change, identities } = context;
   const onlyInPeers = missingInConfig.hosts;
-  // The peer name of a host that hasn't answered yet is unknown. These two look it up by address or host name instead.
-  const findUnreadSpare = createEntryResolver(spares.filter(({ lastReading }) => lastReading === null));
-  const findUnpolledMember = createEntryResolver(
-    peers.map(({ host }) => host).filter(({ poll }) => poll === null),
-  );
   const isExplained = (unknown: UnknownPeer): boolean => {
     const { name, nickname, address } = unknown;
     const isBeingAdded = addedHosts(change).some((id) => id === address || id === nickname);
     if (isBeingAdded) return true;
     const hasMoved = findMoves(context).some((move) => move.name === name);
     if (hasMoved) return true;
-    if (findUnpolledMember(nickname) !== null) return true;
-    const isMember = mayBeMember(context, unknown);
-    const isSpare = isKnownSpare(context, unknown);
-    const isUnreadSpare = (findUnreadSpare(address ?? '') ?? findUnreadSpare(nickname)) !== null;
     // `reportUnconfiguredPeers` covers those that are in PEERS.
     const isInPeers = onlyInPeers.includes(address ?? '') || onlyInPeers.includes(nickname);
-    return isMember || isSpare || isUnreadSpare || isInPeers;
+    return isInPeers || hostsThatMayBe(identities, unknown).length > 0;
   };
   const reports = peers.flatMap(({ report }) => report ?? []);
   const expectedNames = new Set([
@@ -247,7 +219,7 @@ export const reportOtherClusters = (context: FindingContext) => {
   return clusters.flatMap((hosts) => {
     const ids = hosts.map(([id]) => id);
     const [firstHost, itsPartners] = hosts[0];
-    const hostOf = createEntryResolver(allHosts(context));
+    const { hostOf } = context.identities;
     const membersListingThem = membersWhere(context, ({ facts }) =>
       (launchPeers(facts) ?? []).some((entry) => ids.includes(hostOf(entry) ?? '')),
     );

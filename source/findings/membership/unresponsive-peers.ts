@@ -4,7 +4,6 @@ import { endSentence, hostsWithVerb, listHosts } from '../../base/text/formattin
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
 import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
@@ -220,7 +219,7 @@ export const reportSilentLinkedSpares = (context: FindingContext) => {
   const hosts = [...context.peers, ...context.spares].map(({ host }) => host);
   const isSilent = ({ host: { poll } }: Spare) => poll?.kind === 'silent' && poll.why.layer === 'ssh';
   if (!context.spares.some(isSilent)) return [];
-  const linked = linkedHosts(hosts, createEntryResolver(hosts), new Set(context.directory.ids));
+  const linked = linkedHosts(hosts, context.identities.hostOf, new Set(context.directory.ids));
   const silent = context.spares.filter((spare) => isSilent(spare) && linked.has(spare.id));
   return findingAbout(silent, {
     id: 'unseen',

@@ -26,15 +26,11 @@ const MIN_LOSS: Millis = 30_000;
 export const NOTICE_TIME: Millis = 90_000;
 
 /** Maps weave's peer names, which its logs use, to host addresses, or to nicknames where the host is unknown. */
-const identifyPeers = ({
-  peers,
-  reports,
-  memory: { directory },
-}: ClusterView): ReadonlyMap<string, string> => {
+const identifyPeers = ({ peers, reports, identities }: ClusterView): ReadonlyMap<string, string> => {
   const byName = new Map<string, string>();
   // A peer that was down before the console connected never reported its name, but may still own addresses.
   for (const owner of findUnreachableOwners(reports))
-    byName.set(owner.name, directory.byOwner(owner) ?? (owner.nickname || owner.name));
+    byName.set(owner.name, identities.byPeer(owner).id ?? (owner.nickname || owner.name));
   for (const { name, id } of peers) if (name !== null) byName.set(name, id);
   return byName;
 };

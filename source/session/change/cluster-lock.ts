@@ -1,8 +1,10 @@
 import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
-import { changedHosts } from '../../cluster/cluster-view.ts';
+import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
+import { sightingsOf } from '../../cluster/identity/sightings.ts';
 import { lockMembers } from '../../cluster/members/change-hosts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
 import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import { findHostConfig, untilFilesRead } from './change-hosts.ts';
@@ -21,6 +23,13 @@ export const majorityRequirement = (kind: ChangeKind, instead: string): string |
 /** Returns the hosts that a change names. A target that is only a weave peer name is left out. */
 const targetHosts = (named: NamedHosts): readonly HostAddress[] =>
   changedHosts(named).filter((id) => !isPeerName(id));
+
+/** Returns the rows for the lock record. If not all fit, those of the target and of missing peers matter most. */
+function identitiesToCarry(view: ClusterView, target: HostAddress | null, wall: number) {
+  const answering = new Set(view.reports.map(({ id }) => id));
+  const rank = ({ id }: { readonly id: HostAddress }) => (id === target ? 0 : 1 + Number(answering.has(id)));
+  return boundedIdentities(sightingsOf(view.identities, wall).toSorted((a, b) => rank(a) - rank(b)));
+}
 
 type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason'>;
 
@@ -84,6 +93,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
       peers: [...membersAndHosts, ...targetHosts({ target, newHosts })],
       members: membersAndHosts,
       order,
+      identities: identitiesToCarry(session.snapshot().view, target, clock.wall()),
     };
   };
 

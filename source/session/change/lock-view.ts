@@ -121,12 +121,14 @@ export const buildLockView = (
  * Returns `view` unchanged.
  */
 export const followLock = (
-  session: Pick<Session, 'setChange' | 'setLockState'>,
+  session: Pick<Session, 'setChange' | 'setLockState' | 'addSightings'>,
   view: LockView,
 ): LockView => {
   // The session only compares this text with the last one, to notice that the lock has changed hands.
   if (view.kind === 'free') session.setLockState('free');
   else if (hasKnownOwner(view)) session.setLockState(`${view.record.id} ${view.record.epoch}`);
+
+  if (hasKnownOwner(view)) session.addSightings(view.record.identities);
 
   const record = view.kind === 'held' ? view.record : null;
   if (record !== null && isChangeKind(record.procedure))

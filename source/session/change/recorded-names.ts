@@ -1,7 +1,6 @@
 import { runningChange } from '../../change/procedures/index.ts';
 import { savedEntry } from '../../change/steps/peer-lists.ts';
 import { addedHosts, allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { hostPart } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
@@ -21,7 +20,13 @@ export const hostsAsRecorded = (
   record: LockRecord,
 ): readonly HostConfig[] => {
   const states = allHosts(view);
-  const configAddressOf = createEntryResolver(states);
+  const { hostOf, byPeer } = view.identities;
+  /** Finds a host by the peer that it was, which also works if only the other console knows it by this address. */
+  const hostOfRow = (recorded: HostAddress) => {
+    const row = record.identities?.find(({ id }) => id === recorded);
+    const host = row && byPeer(row);
+    return host && host.kind !== 'guessed' ? host.id : null;
+  };
   const added = addedHosts(runningChange(record.procedure, record.target, record.newHosts));
   // A host that the change adds may be listed in PEERS under another address, which the change has saved.
   const peersEntryOf = (id: HostAddress) =>
@@ -32,7 +37,7 @@ export const hostsAsRecorded = (
   for (const recorded of record.peers) {
     const isInConfig = hosts.some(({ address }) => address === recorded);
     if (isInConfig) continue;
-    const configAddress = configAddressOf(recorded) ?? configAddressOf(peersEntryOf(recorded));
+    const configAddress = hostOfRow(recorded) ?? hostOf(recorded) ?? hostOf(peersEntryOf(recorded));
     if (configAddress !== null) recordedAddresses.set(configAddress, recorded);
   }
 

@@ -132,6 +132,8 @@ export const resumeUnfinishedChange = async (
 ): Promise<StartResult> => {
   const { session, clock } = parts;
 
+  session.addSightings(shown.identities);
+
   // 1. The lock must still be the one that was shown. Each takeover raises its epoch.
   const { status, view } = await clusterLock.read(shown);
   const { takeover } = status;

@@ -10,9 +10,8 @@ import { findProcedure, runningChange } from '../../change/procedures/index.ts';
 import { changeState } from '../../change/saved-state.ts';
 import { savedEntry } from '../../change/steps/peer-lists.ts';
 import { commandOf } from '../../change/steps/step.ts';
-import { addedHosts, allHosts } from '../../cluster/cluster-view.ts';
+import { addedHosts } from '../../cluster/cluster-view.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { hostPart, isLoginAddress } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { OpenedEntry } from '../../journal/entry.ts';
@@ -88,7 +87,7 @@ const reportNewPeers = (
 ): void => {
   const { peerList = [] } = changeState.read(saved);
   const isCreation = findProcedure(procedure.kind)?.members === 'new';
-  const hostOf = createEntryResolver(allHosts(session.snapshot().view));
+  const { hostOf } = session.snapshot().view.identities;
   for (const host of procedure.hosts) {
     const id = host.address;
     if (!isCreation && !added.includes(id)) continue;

@@ -4,7 +4,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { withDetectedSetup } from '../../cluster/host-layout.ts';
 import { type HistoryPart, type HostHistory, historyParts, readHistory, runKey } from '../../host/history.ts';
-import { currentReading, type HostReading, type HostState } from '../../host/host-state.ts';
+import { currentReading, type FactsReading, type HostState } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchVariable } from '../../host/startup/startup.ts';
 import type { RemoteShell } from '../../ports.ts';
@@ -12,8 +12,6 @@ import { readHistoryCommand } from '../../remote/history.ts';
 
 // A host's history feeds the timeline. It has parts that are read separately, each when its key (`partKeys`) changes.
 // The part `changes` is the audit log, in which consoles note when they take and release the cluster's lock.
-
-type FactsReading = Extract<HostReading, { kind: 'facts' }>;
 
 /** Reads parts of the history of a host whose facts were just read. Never rejects: a failure is its `problem`. */
 export type HistoryReader = (

@@ -1,10 +1,14 @@
+import { MAX_COMMAND_BYTES } from '../../base/limits.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { withDetectedSetup } from '../../cluster/host-layout.ts';
 import type { PollResult } from '../../host/host-state.ts';
 import type { HostConfig } from '../../host/inventory.ts';
+import { readLinkLog } from '../../host/link-log.ts';
 import { createFactsReader } from '../../host/read-host-facts.ts';
 import { USUAL_TIMEOUT } from '../../host/slowness.ts';
+import { launchVariable } from '../../host/startup/startup.ts';
 import type { PeerLink } from '../../ports.ts';
+import { readLinkLogCommand } from '../../remote/history.ts';
 import { readHostCommand } from '../../remote/read-host.ts';
 import { summaryPath } from '../../remote/report.ts';
 import { readReport, sortReportRows } from '../../weave/read-report.ts';
@@ -180,5 +184,11 @@ export const createHostPoller = (
       return withSlowness(reading);
     },
     log: (lines) => readHostLog(link.shell, detectedConfig, lines),
+    links: async ({ facts, skew }) => {
+      const container = launchVariable(facts, 'WEAVE_CONTAINER_NAME');
+      const command = readLinkLogCommand(withDetectedSetup(peer, facts), facts.sudo === true, container);
+      const outcome = await link.shell.read(command, { maxBytes: MAX_COMMAND_BYTES });
+      return 'why' in outcome ? null : readLinkLog(outcome.stdout, { wall: clock.wall(), skew, facts });
+    },
   };
 };

@@ -1,13 +1,16 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { hostsInDoubt } from '../../cluster/identity/sightings.ts';
 import { hostsForChange } from '../../cluster/members/change-hosts.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { isIp } from '../../host/address.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import { type HostState, newHostState, type PollResult, updateHost } from '../../host/host-state.ts';
 import type { ExpectedPeer, HostConfig, Inventory } from '../../host/inventory.ts';
 import { wrongHostProblem } from '../../host/routes.ts';
+import type { IdentityStore } from '../../ports.ts';
+import type { RawAnswers } from './host-poller.ts';
+import { chooseWitnesses, readLinkLogs } from './link-logs.ts';
 import type { HostPoller } from './polling.ts';
 
 // To poll a host is to fetch weave's report, which is quick. To read it is to run the slower script that collects its
@@ -52,6 +55,30 @@ export const verifyPeer = async (
   );
 };
 
+/** What it takes to ask the hosts of a cluster. */
+export type PollingParts = {
+  readonly inventory: Inventory;
+  readonly pollerOf: (peer: HostConfig, raw?: RawAnswers) => HostPoller;
+  readonly clock: Clock;
+  /** Missing where nothing is remembered, as in a rehearsal. */
+  readonly identityStore?: IdentityStore;
+};
+
+/** Builds the view of hosts that were asked once. If one is missing, it first fetches the records of who that is. */
+export const viewWithRecords = async (
+  { inventory: { cluster, naming }, pollerOf, clock, identityStore }: PollingParts,
+  hosts: readonly HostState[],
+): Promise<ClusterView> => {
+  let view = buildView(cluster, hosts, { now: clock.now(), naming });
+  if (hostsInDoubt(view.identities).length > 0) {
+    const logs = await readLinkLogs(chooseWitnesses(view), pollerOf);
+    const records = [...logs.records, ...(identityStore?.load(view, clock.wall()) ?? [])];
+    view = buildView(cluster, hosts, { now: view.at, naming, records });
+  }
+  identityStore?.save(view, clock.wall());
+  return view;
+};
+
 /**
  * How often to check whether only spares have yet to answer. Nobody waits for a spare that is switched off.
  */
@@ -64,21 +91,22 @@ const spareCheckInterval: Millis = 1_500;
  * While all members are polled but readings are still awaited, `onReports` periodically gets a view without facts.
  */
 export const pollOnce = async (
-  { cluster, hosts, naming }: Inventory,
-  pollerOf: (host: HostConfig) => HostPoller,
-  clock: Clock,
+  parts: PollingParts,
   wanted: readonly string[] = [],
   onReports?: (view: ClusterView) => void,
 ): Promise<ClusterView> => {
+  const { inventory, pollerOf, clock } = parts;
+  const { cluster, hosts, naming } = inventory;
   const states = new Map(hosts.map((host) => [host.address, newHostState(host)]));
   const view = () => buildView(cluster, [...states.values()], { now: clock.now(), naming });
   const statesWithoutFacts = new Map(states);
 
   const areNeededHostsRead = (): boolean => {
-    const wantedHosts = wanted.map(createEntryResolver([...states.values()]));
+    const current = view();
+    const wantedHosts = wanted.map(current.identities.hostOf);
     // A name that no host has reported yet may be that of any spare, so all hosts are needed then.
     const hasUnknownName = wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
-    const linked = hostsForChange('linked', { hosts }, view()).map(({ address }) => address);
+    const linked = hostsForChange('linked', { hosts }, current).map(({ address }) => address);
     const needed = [...states].filter(
       ([id]) => hasUnknownName || wantedHosts.includes(id) || linked.includes(id),
     );
@@ -108,5 +136,5 @@ export const pollOnce = async (
   });
   await Promise.race([Promise.all(polls), neededHostsRead.promise]);
   cancelCheck();
-  return view();
+  return viewWithRecords(parts, [...states.values()]);
 };

@@ -1,6 +1,13 @@
 import { createQueue, type Queue } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
-import { answerKind, type HostEvent, type HostReading, type PollResult } from '../../host/host-state.ts';
+import {
+  answerKind,
+  type FactsReading,
+  type HostEvent,
+  type HostReading,
+  type PollResult,
+} from '../../host/host-state.ts';
+import type { IdentityRecord } from '../../host/identity-record.ts';
 import { type HostAddress, type HostConfig, isNewlyResolved } from '../../host/inventory.ts';
 import type { LogLines } from '../model.ts';
 import { createReadingQueue } from './reading-queue.ts';
@@ -20,6 +27,8 @@ export interface HostPoller {
   read(): Promise<HostReading>;
   /** Reads the last lines of the unit's log. */
   log(lines: number): Promise<LogLines>;
+  /** Reads from weave's log which peer was linked at which address; null if that fails. A snapshot has no such log. */
+  links?(reading: FactsReading): Promise<readonly IdentityRecord[] | null>;
 }
 
 /** The shortest time between two polls, or two readings, of a host. */

@@ -75,7 +75,7 @@ export const createModelStore = (inventory: Inventory, firstView: ClusterView, c
     /** Whether some host was not polled yet. Until then the view changes only because we learn about the cluster. */
     isOpening: () => isOpening,
     /** Whether the first readings are in, or overdue. */
-    isSettled: () => model.view.peers.every(wasRead) || model.now - openedAt > openingTime,
+    isSettled: ({ peers, at }: ClusterView) => peers.every(wasRead) || at - openedAt > openingTime,
     close: () => listeners.clear(),
   };
 };

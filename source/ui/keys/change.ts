@@ -7,6 +7,8 @@ import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
 import { stepsTitle } from '../../change/engine/stages.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
 import { hasChangedNothing } from '../../change/engine/stop-rules.ts';
+import type { Arguments } from '../../change/params.ts';
+import { procedures } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
 import type { Step } from '../../change/steps/step.ts';
@@ -14,6 +16,7 @@ import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
 import { goBack, goHome, goHomeAfterChange, lastPage, showScreen, type Update } from '../ui-state.ts';
+import { askArguments } from './ask-arguments.ts';
 import {
   DISABLED,
   goTo,
@@ -232,16 +235,16 @@ const startStoppedPeer = ({ ui, step, snapshot: { run, reason } }: StepKeyContex
 
 /** Opens the plan again, with the alternative arguments that its procedure offers as `choice`. */
 const modifyPlan = ({ ui, snapshot: { run } }: StepKeyContext) => {
-  const { planned } = ui.maintenance.current();
-  const { choice } = run.procedure;
+  const { planned, typedRequest } = ui.maintenance.current();
+  const choice = run.context && run.procedure.choice?.(run.context);
   if (!planned || !choice) return;
   if (planned.reviewed) return ui.say('A reviewed plan runs as it is. To modify it, make a new plan.');
-  void openChangePlan(ui, {
-    kind: planned.kind,
-    target: planned.target,
-    reason: planned.reason,
-    args: { ...planned.args, ...choice.args },
-  });
+  // The request as typed still has the users of its new hosts.
+  const request = { ...(typedRequest ?? planned), reason: planned.reason };
+  const reopen = (args: Arguments) =>
+    void openChangePlan(ui, { ...request, args: { ...planned.args, ...args } });
+  if ('prompt' in choice) askArguments(ui, procedures[planned.kind], choice.prompt, reopen);
+  else reopen(choice.args);
 };
 
 /**

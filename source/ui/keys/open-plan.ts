@@ -4,10 +4,8 @@ import { impossibleReason } from '../../change/planning.ts';
 import { addPeer } from '../../change/procedures/add.ts';
 import { type ChangeKind, chooseKind, procedures } from '../../change/procedures/index.ts';
 import { replacePeer } from '../../change/procedures/replace.ts';
-import { allHosts } from '../../cluster/cluster-view.ts';
 import { hostWithLabel } from '../../cluster/describe/labels.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
-import { createEntryResolver } from '../../cluster/members/entry-resolver.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
 import { parseDestination, withUserOf } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -44,7 +42,7 @@ export const openChangePlan = async (
 /** Returns the hosts that a typed answer names. A name or label that a known host has stands for its address. */
 const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => {
   const { view } = session.snapshot();
-  const hostOf = createEntryResolver(allHosts(view));
+  const { hostOf } = view.identities;
   return answer
     .split(/[\s,]+/)
     .filter(Boolean)

@@ -1,5 +1,6 @@
 import { formatCount, formatPercent, formatTimeAgo } from '../../base/text/formatting.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
+import { describeEvidence } from '../../cluster/describe/identity.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
 import { formatHosts } from '../../cluster/describe/names.ts';
 import {
@@ -9,6 +10,7 @@ import {
   nameWithAddress,
 } from '../../cluster/describe/peer-status.ts';
 import { describeLogin } from '../../cluster/describe/routes.ts';
+import { certaintyOf } from '../../cluster/identity/evidence.ts';
 import { collectFindings } from '../../findings/index.ts';
 import { type ConnectionProblem, textWithCountdown } from '../../host/connection-problem.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from '../../host/host-facts.ts';
@@ -67,7 +69,7 @@ function describeSeenBy(view: ClusterView, { seenBy }: PeerView): string {
 
 /** Returns the fields of a peer's weave report, preceded by the reason if there is no current report. */
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
-  const { host, ipam, links, version, name, seenBy } = peer;
+  const { host, ipam, links, version, seenBy } = peer;
   const { poll, lastReport } = host;
   // `poll` is the last request for the report: `silent` got no answer, and `garbled` an invalid one.
   const isLoginPending = poll?.kind === 'silent' && poll.why.waitsFor !== undefined;
@@ -82,11 +84,18 @@ export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
   return [
     ...problems,
     ['weave', version ?? 'not known'],
-    ['peer name', name ?? 'not known'],
+    ['peer name', describePeerName(model.view, peer)],
     ['links', `${links.established} of ${links.expected} established`],
     ['addresses', describeOwnedAddresses(ipam)],
     ['seen by', describeSeenBy(model.view, peer)],
   ];
+}
+
+function describePeerName({ identities }: ClusterView, { id }: PeerView): string {
+  const peer = identities.peerOf(id);
+  if (peer === null) return 'not known';
+  const wasSeen = certaintyOf(peer.evidence) === 'seen' || peer.evidence.source === 'session';
+  return wasSeen ? peer.name : `${peer.name}, ${describeEvidence(peer.evidence)}`;
 }
 
 /** Returns how a host is reached, and how it starts weave. */
@@ -118,7 +127,7 @@ function factFields(facts: HostFacts): readonly Field[] {
 
 /** Names a peer by its host if the console knows the host, and otherwise by its weave nickname. */
 function linkedPeerName(view: ClusterView, peer: PeerRef) {
-  const member = view.memory.directory.byRef(peer);
+  const member = view.identities.directory.byRef(peer);
   return member ? displayName(view, member) : labelOfName(view, peer.nickname);
 }
 

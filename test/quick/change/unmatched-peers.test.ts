@@ -24,7 +24,7 @@ it.each([
   [
     'a silent host of the config may be that peer',
     ['192.168.0.3'],
-    /^10\.0\.0\.3 is in PEERS, but not among the hosts that answer\..* 192\.168\.0\.3 can't be read, and may be the same/,
+    /^10\.0\.0\.3 is in PEERS, but not in the config here\..* 192\.168\.0\.3 can't be read, and may be the same/,
   ],
 ])('an entry of PEERS without a host blocks a restart of all peers: %s', (_, silentHosts, reason) => {
   const check = noPeerIsAway([address(0), address(1)], 'It would be cut off.');
@@ -38,7 +38,7 @@ it.each([
   [
     'a silent host of the config may be that peer',
     ['192.168.0.3'],
-    /That may be 192\.168\.0\.3, which can't/,
+    /192\.168\.0\.3 can't be read, and may be the same/,
   ],
 ])('an entry of PEERS without a host blocks a change of members: %s', (_, silentHosts, reason) => {
   const result = runWithSilent(peerListsComplete([address(0), address(1)]), silentHosts);

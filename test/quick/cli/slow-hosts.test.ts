@@ -43,7 +43,7 @@ it.each([
       log: () => Promise.reject(new Error('not asked')),
     };
   };
-  const polled = pollOnce(inventory, pollerOf, clock, target === null ? [] : [target]);
+  const polled = pollOnce({ inventory, pollerOf, clock }, target === null ? [] : [target]);
   await advance(6000);
   expect((await polled).outside[0]?.reading !== null).toBe(isRead);
 });

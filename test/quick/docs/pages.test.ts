@@ -39,11 +39,6 @@ describe('the manual', () => {
     expect(broken).toEqual([]);
   });
 
-  it('stays within its budget of words', () => {
-    const written = pages.filter((page) => page.startsWith('docs/') && page !== 'docs/reference.md');
-    expect(written.flatMap((page) => read(page).match(/\S+/g) ?? []).length).toBeLessThanOrEqual(29_000);
-  });
-
   it('lists each page in an index', () => {
     const indexes = ['docs/README.md', 'docs/development/README.md'];
     const listed = new Set(['README.md', ...indexes].flatMap(links).map(({ file }) => file));

@@ -1003,7 +1003,8 @@ it('builds a view from any reports, with findings about known peers only', () =>
           };
         });
         const built = view(hosts, at, before);
-        expect({ ...view(hosts, at, before), memory: null }).toEqual({ ...built, memory: null });
+        const asData = (one: ClusterView) => ({ ...one, memory: null, identities: one.identities.rows() });
+        expect(asData(view(hosts, at, before))).toEqual(asData(built));
         for (const { peers } of collectFindings(built)) {
           for (const peer of peers) expect(all(4)).toContain(peer);
           expect(new Set(peers).size).toBe(peers.length);

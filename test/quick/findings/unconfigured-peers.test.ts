@@ -16,7 +16,7 @@ const adviceWithSilent = (...ids: readonly string[]): string => {
 
 it('says that an unknown entry of PEERS may be a member that was never read', () => {
   expect(adviceWithSilent(address(2), 'db-4')).toMatch(
-    /^db-4 can't be read, and may be the same host\. If not, add it to the config here\./,
+    /^db-4 can't be read, and may be the same under another address\..* If not, add it to the config here\./,
   );
 });
 
@@ -29,5 +29,5 @@ it('also suspects a silent host that counts as no member, because PEERS has only
   const configured = [...hosts(2, { 0: list, 1: list }), hostState('192.168.0.3', silent())];
   const findings = collectFindings(buildView('c', configured, { now: 1000 }));
   const finding = findings.find(({ title }) => render(title).endsWith('not in the config here'));
-  expect(render(finding?.remedy ?? '')).toMatch(/^192\.168\.0\.3 can't be read, and may be the same host\./);
+  expect(render(finding?.remedy ?? '')).toMatch(/^192\.168\.0\.3 can't be read, and may be the same under/);
 });

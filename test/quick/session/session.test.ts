@@ -354,11 +354,11 @@ describe('a spare', () => {
     const time = fakeClock();
     const { pollerOf } = answering(time);
     const never = () => new Promise<never>(() => {});
-    const polled = pollOnce(
-      all,
-      (host) => (host === spare ? { ...pollerOf(host), poll: never, read: never } : pollerOf(host)),
-      time.clock,
-    );
+    const polled = pollOnce({
+      inventory: all,
+      pollerOf: (host) => (host === spare ? { ...pollerOf(host), poll: never, read: never } : pollerOf(host)),
+      clock: time.clock,
+    });
     await time.advance(1600);
     const { peers, outside } = await polled;
     expect([peers.length, outside[0]?.reading]).toEqual([2, null]);

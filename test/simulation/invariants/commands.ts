@@ -28,6 +28,16 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
   /** Where rmpeer ran, by peer name. */
   const reclaimed = new Map<string, Host>();
 
+  const judgeRmpeer = (what: string, peerName: string, { wish }: Change): void => {
+    const meant = hosts.filter(({ address }) => address === wish.target);
+    if (meant.some(({ peerNames }) => peerNames.has(peerName))) return;
+    const hit = hosts.filter(({ peerNames }) => peerNames.has(peerName));
+    log.violate(
+      'rmpeer-target',
+      `${what} was for ${peerName} of ${named(hit)}, and not for ${named(meant)}.`,
+    );
+  };
+
   return (turn: Turn, host: Host, command: Command) => {
     const { who, change, session } = turn;
     const { name, args, input } = unwrap(command);
@@ -60,6 +70,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         const other = [...history.inFlight.values()].find(({ id }) => id !== change.id);
         if (other)
           log.violate('one-change', `${what} started while ${other.kind} ${other.id} was in flight.`);
+        if (name === 'weave-rmpeer') judgeRmpeer(what, args[5] ?? '', change);
         isFirst = !history.inFlight.has(change.id);
         history.started(change);
         if (name.endsWith('-stop')) history.stopped.set(host, host.machine.host.weaver);

@@ -19,7 +19,7 @@ const flawsOf = ({ hosts, history }: Site): readonly string[] => {
       [...(weaver?.ends ?? [])].filter(({ link }) => link.established).length === peers.length - 1,
     'has no ring': ({ weaver }) => weaver?.ring.tokens.length,
     'has its containers cut off': ({ machine }) => passesPackets(machine.host),
-    'has a wrong PEERS': (host) => `${listIn(host.environmentFile)?.sort()}` === `${addresses}`,
+    'has a wrong PEERS': (host) => `${listIn(host.environmentFile, hosts)?.sort()}` === `${addresses}`,
     'is locked': ({ lock }) => lock.record === null,
     'lacks the result of the change': (host) => wish && hasResult(host, wish, history),
   };

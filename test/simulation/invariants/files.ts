@@ -1,12 +1,14 @@
 import type { Log } from '../log.ts';
 import { formerAddress } from '../world/addresses.ts';
-import type { Host } from '../world/host.ts';
+import { addressOf, type Host } from '../world/host.ts';
 import { type History, lockFileOn, named } from './history.ts';
 
-export const listIn = (text: string | null | undefined) =>
+/** Returns the addresses of the hosts in the PEERS of a file. A name that no host has is left out. */
+export const listIn = (text: string | null | undefined, hosts: readonly Host[]) =>
   /^PEERS="(.*)"$/m
     .exec(text ?? '')?.[1]
     ?.split(' ')
+    .map((word) => addressOf(hosts, word))
     .filter((word) => /^[\d.]+$/.test(word));
 
 /** PEERS never loses a peer that wasn't removed. A new file must name all peers. */
@@ -22,8 +24,10 @@ export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }
       const replaced = [...inFlight.values()].flatMap(({ wish: { joining, leaving = [] } }) =>
         joining?.includes(host.address) && !host.weaver ? leaving : [],
       );
-      const kept = [...removed, ...replaced, ...(listIn(now) ?? [])].map(formerAddress);
-      const lost = (listIn(before) ?? [...members]).filter((one) => !kept.includes(formerAddress(one)));
+      const kept = [...removed, ...replaced, ...(listIn(now, hosts) ?? [])].map(formerAddress);
+      const lost = (listIn(before, hosts) ?? [...members]).filter(
+        (one) => !kept.includes(formerAddress(one)),
+      );
       if (lost.length > 0)
         log.violate('peers-kept', `PEERS on ${host.id} lacks ${lost.join(' ')}, which nobody removed.`);
     }

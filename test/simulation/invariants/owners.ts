@@ -4,7 +4,7 @@ import { formatIpv4 } from '../../../source/host/address.ts';
 import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
 import type { Cluster } from '../world/cluster.ts';
-import type { Host } from '../world/host.ts';
+import { addressOf, type Host } from '../world/host.ts';
 import { named } from './history.ts';
 
 /** Weave takes up to 53 s to notice a dead link, and a console polls hosts that are no peers every 30 s. */
@@ -15,19 +15,18 @@ export const FIRST_LOOK = 2_500;
 const TWO_OWNERS = ['ring-divergence', 'removed-came-back', 'seeded-apart', 'not-in-peers'];
 const NO_OWNER = ['owner-unreachable', 'all-owners-unreachable', 'ring-divergence'];
 
-const ownerBy = ({ weaver }: Host, address: number) => {
-  const name = weaver?.ring.tokens.findLast(({ start }) => start <= address)?.owner;
-  return name && weaver?.ring.nicknames.get(name);
-};
+/** Whether the weave on `by` says that `host` owns an address. Two hosts may share a nickname, so names decide. */
+const isOwner = (host: Host, address: number, by: Host): boolean =>
+  host.peerNames.has(by.weaver?.ring.tokens.findLast(({ start }) => start <= address)?.owner ?? '');
 
 /** The ranges that not exactly one running weave takes for its own. `supposed`: the hosts that any weave names as its owner. */
 export const troublesOf = (hosts: readonly Host[]) => {
   const starts = hosts.flatMap(({ weaver }) => weaver?.ring.tokens.map(({ start }) => start) ?? []);
   return [...new Set(starts)].flatMap((start) => {
-    const owners = hosts.filter((host) => ownerBy(host, start) === host.id);
+    const owners = hosts.filter((host) => isOwner(host, start, host));
     if (owners.length === 1) return [];
-    const supposed = hosts.flatMap(({ id, address }) =>
-      hosts.some((by) => ownerBy(by, start) === id) ? address : [],
+    const supposed = hosts.flatMap((host) =>
+      hosts.some((by) => isOwner(host, start, by)) ? host.address : [],
     );
     return {
       text: `${formatIpv4(start)} is owned by ${named(owners)}`,
@@ -52,13 +51,15 @@ export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
     if (last?.view === view) return;
     const findings = collectFindings(view).filter(({ severity }) => severity !== 'info');
     const untold = troubles.find(({ isShared, supposed, since }) => {
+      const isSupposed = (word: string) => supposed.includes(addressOf(hosts, word));
       // The screen of a change tells of its target.
-      if (world.now - since < NOTICED_WITHIN || supposed.includes(view.change?.target ?? '')) return false;
+      const target = view.identities.rows().find(({ id }) => id === view.change?.target);
+      const isTarget =
+        target && [target.id, ...target.entries.map(({ address }) => address)].some(isSupposed);
+      if (world.now - since < NOTICED_WITHIN || isTarget) return false;
       if (!last) log.count('findings demanded', isShared ? 'two owners' : 'no owner');
       return !findings.some(({ id, peers }) =>
-        isShared
-          ? TWO_OWNERS.includes(id)
-          : NO_OWNER.includes(id) || peers.some((peer) => supposed.includes(peer)),
+        isShared ? TWO_OWNERS.includes(id) : NO_OWNER.includes(id) || peers.some(isSupposed),
       );
     });
     const rightAt = untold && last ? last.rightAt : world.now;

@@ -1,6 +1,6 @@
 import type { Wish } from '../changes.ts';
 import type { Person, Site } from '../person.ts';
-import type { Host } from '../world/host.ts';
+import { addressOf, type Host } from '../world/host.ts';
 import { type Change, lockFileOn } from './history.ts';
 import { FIRST_LOOK, troublesOf } from './owners.ts';
 
@@ -52,9 +52,10 @@ const startForReset = ({ kind, wish: { target } }: Change, { hosts }: Site): voi
 
 /** Stops weave where the console says so: it has started again in the middle of a change. False if there is no such advice. */
 const stopAsAdvised = (obstacle: string | null, { hosts }: Site): boolean => {
+  // The console may name a host as `db1 (10.0.0.1)`.
+  const subjects = [...(obstacle ?? '').matchAll(/Weave on (\S+)(?: \((\S+)\))? is not stopped/g)].flat();
   const named = hosts.filter(
-    ({ address }) =>
-      obstacle?.includes(`Weave on ${address} is not stopped`) && obstacle.includes('systemctl stop'),
+    ({ words }) => words.some((word) => subjects.includes(word)) && obstacle?.includes('systemctl stop'),
   );
   for (const { machine } of named) void machine.stop();
   return named.length > 0;
@@ -82,10 +83,17 @@ export const demandResumable = async (
     await untilDone();
   }
   const isRefused = dora.turn?.change.id !== left.id;
-  const voters = hosts.map(lockFileOn).find((file) => file?.id === left.id)?.peers;
+  const voters = hosts
+    .map(lockFileOn)
+    .find((file) => file?.id === left.id)
+    ?.peers.map((word) => addressOf(hosts, word));
   if (isRefused && [...history.halfway].some((host) => voters?.includes(host) === false))
     log.count('limits met', 'resume refused for a peer that a force unlock left halfway');
-  else if (isRefused && dora.obstacle?.includes('If that host has moved, correct its address'))
+  else if (
+    isRefused &&
+    site.hasMoved &&
+    dora.obstacle?.includes('If that host has moved, correct its address')
+  )
     log.count('limits met', 'resume refused for a config with the old address of a host');
   else if (isRefused) log.violate('resumable', `${left.kind} can't be resumed. ${dora.obstacle}`);
   else if (dora.obstacle === null) log.count('resumed after the faults', 'finished');

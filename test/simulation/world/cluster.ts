@@ -9,6 +9,7 @@ import type { Setup } from '../schedule.ts';
 import { firstAddress, movedAddress } from './addresses.ts';
 import { MemoryFiles } from './files.ts';
 import { Host } from './host.ts';
+import { drawNaming, type Naming } from './naming.ts';
 
 /** What runs there dies when the power fails. */
 class MortalMachine extends Machine {
@@ -22,28 +23,30 @@ class MortalMachine extends Machine {
 
 export const FIRST_PASSWORD = 'the-first-password-of-the-night';
 
-export type Cluster = { readonly world: World; readonly hosts: readonly Host[] };
+export type Cluster = { readonly world: World; readonly hosts: readonly Host[]; readonly naming: Naming };
 
 /** Healthy peers that all own addresses, and spare hosts. The traits of the run may say otherwise. */
-export const startCluster = async ({ seed, peers, spares, traits }: Setup): Promise<Cluster> => {
+export const startCluster = async (setup: Setup): Promise<Cluster> => {
+  const { seed, peers, traits } = setup;
+  const naming = drawNaming(setup);
   const stage = new Stage(seededRandom(seed), Date.UTC(2026, 0, 1), '');
   const { world } = stage;
-  const machines = Array.from({ length: peers + spares }, (_, at) => {
-    const host = world.addHost(`h${at + 1}`, firstAddress(at + 1));
+  const machines = naming.hosts.map(({ id, hostname, aliases }, at) => {
+    const host = world.addHost(id, firstAddress(at + 1), [hostname, ...Object.values(aliases)]);
     const machine = new MortalMachine(world, host, new MemoryFiles(''), '2.8.1');
     machine.writeIds();
     machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
     if (at < peers && !traits.includes('new')) stage.peers.push(machine);
     return machine;
   });
+  const aliasesOf = (machine: Machine) => naming.hosts.find(({ id }) => id === machine.host.id)?.aliases;
+  const entryOf = (machine: Machine) =>
+    (naming.listStyle === 'name' && aliasesOf(machine)?.name) || machine.host.address;
   const install = (machine: Machine, peers = stage.peers) => {
     const { files } = machine;
     const { environmentFile: path } = hostPaths;
     stage.install(machine);
-    stage.writeList(
-      machine,
-      peers.map(({ host }) => host.address),
-    );
+    stage.writeList(machine, peers.map(entryOf));
     if (traits.includes('encrypted'))
       files.write(path, `${files.read(path)}WEAVE_PASSWORD=${FIRST_PASSWORD}\n`, 0o600);
   };
@@ -67,5 +70,5 @@ export const startCluster = async ({ seed, peers, spares, traits }: Setup): Prom
   const { id, address } = world.host(`h${peers}`);
   if (traits.includes('moved')) world.move(id, movedAddress(address));
   world.advance(100_000);
-  return { world, hosts: machines.map((machine) => new Host(machine)) };
+  return { world, naming, hosts: machines.map((machine) => new Host(machine, aliasesOf(machine))) };
 };

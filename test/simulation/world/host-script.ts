@@ -1,8 +1,10 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
+import { isIp } from '../../../source/host/address.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
+import { parsePeers } from '../../../source/weave/launch-arguments.ts';
 import { bridgeFields } from './bridge-script.ts';
 import { modeOf } from './files.ts';
 import { call, passwordIn, sha256 } from './programs.ts';
@@ -30,6 +32,26 @@ const reach = ({ world, host }: Machine, address: string): string => {
   if (to === null || !world.reaches(host.id, to.id)) return 'timeout';
   return runningWeaver(to) ? 'open' : 'refused';
 };
+
+/** What a lookup of an entry of PEERS prints. Addresses are not looked up. */
+const resolved = ({ world }: Machine, entry: string): string => {
+  if (isIp(entry)) return '';
+  const found = world.resolve(entry);
+  return found ? is('resolved', `${entry} ${found.address}`) : is('unresolved', entry);
+};
+
+const resolvedPeers = (machine: Machine, path: string): string => {
+  const list = /^PEERS="(.*)"$/m.exec(machine.files.read(path) ?? '')?.[1] ?? '';
+  return parsePeers(list)
+    .map((entry) => resolved(machine, entry))
+    .join('');
+};
+
+const loginInterface = (login: string): string =>
+  is(
+    'address',
+    `4: eth1    inet ${login}/24 scope global eth1\\       valid_lft forever preferred_lft forever`,
+  ) + is('route', `192.168.0.0/24 dev eth1 proto kernel scope link src ${login}`);
 
 /** The unit is that of the guide: no word of it is hidden. */
 const unitFields = (machine: Machine, salt = ''): string => {
@@ -86,7 +108,7 @@ const fileFields = (machine: Machine, path: string, salt: string, questions: rea
 };
 
 /** What only a change asks. */
-const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): string => {
+const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], login?: string): string => {
   const { files, system, scriptVersion, images } = machine;
   const unit = files.read(hostPaths.unit);
   const asked = rest.filter((word, at) => !word.startsWith('--') && !rest[at - 1]?.startsWith('--'));
@@ -105,22 +127,28 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[]): str
     out += flag('images-known', true) + is('image', [...all].join('\n'));
   }
   if (/launch|starts/.test(deep)) out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
-  if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${machine.host.address} 22`);
+  if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${login ?? machine.host.address} 22`);
   if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');
   for (let at = 0; at < asked.length; at += 3) {
     const [entry, address = '', port] = asked.slice(at);
-    out += is('resolves', `yes ${entry}`);
+    const found = isIp(address) ? null : machine.world.resolve(address);
+    out += is('resolves', `${found || isIp(address) ? 'yes' : 'no'} ${entry}`);
+    if (found) out += is('resolved', `${entry} ${found.address}`);
     if (port !== '-') out += is('reaches', `${reach(machine, address)} ${entry}`);
     if (port !== '-' && reach(machine, address) === 'refused') out += is('reaches-udp', `yes ${entry}`);
   }
   return out;
 };
 
-/** Prints what `probe.sh` does, for root and a file without host names, whose only secret is WEAVE_PASSWORD. `isBusy`: a fenced command runs. */
+/**
+ * Prints what `probe.sh` does, for root and a file whose only secret is WEAVE_PASSWORD. `isBusy`: a fenced command runs.
+ * `login`: the address of a second interface.
+ */
 export const hostScript = async (
   machine: Machine,
   args: readonly string[],
   isBusy: boolean,
+  login?: string,
 ): Promise<string> => {
   const { host, files, world, system } = machine;
   const [, path = '', script = '', , , , stateDir, salt = '', ...questions] = args;
@@ -155,10 +183,12 @@ export const hostScript = async (
       : '',
     is('address', (await call(machine, 'ip', '-o', '-4', 'addr', 'show')).stdout),
     flag('routes-known', true) + is('route', (await call(machine, 'ip', 'route', 'list')).stdout),
+    login ? loginInterface(login) : '',
+    resolvedPeers(machine, path),
     ...lines.map((line) => `= ${line}\n`),
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
-    isDeep ? flag('running', isBusy) + inspect(machine, questions) : '',
+    isDeep ? flag('running', isBusy) + inspect(machine, questions, login) : '',
     container && questions[0]?.includes('launch')
       ? is('container-launch', `${config.join('\n').trimEnd()}.`)
       : '',

@@ -13,6 +13,8 @@ import type { Lie } from '../schedule.ts';
 import { changeScripts } from './change-scripts.ts';
 import { Gate } from './gate.ts';
 import { hostScript } from './host-script.ts';
+import { linkLog } from './link-log.ts';
+import type { Aliases, Style } from './naming.ts';
 import { sha256 } from './programs.ts';
 import { senderScripts } from './upgrade-scripts.ts';
 
@@ -35,7 +37,11 @@ export type Settings = { readonly file: string | null; readonly weaver: Weaver |
 export class Host {
   readonly machine: Machine;
   readonly id: string;
+  /** Its address in weave's network. The judges know a host by this, whatever a config calls it. */
   readonly address: string;
+  readonly aliases: Aliases;
+  /** All names that its weave has had. */
+  readonly peerNames = new Set<string>();
   readonly lock = new LockPeer();
   /** Commands that write wait here before they start, as behind a slow sudo. */
   readonly stall: Gate;
@@ -45,12 +51,26 @@ export class Host {
   isReinstalled = false;
   #lie = { kind: '', until: 0, told: new Map<string, string>() };
 
-  constructor(machine: Machine) {
+  constructor(machine: Machine, aliases: Aliases = {}) {
     this.machine = machine;
     this.id = machine.host.id;
     this.address = machine.host.address;
+    this.aliases = aliases;
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());
+    const notePeerName = () => machine.host.weaver && this.peerNames.add(machine.host.weaver.name);
+    notePeerName();
+    machine.world.onChange(notePeerName);
+  }
+
+  /** Returns what a config of this style calls it. */
+  calledBy(style: Style): string {
+    return (style !== 'address' && this.aliases[style]) || this.address;
+  }
+
+  /** Its address and its aliases. */
+  get words(): readonly string[] {
+    return [this.address, ...Object.values(this.aliases)];
   }
 
   /** Returns how slow SSH has seen the host to be. */
@@ -151,7 +171,12 @@ export class Host {
     switch (name) {
       case 'probe':
       case 'inspect':
-        return result(0, this.#tell(args.join(), await hostScript(machine, args, lock.running !== null)));
+        return result(
+          0,
+          this.#tell(args.join(), await hostScript(machine, args, lock.running !== null, this.aliases.login)),
+        );
+      case 'link-log':
+        return result(0, this.#tell(name, linkLog(machine)));
       case 'report':
         return this.weaver
           ? result(0, `${this.report()}\n200 ${args[3]}\n`)
@@ -184,3 +209,7 @@ export class Host {
     return ended;
   }
 }
+
+/** Returns the address of the host that a config or PEERS calls so. Any other word stays as it is. */
+export const addressOf = (hosts: readonly Host[], word: string): string =>
+  hosts.find(({ words }) => words.includes(word))?.address ?? word;

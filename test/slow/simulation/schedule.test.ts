@@ -1,8 +1,12 @@
 import { expect, it } from 'vitest';
+import { appendToJournal } from '../../../source/demo/world/host.ts';
 import { generate } from '../../simulation/generate.ts';
 import { planting, plants } from '../../simulation/plants.ts';
 import { playSchedule } from '../../simulation/play.ts';
 import { parseSchedule, scheduleLines, verbs } from '../../simulation/schedule.ts';
+import { startCluster } from '../../simulation/world/cluster.ts';
+import type { Host } from '../../simulation/world/host.ts';
+import { linkLog } from '../../simulation/world/link-log.ts';
 
 it('plays the same run from the same seed or its printed schedule, whatever was played before', async () => {
   const first = await playSchedule(generate(3));
@@ -15,6 +19,27 @@ it('plays the same run from the same seed or its printed schedule, whatever was 
 it('generates every kind of event', () => {
   const events = Array.from({ length: 500 }, (_, seed) => generate(seed).events).flat();
   expect(new Set(events.map(({ verb }) => verb))).toEqual(new Set(verbs));
+});
+
+it.each(['names', 'two-networks'] as const)('generates runs with the trait %s', (trait) => {
+  const runs = Array.from({ length: 500 }, (_, seed) => generate(seed));
+  expect(runs.filter(({ traits }) => traits.includes(trait)).length).toBeGreaterThan(75);
+});
+
+it('answers link-log with the last line about each link of the running weave', async () => {
+  const { world, hosts } = await startCluster(parseSchedule('seed 1 peers 3'));
+  const { machine, weaver } = hosts[0] as Host;
+  const link = '10.0.0.9:6783|02:00:00:00:00:09(db1.a.example)';
+  machine.host.log.length = 0;
+  appendToJournal(machine.host, (weaver?.startedAt ?? 0) - 1, `->[${link.replace('.9:', '.8:')}]: added`);
+  for (const at of [world.now - 1000, world.now]) appendToJournal(machine.host, at, `->[${link}]: added`);
+  appendToJournal(machine.host, world.now, '->[10.0.0.7:6783] attempting connection');
+  expect(linkLog(machine).split('\n')).toEqual([
+    'weave-console-links 1',
+    `= link ${new Date(world.epoch + world.now).toISOString()} ${link.replace('|', ' ')}`,
+    'weave-console-links 1 end',
+    '',
+  ]);
 });
 
 it.each([

@@ -9,6 +9,7 @@ import { allHosts, type RunningChange } from '../../../source/cluster/cluster-vi
 import { whyListNotEditable } from '../../../source/host/files/environment-file.ts';
 import type { FileState, HostFacts, UnitFile } from '../../../source/host/host-facts.ts';
 import type { HostReading, PollResult } from '../../../source/host/host-state.ts';
+import type { IdentityRecord } from '../../../source/host/identity-record.ts';
 import type { HostAddress, HostConfig } from '../../../source/host/inventory.ts';
 import { parseVariables } from '../../../source/host/startup/read-setup.ts';
 import { unitText } from '../../../source/remote/unit.ts';
@@ -66,6 +67,7 @@ export const worldOf = (given: {
   /** The world that the console saw before. It remembers the members, reports and readings of that. */
   readonly earlier?: CheckContext;
   readonly change?: RunningChange;
+  readonly records?: readonly IdentityRecord[];
   /** Lets any of the hosts count as members, as before a cluster exists, or in the middle of a change of PEERS. */
   readonly anyMembers?: boolean;
   readonly saved?: SavedState;
@@ -88,7 +90,7 @@ export const worldOf = (given: {
       lastReading: state.lastReading ?? before?.lastReading ?? null,
     };
   });
-  const view = buildView('prod', hosts, { now, previous, change });
+  const view = buildView('prod', hosts, { now, previous, change, records: given.records });
   const [meant, members] = [Object.keys(looks), view.peers.map(({ id }) => id)];
   if (!given.anyMembers && `${members}` !== `${meant}`)
     throw new Error(`The members of this fixture are ${members}, and not ${meant}.`);

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
-import { built, sharedCache } from '../runner/programs.ts';
+import { built, sharedCache, sharedHome } from '../runner/programs.ts';
 
 /** How a run of the program ended. */
 export type Ran = {
@@ -20,8 +20,8 @@ export type Running = {
 
 /** No terminal, no agent, no colour switches of the machine that runs the tests. */
 const plainEnv = (extra: Readonly<Record<string, string>>): Record<string, string> => {
-  const { PATH = '', HOME = '' } = process.env;
-  return { PATH, HOME, LANG: 'C.UTF-8', ...sharedCache(), ...extra };
+  const { PATH = '' } = process.env;
+  return { PATH, HOME: sharedHome(), LANG: 'C.UTF-8', ...sharedCache(), ...extra };
 };
 
 /** Ends a program that hangs: a test must not wait for ever. */

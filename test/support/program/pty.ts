@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { spawn } from '@lydell/node-pty';
 import xterm from '@xterm/headless';
-import { built, sharedCache } from '../runner/programs.ts';
+import { built, sharedCache, sharedHome } from '../runner/programs.ts';
 
 /** The program in a real pseudo-terminal, seen through a real terminal emulator. */
 export type Screen = {
@@ -24,8 +24,8 @@ export type Screen = {
 
 /** Environment of a person's terminal: no CI variable, UTF-8, 256 colours. */
 const personEnv = (extra: Record<string, string>): Record<string, string> => {
-  const { PATH = '', HOME = '' } = process.env;
-  return { PATH, HOME, TERM: 'xterm-256color', LANG: 'C.UTF-8', ...sharedCache(), ...extra };
+  const { PATH = '' } = process.env;
+  return { PATH, HOME: sharedHome(), TERM: 'xterm-256color', LANG: 'C.UTF-8', ...sharedCache(), ...extra };
 };
 
 /** Starts `weave-console ARGS` at the given size. */

@@ -12,6 +12,7 @@ export const testPrograms = {
 
 export const programsLieIn = (folder: string): void => {
   process.env[variable] = folder;
+  process.env.XDG_STATE_HOME = folder;
 };
 
 export const areProgramsBuilt = (): boolean => existsSync(process.env[variable] ?? '');
@@ -22,6 +23,9 @@ export const built = (name: 'cli' | keyof typeof testPrograms): string => {
   if (folder === undefined) throw new Error('The programs are not built: see vitest.config.ts.');
   return join(folder, name === 'cli' ? 'dist' : '', `${name}.js`);
 };
+
+/** The home of the programs that tests start, so that what they remember stays out of the user's own. */
+export const sharedHome = (): string => process.env[variable] ?? '';
 
 /** All tests share the compiled code, and leave none in the user's home. */
 export const sharedCache = () => ({ XDG_CACHE_HOME: process.env[variable] ?? '' });

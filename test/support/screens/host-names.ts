@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { allHosts, type ClusterView } from '../../../source/cluster/cluster-view.ts';
 import { hostLabels } from '../../../source/cluster/describe/labels.ts';
+import { reviseIdentities } from '../../../source/cluster/identity/identities.ts';
 import type { Shown } from './scenes.ts';
 
 const NAME_FIELDS = ['nickname', 'hostname'];
@@ -13,9 +14,10 @@ const renamed = <T>(data: T, names: ReadonlyMap<string, string>): T => {
     if (value instanceof Map) return new Map([...value].map(([key, one]) => [key, copy(one)]));
     if (Object.getPrototypeOf(value) !== Object.prototype) return value;
     const fields = Object.fromEntries(Object.entries(value).map(([key, one]) => [key, copy(one, key)]));
-    return 'outside' in fields && 'quorum' in fields
-      ? { ...fields, labels: hostLabels(fields as ClusterView) }
-      : fields;
+    if (!('outside' in fields && 'quorum' in fields)) return fields;
+    const view = fields as ClusterView;
+    // The functions of the table still look at the hosts that it was built from.
+    return { ...view, identities: reviseIdentities(view.identities, {}), labels: hostLabels(view) };
   };
   const copy = (value: unknown, key = ''): unknown => {
     if (typeof value === 'string' && NAME_FIELDS.includes(key)) return names.get(value) ?? value;

@@ -110,6 +110,7 @@ export function sampleSession(first: Model): Session & {
     pollForChange: () => () => {},
     readLog: (id) => void asked.push(`log ${id}`),
     setChange: () => {},
+    addSightings: () => {},
     setLockState: () => {},
     readAgain: async () => {},
     trackTrafficTest: () => {},

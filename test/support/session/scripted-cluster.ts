@@ -2,7 +2,7 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../../source/host/inventory.ts';
 import type { Session } from '../../../source/session/model.ts';
 import type { HostPoller } from '../../../source/session/polling/polling.ts';
-import { openSession } from '../../../source/session/session.ts';
+import { openSession, type SessionParts } from '../../../source/session/session.ts';
 import { unknownLock } from '../../../source/ui/hooks/use-change.ts';
 import { initialUiState } from '../../../source/ui/ui-state.ts';
 import { facts } from '../cluster/host-state.ts';
@@ -17,7 +17,10 @@ const pollTime = 150;
 const readTime = 600;
 
 /** A session with scripted hosts and a clock that only the test moves. */
-export const scriptedCluster = (first: World) => {
+export const scriptedCluster = (
+  first: World,
+  { links, identityStore }: Pick<HostPoller, 'links'> & Pick<SessionParts, 'identityStore'> = {},
+) => {
   const time = fakeClock();
   const { clock } = time;
   let world = first;
@@ -38,6 +41,7 @@ export const scriptedCluster = (first: World) => {
         at: clock.now(),
       }),
       log: async () => ({ kind: 'there', lines: [] }),
+      links,
     };
   };
   const session = openSession({
@@ -51,6 +55,7 @@ export const scriptedCluster = (first: World) => {
     },
     clock,
     pollerOf,
+    identityStore,
     retryNow: () => {},
     close: async () => {},
   });

@@ -60,7 +60,7 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   const inventory = inventoryAt(configFile);
   const { parts, read } = await connect(inventory);
   onTestFinished(parts.close);
-  const view = () => pollOnce(inventory, parts.pollerOf, parts.clock, [h4]);
+  const view = () => pollOnce({ ...parts, inventory }, [h4]);
 
   /** What `weave-console plan` prints. */
   const plan = async ({ kind, target, args }: Change) => {

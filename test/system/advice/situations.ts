@@ -20,6 +20,7 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
   'waiting-for-quorum': ['tcp-refused: restart h3', 'awaiting-consensus: restart h3'],
   partition: ['owner-unreachable: fix the network'],
   'dead-peer': ['owner-unreachable: remove-dead h5'],
+  'two-dead-peers': ['owner-unreachable: remove-dead h4'],
   'stopped-peer': ['tcp-refused: restart h5'],
   drift: ['list-drift: sync h1', 'unit-not-enabled: sync h1', 'list-drift: sync h1'],
   'not-uniform': ['not-uniform: adopt'],

@@ -53,11 +53,23 @@ describe.concurrent('a person at the keyboard', () => {
     expect(environmentFile(demo, '127.77.0.13') ?? '').not.toContain('127.77.0.1');
   });
 
+  it('removes two peers that died at once, one after the other', fullOnly, async (test) => {
+    const { demo, screen } = await begin(test, { scenario: 'two-dead-peers' });
+    for (const host of ['h4', 'h5']) {
+      await screen.until(new RegExp(`D +remove dead ${host}`));
+      screen.type('D');
+      await walk(screen, { warning: /refuses SSH|is stopped/ });
+      screen.type(keys.esc);
+    }
+    await screen.until(/quorum ok: 3 of 3/);
+    await expectPeers(demo, 1, 2, 3);
+  });
+
   it('removes a dead peer, and resets it when it comes back with its old data', fullOnly, async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'dead-peer' });
     await screen.until(/D +remove dead[\s\S]*▸ \S+ +✖ down/);
     screen.type('D');
-    await walk(screen, { warning: /only missing peer|refuses SSH/ });
+    await walk(screen, { warning: /refuses SSH/ });
     await screen.until(/quorum ok: 4 of 4/);
     await expectPeers(demo, 1, 2, 3, 4);
     await demo.faults.run('boot h5');
@@ -76,7 +88,12 @@ describe.concurrent('a person at the keyboard', () => {
       onTestFinished(() => screen.kill('SIGTERM'));
       await screen.until(/D +remove dead[\s\S]*▸ h4 +✖ down/);
       screen.type('D');
-      const { steps } = await walk(screen, { warning: /only missing peer|refuses SSH/ });
+      // The file has no record of who h4 was.
+      await screen.until(/m +choose which peer/);
+      screen.type('m');
+      await screen.until(/\(h4\)[\s\S]*enter/);
+      screen.type('\r');
+      const { steps } = await walk(screen, { warning: /refuses SSH/ });
       await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
       screen.type('q');
       expect(await screen.until(/No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --since/)).toMatch(

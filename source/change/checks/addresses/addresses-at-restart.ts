@@ -15,7 +15,7 @@ import {
   warn,
   withCommands,
 } from '../check.ts';
-import { hostCheck, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { hostCheck, identitiesOf, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { unitResetsWeave } from '../network/containers.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
 
@@ -56,16 +56,14 @@ export const maxReportedAddressCount = (
   id: HostAddress,
   others: readonly HostAddress[],
 ): number | null => {
-  const { report: hostReport, facts } = lookUpHost(context, id);
-  const name = hostReport?.name ?? weavePeerName(context, id);
-  const belongsToHost = (owner: string, nickname: string): boolean => {
-    if (name !== null) return owner === name;
-    // A peer's nickname is its host name by default.
-    return nickname !== '' && nickname === facts?.hostname;
-  };
+  // A guess counts here, since it can only make the caller more careful.
+  const name =
+    lookUpHost(context, id).report?.name ??
+    weavePeerName(context, id) ??
+    identitiesOf(context).peerOf(id)?.name;
   const sums = answeringPeerReports(context, [id, ...others]).map(({ report }) =>
     ringEntries(report)
-      .filter(({ owner, nickname }) => belongsToHost(owner, nickname))
+      .filter(({ owner }) => owner === name)
       .reduce((sum, { size }) => sum + size, 0),
   );
   return sums.length === 0 ? null : Math.max(...sums);

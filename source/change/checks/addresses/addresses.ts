@@ -1,7 +1,7 @@
 import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { findOldNames, type OldName } from '../../../cluster/identity/old-names.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
-import { findOldNames, type OldName } from '../../../cluster/members/old-names.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   countOwnedAddresses,

@@ -73,7 +73,7 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
     const { report } = lookUpHost(context, executor);
     if (report === null)
       return msg`${hostRef(executor)} must run rmpeer, and no other peer. Wait until it answers.`;
-    if (report.name === nameToRemove(context, id, others))
+    if (report.name === nameToRemove(context, id))
       return msg`${hostRef(executor)} has the same peer name as ${hostRef(id)}.`;
     const reports = answeringPeerReports(context, others);
     const otherSide = groupByOwnership(reports).sides.find(
@@ -96,7 +96,7 @@ const executorCanRunRmpeer = (id: HostAddress, others: readonly HostAddress[]): 
 const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('tokens', msg`All agree on the addresses of ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
-      const name = nameToRemove(context, id, others);
+      const name = nameToRemove(context, id);
       // `deadPeerNameKnown` reports a missing name.
       if (name === null) return null;
       const refusing = reports.some(({ report }) => hasFault(report, 'ring-conflict'));
@@ -112,7 +112,7 @@ const agreeOnDeadPeerRanges = (id: HostAddress, others: readonly HostAddress[]):
 export const deadPeerOwnsAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('in-ring', msg`${hostRef(id)} owns addresses`, (context) =>
     checkAvailableReports(context, others, (reports) => {
-      const name = nameToRemove(context, id, others);
+      const name = nameToRemove(context, id);
       const seeingNoRanges = reports.filter(
         ({ report }) => name === null || formatOwnedRanges(report, name).length === 0,
       );

@@ -1,8 +1,10 @@
 import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import type { Millis } from '../../../base/time.ts';
+import { formatPeerRef } from '../../../cluster/describe/identity.ts';
+import { isProof } from '../../../cluster/identity/evidence.ts';
+import { findOldNames } from '../../../cluster/identity/old-names.ts';
 import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners.ts';
-import { findOldNames } from '../../../cluster/members/old-names.ts';
 import { isIp } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { assessLiveness, type Liveness } from '../../../host/peer-state.ts';
@@ -23,13 +25,7 @@ import {
 } from '../check.ts';
 import { acceptedAbsentPeers, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
-import {
-  findDeadPeerName,
-  findUnidentifiedOwners,
-  formatPeerRef,
-  nameToRemove,
-  peerNameUnused,
-} from './dead-peer-name.ts';
+import { findDeadPeerName, findUnidentifiedOwners, nameToRemove, peerNameUnused } from './dead-peer-name.ts';
 
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
 // `weave rmpeer`. Weave also runs that for a living peer, whose addresses then have two owners for good. So nearly all
@@ -130,10 +126,11 @@ const findPeerBesides = (
 export const noPeerSeesDeadHost = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('unseen', msg`No other peer sees ${hostRef(id)}`, (context) =>
     checkAvailableReports(context, others, (reports) => {
-      const deadName = findDeadPeerName(context, id, others);
+      const deadName = findDeadPeerName(context, id);
       const unidentifiedPeer = findPeerBesides(context, reports, others);
-      // We would recognize the host in the reports by a peer name that is no guess, or by its IP address in a link.
-      const wouldRecognizeHost = deadName.kind === 'known' && (deadName.sure || isIp(id));
+      // We would recognize the host in the reports by a peer name that is proved, or by its IP address in a link.
+      const wouldRecognizeHost =
+        deadName.kind === 'known' && (!deadName.evidence || isProof(deadName.evidence) || isIp(id));
       if (unidentifiedPeer && !wouldRecognizeHost) {
         const advice = 'If so, it is alive: fix SSH first.';
         return msg`The others see ${formatPeerRef(unidentifiedPeer)}, which may be ${hostRef(id)}. ${advice}`;
@@ -183,7 +180,9 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
  */
 export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('strangers', 'No other owner of addresses is missing', (context) => {
-    const dead = nameToRemove(context, id, others);
+    // One of them may be the dead peer itself, which `deadPeerNameKnown` asks about first.
+    if (findDeadPeerName(context, id).kind === 'unknown') return null;
+    const dead = nameToRemove(context, id);
     const missing = findUnidentifiedOwners(context, others, id).filter(({ name }) => name !== dead);
     if (missing.length === 0) return null;
     const advice = 'Accept only if weave is stopped there.';

@@ -1,7 +1,12 @@
-import { hostRef, msg } from '../../../base/text/message.ts';
-import { findUnreachableOwners, type HostReport } from '../../../cluster/ipam/owners.ts';
-import { findOldNames } from '../../../cluster/members/old-names.ts';
-import { isIpv4 } from '../../../host/address.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { describeEvidence, describeOwner, formatPeerRef } from '../../../cluster/describe/identity.ts';
+import { type Evidence, isEvidenceSource, isProof } from '../../../cluster/identity/evidence.ts';
+import { findOldNames } from '../../../cluster/identity/old-names.ts';
+import {
+  findUnreachableOwners,
+  type HostReport,
+  type UnreachableOwner,
+} from '../../../cluster/ipam/owners.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { isPeerName } from '../../../remote/weave.ts';
 import { type PeerName, type PeerRef, ringEntries } from '../../../weave/peer-report.ts';
@@ -13,23 +18,25 @@ import {
   inconclusive,
   mandatoryCheck,
   mandatoryCheckOn,
+  onlyInPlan,
+  unreadResult,
   warn,
 } from '../check.ts';
-import { lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { identitiesOf, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports } from '../reports.ts';
 
-// `weave rmpeer` takes a peer name, such as `82:93:65:46:db:ca`, and a dead host can't be asked for its own. This file
-// works it out from the remaining peers (`others`). Their ring, the table of who owns which addresses, has each owner's
-// peer name and nickname (by default its host name). `id` is the dead host's address, or already a peer name.
+// `weave rmpeer` takes a peer name, such as `82:93:65:46:db:ca`, and the wrong one gives the addresses of another peer
+// a second owner. `id` is the dead host's address, or already a peer name. `others` are the remaining peers.
 
-/**
- * The result of looking for a dead host's peer name. `none` means that the host owns no addresses. `sure` is false if
- * the name is a guess: that of the only unreachable owner.
- */
+/** The option by which a person chooses the peer name, and its value for a host that owns no addresses. */
+export const PEER_NAME_OPTION = '--peer-name';
+export const NO_PEER = 'none';
+
+/** `none`: the host owns no addresses. `evidence` is missing if an earlier release has saved the name. */
 type DeadPeerName =
-  | { readonly kind: 'known'; readonly ref: PeerRef; readonly sure: boolean }
+  | { readonly kind: 'known'; readonly ref: PeerRef; readonly evidence?: Evidence }
   | { readonly kind: 'none' }
-  | { readonly kind: 'unknown'; readonly candidates: readonly PeerRef[] };
+  | { readonly kind: 'unknown' };
 
 /** Returns the unreachable owners of addresses whose peer name is not known to belong to `id` or one of `others`. */
 export const findUnidentifiedOwners = (
@@ -43,77 +50,81 @@ export const findUnidentifiedOwners = (
   );
 };
 
-/** Returns a host name without its domain, such as `h5` for `h5.example.org`. An IPv4 address stays as it is. */
-const withoutDomain = (address: string): string =>
-  isIpv4(address) ? address : address.replace(/[.:].*$/, '');
-
-/** Looks for a host that never answered among the unidentified owners of addresses: by nickname, or by elimination. */
-function findAmongUnidentifiedOwners(
-  context: CheckContext,
-  id: HostAddress,
-  others: readonly HostAddress[],
-): DeadPeerName {
-  const candidates = findUnidentifiedOwners(context, others, id);
-  const sshHost = lookUpHost(context, id).state?.peer.host ?? '';
-  const hostnames = [id, sshHost].map(withoutDomain);
-  const [match, ...furtherMatches] = candidates.filter(({ nickname }) => hostnames.includes(nickname));
-  if (match !== undefined && furtherMatches.length === 0) return { kind: 'known', ref: match, sure: true };
-
-  if (candidates.length > 1) return { kind: 'unknown', candidates };
-  // An unreachable owner might also be another member whose peer name is not known.
-  if (others.some((other) => weavePeerName(context, other) === null)) return { kind: 'unknown', candidates };
-  const [onlyCandidate] = candidates;
-  if (onlyCandidate === undefined) return { kind: 'none' };
-  return { kind: 'known', ref: onlyCandidate, sure: false };
+/** Returns the name that the pre-check has saved; undefined until it has. */
+export function savedDeadPeerName({ saved }: Pick<CheckContext, 'saved'>): DeadPeerName | undefined {
+  const { peerName: name, nickname, nameSource: source, nameDate: wall } = removalState.read(saved);
+  if (name === undefined) return undefined;
+  if (name === null) return { kind: 'none' };
+  const evidence = source && isEvidenceSource(source) ? { source, wall } : undefined;
+  return { kind: 'known', ref: { name, nickname: nickname ?? '' }, evidence };
 }
 
-/**
- * Finds the peer name of a dead host, from the saved state or from earlier reports. If the host never answered this
- * console, it takes the unreachable owner of addresses that has its host name, or else the only unreachable owner.
- */
-export const findDeadPeerName = (
-  context: CheckContext,
-  id: HostAddress,
-  others: readonly HostAddress[],
-): DeadPeerName => {
-  const { peerName: savedName, nickname: savedNickname } = removalState.read(context.saved);
-  // Null was saved for a host that owns no addresses. Undefined means that nothing is saved yet.
-  if (savedName === null) return { kind: 'none' };
-  if (savedName !== undefined)
-    return { kind: 'known', ref: { name: savedName, nickname: savedNickname ?? '' }, sure: true };
-
-  const { nickname: reportedNickname } = lookUpHost(context, id);
-  const name = isPeerName(id) ? id : weavePeerName(context, id);
-  if (name !== null) {
-    const entries = answeringPeerReports(context, others).flatMap(({ report }) => ringEntries(report));
-    const inRing = entries.find((entry) => entry.owner === name && entry.nickname);
-    const nickname = reportedNickname || inRing?.nickname || '';
-    return { kind: 'known', ref: { name, nickname }, sure: true };
+/** Finds the peer name of a dead host, in the saved state or else in the table of identities. A guess is no answer. */
+export const findDeadPeerName = (context: CheckContext, id: HostAddress): DeadPeerName => {
+  const saved = savedDeadPeerName(context);
+  if (saved !== undefined) return saved;
+  const { peerOf, unclaimedOwners } = identitiesOf(context);
+  if (isPeerName(id)) {
+    const owner = findUnreachableOwners(context.view.reports).find(({ name }) => name === id);
+    return { kind: 'known', ref: { name: id, nickname: owner?.nickname ?? '' } };
   }
-
-  return findAmongUnidentifiedOwners(context, id, others);
+  const peer = peerOf(id);
+  const hasChosenNone = removalState.read(context.saved).chosenName === null;
+  if (hasChosenNone && (peer === null || !isProof(peer.evidence))) return { kind: 'none' };
+  if (peer !== null && peer.evidence.source !== 'guess')
+    return { kind: 'known', ref: { name: peer.name, nickname: peer.nickname }, evidence: peer.evidence };
+  return { kind: unclaimedOwners().length === 0 ? 'none' : 'unknown' };
 };
 
 /** Returns the peer name to pass to rmpeer. Returns null if it is unknown, or if no owner of addresses is missing. */
-export const nameToRemove = (
-  context: CheckContext,
-  id: HostAddress,
-  others: readonly HostAddress[],
-): PeerName | null => {
-  const found = findDeadPeerName(context, id, others);
+export const nameToRemove = (context: CheckContext, id: HostAddress): PeerName | null => {
+  const found = findDeadPeerName(context, id);
   return found.kind === 'known' ? found.ref.name : null;
 };
 
-/** Formats a peer name with its nickname: `82:93:65:46:db:ca (h5)`. */
-export const formatPeerRef = ({ name, nickname }: PeerRef): string =>
-  nickname === '' ? name : `${name} (${nickname})`;
+/** Says which peer a dead host is, and how that is known. Returns null if it is not known. */
+export const describeDeadPeerName = (id: HostAddress, found: DeadPeerName | undefined): Message | null =>
+  found?.kind === 'known' && found.evidence
+    ? msg`${hostRef(id)} is the peer ${formatPeerRef(found.ref)}, ${describeEvidence(found.evidence)}.`
+    : null;
 
-function unknownNameIssue(id: HostAddress, candidates: readonly PeerRef[]): CheckIssue {
-  const which = candidates.map(formatPeerRef).join(', ');
-  const choices = which === '' ? '' : `: one of ${which}`;
-  return inconclusive(
-    msg`Which peer name ${hostRef(id)} has is not known${choices}. Bring back the other missing peers first.`,
+/** Returns the peers among which a person may choose: the missing owners that no host is proved to be. */
+export function peerNameCandidates(context: CheckContext, id: HostAddress): readonly UnreachableOwner[] {
+  const { peerOf, byPeer } = identitiesOf(context);
+  const evidence = peerOf(id)?.evidence;
+  if (isPeerName(id) || (evidence && isProof(evidence))) return [];
+  return findUnreachableOwners(context.view.reports).filter((owner) => {
+    const host = byPeer(owner);
+    return host.id === null || !isProof(host.evidence);
+  });
+}
+
+function unknownNameIssue(context: CheckContext, id: HostAddress): CheckIssue {
+  const guess = identitiesOf(context).peerOf(id)?.name;
+  const candidates = peerNameCandidates(context, id).map(
+    (owner) => `${describeOwner(context.view, owner)}${owner.name === guess ? ', the likeliest' : ''}`,
   );
+  const problem = msg`Nothing on record says which peer ${hostRef(id)} is, and rmpeer for another one can't be undone.`;
+  return {
+    ...inconclusive(
+      msg`${problem} Choose it by ${PEER_NAME_OPTION} with its name or nickname, or with "${NO_PEER}" if it is none of these:`,
+    ),
+    details: candidates,
+  };
+}
+
+/** Returns why the name that a person chose is not used; null if it is, or if nobody chose one. */
+function refusedChoice(context: CheckContext, id: HostAddress, found: DeadPeerName): Message | null {
+  const { chosenName } = removalState.read(context.saved);
+  if (chosenName === undefined || chosenName === (found.kind === 'known' ? found.ref.name : null))
+    return null;
+  if (found.kind === 'known') {
+    const known = describeDeadPeerName(id, found) ?? `${id} is a peer name already.`;
+    return msg`${known} Leave out ${PEER_NAME_OPTION}.`;
+  }
+  const owner = identitiesOf(context).byPeer({ name: chosenName ?? '', nickname: '' });
+  if (owner.id === null) return `${chosenName} owns no addresses any more. Leave out ${PEER_NAME_OPTION}.`;
+  return msg`${chosenName} is ${hostRef(owner.id)}, ${describeEvidence(owner.evidence)}. To remove that one: ${consoleCommand('remove-dead', hostRef(owner.id))}.`;
 }
 
 /** Returns why rmpeer would refuse this peer's name, or take it for another peer; null if it would do neither. */
@@ -132,26 +143,37 @@ function whyRmpeerCannotUse(ref: PeerRef, reports: readonly HostReport[]): strin
   return `Peer ${namesake.name} has the nickname ${ref.name}, so rmpeer would hit it instead. ${advice}`;
 }
 
+/** Returns the warning for a name that a later event may have made wrong; null if none can have. */
+function warnOfWeakEvidence(context: CheckContext, id: HostAddress, found: DeadPeerName): CheckIssue {
+  const evidence = found.kind === 'known' ? found.evidence : undefined;
+  const wasAccepted = savedDeadPeerName(context) !== undefined;
+  if (wasAccepted || !evidence || isProof(evidence) || evidence.source === 'choice') return null;
+  const condition =
+    evidence.source === 'nickname'
+      ? 'no other machine of this cluster has had that name'
+      : 'the host was not reinstalled or replaced since';
+  return warn(msg`${describeDeadPeerName(id, found) ?? ''} Accept if ${condition}.`);
+}
+
 /**
- * Checks that the dead host's peer name is known, because a wrong name may belong to a living peer. Also checks that
- * no other peer has that name as its nickname, because rmpeer looks for nicknames first.
+ * Checks that the dead host's peer name is known, and that no other peer has that name as its nickname, because rmpeer
+ * looks for nicknames first. A finding offers the removal even if this fails, since the plan lets a person choose.
  */
 export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[]): Check =>
-  mandatoryCheck('name', msg`The peer name of ${hostRef(id)} is known`, (context) =>
-    checkAvailableReports(context, others, (reports) => {
-      const found = findDeadPeerName(context, id, others);
-      if (found.kind === 'none')
-        return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
-      if (found.kind === 'unknown') return unknownNameIssue(id, found.candidates);
-      const { ref, sure } = found;
-      const refusal = whyRmpeerCannotUse(ref, reports);
-      if (refusal !== null) return refusal;
-      if (sure) return null;
-      const advice = 'Accept if no other host of this cluster is off.';
-      return warn(
-        msg`${hostRef(id)} never answered this console, so its peer name is a guess: ${formatPeerRef(ref)} is the only missing peer. ${advice}`,
-      );
-    }),
+  onlyInPlan(
+    mandatoryCheck('name', msg`The peer name of ${hostRef(id)} is known`, (context) =>
+      checkAvailableReports(context, others, (reports) => {
+        if (context.view.awaitsRecords && savedDeadPeerName(context) === undefined)
+          return unreadResult("Weave's logs on the other peers were not read yet.");
+        const found = findDeadPeerName(context, id);
+        const refusal = refusedChoice(context, id, found);
+        if (refusal !== null) return refusal;
+        if (found.kind === 'none')
+          return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
+        if (found.kind === 'unknown') return unknownNameIssue(context, id);
+        return whyRmpeerCannotUse(found.ref, reports) ?? warnOfWeakEvidence(context, id, found);
+      }),
+    ),
   );
 
 /** Checks that no host has this old peer name, not even a stopped one: it would come back with the name in its data. */

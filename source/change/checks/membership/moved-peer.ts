@@ -1,7 +1,7 @@
 import { listHosts, listNames } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
+import { selfConnectionAddresses } from '../../../cluster/identity/address-index.ts';
 import { findUnreachableOwners, type HostReport } from '../../../cluster/ipam/owners.ts';
-import { selfConnectionAddresses } from '../../../cluster/members/entry-resolver.ts';
 import { hostPart } from '../../../host/address.ts';
 import type { AddressChange, HostAddress } from '../../../host/inventory.ts';
 import {

@@ -7,9 +7,9 @@ import {
   type Message,
   msg,
 } from '../../../base/text/message.ts';
+import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
-import { findUnidentifiedHosts } from '../../../cluster/members/unidentified-hosts.ts';
 import {
   findUnconfiguredPeers,
   hasNoFullList,
@@ -79,17 +79,9 @@ export const peerListWithout = (
   return [...list.filter((_, index) => hosts[index] !== removed), ...missing];
 };
 
-/**
- * Says that PEERS has `entries` that match no host. One may be a host that the config has under another
- * address, which can't be found out while that host is unreadable.
- */
 const describeUnconfigured = ({ view }: CheckContext, entries: readonly string[]): Message => {
-  const unidentified = findUnidentifiedHosts(view);
-  const problem = msg`PEERS names ${listHosts(entries)}, which the config here doesn't have.`;
-  if (unidentified.length === 0) return msg`${problem} Add it there first.`;
-  const advice =
-    'If so, name only one peer with --peers, or give the host both "address" (as in PEERS) and "host" (for SSH) in the config. If not, add it there first.';
-  return msg`${problem} That may be ${listHosts(unidentified)}, which can't be read. ${advice}`;
+  const advice = doubtAboutUnmatchedEntries(view, 'add it there first') ?? 'Add it there first.';
+  return msg`PEERS names ${listHosts(entries)}, which the config here doesn't have. ${advice}`;
 };
 
 /**

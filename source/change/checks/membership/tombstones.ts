@@ -97,7 +97,7 @@ const findEarlierTombstones = (
   others: readonly HostAddress[],
   run: string,
 ) => {
-  const name = nameToRemove(context, id, others);
+  const name = nameToRemove(context, id);
   const marksByHost = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
   const earlier = [...marksByHost].flatMap(([on, all]) =>
     all

@@ -1,7 +1,7 @@
 import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
-import { findUnidentifiedHosts } from '../../../cluster/members/unidentified-hosts.ts';
+import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
@@ -23,19 +23,13 @@ import { describeMove } from '../membership/absent-peer.ts';
 /** Returns an unknown result if there are no facts of the host, and null otherwise. */
 const issueIfNotRead = (context: CheckContext, id: HostAddress) => checkHostFacts(context, id, () => null);
 
-/**
- * Returns the issue for entries of PEERS that match no host of the config. If SSH and weave use different networks, a
- * host that has never answered can't be matched to its entry, so the config may be right after all.
- */
 const issueForUnmatchedPeers = ({ view }: CheckContext, consequence: string) => {
   const unmatched = view.missingInConfig.hosts.filter((id) => !view.elsewhere.has(id));
   if (unmatched.length === 0) return null;
   const subject = hostsWithVerb(unmatched, 'is', 'are');
-  const silentHosts = findUnidentifiedHosts(view);
-  if (silentHosts.length === 0)
-    return msg`${subject} in PEERS, but not in the config here. ${consequence} Correct the config or PEERS first.`;
-  const doubt = msg`${listHosts(silentHosts)} can't be read, and may be the same under another address.`;
-  return msg`${subject} in PEERS, but not among the hosts that answer. ${consequence} ${doubt} If so, bring it back or fix SSH first. If not, correct the config or PEERS.`;
+  const advice =
+    doubtAboutUnmatchedEntries(view, 'correct the config or PEERS') ?? 'Correct the config or PEERS first.';
+  return msg`${subject} in PEERS, but not in the config here. ${consequence} ${advice}`;
 };
 
 /**

@@ -59,7 +59,7 @@ export const restoreAddressChoice = (saved: SavedState): AddressChoice | undefin
   return { addresses, network: network ?? undefined };
 };
 
-/** The parameters of `add` and `replace`. */
+/** The parameters of `add`. */
 export const joinParams: ParamsSpec<AddressChoice> = {
   args: {
     address: {

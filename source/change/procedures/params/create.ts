@@ -131,9 +131,7 @@ const findOutsideHost = async ({ from }: Arguments, lookups: Lookups): Promise<H
   // A caller that can't connect to hosts outside the cluster passes no `reachHost`.
   if (!reachHost) return undefined;
   const { host: name } = parseDestination(from);
-  const isInCluster = allHosts(view).some(({ peer, lastReading }) =>
-    [peer.address, peer.host, lastReading?.facts.hostname].includes(name),
-  );
+  const isInCluster = view.identities.byWord(name).kind !== 'unknown';
   if (isInCluster) return undefined;
   const host = await reachHost(from);
   const reading = await readHost(host, {});

@@ -3,7 +3,6 @@ import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import { allHosts, type ClusterView } from '../../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../../cluster/describe/peer-status.ts';
 import { ownAddressesOf } from '../../../cluster/members/cluster-address.ts';
-import { createEntryResolver } from '../../../cluster/members/entry-resolver.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { findMoves, isListed, listedAddresses, type Move } from '../../../cluster/members/moves.ts';
 import { hostPart, isHostIp, isIp, rangesOverlap } from '../../../host/address.ts';
@@ -130,7 +129,7 @@ function identifyPeer(
   { from, to }: AddressChange,
   detectedMove: Move | undefined,
 ) {
-  const hostOf = createEntryResolver(allHosts(view));
+  const { hostOf } = view.identities;
   const hostAtOld = detectedMove?.host ?? hostOf(from);
   const hostAtNew = hostOf(to);
   const peerNameOf = (id: HostAddress | null) => view.peers.find((peer) => peer.id === id)?.name ?? null;

@@ -21,10 +21,12 @@ export const restartParams: ParamsSpec<{ readonly pauseForReboot: boolean }> = {
 };
 
 /** Returns the choice in the plan of a restart, which adds or drops the wait for work on the host. */
-export const maintenanceChoice = (pauseForReboot: boolean): Checklist['choice'] => ({
-  does: pauseForReboot
-    ? 'only restart weave, without waiting'
-    : 'keep weave stopped while you patch or reboot the host',
-  label: pauseForReboot ? 'restart only' : 'maintenance',
-  args: { maintenance: !pauseForReboot },
-});
+export const maintenanceChoice =
+  (pauseForReboot: boolean): Checklist['choice'] =>
+  () => ({
+    does: pauseForReboot
+      ? 'only restart weave, without waiting'
+      : 'keep weave stopped while you patch or reboot the host',
+    label: pauseForReboot ? 'restart only' : 'maintenance',
+    args: { maintenance: !pauseForReboot },
+  });

@@ -1,14 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { buildProcedure } from '../../../../source/change/build-procedure.ts';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
-import { procedures } from '../../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { optionalReason } from '../../../../source/change/steps/step.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';
 import { weaveRmpeer } from '../../../../source/remote/tombstones.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
-import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import {
   factsOf,
   fileOf,
@@ -23,7 +20,6 @@ import {
   stepOf,
   traced,
   unitOf,
-  worldOf,
 } from '../../../support/cluster/world.ts';
 import { textOf } from '../../../support/plans/messages.ts';
 import {
@@ -62,9 +58,11 @@ const marking = (name: string, marks: readonly Tombstone[], given: Given = {}): 
 /** Two peers of a real cluster in which h5 was dead. */
 const before = worldAt('11-rmpeer/a-h5-dead', members);
 type Changes = NonNullable<Parameters<typeof before>[0]>;
+const logged = { source: 'log', name: NAME, nickname: 'h5', addresses: [host('h5')], wall: 1000 } as const;
 const dead = ({ reports, hosts, ...given }: Changes = {}, world = before): CheckContext =>
   world({
     last: {},
+    records: [logged],
     ...given,
     reports: { h5: 'timeout', ...reports },
     hosts: { h5: notInspected('h5'), ...hosts },
@@ -87,6 +85,8 @@ it('notes what nobody can read later', () => {
     list: [host('h1'), host('h2')],
     name: [NAME],
     nickname: ['h5'],
+    'name-source': ['log'],
+    'name-date': ['1000'],
     word: ['h5'],
     executor: [host('h1')],
     owned: ['10.43.0.0 65536 v2'],
@@ -377,29 +377,15 @@ it.each<[string, CheckContext['unlocked'], Tombstone, RegExp]>([
 });
 
 describe('the name of a peer that never answered here', () => {
-  const both = (change: (report: PeerReport) => PeerReport) => dead({ reports: { h1: change, h2: change } });
+  const both = (change: (report: PeerReport) => PeerReport, records: Changes['records'] = []) =>
+    dead({ reports: { h1: change, h2: change }, records });
 
-  it('is accepted by a person if no other owner is missing, and never guessed between two', () => {
-    expect(issues(remove, 'preflight', dead())).toBe('warn name !');
-    expect(issues(remove, 'preflight', dead({ last: { [host('h5')]: returned } }))).toBe('');
+  it('is taken from a record, and never from a guess', () => {
+    expect(issues(remove, 'preflight', dead())).toBe('');
+    expect(issues(remove, 'preflight', both(missingH4, [logged]))).not.toContain(' name ');
+    expect(issues(remove, 'preflight', dead({ records: [], last: { [host('h5')]: returned } }))).toBe('');
+    expect(issues(remove, 'preflight', dead({ records: [] }))).toContain('unknown name !');
     expect(issues(remove, 'preflight', both(missingH4))).toContain('unknown name !');
-  });
-
-  it('is known by its host name', () => {
-    const target = inventoryPeer({ address: 'h5.example' });
-    const change = buildProcedure(procedures['reclaim-peer'], [peer('h1'), peer('h2'), target], target, 'r1');
-    const reports = Object.fromEntries(
-      ['h1', 'h2'].map((name) => [host(name), missingH4(traced('11-rmpeer/a-h5-dead', name))]),
-    );
-    const named = fileOf([`PEERS="${host('h1')} ${host('h2')} h5.example"`]);
-    const context = worldOf({
-      looks: { ...reports, 'h5.example': 'timeout' },
-      readings: ['h1', 'h2'].map((name) => inspectionOf(name, { file: named })),
-    });
-    expect(stepOf(change, 'preflight').saveState?.(context)).toMatchObject({
-      name: [NAME],
-      nickname: ['h5'],
-    });
   });
 
   it('is not needed if it owns nothing: then only PEERS changes', () => {
@@ -414,7 +400,7 @@ describe('the name of a peer that never answered here', () => {
     const word = (context: CheckContext) =>
       stepOf(remove, 'evidence', stepOf(remove, 'preflight').saveState?.(context)).confirmWord;
     expect(word(dead())).toBe('h5');
-    expect(word(both(ownedByDead({ nickname: 'h2' })))).toBe(host('h5'));
+    expect(word(dead({ records: [{ ...logged, nickname: 'h2' }] }))).toBe(host('h5'));
   });
 });
 

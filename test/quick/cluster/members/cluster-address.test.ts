@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { joinCluster } from '../../../../source/change/steps/join.ts';
 import { buildView } from '../../../../source/cluster/build-view.ts';
+import { locateHosts } from '../../../../source/cluster/identity/locate-hosts.ts';
 import { findAddressIn, findClusterAddress } from '../../../../source/cluster/members/cluster-address.ts';
-import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
 import { chooseNewEntry, listEntryFor } from '../../../../source/cluster/members/list-entries.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import { withNewPeer } from '../../../../source/host/inventory.ts';
@@ -179,7 +179,9 @@ it.each([
     ...(peersOf('two networks')[at] as HostState),
     peer: inventoryPeer({ address }),
   }));
-  expect(createEntryResolver([...up, hostState('192.168.0.3', silent())])('10.0.0.3')).toBe(expected);
+  expect(locateHosts({ hosts: [...up, hostState('192.168.0.3', silent())] }).hostOf('10.0.0.3')).toBe(
+    expected,
+  );
 });
 
 it('a peer that is down is also found by its number if PEERS has names', () => {
@@ -196,7 +198,9 @@ it('a peer that is down is also found by its number if PEERS has names', () => {
       lastReading: reading.kind === 'facts' ? reading : null,
     });
   });
-  expect(createEntryResolver([...up, hostState('192.168.0.3', silent())])('db3')).toBe('192.168.0.3');
+  expect(locateHosts({ hosts: [...up, hostState('192.168.0.3', silent())] }).hostOf('db3')).toBe(
+    '192.168.0.3',
+  );
 });
 
 it.each([

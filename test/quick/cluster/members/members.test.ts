@@ -3,7 +3,7 @@ import { runningChange } from '../../../../source/change/procedures/index.ts';
 import { buildView } from '../../../../source/cluster/build-view.ts';
 import type { ClusterView, RunningChange } from '../../../../source/cluster/cluster-view.ts';
 import { describeQuorum } from '../../../../source/cluster/describe/peer-status.ts';
-import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
+import { locateHosts } from '../../../../source/cluster/identity/locate-hosts.ts';
 import { listedMembers } from '../../../../source/cluster/members/listed-members.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
@@ -167,12 +167,14 @@ it.each([
   ['10.0.0.99', null],
 ])('the entry %s in PEERS means %s', (entry, id) => {
   const resolvedByA = { 'a.example': '127.0.1.1', 'b.example': address(1), 'x.example': address(1) };
-  const hostOf = createEntryResolver([
-    read(address(0), { hostname: 'a', ...resolving(resolvedByA) }),
-    read(address(1), { hostname: 'b', ...resolving({ 'a.example': address(0), 'x.example': address(2) }) }),
-    read(address(2), { hostname: 'same' }),
-    read(address(3), { hostname: 'same' }),
-  ]);
+  const { hostOf } = locateHosts({
+    hosts: [
+      read(address(0), { hostname: 'a', ...resolving(resolvedByA) }),
+      read(address(1), { hostname: 'b', ...resolving({ 'a.example': address(0), 'x.example': address(2) }) }),
+      read(address(2), { hostname: 'same' }),
+      read(address(3), { hostname: 'same' }),
+    ],
+  });
   expect(hostOf(entry)).toBe(id);
 });
 

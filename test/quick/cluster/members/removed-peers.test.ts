@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../../../source/cluster/build-view.ts';
-import { createEntryResolver } from '../../../../source/cluster/members/entry-resolver.ts';
+import { locateHosts } from '../../../../source/cluster/identity/locate-hosts.ts';
 import { findRemovedPeers, hasStaleData } from '../../../../source/cluster/members/removed-peers.ts';
 import { collectFindings, describeHealth } from '../../../../source/findings/index.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
@@ -36,7 +36,9 @@ const marked = (
   return { ...host, reading, lastReading: reading.kind === 'facts' ? reading : null };
 };
 const removed = (...hosts: readonly HostState[]) =>
-  findRemovedPeers(hosts, createEntryResolver(hosts)).map(({ run, marked }) => `${run} ${marked.join(' ')}`);
+  findRemovedPeers(hosts, locateHosts({ hosts }).hostOf).map(
+    ({ run, marked }) => `${run} ${marked.join(' ')}`,
+  );
 
 describe('removed peers', () => {
   const [one, two] = traceWatches('11-rmpeer/b-after', ['h1', 'h2']) as [HostState, HostState];

@@ -36,7 +36,7 @@ const pollWithSlowHosts = async (view: ClusterView, slow: readonly string[]) => 
       log: () => Promise.reject(new Error('not asked')),
     };
   };
-  const polled = pollOnce(inventoryOf(...hosts.map(({ peer }) => peer)), pollerOf, clock);
+  const polled = pollOnce({ inventory: inventoryOf(...hosts.map(({ peer }) => peer)), pollerOf, clock });
   await advance(4000);
   return polled;
 };

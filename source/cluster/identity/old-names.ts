@@ -3,7 +3,7 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { configuredPeerName } from '../../host/startup/startup-settings.ts';
 import type { PeerRef } from '../../weave/peer-report.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { findUnreachableOwners, reportsSeeingPeer, type UnreachableOwner } from '../ipam/owners.ts';
+import { reportsSeeingPeer, type UnreachableOwner } from '../ipam/owners.ts';
 
 // Weave records the owners of container addresses by peer name, an id that looks like a MAC address. A reinstalled
 // host may get a new name, and its old one then keeps addresses that nobody can hand out.
@@ -27,11 +27,12 @@ const mayHaveName = ({ lastReport, lastReading }: HostState, { name, nickname }:
 
 /** Finds the peer names that still own addresses, but that no peer sees and no known host has any more. */
 export const findOldNames = (view: ClusterView): readonly OldName[] => {
-  const { peers, outside, elsewhere, quorum, reports } = view;
+  const { peers, outside, elsewhere, quorum, reports, identities } = view;
   const members = peers.map(({ host }) => host);
   const hosts = [...members, ...outside.filter(({ peer }) => !elsewhere.has(peer.address))];
   const allAreNamed = peers.length === quorum.mesh.configured && peers.every(({ name }) => name !== null);
-  return findUnreachableOwners(reports)
+  return identities
+    .unclaimedOwners()
     .filter(
       (owner) =>
         reportsSeeingPeer(reports, owner.name).length === 0 &&

@@ -1,0 +1,43 @@
+# Reads from weave's log which peer was linked at which address. Changes nothing.
+#
+# Arguments: unit, how many lines of the log to read, and the name of weave's container if it has another than `weave`.
+# Output:    between a first and a last line, `= link TIME IP:PORT NAME(NICKNAME)` for the first and the last mention
+#            of each peer at each address.
+# Exit code: 0. If Docker fails or runs out of time, the last line is missing.
+#
+# shellcheck disable=SC2086 # $timeout is split into words on purpose.
+
+unit=$1 lines=$2 container=${3:-weave}
+
+PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+LC_ALL=C
+export PATH LC_ALL
+exec 2>/dev/null </dev/null
+
+# Defines `export_settings UNIT FILE`, which exports the unit's variables, such as DOCKER_HOST.
+. ./lib/export-settings.sh
+
+# The console sets $slowness for a slow host.
+timeout=
+if command -v timeout >/dev/null; then timeout="timeout $((4 * ${slowness:-1}))"; fi
+
+export_settings "$unit" ''
+printf '\n%s\n' 'weave-console-links 1'
+# A line is `TIME INFO: DATE TIME ->[IP:PORT|NAME(NICKNAME)]: TEXT`. Other peers can write into TEXT, so only the start
+# of a line counts.
+{ $timeout docker logs -t --tail "$lines" "$container" 2>&1 && echo complete; } | awk '
+  { isComplete = $0 == "complete" }
+  match($0, /^[^ ]+ [A-Z]+: [0-9\/]+ [0-9:.]+ ->\[[^ |]+\|[0-9a-f:]+\(/) {
+    address = substr($5, 4, index($5, "|") - 4)
+    peer = substr($0, index($0, "|") + 1, 300)
+    if (!index(peer, ")]: ")) next
+    peer = substr(peer, 1, index(peer, ")]: "))
+    ip = address; sub(/:[0-9]+$/, "", ip)
+    key = ip " " peer
+    last[key] = $1 " " address " " peer
+    if (!(key in first)) { first[key] = last[key]; keys[++count] = key }
+  }
+  END {
+    for (at = count > 500 ? count - 499 : 1; at <= count; at++) print "= link " first[keys[at]] "\n= link " last[keys[at]]
+    if (isComplete) print "weave-console-links 1 end"
+  }'

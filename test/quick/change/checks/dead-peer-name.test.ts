@@ -1,0 +1,117 @@
+import { describe, expect, it } from 'vitest';
+import { buildView } from '../../../../source/cluster/build-view.ts';
+import type { IdentityRecord } from '../../../../source/host/identity-record.ts';
+import {
+  answersOf,
+  loggedLink,
+  type Machine,
+  machine,
+  peerNameOf,
+  planRemoval,
+} from '../../../support/cluster/site.ts';
+
+const NOON = Date.UTC(2026, 2, 1, 12);
+const survivors = [1, 2, 3].map((number) => machine(number));
+const viewWith = (missing: readonly Machine[], records: readonly IdentityRecord[] = []) =>
+  buildView('prod', answersOf([...survivors, ...missing]), { now: 1000, records });
+const named = (number: number, id: string, given: Partial<Machine>) =>
+  machine(number, { id, entry: id, state: 'dead', ...given });
+const [h4, h5] = [4, 5].map((number) => machine(number, { state: 'dead' })) as [Machine, Machine];
+const logs = [h4, h5].map((one) => loggedLink(one, NOON));
+const remembered = logs.map((log) => ({ ...log, source: 'state' }) as const);
+
+describe('two hosts that never answered', () => {
+  it('are not taken for each other if they have the same host name in two domains', async () => {
+    const view = viewWith([
+      named(4, 'db1.a.example', { hostname: 'db1' }),
+      named(5, 'db1.b.example', { hostname: 'db1', ownsAddresses: false }),
+    ]);
+    expect((await planRemoval(view, 'db1.b.example')).rmpeer).toBeUndefined();
+  });
+
+  it('are not told apart by short nicknames, which a machine in another domain may have', async () => {
+    const view = viewWith([4, 5].map((n) => named(n, `h${n}.example.org`, {})));
+    expect((await planRemoval(view, 'h5.example.org')).issue).toMatch(/\(h5\) owns 20% .*, the likeliest$/);
+  });
+
+  it('are told apart by their fully qualified nicknames', async () => {
+    const view = viewWith(
+      [4, 5].map((n) => named(n, `h${n}.example.org`, { hostname: `h${n}.example.org` })),
+    );
+    expect((await planRemoval(view, 'h5.example.org')).rmpeer).toBe(peerNameOf(5));
+  });
+});
+
+it.each([
+  ['the logs', logs, 'as weave logged for its address on 2026-03-01 at 12:00 UTC', /^$/],
+  [
+    'the state folder',
+    remembered,
+    'as this machine last saw on 2026-03-01 at 12:00 UTC',
+    /^warn: .* reinstalled/,
+  ],
+])('the question of rmpeer says that the name is from %s', async (_, records, how, warning) => {
+  expect(await planRemoval(viewWith([h4, h5], records), h5.id)).toEqual({
+    rmpeer: h5.name,
+    issue: expect.stringMatching(warning),
+    question: expect.stringContaining(`10.0.0.5 is the peer ${h5.name} (h5), ${how}.`),
+  });
+});
+
+describe('if nothing tells the name', () => {
+  it('lists the candidates with nickname and share', async () => {
+    expect((await planRemoval(viewWith([h4, h5]), h4.id)).issue.split('\n')).toEqual([
+      expect.stringMatching(/^unknown: Nothing on record says which peer 10.0.0.4 is.* --peer-name /),
+      `${h4.name} (h4) owns 20% of the addresses`,
+      `${h5.name} (h5) owns 20% of the addresses`,
+    ]);
+  });
+
+  it('asks even if only one is left', async () => {
+    const { rmpeer, issue } = await planRemoval(viewWith([h4]), h4.id);
+    expect([rmpeer, issue]).toEqual([undefined, expect.stringMatching(/\(h4\) owns 25% .*, the likeliest$/)]);
+  });
+
+  it.each([
+    ['its peer name', h4.name, h4.name],
+    ['its nickname', 'h4', h4.name],
+    ['none', 'none', null],
+  ])('takes the choice of %s', async (_, word, rmpeer) => {
+    expect(await planRemoval(viewWith([h4, h5]), h4.id, word)).toMatchObject({ rmpeer });
+  });
+
+  it.each([
+    ['a living peer', [h4, h5], 'h1', /"h1" is no missing peer/],
+    ['a nickname that two have', [h4, { ...h5, hostname: 'h4' }], 'h4', /several missing peers/],
+  ])('rejects %s', async (_, missing, word, error) => {
+    await expect(planRemoval(viewWith(missing), h4.id, word)).rejects.toThrow(error);
+  });
+});
+
+describe('a choice', () => {
+  it('overrules what this machine remembers', async () => {
+    const planned = await planRemoval(viewWith([h4, h5], remembered), h4.id, 'h5');
+    expect(planned).toMatchObject({ rmpeer: h5.name, question: expect.stringContaining('as chosen by') });
+  });
+
+  it.each([
+    [
+      'another name for the host',
+      logs,
+      'h5',
+      /^block: 10.0.0.4 is the peer .*\(h4\).* Leave out --peer-name\.$/,
+    ],
+    ['that the host owns addresses', logs, 'none', /Leave out --peer-name\.$/],
+    [
+      'another host for the name',
+      logs.slice(1),
+      'h5',
+      /is 10.0.0.5, as weave logged .* remove-dead 10.0.0.5/,
+    ],
+  ])('is refused if the logs have %s', async (_, records, word, issue) => {
+    expect(await planRemoval(viewWith([h4, h5], records), h4.id, word)).toMatchObject({
+      rmpeer: undefined,
+      issue: expect.stringMatching(issue),
+    });
+  });
+});
