@@ -7,6 +7,7 @@ import type { PeerName } from '../weave/peer-report.ts';
 import { describeRestores } from './additions/describe-restores.ts';
 import { withRestoreSteps } from './additions/restore-steps.ts';
 import { readsOn } from './checks/check.ts';
+import { savingAbsentPeers } from './engine/absence.ts';
 import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
 import {
@@ -22,7 +23,7 @@ import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
-import { commandOf, hostAddresses, requireHost, type Step } from './steps/step.ts';
+import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
 // its own steps (`Checklist`). This file adds what changes share: traffic tests, restoring DNS names and exposed
@@ -52,8 +53,9 @@ const withExtendedPreCheck = (
   saved: SavedState,
   hosts: readonly HostConfig[],
 ): readonly Step[] => {
-  const [first, ...rest] = stepsOf(saved);
-  if (!first) return [];
+  const [given, ...rest] = stepsOf(saved);
+  if (!given) return [];
+  const first = savingAbsentPeers(given);
   // The saved state and the later steps rely on a reading of every host.
   const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
   const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
@@ -127,10 +129,18 @@ function withSharedSteps(
   checklist: Checklist,
   hosts: readonly HostConfig[],
   testedHosts: TrafficScope,
+  subjects: readonly HostAddress[],
 ): Checklist['steps'] {
+  // A change can't do without a host that it is about, as long as a required step there is still to come.
+  const withReliance = (step: Step): readonly Step[] =>
+    step.on !== null && subjects.includes(step.on) && step.optional === undefined
+      ? relyingOn([step.on], [step])
+      : [step];
   const stepsWithTests: Checklist['steps'] = (saved) => {
     const { rollback } = checklist;
-    const ownSteps = rollback && isRollingBack({ saved }) ? rollback.steps(saved) : checklist.steps(saved);
+    const ownSteps = (rollback && isRollingBack({ saved }) ? rollback : checklist)
+      .steps(saved)
+      .flatMap(withReliance);
     if (spec.testsNoTraffic) return ownSteps;
     return withTrafficTests(withRestoreSteps(ownSteps, saved, hosts), saved, testedHosts);
   };
@@ -161,7 +171,8 @@ export const buildProcedure = (
   const newIds = hostAddresses(newHosts);
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
-  const steps = withSharedSteps(spec, checklist, hosts, testedHosts);
+  const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
+  const steps = withSharedSteps(spec, checklist, hosts, testedHosts, subjects);
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {

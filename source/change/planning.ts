@@ -9,10 +9,12 @@ import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-statu
 import { withDetectedSetups } from '../cluster/host-layout.ts';
 import { findOldNames } from '../cluster/identity/old-names.ts';
 import { hostsForChange } from '../cluster/members/change-hosts.ts';
+import { hasJoined, listingPeers } from '../cluster/members/joining.ts';
 import { currentHost, currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { runsWeave } from '../host/peer-state.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
+import { launchPeers } from '../host/startup/startup.ts';
 import { buildProcedure } from './build-procedure.ts';
 import { type CheckContext, type CheckRecord, runChecks } from './checks/check.ts';
 import { assignWords, type StoredParams } from './params.ts';
@@ -43,6 +45,15 @@ const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView)
   );
 };
 
+/** Whether PEERS names a host that is no member: on some peer, or in the host's own file. */
+const isStillListed = (id: HostAddress, view: ClusterView): boolean => {
+  const ownList = launchPeers(view.outside.find(({ peer }) => peer.address === id)?.lastReading?.facts) ?? [];
+  const namesPeer = ownList.some((entry) =>
+    view.peers.some((peer) => peer.id === view.identities.hostOf(entry)),
+  );
+  return namesPeer || listingPeers(view, id).listing.length > 0;
+};
+
 /** Returns why a host can't be worked on from this config, or null if it can. */
 const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): Message | null => {
   if (!inventory.hosts.some(({ address }) => address === id))
@@ -68,7 +79,9 @@ const newHostsReason = (ids: readonly HostAddress[], knownCluster: KnownCluster)
     }
     const foreign = foreignHostReason(id, knownCluster);
     if (foreign !== null) return foreign;
-    if (isPeer(id)) return `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.`;
+    const isHalfAdded = hasJoined(view, id) && listingPeers(view, id).lacking.length > 0;
+    if (isPeer(id) && !isHalfAdded)
+      return `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.`;
   }
   return null;
 };
@@ -115,7 +128,8 @@ function membershipReason(
   const name = nameWithAddress(view, target);
   if (!isMember && scope === 'member')
     return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
-  if (!isMember && effect !== undefined && hasNoWeaveData(target, view)) {
+  const isLeftToRemove = effect === 'removes' && isStillListed(target, view);
+  if (!isMember && effect !== undefined && hasNoWeaveData(target, view) && !isLeftToRemove) {
     const verb = effect === 'resets' ? 'reset' : 'remove';
     return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${verb}.`;
   }

@@ -68,6 +68,8 @@ export type Checklist = {
      */
     readonly isCalledFor: (context: CheckContext, started: readonly HostAddress[]) => boolean;
   };
+  /** The change that undoes this one if it is given up, as long as the step `before` has not begun. */
+  readonly wayBack?: { readonly kind: 'remove-peer'; readonly target: HostAddress; readonly before?: string };
   /** What a person must remember when the change is done. */
   readonly afterwards?: Message;
   /** How to undo the finished change, if that is not done by undoing each step. */

@@ -76,6 +76,8 @@ export const defineState = <Fields extends Readonly<Record<string, Omit<Field<un
 export const changeState = defineState({
   /** The peers whose absence a person accepted. */
   absentPeers: listField('away'),
+  /** Those of them that SSH lost during the change. They get no further step, even if they return. */
+  leftOutHosts: listField('left-out'),
   /** What PEERS must list when the change is done. */
   peerList: listField('list'),
   /** The host whose files are copied. */

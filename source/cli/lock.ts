@@ -47,7 +47,7 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
       );
   for (const command of [program.command('unlock'), lock.command('break', { hidden: true })])
     addClusterArgument(addCommonOptions(command))
-      .description('force unlock: give up an unfinished change')
+      .description("force unlock: end a change that can't be resumed")
       .requiredOption('--id <SIX>', 'the first six characters of the id that lock prints')
       .requiredOption('--reason <TEXT>', 'the reason, which is recorded on every peer')
       .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));

@@ -24,6 +24,7 @@ import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
 import { isPartition } from './addresses/unreachable-owners.ts';
 import { createFindingContext, type FindingContext, type Fix, type RawFinding } from './finding.ts';
+import { withRemovalAdvice } from './membership/unresponsive-peers.ts';
 import { withSymptoms } from './symptoms.ts';
 import {
   type Finder,
@@ -129,7 +130,9 @@ const runFinders = (
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
   // `withSymptoms` adds a finding for each peer that isn't ready for a cause that no finder knows.
-  const peerFindings = withSymptoms(context, runFinders(context, finders));
+  const peerFindings = withSymptoms(context, runFinders(context, finders)).map((finding) =>
+    withRemovalAdvice(context, finding),
+  );
   // Traffic failures that only follow from a missing link are left out if a critical finding is there already.
   const isCritical = peerFindings.some(({ severity }) => severity === 'critical');
   const findings = [
@@ -158,13 +161,16 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
 });
 
 /**
- * Returns all findings in the order in which a person should work on them: first the problems with their own cause,
+ * Returns all findings in the order in which a person should work on them: first what a change has left, then the problems with their own cause,
  * then those that follow from another finding (`isEffect`), then notes. Each group has its worst first.
  */
 export const findingsInWorkOrder = (view: ClusterView): readonly Finding[] => {
-  const rank = ({ severity, isEffect }: Finding) => {
-    if (severity === 'info') return 2;
-    return isEffect ? 1 : 0;
+  const rank = (finding: Finding) => {
+    if (finding.severity === 'info') return 3;
+    if (finding.isEffect) return 2;
+    // A host that is half added looks like a danger, and finishing the change ends that.
+    const comesFirst = finding.finish !== undefined || (isDanger(finding) && finding.id !== 'not-in-peers');
+    return comesFirst && collectFindings(view).some(({ finish }) => finish) ? 0 : 1;
   };
   return collectFindings(view).toSorted((a, b) => rank(a) - rank(b));
 };

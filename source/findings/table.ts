@@ -24,6 +24,7 @@ import {
   reportUnlistedHosts,
 } from './membership/non-members.ts';
 import { reportSlowHosts, reportTimedOutReadings } from './membership/slow-hosts.ts';
+import { reportUnfinishedChanges } from './membership/unfinished-changes.ts';
 import {
   reportHungPeers,
   reportNoCluster,
@@ -178,6 +179,9 @@ export const findingTable = {
   'ring-divergence': { isDanger: true, suppressedBy: ['critical'] },
   // A removed peer is back, or could start again. Remedy: [Reset it](changes/reset.md).
   'removed-came-back': { isDanger: true },
+  // A change was [given up or force-unlocked](changes/README.md#give-a-change-up), or a peer is reset or marked as removed but
+  // still in PEERS. Remedy: Run the change that the finding names.
+  'unfinished-change': { isStop: true },
   // A running peer is missing from your config or from PEERS, or is listed under its old address. Remedy: Stop it, add it,
   // or [record its new address](changes/move.md).
   'not-in-config': {},
@@ -295,6 +299,7 @@ export type Finder = (context: FindingContext) => RawFinding<FindingId> | readon
 /** The finders of problems that do harm now. Causes come before their effects. */
 export const finders: readonly Finder[] = [
   reportStalePeers,
+  reportUnfinishedChanges,
   reportFailedJoin,
   reportUnlistedHosts,
   reportOtherClusters,

@@ -63,6 +63,10 @@ export function isInstalled(state: HostState): boolean | null {
   return areBothKnown ? false : null;
 }
 
+/** Whether weave's container and its data are gone from a host, as after `weave reset`. */
+export const isReset = ({ facts, container, report }: Host): boolean =>
+  report === null && container?.status === 'absent' && facts?.leftovers.volume === false;
+
 /** Returns the state of a peer whose latest poll gave no report; null if it gave one. */
 export function stateWithoutReport(host: HostState): PeerState | null {
   const { poll } = host;

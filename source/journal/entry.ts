@@ -159,13 +159,17 @@ const closed = entrySchema('closed', {
   handover: handover.optional(),
   /** The command that continues it. */
   resume: text.optional(),
+  /** Set if it has ended before its last step for good, and released the lock. */
+  givenUp: z.boolean().optional(),
+  /** The changes that it leads on to. */
+  next: text.optional(),
   /** What a person must still do or know afterwards. */
   remember: text.optional(),
   /** Set if the final check has proved that containers can talk. */
   proved: z.boolean().optional(),
   /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */
   problems: z
-    .object({ kind: z.enum(['traffic', 'containers', 'untested']), lines: z.array(text) })
+    .object({ kind: z.enum(['incomplete', 'traffic', 'containers', 'untested']), lines: z.array(text) })
     .optional(),
   /** What to put into the tool that manages the changed files. */
   managed: z.object({ tool: text, host: text, lines: z.array(text) }).optional(),

@@ -9,6 +9,7 @@ export type MessageField =
   | 'reason'
   | 'problem'
   | 'remaining'
+  | 'next'
   | 'remember'
   | 'undo';
 

@@ -1,6 +1,9 @@
 import * as z from 'zod';
+import { memoize } from '../base/memoize.ts';
 import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
+import type { HostHistory } from '../host/history.ts';
+import type { Handover } from '../journal/handover.ts';
 import { type LockRecord, mayHaveChanged } from './record.ts';
 
 // Formats and parses the notes in `lock.log`, each peer's audit log of the cluster lock. A note is one line of JSON.
@@ -9,6 +12,8 @@ const text = (max: number) => z.string().transform((raw) => clean(raw, max));
 
 /** The most characters of `undo`. A line of the audit log is read only up to 2000. */
 export const MAX_NOTE_UNDO = 900;
+
+const MAX_NOTE_LEFT = 400;
 
 const noteSchema = z.lazy(() =>
   z.object({
@@ -31,6 +36,8 @@ const noteSchema = z.lazy(() =>
     /** The title of the change and how it ended, in the note of its release. */
     title: text(200).optional().catch(undefined),
     outcome: text(40).optional().catch(undefined),
+    /** The steps that a change has not finished, if it was given up. */
+    left: text(MAX_NOTE_LEFT).optional().catch(undefined),
     /** The lines that say how to undo a finished change, if its first steps are in the log of another machine. */
     undo: z.array(text(MAX_NOTE_UNDO)).readonly().optional().catch(undefined),
   }),
@@ -43,7 +50,11 @@ const noteSchema = z.lazy(() =>
 export type LockNote = z.infer<typeof noteSchema>;
 
 /** How a change ended, for the note of its release. */
-export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo'>;
+export type ChangeEnding = Pick<LockNote, 'title' | 'outcome' | 'undo' | 'left'>;
+
+/** Lists the steps that are not known to be done, for the note of a change that ends early. */
+export const leftToDo = (progress: Handover | undefined): string | undefined =>
+  progress && clean([...progress.mayHaveRun, ...progress.notDone].join(', '), MAX_NOTE_LEFT);
 
 /** The name that a force unlock has in place of a procedure. */
 export const FORCE_UNLOCK = 'break-lock';
@@ -72,3 +83,8 @@ export const formatLockNote = (
 /** Parses a line of `lock.log` that any version wrote; null if it is malformed. */
 export const parseLockNote = (line: string): LockNote | null =>
   noteSchema.safeParse(tryParseJson(line)).data ?? null;
+
+/** Returns the notes in the audit log of a host; none if it can't be read. */
+export const parseAuditLog = memoize(({ changes }: HostHistory): readonly LockNote[] =>
+  changes?.known ? changes.value.flatMap((line) => parseLockNote(line) ?? []) : [],
+);

@@ -11,6 +11,12 @@ import { handover } from '../journal/handover.ts';
 /** The format that is written. Every earlier one is read, too. */
 const RECORD_SCHEMA = 2;
 
+/**
+ * Ends the stored `procedure` of a record that `needsNewerReader`. Earlier releases don't resume a procedure that they
+ * don't know. A new format number would do that too, but the lock's scripts know a session's record by its format.
+ */
+const NEWER_READER_SUFFIX = '.2';
+
 /** The schema of lock ids and session names. */
 const name = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{5,63}$/);
 const text = (max: number) => z.string().transform((raw) => clean(raw, max));
@@ -36,6 +42,8 @@ const step = z
     sent: z.enum(['nothing', 'earlier', 'this']),
     /** Data for whoever resumes the change on another machine, up to `NOTES_LIMIT`. */
     notes: notes.optional(),
+    /** Set if releases up to 0.4.0 would misread the `notes`. */
+    needsNewerReader: z.literal(true).optional(),
     /** The progress in words. It is only for people, so a record is readable without it. */
     handover: handover.optional().catch(undefined),
   })
@@ -55,7 +63,7 @@ const record = z
     /** SSH user on the peers. */
     user: text(100),
     version: text(60),
-    procedure: text(100),
+    procedure: text(100).transform((kind) => kind.replace(NEWER_READER_SUFFIX, '')),
     /** Null for a change of the whole cluster. */
     target: text(255).nullable(),
     /** The hosts that the change adds, if its command names any after the target. */
@@ -212,8 +220,10 @@ type Identity = Pick<LockRecord, 'id' | 'epoch' | 'session'>;
 const identityFields = ({ id, epoch, session }: Identity) => ({ schema: RECORD_SCHEMA, id, epoch, session });
 
 /** Serialises a record as one line of JSON without a newline. The text starts with `recordPrefix`. */
-export const serializeRecord = (lock: LockRecord): string =>
-  JSON.stringify({ ...identityFields(lock), ...lock });
+export const serializeRecord = (lock: LockRecord): string => {
+  const procedure = lock.procedure + (lock.step?.needsNewerReader ? NEWER_READER_SUFFIX : '');
+  return JSON.stringify({ ...identityFields(lock), ...lock, procedure });
+};
 
 /**
  * Returns the start of a serialised lock record: its schema, id, epoch and session. The lock scripts

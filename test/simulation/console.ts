@@ -25,6 +25,8 @@ type Parts = {
   readonly configured: readonly string[];
   /** Whether it is in the network for logins. It reaches only the addresses of one network. */
   readonly usesLogins?: boolean;
+  /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
+  readonly readsAuditLogs?: boolean;
   readonly tapOf: (host: Host) => Tap;
   readonly onEntry: (entry: JournalEntry) => void;
 };
@@ -37,6 +39,7 @@ export const openConsole = ({
   routes,
   configured,
   usesLogins,
+  readsAuditLogs = false,
   tapOf,
   onEntry,
 }: Parts) => {
@@ -68,6 +71,13 @@ export const openConsole = ({
         clock,
         () => 'salt',
       );
+    },
+    history: {
+      isWanted: () => readsAuditLogs,
+      read: async ({ address }) => ({
+        past: { readAt: clock.wall(), earlierBoots: [], contacts: [] },
+        changes: { known: true, value: [...(routeTo(address)?.host.lock.log ?? [])] },
+      }),
     },
     retryNow: () => {},
     close: async () => {},

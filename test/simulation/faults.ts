@@ -7,10 +7,11 @@ import { setUpPath } from '../../source/demo/world/path.ts';
 import { rewrite } from './world/files.ts';
 import type { Host } from './world/host.ts';
 
-export const reboot = ({ id, machine: { world, host } }: Host, lasts: number): void => {
-  if (!host.up) return;
-  world.powerOff(id);
-  world.after(lasts, () => world.boot(id));
+export const reboot = (host: Host, lasts: number): void => {
+  const { id, machine } = host;
+  if (!machine.host.up) return;
+  machine.world.powerOff(id);
+  machine.world.after(lasts, () => host.isDead || machine.world.boot(id));
 };
 
 type Handwork = {
@@ -37,7 +38,13 @@ const repairPath: Handwork = {
 /** What can happen to one host. */
 export const hostFaults = {
   reboot,
-  die: ({ id, machine }) => machine.world.powerOff(id),
+  die: (host) => {
+    host.isDead = true;
+    host.machine.world.powerOff(host.id);
+  },
+  'write-back': ({ machine, managedFile }) => {
+    if (managedFile !== null && machine.host.up) machine.files.write(hostPaths.environmentFile, managedFile);
+  },
   kill: ({ id, machine, weaver }, lasts) => {
     const { world, host } = machine;
     if (weaver === null) return;

@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { generateBadDay } from './bad-day/generate.ts';
 import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
@@ -18,11 +19,12 @@ const scheduleIn = (text: string): Schedule => {
   }
 };
 
-const { runs, seed, workers, plant, schedule } = new Command('npm run simulate --')
+const { runs, seed, workers, plant, schedule, badDays } = new Command('npm run simulate --')
   .description('Runs randomised fault-injection tests in simulated time. See docs/development/simulation.md.')
   .option('--runs <count>', 'how many schedules', whole(1, 10_000_000), 1_000)
   .option('--seed <number>', 'the seed of the first schedule; the others follow it', whole(0, 2 ** 32 - 1), 1)
   .option('--workers <count>', 'how many threads', whole(1, 64), Math.min(8, availableParallelism()))
+  .option('--bad-days', 'draw faults that stay, for an operator who only follows the screens')
   .addOption(new Option('--plant <name>', 'plant a fault in the product').choices(Object.keys(plants)))
   .addOption(
     new Option('--schedule <text>', 'play this one, and print what happens')
@@ -31,7 +33,14 @@ const { runs, seed, workers, plant, schedule } = new Command('npm run simulate -
   )
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2))
   .parse()
-  .opts<{ runs: number; seed: number; workers: number; plant?: keyof typeof plants; schedule?: Schedule }>();
+  .opts<{
+    runs: number;
+    seed: number;
+    workers: number;
+    plant?: keyof typeof plants;
+    schedule?: Schedule;
+    badDays?: true;
+  }>();
 
 const verdict = ({ violation }: RunResult): string =>
   violation ? `VIOLATION of ${violation.invariant}: ${violation.text}` : 'No violation.';
@@ -46,7 +55,7 @@ const simulate = async (players: readonly Player[]): Promise<readonly [code: num
     const result = await (players[0] as Player)(schedule);
     return [result.violation ? 1 : 0, ...result.lines, verdict(result)];
   }
-  const { counts, failure } = await search(seed, runs, players);
+  const { counts, failure } = await search(seed, runs, players, badDays && generateBadDay);
   if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
   const lines = scheduleLines(failure.schedule);
   return [

@@ -4,11 +4,13 @@ import { chooseKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
+import { LiteralOperator } from './bad-day/operator.ts';
 import type { Wish } from './changes.ts';
 import { type Console, openConsole } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
 import type { Turn } from './invariants/commands.ts';
+import { listIn } from './invariants/files.ts';
 import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
 import { formerAddress } from './world/addresses.ts';
@@ -24,6 +26,10 @@ export type Site = Cluster & {
   readonly tap: (person: Person, host: Host) => Tap;
   /** In a strict run people are patient, skip nothing that is stuck, and have only the peers in their config. */
   readonly isStrict: boolean;
+  /** In a literal run people only follow the screens. */
+  readonly isLiteral: boolean;
+  /** Returns when the last fault so far is over. */
+  readonly calmAt: () => number;
   /** Whether the run began with two clusters. */
   readonly wasSplit: boolean;
   /** Whether a host has a new address. */
@@ -41,6 +47,7 @@ export class Person {
   readonly routes: readonly Route[];
   console: Console | null = null;
   turn: Turn | null = null;
+  operator: LiteralOperator | null = null;
   patience = 4_000;
   /** Of the last job. */
   obstacle: string | null = null;
@@ -65,12 +72,43 @@ export class Person {
     return host?.calledBy(this.#style) ?? address;
   }
 
+  /** Returns the hosts of this person's config. Whoever takes over on a bad day has none, and names one running peer. */
+  #knownAddresses(): readonly string[] {
+    const { hosts, history, isStrict, isLiteral } = this.#site;
+    if (isStrict) return [...history.members];
+    const named = hosts.find(({ weaver, address }) => weaver && history.members.has(address));
+    if (!isLiteral || this.name !== 'dora' || named === undefined) return hosts.map(({ address }) => address);
+    const linked = hosts.filter(
+      ({ weaver }) => weaver && [...weaver.ends].some(({ link }) => link.established),
+    );
+    return [
+      ...new Set([
+        ...(listIn(named.environmentFile, hosts) ?? []),
+        ...[named, ...linked].map(({ address }) => address),
+      ]),
+    ];
+  }
+
+  /** Makes a change, if one is given, and then does what the screens say. */
+  followScreens(wish?: Wish): void {
+    void this.#do(async (console) => {
+      this.operator = new LiteralOperator(console, this.#site, (turn) => {
+        this.turn = turn;
+      });
+      await this.operator.work(wish);
+      return null;
+    });
+  }
+
   async #do(job: Job): Promise<void> {
     this.#jobs.push(job);
     if (this.console !== null) return;
-    const { world, hosts, history, isStrict, tap, log, onEntry } = this.#site;
-    const addresses = isStrict ? [...history.members] : hosts.map(({ address }) => address);
-    const knowsMove = this.name === 'cleo' || [...history.granted].some(({ kind }) => kind === 'move-peer');
+    const { world, history, isLiteral, tap, log, onEntry } = this.#site;
+    const addresses = this.#knownAddresses();
+    const knowsMove =
+      this.name === 'cleo' ||
+      (isLiteral && this.name === 'dora') ||
+      [...history.granted].some(({ kind }) => kind === 'move-peer');
     const console = openConsole({
       who: this.name,
       world,
@@ -78,6 +116,7 @@ export class Person {
       routes: this.routes,
       configured: (knowsMove ? addresses : addresses.map(formerAddress)).map((one) => this.#wordFor(one)),
       usesLogins: this.#style === 'login',
+      readsAuditLogs: isLiteral,
       tapOf: (host) => tap(this, host),
       onEntry: (entry) => onEntry(this, entry),
     });
@@ -119,6 +158,10 @@ export class Person {
   }
 
   begin(wish: Wish): void {
+    if (this.#site.isLiteral && this.name === 'anna') {
+      this.followScreens(wish);
+      return;
+    }
     const target = wish.target && this.#wordFor(wish.target);
     const newHosts = wish.newHosts?.map((address) => this.#wordFor(address));
     const args =

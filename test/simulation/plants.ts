@@ -37,7 +37,7 @@ export const plants = {
     file: 'source/change/steps/join.ts',
     right: 'nextPeerList(context, memberIds, added, leaving)',
     wrong:
-      'nextPeerList(context, memberIds, added, leaving).filter((one) => !findSilentPeers(context, memberIds).includes(one))',
+      'nextPeerList(context, memberIds, added, leaving).filter((one) => lookUpHost(context, one).report !== null)',
     unguard: {
       file: 'source/change/steps/look-ahead.ts',
       right: 'if (refusals.length === 0) return null;',

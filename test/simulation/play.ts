@@ -14,6 +14,7 @@ import { demandResumable } from './invariants/resumable.ts';
 import { watchSecrets } from './invariants/secrets.ts';
 import { watchTraffic } from './invariants/traffic.ts';
 import { verdictAgrees } from './invariants/verdict.ts';
+import { demandWayOut } from './invariants/way-out.ts';
 import { Log } from './log.ts';
 import { Person } from './person.ts';
 import { people as names, type Schedule } from './schedule.ts';
@@ -55,6 +56,11 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   ];
   let [calmAt, blindUntil, isRecovery] = [startedAt, 0, false];
 
+  const shareOf = ({ weaver }: Host) =>
+    weaver?.ring.tokens.filter(({ owner }) => owner === weaver.name).length ?? 0;
+  const firstShares = hosts.map(shareOf);
+  const heir = () => hosts.find((host, at) => shareOf(host) > (firstShares[at] ?? 0))?.id;
+
   const fire = (trigger: string, sender?: Person, receiver?: Host): void => {
     for (const event of isRecovery ? [] : events) {
       if (event.trigger !== trigger) continue;
@@ -64,7 +70,9 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         log.count('events', event.verb);
         if (blinding.includes(event.verb)) blindUntil = Math.max(blindUntil, world.now + event.lasts);
         const hostsMeant = (word: string) =>
-          hosts.filter(({ id }) => word === 'all' || id === (word === 'receiver' ? receiver?.id : word));
+          hosts.filter(
+            ({ id }) => word === 'all' || id === ({ receiver: receiver?.id, heir: heir() }[word] ?? word),
+          );
         happen(
           event,
           people.find(({ name }) => name === event.who) ?? sender,
@@ -130,6 +138,8 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     history,
     log,
     isStrict: traits.includes('strict'),
+    isLiteral: traits.includes('literal'),
+    calmAt: () => calmAt,
     wasSplit: traits.includes('apart'),
     hasMoved: traits.includes('moved'),
     tap,
@@ -145,7 +155,8 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
       world.advance(world.timeline.nextAt() ?? calmAt + rest);
       await settled();
       for (const holds of invariants) holds(people, blindUntil);
-      if (world.now > calmAt + LONGEST_WORK) log.violate('resumable', 'A console never comes to an end.');
+      if (world.now > calmAt + LONGEST_WORK * (site.isLiteral ? 4 : 1))
+        log.violate('resumable', 'A console never comes to an end.');
     }
   };
 
@@ -154,9 +165,11 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   process.on('unhandledRejection', onError);
   try {
     fire('start');
-    await runUntilCalm(REST);
+    await runUntilCalm(site.isLiteral ? 0 : REST);
     isRecovery = true;
-    await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
+    if (site.isLiteral) await demandWayOut(people, site, runUntilCalm);
+    else
+      await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
     secrets.judge();
   } catch (error) {
     onError(error);

@@ -14,7 +14,7 @@
 //   seen:stop#2           when a console comes to the second step of that name
 //
 // `change` matches any command except those of the lock and `traffic`. After a trigger, WHO may be `sender` and HOSTS may be
-// `receiver`: the console and the host of that command.
+// `receiver`: the console and the host of that command. `heir` is the peer that has gained addresses.
 
 export const people = ['anna', 'ben', 'cleo'] as const;
 
@@ -64,7 +64,7 @@ export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as
  * - `split`, `reboot`, `die`: hosts are cut off from the others, lose power for a while, or lose it for good.
  * - `kill`, `hang`: weave gets SIGKILL or SIGSTOP.
  * - `reinstall`: a host is installed again, half of the time with its old machine id.
- * - `offline`, `drift`: a host can't pull images, or somebody edits its config files.
+ * - `offline`, `drift`, `write-back`: a host can't pull images, somebody edits its config files, or it gets its first PEERS back.
  * - `allocate`, `containers`: a container gets an address, or four start through the proxy, `weave attach` and the plugin.
  * - `lie-stale`, `lie-garbage`, `lie-done`: a host repeats old answers, truncates them, or reports a command that it didn't run.
  * - `lie-peers`, `lie-unlocked`: a host shows a PEERS that lists only itself, or a free lock.
@@ -75,7 +75,7 @@ const forms = {
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
-  HOSTS: ['die', 'drift', 'allocate', 'containers', 'offline', 'reinstall'],
+  HOSTS: ['die', 'drift', 'write-back', 'allocate', 'containers', 'offline', 'reinstall'],
 } as const;
 
 export type Verb = (typeof forms)[keyof typeof forms][number];
@@ -103,9 +103,10 @@ export type Event = {
  * - `encrypted`: the peers have a password.
  * - `names`: the hosts have qualified names, and two share the short name `db1`. PEERS and each config may use the names.
  * - `two-networks`: the hosts have a second address, by which alone some or all configs know them.
+ * - `literal`: operators only follow the screens, and the invariant `way-out` must hold.
  * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
-const traits = ['new', 'apart', 'moved', 'encrypted', 'names', 'two-networks', 'strict'] as const;
+const traits = ['new', 'apart', 'moved', 'encrypted', 'names', 'two-networks', 'strict', 'literal'] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
 export type Setup = {
@@ -137,7 +138,7 @@ const parseEvent = (text: string, hostCount: number): Event => {
   const host = `h(?:${Array.from({ length: hostCount }, (_, at) => at + 1).join('|')})`;
   const pattern = form
     .replace('WHO', `(?<who>${people.join('|')}${sender})`)
-    .replace('HOSTS', `(?<hosts>${host}(?:,${host})*|all${receiver})`)
+    .replace('HOSTS', `(?<hosts>${host}(?:,${host})*|all|heir${receiver})`)
     .replace('TIME', `(?<lasts>${TIME})`);
   const found = new RegExp(`^${pattern}$`).exec(rest.join(' '))?.groups;
   if (!found) throw wrong(`${verb} takes ${form}. There are ${people.join(', ')} and h1 to h${hostCount}`);

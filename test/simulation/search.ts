@@ -19,14 +19,14 @@ export const shrink = async (failure: Failure, play: Player): Promise<Failure> =
 };
 
 /** Plays the schedules of `runs` seeds in a row. The failure is that of the lowest seed, however many play. */
-export const search = async (seed: number, runs: number, players: readonly Player[]) => {
+export const search = async (seed: number, runs: number, players: readonly Player[], draw = generate) => {
   const counts: Record<string, number> = {};
   const failures: Failure[] = [];
   let next = seed;
   await Promise.all(
     players.map(async (play) => {
       while (next < seed + runs && failures.length === 0) {
-        const schedule = generate(next++);
+        const schedule = draw(next++);
         const result = await play(schedule);
         for (const [what, count] of Object.entries(result.counts)) counts[what] = (counts[what] ?? 0) + count;
         if (result.violation) failures.push({ schedule, result });

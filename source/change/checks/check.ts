@@ -1,6 +1,9 @@
+import { memoize } from '../../base/memoize.ts';
+import { hostsWithVerb } from '../../base/text/formatting.ts';
 import {
   commandLines,
   hostRef,
+  hostsIn,
   joinMessages,
   type Message,
   messageKey,
@@ -14,7 +17,7 @@ import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
-import type { SavedState } from '../saved-state.ts';
+import { changeState, type SavedState } from '../saved-state.ts';
 
 // Defines checks, and the helpers that build and combine them. A change to the cluster is a list of steps, each guarded
 // by checks. It is first shown as a plan, and then runs under the cluster's lock. A check does no I/O: it declares
@@ -37,6 +40,8 @@ export type CheckContext = {
    * only planned.
    */
   readonly doneByHand?: ReadonlyMap<string, Millis>;
+  /** The hosts that are looked at as if they did not answer, even if they do. */
+  readonly hidden?: readonly HostAddress[];
 };
 
 /** Whether the change is still a plan, which has not taken the lock. */
@@ -56,8 +61,8 @@ type CheckResult = {
   readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
   readonly about?: Secret;
-  /** A fixed key for a warning whose text may change. The warning stays accepted while the key is the same. */
-  readonly fact?: string;
+  /** What makes a warning the same one, if not its text. It stays accepted while this is the same. */
+  readonly key?: string;
   /**
    * Set for a warning that may come and go, such as one about running containers. It is ignored when the current plan
    * is compared with a reviewed one.
@@ -70,8 +75,10 @@ type CheckResult = {
   readonly isWrongChange?: true;
   /** Set if the result is unknown only because the host has not been read yet. */
   readonly unread?: true;
-  /** The explanations of the results that this one was merged from. */
-  readonly merged?: readonly Message[];
+  /** The hosts whose silence is the only cause of this result. A change that goes on without them ignores it. */
+  readonly missing?: readonly HostAddress[];
+  /** The results that this one was merged from. */
+  readonly merged?: readonly CheckResult[];
 };
 
 /** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
@@ -126,7 +133,7 @@ export const warn = (because: Message): CheckResult => ({ level: 'warn', because
  * Returns the warning that a host is away. It stays accepted when its text changes: a host that is off fails
  * sometimes with a timeout, and sometimes with no route.
  */
-export const warnOfAbsence = (because: Message): CheckResult => ({ ...warn(because), fact: 'absent' });
+export const warnOfAbsence = (because: Message): CheckResult => ({ ...warn(because), key: 'absent' });
 /** Returns a result that stops the step. */
 export const block = (because: Message): CheckResult => ({ level: 'block', because });
 /** Returns a result that stops a change which is not meant for this case. Its sentence names the one that is. */
@@ -135,6 +142,12 @@ export const wrongChange = (because: Message): CheckResult => ({ ...block(becaus
 export const inconclusive = (because: Message): CheckResult => ({ level: 'unknown', because });
 /** Returns an unknown result whose only cause is that the host has not been read yet. */
 export const unreadResult = (because: Message): CheckResult => ({ ...inconclusive(because), unread: true });
+
+/** Returns the result as one that has no other cause than the silence of these hosts. */
+export const missingHosts = (missing: readonly HostAddress[], result: CheckResult): CheckResult => ({
+  ...result,
+  missing,
+});
 
 /** Returns the result with the commands that mend it by hand on the host `on`, each on a line of its own. */
 export const withCommands = (result: CheckResult, on: string, commands: readonly string[]): CheckResult => {
@@ -272,7 +285,7 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
   const allDetails = uniqueMessages(failures.flatMap((failure) => failure.details ?? []));
   const details = allDetails.slice(0, MAX_SENTENCES);
 
-  const merged = failures.flatMap((failure) => failure.merged ?? failure.because);
+  const merged = failures.flatMap((failure) => failure.merged ?? failure);
   return { ...worst, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };
 };
 
@@ -292,14 +305,53 @@ export const combineChecks = (
   });
 };
 
-/** Runs the checks and returns a record of each result. */
-export const runChecks = (checks: readonly Check[], context: CheckContext): readonly CheckRecord[] =>
-  checks.map((definition) => ({
-    check: definition.id,
-    title: definition.title,
-    mandatory: definition.mandatory === true,
-    ...definition.run(context),
+/** Returns the results that this one was merged from, or else itself. */
+export const partsOfResult = (result: CheckResult): readonly CheckResult[] => result.merged ?? [result];
+
+/** Returns the hosts whose silence keeps these checks from passing. */
+export const hostsMissedBy = (results: readonly CheckResult[]): readonly HostAddress[] =>
+  results
+    .filter(isBlocking)
+    .flatMap(partsOfResult)
+    .flatMap(({ missing = [] }) => missing);
+
+/** A host that was left out has missed steps. If it returns, it must not fail the checks of the others. */
+const hidingLeftOutHosts = memoize((context: CheckContext): CheckContext => {
+  const { leftOutHosts: hidden } = changeState.read(context.saved);
+  return hidden ? { ...context, hidden } : context;
+});
+
+/** Returns a result without what only says that `absent` hosts don't answer, or that something is unknown of them. */
+function withoutAbsentHosts(result: CheckResult, absent: readonly HostAddress[]): CheckResult {
+  if (absent.length === 0 || !isBlocking(result)) return result;
+  const parts = partsOfResult(result);
+  const lackedBy = ({ missing, level, because }: CheckResult) =>
+    missing ?? (level === 'unknown' ? hostsIn(because) : []);
+  const isExcused = (part: CheckResult) =>
+    lackedBy(part).length > 0 && lackedBy(part).every((id) => absent.includes(id));
+  const rest = parts.filter((part) => !isExcused(part));
+  if (rest.length === parts.length) return result;
+  const hosts = [...new Set(parts.filter(isExcused).flatMap(lackedBy))];
+  return mergeIssues(rest) ?? pass(msg`${hostsWithVerb(hosts, 'is', 'are')} left out of this check`);
+}
+
+/**
+ * Runs the checks and returns a record of each result. Only mandatory checks insist on a host whose absence a person
+ * has accepted, and all checks insist on the host `needed`.
+ */
+export const runChecks = (
+  checks: readonly Check[],
+  context: CheckContext,
+  needed: HostAddress | null = null,
+): readonly CheckRecord[] => {
+  const absent = changeState.read(context.saved).absentPeers?.filter((id) => id !== needed) ?? [];
+  return checks.map(({ id, title, mandatory = false, run }) => ({
+    check: id,
+    title,
+    mandatory,
+    ...(mandatory ? run(context) : withoutAbsentHosts(run(hidingLeftOutHosts(context)), absent)),
   }));
+};
 
 /** Returns the id of a result's check without the `:HOST` that `checkOfHost` appends. */
 export const checkName = ({ check }: CheckRecord): string => check.replace(/:.*/, '');

@@ -4,7 +4,9 @@ import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
+import { isProof } from '../../cluster/identity/evidence.ts';
 import { type Identities, reviseIdentities } from '../../cluster/identity/identities.ts';
+import { findUnreachableOwners } from '../../cluster/ipam/owners.ts';
 import type { RuleContext } from '../../cluster/rules/rule.ts';
 import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connection-problem.ts';
@@ -19,6 +21,7 @@ import {
   checkFactory,
   inconclusive,
   mergeIssues,
+  missingHosts,
   unreadResult,
 } from './check.ts';
 
@@ -81,18 +84,25 @@ export const identitiesOf = memoize(({ view, readings, saved }: CheckContext): I
   return reviseIdentities(view.identities, { hosts, choice: id && name ? { id, name } : undefined });
 });
 
+/** The reading of a host that is `hidden`. */
+const LEFT_OUT = {
+  kind: 'none',
+  why: { kind: 'closed', layer: 'ssh', text: 'this change goes on without it' },
+} as const satisfies { readonly kind: string; readonly why: ConnectionProblem };
+
 /** Combines a host's polled `state`, its reading for this change, and its row in the table of identities. */
 const checkedHost = (context: CheckContext, id: HostAddress, state: HostState | null = null): CheckedHost => {
   const { directory, peerOf } = identitiesOf(context);
   const peer = directory.ids.includes(id) ? directory.refs.get(id) : peerOf(id);
-  const reading = context.readings.get(id);
+  const isHidden = context.hidden?.includes(id);
+  const reading = isHidden ? LEFT_OUT : context.readings.get(id);
   const { facts, skew } = reading?.kind === 'facts' ? reading : { facts: null, skew: null };
   const lastPoll = state?.poll;
   const isRecent = lastPoll && context.now - lastPoll.at <= maxReportAge;
-  const poll = isRecent ? lastPoll : null;
+  const poll = isRecent && !isHidden ? lastPoll : null;
   return {
     ...createHost({ id, report: poll?.kind === 'report' ? poll.report : null, facts, skew }),
-    silence: describeSilence(poll),
+    silence: isHidden ? LEFT_OUT.why.text : describeSilence(poll),
     problem: reading?.kind === 'none' ? reading.why : null,
     lastFacts: facts ?? state?.lastReading?.facts ?? null,
     name: peer?.name ?? (state?.lastReport?.report.name || null),
@@ -138,7 +148,7 @@ export const whyNotRead = ({ problem }: CheckedHost): string =>
 /** Returns the result of a check that can't decide, because the host can't be read or has not been read yet. */
 export const unreadableHostIssue = (host: CheckedHost): CheckIssue => {
   const text = msg`${hostRef(host.id)} can't be read: ${whyNotRead(host)}`;
-  return host.problem === null ? unreadResult(text) : inconclusive(text);
+  return host.problem === null ? unreadResult(text) : missingHosts([host.id], inconclusive(text));
 };
 
 /** Runs `run` on the facts of a host. Returns an unknown result if the host was not read. */
@@ -219,9 +229,25 @@ export const weavePeerName = (context: CheckContext, id: HostAddress): PeerName 
 export const removedPeerName = (context: CheckContext, id: HostAddress): PeerName | null =>
   removalState.read(context.saved).peerName ?? weavePeerName(context, id);
 
+/** Whether a host whose weave doesn't run owns addresses, or may be an owner that nobody has identified. */
+export function mayOwnAddresses(context: CheckContext, id: HostAddress): boolean {
+  const { peerOf, unclaimedOwners } = identitiesOf(context);
+  const name = removedPeerName(context, id);
+  if (findUnreachableOwners(context.view.reports).some((owner) => owner.name === name)) return true;
+  const evidence = peerOf(id)?.evidence;
+  const isNameCertain = Boolean(removalState.read(context.saved).peerName) || (evidence && isProof(evidence));
+  return !isNameCertain && unclaimedOwners().length > 0;
+}
+
 /** Returns the peers whose absence a person has accepted for this change. */
 export const acceptedAbsentPeers = (context: CheckContext): readonly HostAddress[] =>
   changeState.read(context.saved).absentPeers ?? [];
+
+/** Returns `ids` without the hosts that a person has left out of the rest of this change. */
+export const withoutLeftOutHosts = (
+  { saved }: Pick<CheckContext, 'saved'>,
+  ids: readonly HostAddress[],
+): readonly HostAddress[] => ids.filter((id) => !changeState.read(saved).leftOutHosts?.includes(id));
 
 /**
  * Returns `ids` without the peers that a person has accepted as absent for this change. If that leaves none, returns
@@ -236,9 +262,6 @@ export const presentPeers = (context: CheckContext, ids: readonly HostAddress[])
 export const readableHosts = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   presentPeers(context, ids).filter((id) => lookUpHost(context, id).problem === null);
 
-/**
- * Returns the hosts among `ids` without a recent report: their weave doesn't answer, or was not polled lately. The
- * pre-check saves them as absent once a person accepts that.
- */
+/** Returns the hosts among `ids` without a recent report: their weave doesn't answer, or was not polled lately. */
 export const findSilentPeers = (context: CheckContext, ids: readonly HostAddress[]): readonly HostAddress[] =>
   ids.filter((id) => lookUpHost(context, id).report === null);

@@ -11,6 +11,7 @@ import {
   checkOn,
   inconclusive,
   mergeIssues,
+  missingHosts,
   onlyInPlan,
   unreadResult,
   warn,
@@ -59,7 +60,7 @@ const unreachableIssue = (
   const host = lookUpHost(context, id);
   if (host.facts !== null) return null;
   if (host.problem === null) return unreadResult(msg`${hostRef(id)} was not checked yet.`);
-  return toResult(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${suffix}`);
+  return missingHosts([id], toResult(msg`${hostRef(id)} can't be reached: ${whyNotRead(host)}${suffix}`));
 };
 
 /** Checks that every host can be reached and read. */

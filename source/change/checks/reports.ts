@@ -12,6 +12,7 @@ import {
   checkFactory,
   checkOn,
   inconclusive,
+  missingHosts,
   unreadResult,
 } from './check.ts';
 import { findSilentPeers, lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
@@ -32,7 +33,7 @@ export const noAnswerIssue = (
   const { report, silence: whySilent } = lookUpHost(context, id);
   if (report !== null) return null;
   if (whySilent === null) return unreadResult(msg`Weave on ${hostRef(id)} was not checked just now.`);
-  return toResult(msg`Weave on ${hostRef(id)} doesn't answer: ${whySilent}.${suffix}`);
+  return missingHosts([id], toResult(msg`Weave on ${hostRef(id)} doesn't answer: ${whySilent}.${suffix}`));
 };
 
 /**
@@ -81,7 +82,8 @@ export const checkAllReports = (
   run: (reports: readonly HostReport[]) => CheckIssue,
 ): CheckIssue => {
   const silent = findSilentPeers(context, presentPeers(context, others));
-  if (silent.length > 0) return inconclusive(msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now.`);
+  if (silent.length > 0)
+    return missingHosts(silent, inconclusive(msg`${hostsWithVerb(silent, "doesn't", "don't")} answer now.`));
   return checkAvailableReports(context, presentPeers(context, others), run);
 };
 

@@ -2,6 +2,7 @@ import { endSentence, lowerFirst } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
+import { hostsInTheWay } from '../engine/absence.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
@@ -15,6 +16,7 @@ import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } fr
 import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
+import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
 // of its current step, and a "stage" is one or more steps that the operator confirms as one.
@@ -46,7 +48,8 @@ const currentStepPanel = (
     const meanwhile =
       phase.phase === 'running' ? 'The command that was sent may still run.' : 'Nothing runs until it is.';
     const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
-    const advice = 'Bring back a majority of the peers, or your connection to them. The change then goes on.';
+    const advice =
+      'Bring back a majority of the peers, or your connection to them. The change then goes on. If they are dead for good, pause: the dashboard then says how to go on without a majority.';
     return panel('warning', 'lock not confirmed', [text, advice], [leave]);
   }
   const stage = currentStage(run);
@@ -66,7 +69,7 @@ const currentStepPanel = (
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':
-      if (isGroupConfirmed && phase.checks.length === 0)
+      if (isGroupConfirmed && phase.checks.length === 0 && hostsInTheWay(run).length === 0)
         return runningPanel(run, step, stage, now - phase.since);
       return verifyingPanel(run, step, phase, now);
     case 'uncertain':
@@ -108,8 +111,9 @@ export const describeChange = (
     evidence = () => ({ lock: null, isWatched: true }),
   } = options;
   const record = run.ended && buildChangeRecord(log);
-  if (record !== null) return renderPanel(run, endedPanel(reconcileRecord(record, evidence()), keepsLog));
-  const shown = currentStepPanel(run, steps, now, options);
+  if (record !== null)
+    return renderPanel(run, endedPanel(reconcileRecord(record, evidence()), keepsLog, nextActions(run)));
+  const shown = withWaysOut(run, currentStepPanel(run, steps, now, options));
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
   // confirmed twice.

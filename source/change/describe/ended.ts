@@ -1,4 +1,4 @@
-import { formatLine } from '../../base/text/render.ts';
+import { formatLine, type TextLine } from '../../base/text/render.ts';
 import { titleWithoutAddresses } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
 import {
@@ -7,6 +7,7 @@ import {
   indentedLine,
   line,
   type Panel,
+  type PanelAction,
   panel,
   panelAction,
   verbatimLine,
@@ -43,6 +44,7 @@ const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
     title: 'paused',
     advice: 'Nobody can start another change until somebody resumes this one:',
   },
+  'given-up': { kind: 'warning', title: 'given up' },
   // It was paused here, and somebody has finished or unlocked it since.
   'moved-on': { kind: 'good', title: 'handed over', advice: 'This log ends at the pause. l shows the lock.' },
   'lost-lock': {
@@ -85,6 +87,9 @@ const undoLines = ({ undo }: ChangeRecord): readonly DraftLine[] =>
     return index === 0 ? factLine(['Undo', undoLine.text]) : line(undoLine.text, { indent: VALUE_COLUMN });
   });
 
+const textLines = (lines: readonly TextLine[]) =>
+  lines.map((text) => (text.isCommand ? verbatimLine(formatLine(text)) : text.text));
+
 /** Returns the headline of an ended change, and the problems that it left. */
 function resultLines({
   title,
@@ -94,12 +99,8 @@ function resultLines({
   isProved,
 }: ChangeRecord): readonly (string | DraftLine)[] {
   const headline = `${titleWithoutAddresses(title)}: ${result}.`;
-  if (problems) {
-    const details = problems.lines.map((detail) =>
-      detail.isCommand ? verbatimLine(formatLine(detail)) : detail.text,
-    );
-    return [line(headline, { tone: 'warning', label: '▲ ' }), '', ...details];
-  }
+  if (problems) return [line(headline, { tone: 'warning', label: '▲ ' }), '', ...textLines(problems.lines)];
+  if (end === 'given-up') return [line(`${headline} The lock is free.`, { tone: 'warning', label: '▲ ' })];
   if (end !== 'finished') return [headline];
   return [line(isProved ? `${headline} Containers can talk.` : headline, { tone: 'good', label: '✔ ' })];
 }
@@ -108,7 +109,11 @@ function resultLines({
  * Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change.
  * `keepsLog` is false in a rehearsal, whose log is discarded.
  */
-export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel => {
+export const endedPanel = (
+  record: ChangeRecord,
+  keepsLog: boolean,
+  next: readonly PanelAction[] = [],
+): DraftPanel => {
   const { problems, resume, managed } = record;
   const { kind, title, advice } = problems ? finishedWithProblems : endings[record.end];
   const adviceLines = advice === undefined ? [] : ['', advice];
@@ -121,6 +126,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
   facts.push(['Log', log]);
 
   const lines = [...resultLines(record)];
+  if (record.next.length > 0) lines.push('', ...textLines(record.next));
   // How to resume comes first, because long names may push the end of the panel to a second page.
   if (resume !== undefined) lines.push(...adviceLines, verbatimLine(resume));
   lines.push('', ...facts.map(factLine));
@@ -131,6 +137,7 @@ export const endedPanel = (record: ChangeRecord, keepsLog: boolean): DraftPanel 
 
   const copy = record.end === 'paused' ? 'copy this for a colleague' : 'copy this for the ticket';
   return panel(kind, title, lines, [
+    ...next,
     panelAction('copy', copy, 'copy'),
     panelAction('close', 'back to the dashboard', 'dashboard'),
   ]);

@@ -5,8 +5,13 @@ import type { CheckRecord } from '../checks/check.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { skipReason, stepsSkippedTogether } from '../engine/step-groups.ts';
-import { canGiveUp, hasChangedNothing, isSafeToAbandon, needsNoResume } from '../engine/stop-rules.ts';
-import type { Step } from '../steps/step.ts';
+import {
+  canRollBackUpgrade,
+  hasChangedNothing,
+  isSafeToAbandon,
+  needsNoResume,
+} from '../engine/stop-rules.ts';
+import { type Step, trafficOf } from '../steps/step.ts';
 import { runNames } from './titles.ts';
 
 // The panel of the change screen, with its lines and common actions. A panel is built as a "draft", whose texts are
@@ -69,6 +74,9 @@ export type ChangeAction =
   | 'start'
   | 'back'
   | 'skip'
+  | 'without'
+  | 'give-up'
+  | 'remove-dead'
   | 'pause'
   | 'ticket'
   | 'cancel'
@@ -161,12 +169,13 @@ export const leaveAction = (run: Run): PanelAction => {
 };
 /**
  * Returns the action that rolls back; empty if that isn't possible. Some changes restore the old state within the same
- * run (`canRollBack`). An upgrade ends instead, and a new change rolls back the step's host (`canGiveUp`).
+ * run (`canRollBack`). An upgrade ends instead, and a new change rolls back the step's host (`canRollBackUpgrade`).
  */
-export const rollbackAction = (run: Run, { on }: Step): readonly PanelAction[] => {
+export const rollbackAction = (run: Run, step: Step): readonly PanelAction[] => {
   if (canRollBack(run))
     return [panelAction('back', 'roll back: restore the old files and settings', 'roll back')];
-  if (!canGiveUp(run)) return [];
+  if (!canRollBackUpgrade(run)) return [];
+  const on = step.on ?? trafficOf(step)?.only ?? null;
   return [panelAction('back', msg`end the upgrade, and plan the rollback of ${hostRef(on)}`, 'roll back')];
 };
 /**
@@ -203,8 +212,6 @@ export const lockHintLines = (
   { canGoOn = false } = {},
 ): readonly string[] => {
   if (isPlan(run) || !advice.some((text) => hasPart(text, 'command', 'change'))) return [];
-  const leave = needsNoResume(run)
-    ? 'Free it first: p.'
-    : 'Repair by hand, or leave this one half done: pause (p), then force unlock (l, x).';
+  const leave = needsNoResume(run) ? 'Free it first: p.' : 'To free it, give this change up: g.';
   return ['', `The lock keeps other changes out. ${canGoOn ? 'Finish this one first.' : leave}`];
 };

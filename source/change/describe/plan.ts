@@ -5,12 +5,12 @@ import { width } from '../../base/text/width.ts';
 import { wrapMessage } from '../../base/text/wrap-message.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
+import { isLeftOut, remainingWork } from '../engine/absence.ts';
 import { runPreconditions, stepCommand } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
 import type { Procedure } from '../procedure.ts';
-import { isLeftOut, remainingWork } from '../steps/absent-peers.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
 import { effectLines, hasKnownEffect, shownPath } from './effects.ts';
@@ -250,7 +250,7 @@ export const planPage = (
   const planned = run.context ?? context;
   // The steps of absent peers are left out. `remaining` says what these peers will still need.
   const leftOut = steps.filter((step) => isLeftOut(step, planned));
-  const remaining = uniqueMessages(leftOut.flatMap((step) => remainingWork(step, planned) ?? []));
+  const remaining = uniqueMessages(leftOut.flatMap((step) => remainingWork(step) ?? []));
   const unneededCount = steps.filter(
     (step) => step.on !== null && !shown.includes(step) && !leftOut.includes(step),
   ).length;

@@ -208,7 +208,6 @@ export const verifyingPanel = (
 /** Builds the panel of a step whose result is unknown: its command may or may not have run. */
 export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>): DraftPanel => {
   const checks = checkStatusLines(phase.checks, '?');
-  const what = step.on === null ? 'the result' : hostName(run, step.on);
   return panel(
     'unknown',
     ['result unknown', 'it may have run'],
@@ -219,7 +218,7 @@ export const uncertainPanel = (run: Run, step: Step, phase: PhaseOf<'uncertain'>
       ...(checks.length > 0 ? [''] : []),
       phase.checks.some(({ level }) => level === 'block')
         ? "Don't run it by hand. If its result doesn't come, r checks again and asks you."
-        : `Don't run it by hand. This continues as soon as ${what} can be checked.`,
+        : `Don't run it by hand. This continues as soon as the result can be checked.`,
     ],
     [
       panelAction('check', 'check now'),

@@ -1,5 +1,11 @@
 import { hostsIn, type Message, messageKey } from '../../base/text/message.ts';
-import { type CheckContext, type CheckRecord, checkName, mergeIssues } from '../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckRecord,
+  checkName,
+  mergeIssues,
+  partsOfResult,
+} from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 
 // One fault often fails many checks: if Docker is down on a host, its images can't be checked either. This file reduces
@@ -42,8 +48,7 @@ export const distinctReasons = (
   const seenKeys = new Set<string>();
   const reasons: CheckRecord[] = [];
   for (const result of rootCauses(results)) {
-    // A result that was merged from several has one sentence for each of them.
-    const sentences = result.merged ?? [result.because];
+    const sentences = partsOfResult(result).map(({ because }) => because);
     const unseen: Message[] = [];
     for (const sentence of sentences) {
       const key = reasonKey(sentence, context);

@@ -6,6 +6,7 @@ import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { pathOnHost } from '../../cluster/host-layout.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
@@ -23,8 +24,8 @@ const fullHostName = ({ context, procedure, saved }: Run, id: HostAddress): stri
   if (context === null) return id;
   const nameInView = displayName({ peers: context.view.peers }, id);
   if (nameInView !== id) return nameInView;
-  const reading = context.readings.get(id);
-  if (reading?.kind === 'facts' && reading.facts.hostname !== '') return reading.facts.hostname;
+  const hostname = lookUpHost(context, id).lastFacts?.hostname;
+  if (hostname) return hostname;
   if (id !== procedure.target) return id;
   // The target may be a dead peer that is already removed. Its name then survives only in the change's saved state:
   // as its nickname, or as `confirmWord`, the name that the user types to confirm the change.

@@ -1,7 +1,7 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { isLeftOut } from '../steps/absent-peers.ts';
 import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
+import { isLeftOut } from './absence.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
 import { restOfGroup } from './step-groups.ts';

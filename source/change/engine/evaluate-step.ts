@@ -6,15 +6,16 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
-import { isLeftOut, remainingWork } from '../steps/absent-peers.ts';
 import {
   commandOf,
   isAlreadyDone,
   receivingHosts,
+  runPostconditions,
   type Step,
   stepCommands,
   stepHosts,
 } from '../steps/step.ts';
+import { isLeftOut, remainingWork } from './absence.ts';
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
@@ -53,7 +54,11 @@ export const stepCommand = (step: Step, context: CheckContext): Command<'changes
  */
 export const runPreconditions = (step: Step, context: CheckContext, sent = false): readonly CheckRecord[] => {
   const retryChecks = commandOf(step)?.retryChecks ?? [];
-  const checks = runChecks(sent ? [...step.preconditions, ...retryChecks] : step.preconditions, context);
+  const checks = runChecks(
+    sent ? [...step.preconditions, ...retryChecks] : step.preconditions,
+    context,
+    step.on,
+  );
   // The pre-check also shows the warnings of later steps, so that the operator can accept them in advance.
   const laterWarnings = step.action.kind === 'check-only' && step.action.laterWarnings;
   if (laterWarnings && !checks.some(isBlocking)) return [...checks, ...laterWarnings(context)];
@@ -66,8 +71,8 @@ export const runPreconditions = (step: Step, context: CheckContext, sent = false
   ];
 };
 
-/** Returns the key by which two warnings count as the same. A warning whose text varies has a fixed one, `fact`. */
-const warningKey = (warning: CheckRecord) => warning.fact ?? resultKey(warning);
+/** Returns the key by which two warnings count as the same. */
+const warningKey = (warning: CheckRecord) => warning.key ?? resultKey(warning);
 
 /**
  * Whether the operator has accepted this warning, in this step or in the pre-check. A mandatory check guards what
@@ -230,7 +235,7 @@ const chooseBatch = (
 
 /** Returns the log entry of a step that is not carried out, with what its host still needs. */
 const skipEntry = (step: Step, context: CheckContext, reason: Message) => {
-  const work = remainingWork(step, context);
+  const work = isLeftOut(step, context) ? remainingWork(step) : null;
   return {
     kind: 'skipped',
     step: step.id,
@@ -257,8 +262,10 @@ export const skipStep = (
 };
 
 /** Passes over the step of a peer that was accepted as absent, and logs that. */
-const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
-  const entry = { ...skipEntry(step, context, msg`${hostRef(step.on)} is away`), leftOut: true };
+export const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
+  const away = step.on === null ? 'its host is away' : msg`${hostRef(step.on)} is away`;
+  const reason = run.sent.has(step.id) ? msg`${away}, and the result of its command is not known` : away;
+  const entry = { ...skipEntry(step, context, reason), leftOut: true };
   return completeStep(run, step, context, { phase: 'skipped', isLeftOut: true }, entry);
 };
 
@@ -314,7 +321,7 @@ export const evaluateStep = (
   const autoSkipReason = step.autoSkipReason?.(run.saved) ?? null;
   if (autoSkipReason !== null) return skipStep(run, step, context, autoSkipReason);
   if (isAlreadyDone(step, context)) {
-    const proof = runChecks(step.postconditions, context);
+    const proof = runPostconditions(step, context);
     const neededNoCommand = !run.sent.has(step.id);
     return markStepVerified(run, step, context, neededNoCommand, proof);
   }

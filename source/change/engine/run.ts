@@ -113,7 +113,7 @@ export type Run = {
   readonly skipping: ReadonlyMap<string, string>;
   /** Whether a pause was requested while a command ran. The run pauses once that step is complete. */
   readonly pausing: boolean;
-  /** Set if the operator gave the run up for a rollback, which needs the lock itself. */
+  /** Set if the run ended before its last step for good: by the operator, or for lack of a host that it relies on. */
   readonly isGivenUp?: true;
   /** The failure that made the engine switch to the rollback. It is shown when the operator is asked to confirm. */
   readonly rollbackCause?: Message;
@@ -158,7 +158,9 @@ export type RunEvent =
   | { readonly kind: 'retry' }
   | { readonly kind: 'skip'; readonly reason: string }
   | { readonly kind: 'pause' }
-  /** End the run and release the lock, so that a separate change can roll an upgrade back. */
+  /** Go on without these hosts, which must all be in the way of the current step. */
+  | { readonly kind: 'go-on-without'; readonly hosts: readonly HostAddress[] }
+  /** End the run where it is, and release the lock. */
   | { readonly kind: 'give-up' }
   /** Undo the change within this run, by switching to the steps of the procedure's `rollback`. */
   | { readonly kind: 'roll-back' }

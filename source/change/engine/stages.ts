@@ -2,8 +2,8 @@ import { formatDuration } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
-import { isLeftOut } from '../steps/absent-peers.ts';
 import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
+import { isLeftOut } from './absence.ts';
 import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-update.ts';
 

@@ -1,5 +1,5 @@
 import type { Message } from '../../base/text/message.ts';
-import { optionalReason, type Step } from '../steps/step.ts';
+import { commandOf, optionalReason, type Step } from '../steps/step.ts';
 import type { Run } from './run.ts';
 import { allSteps } from './run-update.ts';
 
@@ -21,6 +21,11 @@ export const restOfGroup = (run: Run, step: Step): readonly Step[] =>
  * otherwise only `step`.
  */
 export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
+  // A peer that is not stopped needs no reboot and no start.
+  if (commandOf(step)?.weave === 'stops' && !run.sent.has(step.id))
+    return allSteps(run)
+      .slice(run.at)
+      .filter(({ on }) => on === step.on);
   const phase = run.phases[run.at];
   const offered = allSteps(run).filter(({ id }) => phase?.phase === 'ready' && phase.shown.has(id));
   if (offered.length === 0) return [step];
@@ -30,4 +35,7 @@ export const stepsSkippedTogether = (run: Run, step: Step): readonly Step[] => {
 
 /** Returns why the operator may skip this step and those that go with it, or null if it is required. */
 export const skipReason = (run: Run, step: Step): Message | null =>
-  optionalReason(stepsSkippedTogether(run, step).at(-1) ?? step, run.context);
+  optionalReason(
+    commandOf(step)?.weave ? step : (stepsSkippedTogether(run, step).at(-1) ?? step),
+    run.context,
+  );

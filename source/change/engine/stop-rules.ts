@@ -25,14 +25,14 @@ export const isSafeToAbandon = (run: Run): boolean => {
   return !run.sent.has(step.id) && run.phases[run.at]?.phase !== 'running';
 };
 
-/**
- * Whether the operator may end the run in order to roll back an upgrade: the step allows it, the lock is held, and no
- * command is running.
- */
-export const canGiveUp = (run: Run): boolean => {
+/** Whether the operator may end the run for good: the lock is held, and no command is running. */
+export const canGiveUp = (run: Run): boolean =>
+  run.lock.kind === 'held' && run.ended === null && run.phases[run.at]?.phase !== 'running';
+
+/** Whether the run can be given up so that another change rolls back the upgrade of the current step's host. */
+export const canRollBackUpgrade = (run: Run): boolean => {
   const step = currentStep(run);
-  if (!step?.abandon?.rollsBack || run.lock.kind !== 'held' || run.phases[run.at]?.phase === 'running')
-    return false;
+  if (!step?.abandon?.rollsBack || !canGiveUp(run)) return false;
   const isStillUntouched = step.abandon.safe === 'before' && !run.sent.has(step.id);
   return !isStillUntouched;
 };

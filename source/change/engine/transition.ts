@@ -1,12 +1,18 @@
+import { hostsWithVerb } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { buildConfirmation } from '../describe/question.ts';
-import { optionalReason, type Step } from '../steps/step.ts';
+import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
+import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
-import { evaluateStep, executeStep, skipStep, stepCheckKey } from './evaluate-step.ts';
+import { evaluateStep, executeStep, leaveOutStep, skipStep, stepCheckKey } from './evaluate-step.ts';
+import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
 import { enterStep } from './run-steps.ts';
@@ -30,6 +36,21 @@ import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
 /** Returns the update for an event that changes nothing. */
 const ignoreEvent = (run: Run): RunUpdate => withEffects(run);
 
+const giveUp = (run: Run, now: Millis): RunUpdate => endRun({ ...run, isGivenUp: true }, now, 'paused');
+
+/**
+ * Ends a change that relies on a host that was left out, or passes over a step that has begun on such a host. Returns
+ * null if neither applies. `evaluateStep` passes over the steps that have not begun.
+ */
+const passOverIfAbsent = (run: Run, step: Step, context: CheckContext, now: Millis): RunUpdate | null => {
+  if (!canGiveUp(run)) return null;
+  if (reliesOnLeftOutHost(run)) return giveUp(run, now);
+  const hasBegun = ['verifying', 'uncertain', 'failed'].includes(run.phases[run.at]?.phase ?? '');
+  const isHostLeftOut = withoutLeftOutHosts(context, stepHosts(step)).length === 0 || step.needsWeave;
+  if (!hasBegun || !isHostLeftOut || !isLeftOut(step, context) || isProvedByOthers(run)) return null;
+  return leaveOutStep(run, step, context);
+};
+
 /** Stores a new check context, unless it is older than the last one, and evaluates the current step with it. */
 const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): RunUpdate => {
   if (before.context !== null && given.now < before.context.now) return ignoreEvent(before);
@@ -37,6 +58,8 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
   const context = { ...given, saved: before.saved, doneByHand: before.doneByHand };
   const run = { ...before, context };
   const phase = run.phases[run.at];
+  const passedOver = passOverIfAbsent(run, step, context, now);
+  if (passedOver !== null) return passedOver;
   switch (phase?.phase) {
     case 'checking':
     case 'blocked':
@@ -126,6 +149,31 @@ const onSkip = (run: Run, step: Step, given: string, now: Millis): RunUpdate => 
   return skipStep({ ...run, confirmedGroup: null, skipping }, step, { ...run.context, now }, reason);
 };
 
+/** Records the decision to go on without some hosts, and judges the current step without them. */
+const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], now: Millis): RunUpdate => {
+  const inTheWay = hostsInTheWay(before);
+  if (hosts.length === 0 || !hosts.every((id) => inTheWay.includes(id))) return ignoreEvent(before);
+  const decided = withoutHosts(before, hosts);
+  const phase = before.phases[before.at];
+  // The wait for the result begins anew, since it may have failed only for lack of these hosts.
+  const waitsAgain = phase?.phase === 'verifying' || (phase?.phase === 'failed' && phase.changed === 'maybe');
+  const run = waitsAgain
+    ? withPhase(decided, { phase: 'verifying', since: now, outcome: null, checks: [], heldSince: null })
+    : decided;
+  const reason = msg`${hostsWithVerb(hosts, 'does', 'do')} not answer. A person decided to go on without ${hosts.length === 1 ? 'it' : 'them'}.`;
+  const entry = journalEffect({
+    kind: 'acknowledged',
+    step: step.id,
+    check: `absent:${hosts.join(',')}`,
+    reason: render(reason),
+    parts: entryParts({ reason }),
+  });
+  const [after, effects] = run.context === null ? withEffects(run) : onContext(run, step, run.context, now);
+  const isStillAtStep = after.ended === null && after.at === run.at;
+  const renewal = isStillAtStep ? [recordEffect(after, step), readHostsEffect(step)] : [];
+  return withEffects(after, entry, ...effects, ...renewal);
+};
+
 /** Enters a failed or uncertain step anew. Any other step that isn't running only has its hosts read again. */
 const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
@@ -171,9 +219,10 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
       return run.phases[run.at]?.phase === 'running'
         ? withEffects({ ...run, confirmedGroup: null, pausing: true })
         : endRun(run, now, 'paused');
-    // `give-up` ends the run so that a separate change can roll back. `roll-back` undoes the work within this run.
+    case 'go-on-without':
+      return onGoOnWithout(run, step, event.hosts, now);
     case 'give-up':
-      return canGiveUp(run) ? endRun({ ...run, isGivenUp: true }, now, 'paused') : ignoreEvent(run);
+      return canGiveUp(run) ? giveUp(run, now) : ignoreEvent(run);
     case 'roll-back':
       return canRollBack(run) ? startRollback(run, step, now) : ignoreEvent(run);
     case 'progress': {

@@ -7,8 +7,15 @@ import { describeFence, describeOutputLine } from '../../host/reasons.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
-import { allPass, type CheckContext, runChecks } from '../checks/check.ts';
-import { commandOf, receivingHosts, type Step, stableTime, trafficOf } from '../steps/step.ts';
+import { allPass, type CheckContext } from '../checks/check.ts';
+import {
+  commandOf,
+  receivingHosts,
+  runPostconditions,
+  type Step,
+  stableTime,
+  trafficOf,
+} from '../steps/step.ts';
 import { skipStep } from './evaluate-step.ts';
 import type { StepOutcome } from './parallel-outcome.ts';
 import type { BatchOutcome, EventOf, PhaseOf, Run, RunEffect } from './run.ts';
@@ -251,7 +258,7 @@ export const verifyStep = (
   const isRead = needsNoReadings || areHostsReadSince(step, context, phase.since);
   if (!isRead && !hasTimedOut) return [run, readEffects];
 
-  const checks = runChecks(step.postconditions, context);
+  const checks = runPostconditions(step, context);
   if (isRead && allPass(checks))
     return finishOnceStable(run, step, context, { ...phase, checks }, timeSinceLastContext, readEffects);
 
@@ -296,7 +303,7 @@ export const recheckUncertain = (
 ): RunUpdate => {
   const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.uncertain);
   if (!areHostsReadSince(step, context, phase.since)) return [run, readEffects];
-  const checks = runChecks(step.postconditions, context);
+  const checks = runPostconditions(step, context);
   if (step.postconditions.length === 0 || !allPass(checks))
     return [withPhase(run, { ...phase, checks }), readEffects];
   // The step is not done yet: the postconditions must keep passing for its stable time.

@@ -17,6 +17,8 @@ export const resultTexts = {
   resting: 'paused, lock released',
   /** Left after a command was sent, with nothing to resume, as while waiting for `weave prime`. */
   unwatched: 'stopped watching',
+  /** Ended before its last step, with something half done and the lock released. */
+  'given-up': 'given up',
   'lost-lock': 'stopped: the lock was lost',
   /** The last session has no `closed` entry: it still runs, or its console died. */
   open: 'not finished',
@@ -24,6 +26,7 @@ export const resultTexts = {
 
 /** The text in place of `done` if all steps are over, but something is still wrong. */
 export const problemTexts = {
+  incomplete: 'finished, but its host is lost',
   traffic: 'finished, but traffic fails',
   containers: 'finished, but containers are missing',
   untested: 'finished, but traffic is not proved',
@@ -38,7 +41,7 @@ export const problemKinds = Object.keys(problemTexts) as readonly ProblemKind[];
 
 /** The text for each outcome that the audit log of the peers may name. Its keys are stored there. */
 export const outcomeTexts: ReadonlyMap<string, string> = new Map(
-  Object.entries({ ...resultTexts, ...problemTexts, 'rolled-back': 'rolled back', 'given-up': 'given up' }),
+  Object.entries({ ...resultTexts, ...problemTexts, 'rolled-back': 'rolled back' }),
 );
 
 /** Returns how a change ended by its log, whose first entry is `opened`. `hasChangedHosts`: a command may have had an effect. */
@@ -52,6 +55,7 @@ export function loggedEnding(log: Log, opened: OpenedEntry, hasChangedHosts: boo
     closed.how === 'paused' && closed.resume === undefined && opened.how === 'new' && !hasCommandOrManualStep;
   const wasReleasedAtPause = closed.released ?? wasLeftUnstarted;
   if (!wasReleasedAtPause) return closed.how;
-  if (!hasChangedHosts) return 'untouched';
+  if (!hasChangedHosts && !closed.handover) return 'untouched';
+  if (closed.givenUp) return 'given-up';
   return findProcedure(opened.procedure)?.isIncremental ? 'resting' : 'unwatched';
 }

@@ -1,7 +1,8 @@
 import { clean, cleanLines } from '../../base/text/clean.ts';
+import { hostsWithVerb } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
-import { joinMessages } from '../../base/text/message.ts';
-import { formatLine, renderLines } from '../../base/text/render.ts';
+import { joinMessages, msg } from '../../base/text/message.ts';
+import { formatLine, render, renderLines } from '../../base/text/render.ts';
 import { storedParts } from '../../base/text/stored-message.ts';
 import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
@@ -20,6 +21,7 @@ import { managedLines } from '../steps/managed-files.ts';
 import { stepUndo } from '../steps/step.ts';
 import { buildHandover } from './handover.ts';
 import { loggedHostNames } from './log-reader.ts';
+import { describeNextSteps, leftOutSubjects } from './next-steps.ts';
 import { wholeUndo } from './outcome.ts';
 
 // Builds the entries of a change's log. An entry has each message twice: as text, and as structured data in `parts`.
@@ -40,10 +42,15 @@ const loggedText = (run: Run, message: Message | null | undefined): string | und
   return renderLines(message, { path, clusterOptions }).map(formatLine).join('\n');
 };
 
-/** Returns the traffic faults, lost containers and untested traffic that the final check found; undefined if none. */
-const remainingProblems = ({ saved }: Run) => {
-  const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(saved);
+/** Returns what is still wrong after the final check; undefined if nothing is. */
+const remainingProblems = (run: Run) => {
+  const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(run.saved);
   const lines = [...trafficFaults, ...untested, ...lostContainers];
+  const lost = leftOutSubjects(run);
+  if (lost.length > 0) {
+    const text = render(msg`${hostsWithVerb(lost, 'has', 'have')} stopped answering during the change.`);
+    return { kind: 'incomplete' as const, lines: [text, ...lines] };
+  }
   if (trafficFaults.length > 0) return { kind: 'traffic', lines } as const;
   if (lostContainers.length > 0) return { kind: 'containers', lines } as const;
   return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
@@ -90,6 +97,8 @@ const describeBackgroundWork = (run: Run) => {
 const pausedDetails = (run: Run, { log, resume }: EntryContext) => {
   const remember = describeBackgroundWork(run) ?? unrestoredAdditions(run);
   const reminder = { remember: loggedText(run, remember), parts: entryParts({ remember }) };
+  if (run.isGivenUp && !hasChangedNothing(run))
+    return { released: true, givenUp: true, handover: buildHandover(run, log), ...reminder };
   if (needsNoResume(run)) return { released: true, ...reminder };
   return { handover: buildHandover(run, log), resume, ...reminder };
 };
@@ -160,14 +169,15 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         parts: entryParts({ undo: undo?.text }),
       };
     }
-    case 'close':
-      return {
-        kind: 'closed',
-        ...stamp,
-        how: effect.how,
-        title: fullTitle(run),
-        ...closingDetails(run, entryContext),
+    case 'close': {
+      const details = closingDetails(run, entryContext);
+      const next = effect.how === 'finished' || run.isGivenUp ? describeNextSteps(run) : [];
+      const leadsOn = next.length > 0 && {
+        next: next.map((text) => loggedText(run, text)).join('\n'),
+        parts: { ...('parts' in details && details.parts), ...entryParts({ next }) },
       };
+      return { kind: 'closed', ...stamp, how: effect.how, title: fullTitle(run), ...details, ...leadsOn };
+    }
   }
 };
 

@@ -19,6 +19,7 @@ type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 
 /** Classifies a step as done, skipped, not done, or one that may have run. */
 const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof Progress => {
+  if (phase?.phase === 'skipped' && phase.isLeftOut && run.sent.has(step.id)) return 'mayHaveRun';
   if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
   if (phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)) return 'mayHaveRun';
   return 'notDone';

@@ -1,7 +1,7 @@
 import type { Message } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { type ChangeEnding, MAX_NOTE_UNDO } from '../../lock/note.ts';
+import { type ChangeEnding, leftToDo, MAX_NOTE_UNDO } from '../../lock/note.ts';
 import { runNames } from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
@@ -68,7 +68,7 @@ export const changeEnding = (run: Run, log: readonly JournalEntry[]): ChangeEndi
   const record = buildChangeRecord(log);
   if (record === null) return {};
   const { title, end } = record;
-  if (run.isGivenUp) return { title, outcome: 'given-up' };
+  if (end === 'given-up') return { title, outcome: end, left: leftToDo(record.handover) };
   if (end === 'finished' && isRollingBack(run)) return { outcome: 'rolled-back' };
   return {
     title,

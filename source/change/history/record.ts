@@ -69,6 +69,8 @@ export type ChangeRecord = {
   readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
   /** What the hosts that were away still need. */
   readonly remaining: readonly string[];
+  /** The changes that it leads on to, with their commands. */
+  readonly next: readonly TextLine[];
   /** What a person must still do or know afterwards. */
   readonly remember?: string;
   /** A sentence, and the lines to put into the tool that manages the changed files. */
@@ -131,6 +133,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     handover: closed?.handover,
     resume: closed?.resume,
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],
+    next: closed ? reader.lines(reader.messages(closed, 'next')) : [],
     remember: closed?.remember && reader.text(closed, 'remember'),
     managed: closed?.managed && {
       advice: `Put this into ${closed.managed.tool}, or its next run will undo the change (as on ${host(closed.managed.host)})`,

@@ -26,10 +26,12 @@ const buildChecklist = ({
     aboutHosts: join.describe,
     hosts: [...members, ...join.hosts],
     undo: msg`Remove ${listHosts(ids)} again${isSingle ? '' : ', one after the other'}: d in the console.`,
+    wayBack: { kind: 'remove-peer', target: target.address },
     steps: (saved) => [
       preCheck({
         why: `The cluster must be healthy, and ${isSingle ? 'the' : 'each'} new host clean and reachable.`,
         preconditions: [...join.clusterChecks, ...join.hostChecks],
+        expects: join.expects,
         saveState: join.saveState,
       }),
       ...join.configure(saved),

@@ -50,15 +50,12 @@ type AdoptedHost = {
   readonly planAdoption: ReturnType<typeof hostAdoptionPlanner>;
 };
 
-/**
- * Returns the fields that say when the steps on a host are skipped. A host that was away at the pre-check is skipped
- * without asking. One that can't be read later may be skipped by the operator.
- */
+/** Returns the fields that skip the steps of an absent host even if it returns, since the plan has not seen it. */
 const skippedIfAway = (id: HostAddress) => {
   const away = msg`${hostRef(id)} is away: adopt again when it is back`;
   return {
     autoSkipReason: (saved: SavedState) => (changeState.read(saved).absentPeers?.includes(id) ? away : null),
-    optional: (context: CheckContext) => (lookUpHost(context, id).problem === null ? null : away),
+    ifLeftOut: away,
   };
 };
 
@@ -189,11 +186,8 @@ const buildChecklist = ({ id: runId, members }: ProcedureInput): Checklist => {
         { ...setupUnderstood(ids), precedesLookAhead: true },
         { ...onlyInPlan(hostsAdoptable(planners)), precedesLookAhead: true },
       ],
-      saveState: (context) =>
-        changeState.write({
-          absentPeers: ids.filter((id) => lookUpHost(context, id).facts === null),
-          peerList: completePeerList(context, ids),
-        }),
+      expects: { hosts: ids, answer: 'ssh' },
+      saveState: (context) => changeState.write({ peerList: completePeerList(context, ids) }),
     }),
     ...hosts.map(listFileStep),
     ...hosts.map(writeUnitStep),

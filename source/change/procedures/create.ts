@@ -1,5 +1,4 @@
-import { majorityOf } from '../../base/majority.ts';
-import { hostRef, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { downloadUrl, type Release } from '../../host/release.ts';
@@ -32,7 +31,7 @@ import {
 } from '../checks/config/new-cluster-files.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { factsOfHosts, lookUpHost, readableHosts, UNKNOWN_HOST } from '../checks/host-lookup.ts';
+import { factsOfHosts, readableHosts, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
 import {
   addressesValid,
@@ -54,7 +53,6 @@ import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/servic
 import { willStillStart } from '../checks/service/start.ts';
 import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep } from '../steps/files.ts';
@@ -155,10 +153,10 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             onlyInPlan(noSettingLost(ids)),
             noPeerEntryDropped(ids),
           ]),
+          expects: { hosts: ids, answer: 'ssh' },
           saveState: (context) => ({
             ...install.saveState(context),
             ...changeState.write({
-              absentPeers: ids.filter((id) => lookUpHost(context, id).problem !== null),
               peerList: ids.map((id) => peerEntries.chosen(context, id)),
               copySource: chooseCopySource(context),
             }),
@@ -172,16 +170,16 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             edit: network.edit,
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
-            ...skipIfUnreachable(host.address, ids, away),
+            ...ifLeftOut(host.address),
           }),
         ),
         ...members.map((host) =>
           installUnitStep(run, host, {
             group: { id: 'units', title: (hosts) => `Install the unit on ${hosts} hosts` },
-            ...skipIfUnreachable(host.address, ids, away),
+            ...ifLeftOut(host.address),
           }),
         ),
-        ...members.map((host) => firstStartStep(host, ids, away)),
+        ...members.map((host) => firstStartStep(host, ids)),
         waitForLinksStep(ids, present, network.results),
         ...members.filter(({ address }) => address === hostToPrime).map((host) => firstPrimeStep(host, ids)),
         finalCheck({
@@ -213,33 +211,13 @@ const firstPrimeStep = (host: HostConfig, ids: readonly HostAddress[]): Step =>
     ],
   });
 
-/**
- * Returns the step fields that let the operator skip an unreachable host, as long as the rest is a majority.
- * From then on the host counts as away.
- */
-const skipIfUnreachable = (
-  id: HostAddress,
-  ids: readonly HostAddress[],
-  away: readonly HostAddress[],
-): Partial<Step> => {
-  const why = msg`${hostRef(id)} can't be reached; give it the same files before weave starts there`;
-  if (away.includes(id)) return { optional: why };
-  const isUnreachable = (context: CheckContext) => lookUpHost(context, id).problem !== null;
-  const presentWithoutHost = ids.length - away.length - 1;
-  const leavesMajority = presentWithoutHost >= majorityOf(ids.length);
-  return {
-    optional: (context) => (isUnreachable(context) && leavesMajority ? why : null),
-    saveState: (context): SavedState =>
-      isUnreachable(context) ? changeState.write({ absentPeers: [...away, id] }) : {},
-  };
-};
+/** Returns the field that says what a host needs that is away while the others get their files. */
+const ifLeftOut = (id: HostAddress) => ({
+  ifLeftOut: msg`${hostRef(id)} is away. When it is back, give it the same files by ${consoleCommand('sync')}, and start it`,
+});
 
 /** Returns the step that enables and starts weave on a host of the new cluster. */
-const firstStartStep = (
-  host: HostConfig,
-  ids: readonly HostAddress[],
-  away: readonly HostAddress[],
-): Step => {
+const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => {
   const id = host.address;
   return step({
     ...startWeaveFields(host),
@@ -252,7 +230,7 @@ const firstStartStep = (
       title: (hosts) => `Start weave on ${hosts} hosts`,
       label: (hosts) => `start ${hosts} hosts`,
     },
-    ...skipIfUnreachable(id, ids, away),
+    ...ifLeftOut(id),
     preconditions: [
       ...canRunAsRoot(id),
       // With a shorter PEERS weave has a smaller quorum, and makes a cluster of its own.
@@ -290,8 +268,7 @@ const waitForLinksStep = (
       combineChecks('all-run', 'Weave runs on every host and starts at boot', (context) =>
         readableHosts(context, ids).map((id) => unitRuns(id)),
       ),
-      // Only readable hosts must answer. `hostsReachable` reports the others, so one override is enough to go on.
-      { ...allPeersAnswer(ids), run: (context) => allPeersAnswer(readableHosts(context, ids)).run(context) },
+      allPeersAnswer(ids),
       startedWithAllPeers(ids),
       noRingYet(ids),
       noPeerPrimed(ids),
@@ -305,10 +282,6 @@ const waitForLinksStep = (
       // Units that differ, or that can't be compared, only give a warning.
       { ...checkRule(unitRule, ids, { level: warn, doubt: warn }), reads: readsOn(present) },
     ],
-    saveState: (context) =>
-      changeState.write({
-        absentPeers: ids.filter((id) => !present.includes(id) || lookUpHost(context, id).problem !== null),
-      }),
   });
 
 /**

@@ -16,7 +16,7 @@ import {
 } from '../checks/addresses/sides.ts';
 import { combineChecks, mandatory, onlyInPlan, warningsAs } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
-import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
+import { confirmationName } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, hostsReachable, weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique, sameNetworkSettings, warnOfAbsentPeers } from '../checks/membership/peers.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
@@ -97,11 +97,8 @@ function healPreCheck(split: Split): Step {
       checkRule(passwordRule, all),
       warnOfContainersAtReset(...reset),
     ],
-    saveState: (context) =>
-      changeState.write({
-        absentPeers: findSilentPeers(context, kept),
-        confirmWord: confirmationName(context, reset[0] ?? ''),
-      }),
+    expects: { hosts: kept, answer: 'weave' },
+    saveState: (context) => changeState.write({ confirmWord: confirmationName(context, reset[0] ?? '') }),
   });
 }
 

@@ -7,7 +7,7 @@ import { weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
 import { type CheckContext, onlyInPlan } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
-import { findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import {
   dialsNewAddress,
   forgotOldAddress,
@@ -21,7 +21,6 @@ import { unlessOnlyPeer, warnOfAbsentPeers, weaveAnswers } from '../checks/membe
 import { linkedWithAllPeers } from '../checks/network/links.ts';
 import { reachesRunningPeers } from '../checks/network/network.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
-import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { replaceInPeerListStep } from '../steps/correct-peer-lists.ts';
 import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } from '../steps/step.ts';
@@ -121,7 +120,7 @@ const buildChecklist = ({
           peersComeFromFile([...others, id], { isComplete: false }),
           onlyInPlan(reachesRunningPeers(others, [id], () => to)),
         ],
-        saveState: (context) => changeState.write({ absentPeers: findSilentPeers(context, others) }),
+        expects: { hosts: others, answer: 'weave' },
       }),
       ...hosts.map((peer) => replaceInPeerListStep(runId, peer, params)),
       ...hosts.flatMap((peer) => redialSteps(peer, moved)),

@@ -7,7 +7,6 @@ import {
   quorumIsMajority,
 } from '../checks/addresses/prime.ts';
 import { warningsAs } from '../checks/check.ts';
-import { findSilentPeers } from '../checks/host-lookup.ts';
 import { peerListsComplete } from '../checks/membership/peer-lists.ts';
 import {
   peerNamesUnique,
@@ -18,7 +17,6 @@ import {
 import { checkRule } from '../checks/reports.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import { changeState } from '../saved-state.ts';
 import { addressesAllocated, primeStep } from '../steps/prime.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
@@ -46,7 +44,7 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
           peersKnowOwnAddress([id]),
           quorumIsMajority(id, ids),
         ],
-        saveState: (context) => changeState.write({ absentPeers: findSilentPeers(context, ids) }),
+        expects: { hosts: ids, answer: 'weave' },
       }),
       // Check again, since weave may have been restarted with another PEERS list after the pre-check.
       // A quorum that only causes a warning was dealt with in the pre-check, so it passes here.

@@ -41,6 +41,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       preCheck({
         why: msg`Nobody may see ${hostRef(id)} any more, and all other peers must agree on its addresses.`,
         preconditions: dead.preconditions,
+        expects: { hosts: ids, answer: 'weave' },
         saveState: (context) => ({
           ...dead.saveState(context),
           ...changeState.write({ peerList: peerListWithout(context, ids, id) }),
@@ -81,10 +82,11 @@ const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): 
           peerNamesUnique(ids),
           peerListsComplete(ids),
         ],
+        expects: { hosts: ids, answer: 'weave' },
         saveState: (context) => captureDeadPeer(context, ids, name),
       }),
       confirmDeadStep(removal, saved),
-      ...members.map((peer) => addTombstoneStep(removal, peer, saved)),
+      ...members.map((peer) => addTombstoneStep(removal, peer)),
       rmpeerStep(removal, saved),
       finalCheck({
         preconditions: [addressesTakenOver(name, ids), noPeerSeesDeadHost(name, ids), ...clusterSettled(ids)],

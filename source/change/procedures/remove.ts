@@ -1,7 +1,6 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import { clusterHealthy, clusterSettled } from '../checks/addresses/addresses.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
-import { findSilentPeers } from '../checks/host-lookup.ts';
 import {
   allPeerListsEditable,
   peerListsComplete,
@@ -39,11 +38,9 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
           allPeerListsEditable(others),
           ...leave.hostChecks,
         ],
+        expects: { hosts: others, answer: 'weave' },
         saveState: (context) => ({
-          ...changeState.write({
-            absentPeers: findSilentPeers(context, others),
-            peerList: peerListWithout(context, others, id),
-          }),
+          ...changeState.write({ peerList: peerListWithout(context, others, id) }),
           ...leave.saveState(context),
         }),
       }),

@@ -69,6 +69,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
           // With its data it would be the old peer, and use the addresses that rmpeer gives to another.
           ...(isReinstalled ? [mandatory(hasNoOldWeaveData(deadHost))] : []),
         ],
+        expects: join.expects,
         saveState: (context) => ({
           ...dead.saveState(context),
           ...join.saveState(context),

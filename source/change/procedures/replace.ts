@@ -7,7 +7,7 @@ import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { joinCluster } from '../steps/join.ts';
 import { leaveCluster } from '../steps/leave.ts';
 import { captureConnectTargets, forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
+import { finalCheck, hostAddresses, preCheck, relyingOn } from '../steps/step.ts';
 import { tidyUp } from '../steps/tidy-up.ts';
 import type { AddressChoice } from './params/cluster-address.ts';
 import { replaceParams } from './params/peer-name.ts';
@@ -37,6 +37,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
     ],
     aboutHosts: join.describe,
     hosts: [...others, target, ...join.hosts],
+    wayBack: newHost ? { kind: 'remove-peer', target: newHost, before: 'disable' } : undefined,
     steps: (saved) => [
       preCheck({
         why: msg`The cluster must be healthy, ${hostRef(newHost)} clean and reachable, and ${hostRef(oldHost)} able to leave.`,
@@ -48,6 +49,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
           ...join.hostChecks,
           ...leave.hostChecks.map((hostCheck) => checkOfHost(oldHost, hostCheck)),
         ],
+        expects: join.expects,
         saveState: (context) => ({ ...join.saveState(context), ...leave.saveState(context) }),
       }),
       ...join.configure(saved),
@@ -55,7 +57,7 @@ const buildChecklist = (plan: TargetedInput<AddressChoice>): Checklist => {
       ...join.start(saved, {
         saveState: (context) => captureConnectTargets(context, oldHost, hostAddresses(remaining)),
       }),
-      ...leave.steps(saved),
+      ...relyingOn([oldHost, ...hostAddresses(newHosts)], leave.steps(saved)),
       ...unlistSteps(afterJoin, saved),
       ...tidyUp(forgetSteps(afterJoin, saved), join.connect(saved), [retireEnvironmentFileStep(plan)]),
       finalCheck({ preconditions: [...leave.finalChecks, ...join.finalChecks, warnOfOutdatedPeerLists()] }),

@@ -7,7 +7,7 @@ import { clusterSettled, ownersReachable, sameRing } from '../checks/addresses/a
 import { captureBeforeRestart } from '../checks/addresses/addresses-at-restart.ts';
 import { startsWithSameRange } from '../checks/addresses/range.ts';
 import { onlyInPlan } from '../checks/check.ts';
-import { confirmationName, findSilentPeers } from '../checks/host-lookup.ts';
+import { confirmationName } from '../checks/host-lookup.ts';
 import { canRunAsRoot, dockerRuns, weaveFullyRemoved } from '../checks/hosts.ts';
 import {
   noPendingAllocations,
@@ -97,11 +97,9 @@ function resetPreCheck(target: HostConfig, resetTarget: ResetTarget): Step {
       ...(member ? canRejoinChecks(target, resetTarget) : [warnIfNoUnit(id), dockerCompatible(id)]),
       warnOfContainersAtReset(id),
     ],
+    expects: { hosts: others, answer: 'weave' },
     saveState: (context) => ({
-      ...changeState.write({
-        absentPeers: findSilentPeers(context, others),
-        confirmWord: confirmationName(context, id),
-      }),
+      ...changeState.write({ confirmWord: confirmationName(context, id) }),
       ...captureBeforeRestart(context, id, others),
     }),
   });

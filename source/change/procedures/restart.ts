@@ -9,7 +9,6 @@ import {
 } from '../checks/addresses/addresses-at-restart.ts';
 import { warn } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
-import { findSilentPeers } from '../checks/host-lookup.ts';
 import { clocksInSync } from '../checks/hosts.ts';
 import {
   interruptsNoPrime,
@@ -29,7 +28,6 @@ import { captureVersions, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
-import { changeState } from '../saved-state.ts';
 import { comeBackChecks, restartSteps } from '../steps/restart.ts';
 import { restartWarnings } from '../steps/rolling-restart.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
@@ -79,8 +77,8 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         ...restartWarnings(id),
         warnOfContainerOutage([id], { mayReboot: pauseForReboot }),
       ],
+      expects: { hosts: others, answer: 'weave' },
       saveState: (context) => ({
-        ...changeState.write({ absentPeers: findSilentPeers(context, others) }),
         ...captureBeforeRestart(context, id, others),
         ...captureVersions(context, [id]),
       }),

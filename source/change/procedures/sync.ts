@@ -1,4 +1,4 @@
-import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { syncSources } from '../../cluster/describe/sync-sources.ts';
 import { withLayoutOf } from '../../cluster/host-layout.ts';
 import { consistencyRules } from '../../cluster/rules/consistency-rules.ts';
@@ -21,7 +21,6 @@ import { enabledAtBoot, unitCanBeEnabled } from '../checks/service/service.ts';
 import { copyFitsDocker, systemdReadsCopiedFile } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import type { SavedState } from '../saved-state.ts';
 import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
@@ -59,11 +58,11 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
       ...withoutUnit.map((host) => onlyInPlan(copyCanReplaceDocker(source, host))),
       onlyInPlan(encryptionKept(from, ids)),
     ],
+    expects: { hosts: ids, answer: 'ssh' },
     saveState: (context) => {
       const peerList = lookUpHost(context, from).facts?.file.peers ?? [];
-      const absentPeers = ids.filter((id) => lookUpHost(context, id).facts === null);
       return Object.assign(
-        changeState.write({ absentPeers, peerList }),
+        changeState.write({ peerList }),
         captureUnadoptedPeers(context, from, hostAddresses(others)),
         // Save which peers each running weave must connect to or forget, to match its new PEERS.
         ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
@@ -83,7 +82,6 @@ const filesGroup = {
 const copySteps = (
   { id: runId, members, target: source }: TargetedInput,
   others: readonly HostConfig[],
-  saved: SavedState,
 ): readonly Step[] => {
   const from = source.address;
   const ids = hostAddresses(members);
@@ -94,7 +92,7 @@ const copySteps = (
       title: msg`Remove the byte order mark on ${hostRef(from)}`,
       label: 'remove mark',
       why: 'It hides the first variable from systemd. Nothing restarts.',
-      optional: skipNote(source, saved),
+      ...ifMissed(source),
     }),
     ...others.map((host) =>
       copyEnvironmentFileStep(runId, host, {
@@ -104,14 +102,14 @@ const copySteps = (
         label: 'copy config file',
         list: (context) => peerListForTarget(context, from, host.address),
         group: filesGroup,
-        optional: skipNote(host, saved),
+        ...ifMissed(host),
       }),
     ),
     ...others.flatMap((host) =>
       copyExtraEnvironmentFileSteps(runId, host, {
         from,
         group: filesGroup,
-        optional: skipNote(host, saved),
+        ...ifMissed(host),
       }),
     ),
     ...others.flatMap((host) =>
@@ -122,7 +120,7 @@ const copySteps = (
         label: 'copy unit file',
         why: 'Nothing restarts.',
         group: { id: 'units', title: (hosts) => `Copy the unit file to ${hosts} hosts` },
-        optional: skipNote(host, saved),
+        ...ifMissed(host),
       }),
     ),
   ];
@@ -142,11 +140,11 @@ const buildChecklist = (input: TargetedInput): Checklist => {
     title: msg`Sync config from ${hostRef(from)}`,
     hosts: members.map((host) => others.find(({ address }) => address === host.address) ?? host),
     steps: (saved) => {
-      const copies = copySteps(input, others, saved);
+      const copies = copySteps(input, others);
       return [
         syncPreCheck(source, others, ids),
         ...copies.map((copy) => guardReturnedPeer(copy, saved)),
-        ...members.map((host) => enableUnitStep(host, saved)),
+        ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
         ...others.flatMap((host) => updateTargetsSteps(host, saved)),
         finalCheck({
@@ -164,20 +162,19 @@ const buildChecklist = (input: TargetedInput): Checklist => {
   };
 };
 
-/** Returns the `optional` text of a host's steps, which says what skipping them means. */
-const skipNote = ({ address: id }: HostConfig, saved: SavedState): Message => {
-  if (changeState.read(saved).absentPeers?.includes(id))
-    return msg`${hostRef(id)} is away. When it is back, give it the same files: ${consoleCommand('sync')}`;
-  return msg`${hostRef(id)} stays as it is`;
-};
+/** Returns the fields that say what it means if a host doesn't get a step. */
+const ifMissed = ({ address: id }: HostConfig) => ({
+  optional: msg`${hostRef(id)} stays as it is`,
+  ifLeftOut: msg`${hostRef(id)} is away. When it is back, give it the same files: ${consoleCommand('sync')}`,
+});
 
 /** Returns the step that enables weave at boot on a host, without starting it. */
-const enableUnitStep = (host: HostConfig, saved: SavedState): Step => {
+const enableUnitStep = (host: HostConfig): Step => {
   const id = host.address;
   return step({
     ...perPeerFields('enable', id, (who) => msg`Enable weave at boot on ${who}`, 'enable weave'),
     why: 'Otherwise weave stays down after a reboot. Nothing starts now.',
-    optional: skipNote(host, saved),
+    ...ifMissed(host),
     preconditions: [...canRunAsRoot(id), unitCanBeEnabled(id), unitReadsPeerList(id)],
     action: commandAction(() => unitEnable(host), {
       predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),

@@ -4,6 +4,7 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { Command } from '../../remote/command.ts';
 import type { Check, CheckContext, CheckRecord } from '../checks/check.ts';
+import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
 
 // Defines the action of a step (see `step.ts`): a command on one or several hosts, manual work by the operator, or
@@ -127,8 +128,9 @@ export const parallelAction = (
   { unchanged, retry }: { readonly unchanged?: readonly number[]; readonly retry?: PartialRetry } = {},
 ): CommandAction => {
   const commands = (context: CheckContext) => {
-    const pending = hosts.filter(({ address }) => !retry?.isDone(address, context));
-    const receivers = pending.length > 0 ? pending : hosts;
+    const present = hosts.filter(({ address }) => withoutLeftOutHosts(context, [address]).length > 0);
+    const pending = present.filter(({ address }) => !retry?.isDone(address, context));
+    const receivers = pending.length > 0 ? pending : present;
     const all = receivers.flatMap((host) => {
       const command = commandFor(host, context);
       return command === null ? [] : { on: host.address, command };

@@ -95,8 +95,6 @@ export const replaceInPeerListStep = (runId: string, peer: HostConfig, { from, t
     return [...new Set(replaced)];
   };
   return correctPeerListStep(runId, peer, replace, {
-    optional: (context) =>
-      lookUpHost(context, peer.address).problem &&
-      msg`${hostRef(peer.address)} is away. When it is back, correct PEERS there: ${consoleCommand('move', from, to)}`,
+    ifLeftOut: msg`${hostRef(peer.address)} is away. When it is back, correct PEERS there: ${consoleCommand('move', from, to)}`,
   });
 };

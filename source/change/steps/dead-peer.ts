@@ -70,7 +70,7 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
         // The step also counts as done if SSH can't reach the host.
         orAway: true,
       }),
-      ...others.map((peer) => addTombstoneStep(removal, peer, saved)),
+      ...others.map((peer) => addTombstoneStep(removal, peer)),
       rmpeerStep(removal, saved, [
         ...(isReinstalled ? [] : [allPeerListsEditable(remaining)]),
         ...laterNeeds,

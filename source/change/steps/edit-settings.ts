@@ -1,13 +1,12 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { findFile } from '../../cluster/host-layout.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { HostConfig } from '../../host/inventory.ts';
 import { type Assignments, restoreBackup, type SettingsEdit } from '../../host/startup/settings-edit.ts';
 import { type Check, type CheckContext, readsOn, withReads } from '../checks/check.ts';
 import { fileWritten } from '../checks/config/copied-files.ts';
-import { acceptedAbsentPeers, hostCheck, lookUpHost } from '../checks/host-lookup.ts';
+import { hostCheck, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { whyNotEditable } from '../checks/membership/peer-lists.ts';
-import { changeState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
 import { hostAddresses, type Step, step } from './step.ts';
 
@@ -78,6 +77,7 @@ export const editSettingsSteps = (
       id: index === 0 ? `${name}:${id}` : `${name}-${index + 1}:${id}`,
       why: 'Weave reads the file at its next start.',
       on: id,
+      ifLeftOut: msg`${hostRef(id)} is away and keeps its old settings, which may cut it off. When it is back, give it the same files by ${consoleCommand('sync')}, and restart it`,
       undo,
       preconditions: [...canRunAsRoot(id), isEditable, ...preconditions],
       action,
@@ -89,10 +89,7 @@ export const editSettingsSteps = (
     });
   });
 
-/**
- * Returns the steps that bring back the files which the change `runId` has replaced. A host that is away may be
- * skipped.
- */
+/** Returns the steps that bring back the files which the change `runId` has replaced. */
 export const restoreSettingsSteps = (
   runId: string,
   members: readonly HostConfig[],
@@ -106,19 +103,9 @@ export const restoreSettingsSteps = (
         label: 'restore old file',
         edit: () => restoreBackup(runId),
         editReads: readsOn([peer.address], 'backups'),
-        optional: (context) => awayReason(context, peer.address, runId),
-        saveState: (context) => {
-          if (awayReason(context, peer.address, runId) === null) return {};
-          return changeState.write({ absentPeers: [...acceptedAbsentPeers(context), peer.address] });
-        },
+        ifLeftOut: msg`${hostRef(peer.address)} is away; before weave starts there, copy back its files that end in .weave-console-${runId}`,
         ...overrides,
       }),
     )
     // The user confirms all these steps at once, so the first step reads the facts of all hosts.
     .map((restore, index) => (index > 0 ? restore : { ...restore, reads: readsOn(hostAddresses(members)) }));
-
-/** Returns what is left to do by hand on a host that is away, so that its step may be skipped. Otherwise null. */
-const awayReason = (context: CheckContext, id: HostAddress, runId: string): Message | null => {
-  if (lookUpHost(context, id).problem === null) return null;
-  return msg`${hostRef(id)} is away; before weave starts there, copy back its files that end in .weave-console-${runId}`;
-};

@@ -20,13 +20,7 @@ import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts'
 import { copyHasRunningSettings } from '../checks/config/running-settings.ts';
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
 import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import {
-  factsOfHosts,
-  findSilentPeers,
-  lookUpHost,
-  resolvePeerList,
-  UNKNOWN_HOST,
-} from '../checks/host-lookup.ts';
+import { factsOfHosts, lookUpHost, resolvePeerList, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
 import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
@@ -202,7 +196,7 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       ...warnOfAbsentPeers(memberIds),
       ...clusterHealthy(memberIds, mandatory(sameRing(memberIds))),
       peersComeFromFile(memberIds),
-      peerListsComplete(memberIds),
+      peerListsComplete(memberIds, { joining: newIds }),
     ],
     /** The checks that the new hosts are clean, and that weave will start and link there with the copied files. */
     hostChecks: install.preconditions([
@@ -216,6 +210,8 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
     ]),
     /** Returns the lines of the plan that say which addresses the new hosts have, and what is installed. */
     describe: (context: CheckContext) => [...peerEntries.describe(context), ...install.describe(context)],
+    /** The peers whose absence the pre-check saves. */
+    expects: { hosts: memberIds, answer: 'weave' } as const,
     /** Returns what the pre-check saves. */
     saveState: (context: CheckContext): SavedState => {
       const memberFacts = factsOfHosts(context, memberIds);
@@ -224,7 +220,6 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       const added = new Map(newIds.map((id) => [id, entryOf(id)]));
       return Object.assign(
         changeState.write({
-          absentPeers: findSilentPeers(context, memberIds),
           peerList: nextPeerList(context, memberIds, added, leaving),
           copySource: chooseCopySource(context),
         }),

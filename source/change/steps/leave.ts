@@ -1,10 +1,11 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { isReset } from '../../host/peer-state.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
 import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
-import type { CheckContext } from '../checks/check.ts';
+import { type CheckContext, passesIf } from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
@@ -69,7 +70,12 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     /** The checks that another peer can take over its addresses now. */
     handoverChecks,
     /** The checks that weave can be reset on its host. */
-    hostChecks: [...canRunAsRoot(id), dockerCompatible(id), warnIfNoUnit(id), warnOfContainersAtReset(id)],
+    hostChecks: [
+      ...canRunAsRoot(id),
+      ...[dockerCompatible(id), warnIfNoUnit(id), warnOfContainersAtReset(id)].map((check) =>
+        passesIf((context) => isReset(lookUpHost(context, id)), check),
+      ),
+    ],
     /** Returns the saved state about the peer, which can't be read after its reset. */
     saveState: (context: CheckContext): SavedState => {
       const { report } = lookUpHost(context, id);
@@ -98,6 +104,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         label: msg`reset ${hostRef(id)}`,
         why: 'Its addresses go to another peer.',
         on: id,
+        result: { what: msg`the addresses of ${hostRef(id)}`, on: others },
         preconditions: [
           ...handoverChecks,
           noPartition(all),

@@ -10,6 +10,7 @@ import {
   isBlocking,
   mergeIssues,
   onlyInPlan,
+  partsOfResult,
   runChecks,
 } from '../checks/check.ts';
 import { acceptedAbsentPeers, lookUpHost, UNKNOWN_HOST } from '../checks/host-lookup.ts';
@@ -192,8 +193,8 @@ export const createStepPlanner = (
   });
 
 /** Returns a comparable key for each explanation in a result. A result that was merged from others has several. */
-const explanationKeys = ({ because, merged }: CheckRecord) =>
-  (merged ?? [because]).map((text) => messageKey(text));
+const explanationKeys = (result: CheckRecord) =>
+  partsOfResult(result).map(({ because }) => messageKey(because));
 
 /** Whether `refusal` adds nothing to `reported`: it comes from the same check, or has no new explanation. */
 const isCoveredBy = (refusal: CheckRecord, reported: CheckRecord): boolean =>

@@ -11,7 +11,7 @@ import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { findSilentPeers, lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
+import { lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
 import { addressesValid } from '../checks/membership/new-hosts.ts';
 import { fileListsPeers, hostPeerList, peerListEditable } from '../checks/membership/peer-lists.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
@@ -56,12 +56,13 @@ const updatePeerListStep = (
   peer: HostConfig,
   change: MemberChange,
   saved: SavedState,
+  isAlone: boolean,
 ): Step => {
   const on = peer.address;
   const { remove } = change;
   // Never add a new peer to its own list. The step that wrote its file has decided whether it lists itself.
   const add = (change.add ?? []).filter((id) => id !== on);
-  const { peerList: plannedList, absentPeers = [] } = changeState.read(saved);
+  const { peerList: plannedList } = changeState.read(saved);
   /** Translates the change from hosts to entries. A list may have a host by address, by name, or more than once. */
   const listChange = (context: CheckContext, entries: readonly string[]): ListChange => {
     const entriesOf = (id: HostAddress) =>
@@ -92,11 +93,6 @@ const updatePeerListStep = (
       ? msg`Correct the list of peers on ${hostRef(on)} by hand.`
       : null;
   };
-  // A host that dies now must not block the change, and keep the lock, for ever.
-  const skipReason = (context: CheckContext) => {
-    const isReachable = lookUpHost(context, on).problem === null;
-    return isReachable ? manualEditReason(context) : awayReason;
-  };
   return step({
     id: `list:${on}`,
     title: msg`${describeListUpdate({ add, remove })} on ${hostRef(on)}`,
@@ -104,12 +100,9 @@ const updatePeerListStep = (
     why: 'Nothing restarts. Weave reads the file at its next start.',
     on,
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
-    optional: absentPeers.includes(on) ? awayReason : skipReason,
-    saveState: (context): SavedState => {
-      const hasGoneSilent = !absentPeers.includes(on) && findSilentPeers(context, [on]).length > 0;
-      return hasGoneSilent ? changeState.write({ absentPeers: [...absentPeers, on] }) : {};
-    },
-    preconditions: [peerListEditable(on)],
+    optional: manualEditReason,
+    ifLeftOut: awayReason,
+    preconditions: [peerListEditable(on, isAlone)],
     action: {
       ...action,
       command: (context) => {
@@ -133,7 +126,7 @@ export const updatePeerLists = (
 ): readonly Step[] =>
   asBatch(
     'list',
-    peers.map((peer) => updatePeerListStep(runId, peer, change, saved)),
+    peers.map((peer) => updatePeerListStep(runId, peer, change, saved, peers.length === 1)),
   );
 
 /**

@@ -18,7 +18,7 @@ import {
   savedAddressCount,
 } from '../checks/addresses/rmpeer.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
-import { confirmationName, findSilentPeers, lookUpHost } from '../checks/host-lookup.ts';
+import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { deathRecentlyConfirmed, noSignOfLife, warnIfTurnedOn } from '../checks/membership/dead-host.ts';
 import {
@@ -37,7 +37,6 @@ import { cannotUndo, undoByHand } from './undo.ts';
 
 // Removes a dead peer. The operator confirms its death, each remaining peer gets a "tombstone" (a line in a file
 // that records the removal), and one peer, the "executor", runs `weave rmpeer` to take over its addresses.
-// Remaining peers whose weave doesn't answer are saved as `absentPeers`. They need no tombstone.
 // The texts for the operator call a tombstone a "mark".
 
 /** The removal of a dead peer. */
@@ -57,7 +56,7 @@ export type Removal = {
 
 /**
  * Returns the saved state for removing the dead peer `id`: its name and ranges, the peer among `remaining` that
- * runs rmpeer, the absent peers, and the word that confirms the removal.
+ * runs rmpeer, and the word that confirms the removal.
  */
 export const captureDeadPeer = (
   context: CheckContext,
@@ -71,7 +70,6 @@ export const captureDeadPeer = (
   const report = executor === null ? null : lookUpHost(context, executor).report;
   return {
     ...changeState.write({
-      absentPeers: findSilentPeers(context, remaining),
       confirmWord: isPeerName(id) ? id : confirmationName(context, id, nickname),
     }),
     ...removalState.write({
@@ -122,29 +120,16 @@ export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
 };
 
 /** Returns the step that writes a tombstone for the dead peer on `peer`, so that nobody runs rmpeer for it twice. */
-export const addTombstoneStep = (removal: Removal, peer: HostConfig, saved: SavedState): Step => {
+export const addTombstoneStep = (removal: Removal, peer: HostConfig): Step => {
   const { run, id, isReinstalled } = removal;
   const on = peer.address;
-  const { absentPeers = [] } = changeState.read(saved);
-  // A remaining peer that has become unreachable since the pre-check may be skipped, and then counts as absent.
-  // The executor may not, because no other peer runs rmpeer in its place.
-  const isNewlyAbsent = (context: CheckContext) =>
-    lookUpHost(context, on).problem !== null &&
-    on !== removalState.read(saved).executor &&
-    !absentPeers.includes(on);
-  const whenToSkip: Step['optional'] = absentPeers.includes(on)
-    ? msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`
-    : (context: CheckContext) =>
-        isNewlyAbsent(context) ? msg`only if weave on ${hostRef(on)} is dead, too: check its console` : null;
   const title = (who: Message) => msg`Mark ${deadPeerRef(removal)} as removed on ${who}`;
   const label = msg`mark ${hostRef(id)}`;
   const tombstoneFile = pathRef(on, `${peer.stateDir}/reclaimed`);
   return step({
     ...perPeerFields('mark', on, title, label),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
-    optional: whenToSkip,
-    saveState: (context): SavedState =>
-      isNewlyAbsent(context) ? changeState.write({ absentPeers: [...absentPeers, on] }) : {},
+    ifLeftOut: msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`,
     preconditions: canRunAsRoot(on),
     action: commandAction(
       (context) => {
@@ -182,6 +167,9 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
     title: msg`Reclaim ${hostRef(id)}'s addresses`,
     why: identity === null ? effect : msg`${identity} ${effect}`,
     on,
+    // The marks name the one peer that may run it.
+    reliesOn: [on],
+    result: { what: msg`the addresses of ${hostRef(id)}`, on: [on] },
     preconditions: [
       ...safeToRunRmpeer(id, remaining, run),
       ...deadHosts.map(warnIfTurnedOn),
@@ -191,9 +179,7 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
       deadPeerOwnsAddresses(id, remaining),
       ...deadHosts.map((host) => unitDisabled(host, { orAway: true })),
       ...canRunAsRoot(on),
-      ...remaining
-        .filter((host) => !changeState.read(saved).absentPeers?.includes(host))
-        .map((host) => tombstoneWritten(host, run)),
+      ...remaining.map((host) => tombstoneWritten(host, run)),
       noEarlierRmpeerPending(id, remaining, run),
       ...laterNeeds,
     ],

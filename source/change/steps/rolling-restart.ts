@@ -7,7 +7,6 @@ import type { Check, CheckContext } from '../checks/check.ts';
 import { combineChecks, readsOn, withReads } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
-import { findSilentPeers } from '../checks/host-lookup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
@@ -17,7 +16,6 @@ import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
 import { captureVersions, willStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
-import { changeState } from '../saved-state.ts';
 import {
   captureBeforeRestarts,
   comeBackChecks,
@@ -56,10 +54,8 @@ export const rollingRestart = (
   );
   const clusterIsHealthy = strictHealthChecks(all, ownersReachable(all, { exceptSilent: true }));
   const stepsOfTurn = (turn: Restart, saved: SavedState) => {
-    const skipAdvice = pauseForReboot ? '; skip its other steps, too' : '';
-    const ifSkipped = msg`${hostRef(turn.peer.address)} is not restarted${skipAdvice}`;
     return restartSteps(turn, saved, {
-      optional: ifSkipped,
+      optional: msg`${hostRef(turn.peer.address)} is not restarted`,
       preconditions: clusterIsHealthy,
       pauseForReboot,
     });
@@ -92,7 +88,6 @@ export const rollingRestart = (
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */
     saveState: (context: CheckContext): SavedState => ({
-      ...changeState.write({ absentPeers: findSilentPeers(context, all) }),
       ...captureVersions(context, all),
       ...captureBeforeRestarts(context, turns),
     }),

@@ -38,6 +38,9 @@ type Wait = {
   readonly progress?: (context: CheckContext) => Progress;
 };
 
+/** The hosts that a change works with, and what must answer there: their `weave`, or only `ssh`. */
+export type Expected = { readonly hosts: readonly HostAddress[]; readonly answer: 'weave' | 'ssh' };
+
 /** Returns a wait of at most `timeout` ms. By default it ends as soon as the postconditions pass. */
 export const waitUpTo = (timeout: Millis, more?: Partial<Wait>): Wait => ({ timeout, stableFor: 0, ...more });
 
@@ -92,10 +95,15 @@ export type Step = {
   readonly saveState?: (context: CheckContext) => SavedState;
   /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */
   readonly needsWeave?: true;
-  /**
-   * The reason or condition under which the operator may skip the step. If null or missing, the step is required.
-   * For a host that is away, it says what that host still needs, and the record of the change keeps that.
-   */
+  /** Set on the pre-check: the hosts that the change can do without. Those that are absent then are saved as such. */
+  readonly expects?: Expected;
+  /** The hosts without which the change must end before this step. Without any other, it goes on. */
+  readonly reliesOn?: readonly HostAddress[];
+  /** What its host still needs if it is away and misses the step. The record of the change keeps that. */
+  readonly ifLeftOut?: Message;
+  /** Set if the step can't be undone, and its result may be on hosts that have not told the others yet. */
+  readonly result?: { readonly what: Message; readonly on: readonly HostAddress[] };
+  /** The reason or condition under which the operator may skip the step. If null or missing, the step is required. */
   readonly optional?: Message | ((context: CheckContext) => Message | null);
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => Message | null;
@@ -132,9 +140,15 @@ export const stepDiff = (step: Step, context: CheckContext) => commandOf(step)?.
 /** Returns the traffic test of a step, if it has one. */
 export const trafficOf = ({ action }: Step) => (action.kind === 'check-only' ? action.traffic : undefined);
 
+/** Runs the checks that prove a step's result. The absence of its own host excuses none of them. */
+export const runPostconditions = ({ postconditions, on }: Step, context: CheckContext) =>
+  runChecks(postconditions, context, on);
+
 /** Whether the step has a command and postconditions, and these all pass, so that the command need not run. */
-export const isAlreadyDone = ({ action, postconditions }: Step, context: CheckContext): boolean =>
-  action.kind === 'command' && postconditions.length > 0 && allPass(runChecks(postconditions, context));
+export const isAlreadyDone = (step: Step, context: CheckContext): boolean =>
+  step.action.kind === 'command' &&
+  step.postconditions.length > 0 &&
+  allPass(runPostconditions(step, context));
 
 /** Returns the hosts that a step changes. */
 export const stepHosts = ({ on, action }: StepFields<'on'>): readonly HostAddress[] => {
@@ -206,6 +220,10 @@ export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): St
   ...step,
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
 });
+
+/** Returns the steps as ones that the change doesn't reach without these hosts. */
+export const relyingOn = (hosts: readonly HostAddress[], steps: readonly Step[]): readonly Step[] =>
+  steps.map((given) => ({ ...given, reliesOn: [...(given.reliesOn ?? []), ...hosts] }));
 
 /** Returns the steps, marked as one batch of this name. A batch runs on one peer first, then on all others at once. */
 export const asBatch = (batch: string, steps: readonly Step[]): readonly Step[] =>

@@ -105,7 +105,9 @@ const describeInterruptedStep = (
     };
   // A step with `progress` only begins work that goes on by itself, so it is normal to leave it unverified.
   if (step.action.kind === 'command' && step.wait.progress === undefined)
-    return unknown('its command ended, and its result was not fully checked. Resuming checks it.');
+    return unknown(
+      `its command ended, and its result was not fully checked.${run.isGivenUp ? '' : ' Resuming checks it.'}`,
+    );
   return { text: 'It was started, and is not done yet.' };
 };
 
@@ -141,6 +143,7 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   const lines: OutputLine[] = [`${fullTitle(run)}: ${result}.`];
   if (problems) lines.push(...problems.lines);
   if (record?.remember) lines.push(`Remember: ${record.remember}`);
+  lines.push(...(record?.remaining ?? []).map((text) => `Left out: ${text}`), ...(record?.next ?? []));
   lines.push(logAdvice(run), ...lockLines);
   if (record) lines.push(...managedFilesAdvice(record));
   // Traffic that can't be tested is no fault, and a person has accepted that.
@@ -171,7 +174,7 @@ function nextStepAdvice(run: Run, isLocking: boolean, clusterOptions: ClusterOpt
 
 /** Summarizes a change that was left before its end: how far it got, and what to do next. */
 function summarizeInterrupted(
-  { run, steps }: ChangeState,
+  { run, steps, log }: ChangeState,
   { isLocking }: ExitState,
   clusterOptions: ClusterOptions,
 ): ExitSummary {
@@ -181,14 +184,14 @@ function summarizeInterrupted(
   const progress = run.context && step?.wait.progress?.(run.context);
   const stillRuns = progress?.stillRuns ?? null;
 
-  const lines: OutputLine[] = [`${fullTitle(run)}: not finished.`];
+  const lines: OutputLine[] = [`${fullTitle(run)}: ${run.isGivenUp ? 'given up' : 'not finished'}.`];
   const add = (line: Message) => lines.push(renderForRun(run, line));
   if (done.length > 0) add(`  done: ${done.join(', ')}`);
   if (interruption) add(msg`  ${stepHeading(run, step)}: ${interruption.text}`);
   if (stillRuns !== null) add(msg`  ${stillRuns}`);
-  if (!needsNoResume(run) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
+  if ((run.isGivenUp || !needsNoResume(run)) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
   add(hasChangedNothing(run) ? 'Nothing was changed.' : logAdvice(run));
-  lines.push(...nextStepAdvice(run, isLocking, clusterOptions));
+  lines.push(...nextStepAdvice(run, isLocking, clusterOptions), ...(buildChangeRecord(log)?.next ?? []));
 
   const isLockLost = run.ended?.how === 'lost-lock';
   return {

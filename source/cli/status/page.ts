@@ -19,6 +19,7 @@ import { currentReport } from '../../host/host-state.ts';
 import {
   adviceGivenLock,
   describeLockedChange,
+  firstStepAdvice,
   groupMessagesByText,
   isLocked,
   type LockView,
@@ -113,7 +114,7 @@ export const statusPage = (
       describeQuorum(view).text,
       lockLine(lock, viewNames(view)),
     ),
-    ...(lock.kind === 'left-behind' ? wrapped(msg`Resume it first: ${lockCommands.resume}`) : []),
+    ...(lock.kind === 'left-behind' ? wrapped(firstStepAdvice(lock, lockCommands)) : []),
     '',
     ...formatWideTable(peerRows(columns ? view : withFullNames), columns),
     '',

@@ -1,5 +1,5 @@
 import { listHosts, listNames } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { describeShare } from '../../cluster/describe/identity.ts';
 import { findOldNames, type OldName } from '../../cluster/identity/old-names.ts';
@@ -10,7 +10,7 @@ import {
 } from '../../cluster/ipam/owners.ts';
 import { formatSides } from '../../cluster/ipam/sides.ts';
 import type { LinkState } from '../../cluster/link-states.ts';
-import type { RemovedPeer } from '../../cluster/members/removed-peers.ts';
+import { NO_HOST, type RemovedPeer } from '../../cluster/members/removed-peers.ts';
 import { detectPartition } from '../../cluster/partitions.ts';
 import { findWeavePort, udpPorts } from '../../cluster/weave-port.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -126,8 +126,8 @@ const reportPartition = (context: FindingContext, cutOffOwners: readonly Unreach
 export const isPartition = ({ id, severity }: Pick<RawFinding, 'id' | 'severity'>): boolean =>
   id === 'owner-unreachable' && severity === 'critical';
 
-const alreadyRemovedAdvice = ({ run }: RemovedPeer): string =>
-  `It is marked as removed. Don't run rmpeer again: see weave-console history show ${run}.`;
+const alreadyRemovedAdvice = ({ address, name }: RemovedPeer): Message =>
+  msg`It is marked as removed, so don't run rmpeer by hand. The plan says how to finish: ${consoleCommand('remove-dead', address === NO_HOST ? name : hostRef(address))}.`;
 
 /**
  * Returns what to do about owners that are down. `ownerHosts` are the members that were identified as these owners.
@@ -160,7 +160,7 @@ const adviseOnDownOwners = (
       remedy: msg`Fix the hosts or their network. If they are dead for good, remove one after the other: ${consoleCommand('remove-dead', hostRef(hosts[0]))}.`,
     };
   return {
-    remedy: 'Fix the host or its network. If it is dead for good, remove or replace it.',
+    remedy: `Fix the host or its network.${suggestedChange ? ' If it is dead for good, remove or replace it.' : ''}`,
     suggestedChange,
   };
 };

@@ -1,7 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { clean } from '../../base/text/clean.ts';
 import { endSentence, hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { createCluster } from '../../change/procedures/create.ts';
 import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { linkedHosts } from '../../cluster/members/mesh-peers.ts';
@@ -23,6 +23,7 @@ import {
   suggestChange,
   suggestRestart,
 } from '../finding.ts';
+import { isResetPeer } from './unfinished-changes.ts';
 
 // Findings about peers whose weave gives no status report. Over SSH the console polls weave for that report, and takes
 // a reading of the host: its systemd unit, its container and its files. A poll without an answer is `silent`, and one
@@ -140,7 +141,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
     !lacksDocker(peer);
   const stopped = membersWhere(
     context,
-    (peer) => isStoppedWithoutFailure(peer) && isInstalled(peer.host) !== false,
+    (peer) => isStoppedWithoutFailure(peer) && isInstalled(peer.host) !== false && !isResetPeer(peer),
   );
   const notInstalled = membersWhere(
     context,
@@ -228,3 +229,16 @@ export const reportSilentLinkedSpares = (context: FindingContext) => {
     remedy: helpFor(silent.map(({ host }) => host.poll)),
   });
 };
+
+/** Adds the way out to a finding that peers are down, whichever symptom has shown that. Waiting is none for a dead host. */
+export function withRemovalAdvice<Id extends string>(
+  context: FindingContext,
+  finding: RawFinding<Id>,
+): RawFinding<Id> {
+  const { symptom, suggestedChange, remedy, peers, culprits = peers } = finding;
+  if (symptom !== 'down' || suggestedChange || hasPart(remedy, 'command')) return finding;
+  const dead = context.peers.find((peer) => culprits.includes(peer.id) && appearsDown(peer, context));
+  if (dead === undefined) return finding;
+  const advice = msg`If ${hostRef(dead.id)} is dead for good: ${consoleCommand('remove-dead', hostRef(dead.id))}.`;
+  return { ...finding, remedy: msg`${remedy} ${advice}` };
+}

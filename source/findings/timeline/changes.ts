@@ -10,8 +10,7 @@ import { describeChangeKind, isChangeKind } from '../../change/procedures/index.
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { labelOfName } from '../../cluster/describe/labels.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
-import type { HostHistory } from '../../host/history.ts';
-import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseLockNote } from '../../lock/note.ts';
+import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseAuditLog, parseLockNote } from '../../lock/note.ts';
 import { formatStepPosition, stepPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
 
@@ -28,11 +27,6 @@ export type ChangeSources = {
   /** The id of the change that this console runs now. The lock is not read meanwhile. */
   readonly runningHere?: string;
 };
-
-/** Returns the notes in the audit log of a host; none if it can't be read. */
-export const parseAuditLog = memoize(({ changes }: HostHistory): readonly LockNote[] =>
-  changes?.known ? changes.value.flatMap((line) => parseLockNote(line) ?? []) : [],
-);
 
 /** Returns the audit log of each member whose history was read. */
 export const auditLogs = ({ peers }: ClusterView): readonly (readonly LockNote[])[] =>
@@ -60,7 +54,7 @@ function localNotes(record: ChangeRecord): readonly LockNote[] {
   const who = `${opened.who}@${opened.host}`;
   const did = opened.how === 'new' ? 'taken' : 'taken over';
   const taken: LockNote = { ...about, did, epoch: opened.epoch ?? 1, who, at };
-  const wasLockReleased = end === 'finished' || HARMLESS.includes(end);
+  const wasLockReleased = end === 'finished' || end === 'given-up' || HARMLESS.includes(end);
   if (!wasLockReleased) return [taken];
   const wasTakenOver = lastEpoch !== taken.epoch;
   const releasedBy = wasTakenOver ? (people.at(-1) ?? who) : who;

@@ -1,9 +1,11 @@
+import { majorityOf } from '../../base/majority.ts';
 import { errorMessage } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { type Names, render } from '../../base/text/render.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import {
   describeChangeKind,
+  findProcedure,
   isChangeKind,
   procedures,
   runningChange,
@@ -19,6 +21,7 @@ import type { LockEvidence } from '../../lock/consent.ts';
 import { formatStepPosition, type LockRecord, stepPosition } from '../../lock/record.ts';
 import type { LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
+import { whyNotResumable } from './resumable.ts';
 
 // Presents the cluster's lock to people: as a `LockView`, a line of text or JSON, and in the advice for findings (the
 // problems that the console has diagnosed). The lock's record names the change, or maintenance procedure, that took it.
@@ -216,6 +219,19 @@ type LockAdvice = { readonly see: Message; readonly resume: Message };
 /** The commands to see the lock, and to resume its change. */
 export const lockCommands: LockAdvice = { see: consoleCommand('lock'), resume: consoleCommand('resume') };
 
+/** Says what to do first about an unfinished change. Force unlock is for one that can't be resumed. */
+export function firstStepAdvice(
+  { record, evidence }: Extract<LockView, { kind: 'left-behind' }>,
+  { see, resume }: LockAdvice,
+): Message {
+  if (whyNotResumable(record, evidence) !== null)
+    return msg`It can't be resumed from here, so force unlock first: ${see}`;
+  const hasMajority = evidence.filter((peer) => peer.record !== null).length >= majorityOf(evidence.length);
+  if (hasMajority || findProcedure(record.procedure)?.runsWithoutMajority)
+    return msg`Resume it first: ${resume}`;
+  return msg`It can't be resumed until a majority of the peers answers. If they are dead for good, force unlock: ${see}`;
+}
+
 /**
  * Whether a finding is about a host that the change works on.
  * `aliases` has the names and addresses of the finding's hosts if the config lacks them.
@@ -252,19 +268,19 @@ const mayBeSideEffect = (record: LockRecord, { id, suggestedChange }: Finding): 
  */
 export const adviceGivenLock = (lock: LockView | null, finding: Finding, commands: LockAdvice): Message => {
   const { severity, remedy, suggestedChange } = finding;
-  const record = lock?.kind === 'left-behind' || lock?.kind === 'held' ? lock.record : null;
-  if (record === null) return remedy;
+  if (!hasKnownOwner(lock)) return remedy;
+  const { record } = lock;
   const { target, who } = record;
   const isAboutItsHost = isAboutChangedHost(record, finding);
   const isAffected = isAboutItsHost || mayBeSideEffect(record, finding);
-  if (lock?.kind === 'held') {
+  if (lock.kind !== 'left-behind') {
     if (!isAffected) return remedy;
     const subject = target === null ? 'the cluster' : hostRef(target);
     const running = msg`${who} is changing ${subject} now: ${commands.see} shows it.`;
     return isAboutItsHost ? running : msg`Fix it afterwards. ${running}`;
   }
   const change = target === null ? 'A change' : msg`A change of ${hostRef(target)}`;
-  const resume = msg`${change} is unfinished. Resume it first: ${commands.resume}.`;
+  const resume = msg`${change} is unfinished. ${firstStepAdvice(lock, commands)}.`;
   if (isAffected) return resume;
   const isOnlyNote = severity === 'info' && !suggestedChange;
   return isOnlyNote ? remedy : msg`${resume} If that doesn't help: ${remedy}`;

@@ -24,7 +24,18 @@ import type { LockView } from './lock-view.ts';
 /** The events that a person can send to a change. */
 export type HumanEvent = Extract<
   RunEvent,
-  { kind: 'confirmed' | 'acknowledged' | 'overridden' | 'retry' | 'skip' | 'pause' | 'give-up' | 'roll-back' }
+  {
+    kind:
+      | 'confirmed'
+      | 'acknowledged'
+      | 'overridden'
+      | 'retry'
+      | 'skip'
+      | 'go-on-without'
+      | 'pause'
+      | 'give-up'
+      | 'roll-back';
+  }
 >;
 
 /** Everything that the screen of a change reads. Immutable. */

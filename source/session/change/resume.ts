@@ -1,11 +1,9 @@
 import { resumeRun } from '../../change/engine/open-run.ts';
 import type { StoredParams } from '../../change/params.ts';
 import { buildProcedureForCluster } from '../../change/planning.ts';
-import { takesNewHosts } from '../../change/procedure.ts';
 import { type ChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import type { SavedState } from '../../change/saved-state.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../../host/inventory.ts';
-import { minorityRecordWarning } from '../../lock/consent.ts';
 import { inRecordedOrder, type LockRecord } from '../../lock/record.ts';
 import { mergeVoters } from '../../lock/votes.ts';
 import { isPeerName } from '../../remote/weave.ts';
@@ -23,6 +21,7 @@ import {
   type TypedConsent,
 } from './model.ts';
 import { adoptRecordedNames } from './recorded-names.ts';
+import { whyNotResumable } from './resumable.ts';
 import { startLockedChange } from './start.ts';
 import { lockChangedMessage } from './take-lock.ts';
 
@@ -41,17 +40,6 @@ type ResumeContext = {
 
 /** Ends a refusal with the only way out of a change that can't be resumed. */
 const withUnlockAdvice = (why: string): string => `${why} Force unlock, then start the change again.`;
-
-/** Whether this release's procedure takes such a target and this many new hosts. */
-const acceptsHosts = (
-  kind: ChangeKind,
-  target: HostAddress | null,
-  newHosts: readonly HostAddress[],
-): boolean => {
-  const needsTarget = procedures[kind].scope !== 'cluster';
-  const hasTarget = target !== null;
-  return hasTarget === needsTarget && takesNewHosts(procedures[kind], newHosts.length);
-};
 
 /**
  * Returns the parameters of an unfinished change: its saved state, and two values that the lock record doesn't store.
@@ -143,18 +131,9 @@ export const resumeUnfinishedChange = async (
 
   // 2. Its record must describe a change that this release can rebuild.
   const { id, procedure: kind, target, newHosts = [], reason } = record;
-  const cannotResume = (why: string) => refuse(withUnlockAdvice(why), view);
-  const minorityWarning = minorityRecordWarning(record, status.evidence);
-  if (minorityWarning !== null) return cannotResume(`${minorityWarning} So it can't be resumed.`);
-  if (!isChangeKind(kind) || !acceptsHosts(kind, target, newHosts))
-    return cannotResume(
-      `${record.who} began this with another version, and this one can't resume it. Nothing was changed now.`,
-    );
+  const obstacle = whyNotResumable(record, status.evidence);
+  if (obstacle !== null || !isChangeKind(kind)) return refuse(withUnlockAdvice(obstacle ?? ''), view);
   const params = await resumedParams(parts, kind, record.step?.notes ?? {});
-  if (procedures[kind].params && procedures[kind].params.restore(params) === undefined)
-    return cannotResume(
-      `The lock doesn't have the arguments of this ${procedures[kind].command}, so it can't be resumed.`,
-    );
 
   // 3. Watch the hosts of the change, under the addresses that the record has for them.
   await followMovedHost(addressChangeOf(kind, params));

@@ -3,7 +3,7 @@ import { type CheckDecisions, openRun } from '../../change/engine/open-run.ts';
 import { buildProcedureForCluster, impossibleReason, planChange } from '../../change/planning.ts';
 import { changeState } from '../../change/saved-state.ts';
 import { validateTakeover } from '../../lock/consent.ts';
-import { FORCE_UNLOCK } from '../../lock/note.ts';
+import { FORCE_UNLOCK, leftToDo } from '../../lock/note.ts';
 import { createAddressFollower } from './address-change.ts';
 import { createTemporaryHosts, participatingHosts, untilFilesRead } from './change-hosts.ts';
 import { type ClusterLock, createClusterLock, majorityRequirement } from './cluster-lock.ts';
@@ -105,7 +105,8 @@ const forceUnlock = async (
     { forbidden: null, consent },
   );
   if (!taken.ok) return taken;
-  await taken.lock.leave('release');
+  const left = leftToDo(lockRecordOf(view)?.step?.handover);
+  await taken.lock.leave('release', { left });
   return { ok: true };
 };
 

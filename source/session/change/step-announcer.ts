@@ -3,6 +3,7 @@ import { stateToRecord } from '../../change/engine/record-state.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { buildStages, stagePosition } from '../../change/engine/stages.ts';
 import { buildHandover } from '../../change/history/handover.ts';
+import { changeState } from '../../change/saved-state.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { boundedNotes, type LockStep } from '../../lock/record.ts';
@@ -55,6 +56,7 @@ export const createStepAnnouncer = (
         id: step,
         sent,
         notes: boundedNotes(stateToRecord(run)),
+        ...(changeState.read(run.saved).leftOutHosts && { needsNewerReader: true }),
         handover: buildHandover(run, entries),
       },
       ANNOUNCE_TIMEOUT * (run.context ? waitFactor(run.context.view) : 1),

@@ -1,5 +1,6 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import type { CheckContext } from '../../change/checks/check.ts';
+import { withoutLeftOutHosts } from '../../change/checks/host-lookup.ts';
 import { isPathAsTested } from '../../change/checks/network/tested-path.ts';
 import type { StepTraffic } from '../../change/steps/action.ts';
 import { hostsToRead } from '../../change/steps/reads.ts';
@@ -40,14 +41,14 @@ type PassedTest = {
 };
 
 /** Returns what to test for a step: its hosts whose weave answers, and in any case the one that it is about. */
-const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, { view }: CheckContext): TestRequest => {
+const requestFor = ({ hosts, only, withOtherPairs }: StepTraffic, context: CheckContext): TestRequest => {
   const answering = new Set(
-    allHosts(view)
+    allHosts(context.view)
       .filter(currentReport)
       .map(({ peer }) => peer.address),
   );
   return {
-    hosts: hosts.filter((id) => id === only || answering.has(id)),
+    hosts: withoutLeftOutHosts(context, hosts).filter((id) => id === only || answering.has(id)),
     only: withOtherPairs ? undefined : only,
   };
 };

@@ -3,15 +3,20 @@ import { messageKey } from '../../base/text/message.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { renderForRun, withFullNames } from '../../change/describe/titles.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
+import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
+import { hostsInTheWay } from '../../change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
+import type { Run } from '../../change/engine/run.ts';
 import { stepsTitle } from '../../change/engine/stages.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
-import { hasChangedNothing } from '../../change/engine/stop-rules.ts';
+import { canGiveUp, hasChangedNothing } from '../../change/engine/stop-rules.ts';
+import { type NextChange, removalOfDead } from '../../change/history/next-change.ts';
+import { hostsToRemove, wayBackOf } from '../../change/history/next-steps.ts';
 import type { Arguments } from '../../change/params.ts';
 import { procedures } from '../../change/procedures/index.ts';
 import { restartPeer } from '../../change/procedures/restart.ts';
 import { rollBackUpgrade } from '../../change/procedures/upgrade.ts';
-import type { Step } from '../../change/steps/step.ts';
+import { type Step, trafficOf } from '../../change/steps/step.ts';
 import type { ActiveChange, ChangeState, HumanEvent } from '../../session/change/model.ts';
 import { confirmWordField, reasonField } from '../dialogs.ts';
 import { tooSoonNotice } from '../shown-frame.ts';
@@ -153,6 +158,44 @@ const skip = (current: StepKeyContext) => {
   });
 };
 
+/** Asks whether to go on without the hosts that the current step waits for. */
+const goOnWithout = (current: StepKeyContext) => {
+  const { run } = current.snapshot;
+  const hosts = hostsInTheWay(run);
+  const areStillInTheWay = (newest: ChangeState) =>
+    hosts.every((id) => hostsInTheWay(newest.run).includes(id));
+  current.ui.ask({
+    about: describeGoingOn(run, hosts).map((text) => renderForRun(run, text)),
+    prompt: 'go on',
+    yes: true,
+    decides: true,
+    onAnswer: () => sendIfStillCurrent(current, { kind: 'go-on-without', hosts }, areStillInTheWay),
+  });
+};
+
+const giveUp = (current: StepKeyContext) => {
+  const { run } = current.snapshot;
+  current.ui.ask({
+    about: describeGivingUp(run).map((text) => renderForRun(run, text)),
+    prompt: 'give it up',
+    yes: true,
+    decides: true,
+    onAnswer: () => sendIfStillCurrent(current, { kind: 'give-up' }, (newest) => canGiveUp(newest.run)),
+  });
+};
+
+/** Opens the plan of the change to which the ended one leads on, once its lock is free. */
+const openNextPlan = (ui: Ui, nextOf: (run: Run) => NextChange | null) => {
+  const { change } = ui.maintenance.current();
+  if (change === null) return;
+  const { run, reason } = change.snapshot();
+  const next = nextOf(run);
+  if (next !== null) void change.ended.then(() => openChangePlan(ui, { ...next, reason }));
+};
+
+const removeDeadHost = (ui: Ui) =>
+  openNextPlan(ui, (run) => hostsToRemove(run).map(removalOfDead)[0] ?? null);
+
 const toggleChecks: Update = (state) => {
   if (state.at.screen !== 'change') return state;
   return { ...state, at: { screen: 'change', open: state.at.open ? undefined : 'checks' } };
@@ -251,7 +294,9 @@ const modifyPlan = ({ ui, snapshot: { run } }: StepKeyContext) => {
  * Switches a change to its rollback. An upgrade has none: it ends, and the plan to roll back the current peer
  * opens.
  */
-const rollBack = ({ ui, change, step: { on: host }, snapshot: { reason, run } }: StepKeyContext) => {
+const rollBack = ({ ui, change, step, snapshot: { reason, run } }: StepKeyContext) => {
+  if (run.ended !== null) return openNextPlan(ui, wayBackOf);
+  const host = step.on ?? trafficOf(step)?.only ?? null;
   if (run.procedure.rollback) return change.send({ kind: 'roll-back' });
   change.send({ kind: 'give-up' });
   if (host === null || !change.snapshot().run.isGivenUp) return ui.say(screenChangedNotice);
@@ -265,7 +310,7 @@ const rollBack = ({ ui, change, step: { on: host }, snapshot: { reason, run } }:
  * refused with a message (`no`).
  */
 const rollBackKey: KeyBinding = {
-  ...stepKey('back', 'b', 'roll back a setting, a password, or the upgrade of a peer', rollBack),
+  ...stepKey('back', 'b', 'roll back, or go back after giving up', rollBack),
   label: (where) => {
     const run = where.context.change?.run;
     const isRunning = run?.lock.kind === 'held' && !run.ended;
@@ -300,10 +345,12 @@ export const changeKeys: readonly KeyBinding[] = [
   rollBackKey,
   stepKey('check', 'r', 'check again', ({ change }) => change.send({ kind: 'retry' })),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
+  stepKey('without', 's', 'go on without a host that is down', goOnWithout),
   stepKey('skip', 's', 'skip an optional step', skip),
   stepKey('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ({ change }) =>
     change.send({ kind: 'pause' }),
   ),
+  stepKey('give-up', 'g', 'give the change up, and free the lock', giveUp),
   {
     keys: ['v'],
     on: ['change'],
@@ -320,6 +367,7 @@ export const changeKeys: readonly KeyBinding[] = [
   },
   panelActionKey('cancel', 'esc', 'cancel a plan', cancelPlan),
   panelActionKey('close', 'enter', 'back to the dashboard, after the end', runUpdate(goHomeAfterChange)),
+  panelActionKey('remove-dead', 'D', 'after the end: remove a host that has died', removeDeadHost),
   panelActionKey('copy', 'c', 'copy the record of the change, for a ticket', copyShown),
 ];
 

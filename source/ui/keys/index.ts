@@ -8,6 +8,7 @@ import type { Finding } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { changeKeys } from './change.ts';
+import { describeFinishKey, FINISH_KEY, findChangeToFinish, finishKey } from './finish.ts';
 import { generalKeys, typingKeys } from './general.ts';
 import type { KeyBinding, KeyContext, Label } from './key-binding.ts';
 import { type KeyName, keyLabel } from './key-names.ts';
@@ -21,6 +22,7 @@ import { startKeys } from './start.ts';
 export const keyBindings: readonly KeyBinding[] = [
   ...changeKeys,
   ...searchKeys,
+  finishKey,
   ...dashboardKeys,
   ...startKeys,
   ...lockKeys,
@@ -58,7 +60,7 @@ export function findBindings(keys: readonly KeyName[], where: KeyContext): reado
 /** Returns the bindings that the list of actions offers now. Those for one peer are about the peer under the cursor. */
 export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[] => {
   const target = context.state.cursor ?? context.model.view.peers[0]?.id ?? null;
-  const offered = [...dashboardKeys, ...startKeys, ...pageKeys].filter((binding) =>
+  const offered = [finishKey, ...dashboardKeys, ...startKeys, ...pageKeys].filter((binding) =>
     worksOn(binding, { context, on: 'dashboard', target }),
   );
   // Actions without a key, such as restarting all peers, come last.
@@ -71,9 +73,14 @@ export const actionMenuBindings = (context: ScreenContext): readonly KeyBinding[
  */
 export function findFixKey(
   context: ScreenContext,
-  { fix, peers }: Finding,
+  finding: Finding,
 ): { readonly key: string; readonly does: string; readonly target: HostAddress | null } | null {
-  if (fix === undefined || whyChangeCannotStart(context) !== null) return null;
+  const { fix, peers } = finding;
+  if (whyChangeCannotStart(context) !== null) return null;
+  const { view } = context.model;
+  if (finding.finish && finding === findChangeToFinish(view))
+    return { key: FINISH_KEY, does: describeFinishKey(view, finding.finish), target: null };
+  if (fix === undefined || finding.finish) return null;
   const target = fix.target ?? peers[0] ?? null;
   const binding = keyBindings.find(({ starts }) => starts === fix.kind);
   if (binding === undefined) return null;

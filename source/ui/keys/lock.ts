@@ -81,7 +81,7 @@ const askToUnlock = (ui: Ui) => {
       service.breakLock(view, word, reason, consent),
     );
   const about = [
-    "Force unlock? The change stays half done. Resume it instead, unless you repaired the cluster or it can't finish.",
+    'Force unlock? The change stays half done. If you can, resume it instead: you can give it up there.',
   ];
   const prompt =
     view.kind === 'broken' ? `Type ${word} to unlock` : `Type ${word}, the start of the lock's id, to unlock`;
@@ -149,7 +149,7 @@ export const lockKeys: readonly KeyBinding[] = [
     keys: ['x'],
     on: ['lock'],
     help: 'force unlock',
-    offer: "force unlock: only after a repair by hand, or if it can't finish",
+    offer: "force unlock: only if it can't be resumed",
     label: ({ context: { can, lock, model } }) => {
       if (!can.change) return { no: whyReadOnly(model) };
       return canUnlock(lock.view) ? 'force unlock' : DISABLED;

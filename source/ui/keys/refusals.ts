@@ -1,7 +1,9 @@
+import { render } from '../../base/text/render.ts';
 import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
+import { firstStepAdvice } from '../../session/change/lock-view.ts';
 import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import type { KeyContext, Label } from './key-binding.ts';
 
@@ -28,7 +30,8 @@ export const whyChangeCannotStart = (context: ScreenContext): string | null => {
       return 'Somebody is just taking or releasing the lock. Press the key again in a moment.';
     return `Locked by ${lock.view.record.who}: l shows what they do.`;
   }
-  if (lock.view?.kind === 'left-behind') return 'A change is unfinished. Resume it first: u.';
+  if (lock.view?.kind === 'left-behind')
+    return `A change is unfinished. ${render(firstStepAdvice(lock.view, { see: 'l', resume: 'u' }))}.`;
   return null;
 };
 

@@ -80,6 +80,9 @@ const suggestions = (view: ClusterView, kind: ChangeKind) =>
     .filter((change) => change !== undefined)
     .filter((change) => change.kind === kind);
 
+const isHalfRemoved = ({ context, target }: KeyContext): boolean =>
+  suggestions(context.model.view, removePeer.kind).some((change) => change.target === target);
+
 /** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
   const stale = suggestions(view, resetPeer.kind).flatMap((change) => change.target ?? []);
@@ -131,7 +134,8 @@ const stateDependentKeys: readonly KeyBinding[] = [
     help: 'restart a peer, or start a stopped one',
     label: (where) => {
       const isStopped = selectedPeer(where)?.state === 'stopped';
-      return peerChangeLabel(isStopped ? 'start' : 'restart', restartRefusals)(where);
+      const label = peerChangeLabel(isStopped ? 'start' : 'restart', restartRefusals)(where);
+      return isHalfRemoved(where) ? hideFromBar(label) : label;
     },
     ...planKeyFields(restartPeer.kind),
   },
@@ -154,7 +158,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'peer'],
     help: 'remove a peer',
     label: (where) => {
-      const label = peerChangeLabel('remove', removalRefusals)(where);
+      const label = peerChangeLabel('remove', isHalfRemoved(where) ? {} : removalRefusals)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
       const isSplit = collectFindings(where.context.model.view).some(isPartition);
       return isSplit ? hideFromBar(label) : label;

@@ -16,8 +16,10 @@ export type Turn = {
   permits: readonly Permit[];
   /** The checks of the running step that had neither passed nor been accepted when it started. */
   objections: readonly string[];
-  /** The person has asked to end the change as it is, to roll it back. */
+  /** The person has asked to end the change as it is. */
   givesUp?: boolean;
+  /** The person has gone on without a host, which may end the change. */
+  hasGoneOn?: boolean;
 };
 
 /** A peer may have dropped a lease unnoticed, but none keeps it longer after a heartbeat. */
@@ -29,7 +31,9 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
   const reclaimed = new Map<string, Host>();
 
   const judgeRmpeer = (what: string, peerName: string, { wish }: Change): void => {
-    const meant = hosts.filter(({ address }) => address === wish.target);
+    const meant = hosts.filter(
+      ({ address, peerNames }) => address === wish.target || peerNames.has(wish.target ?? ''),
+    );
     if (meant.some(({ peerNames }) => peerNames.has(peerName))) return;
     const hit = hosts.filter(({ peerNames }) => peerNames.has(peerName));
     log.violate(
@@ -79,12 +83,19 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         // The file stayed as it was, so nothing is half done.
         if (isFirst && code === 65) history.inFlight.delete(change.id);
         // A host that joins anew has its old name, and may die again.
-        if (name === 'unit-enable-now' && code === 0) reclaimed.delete(host.weaver?.name ?? '');
+        if (name === 'unit-enable-now' && code === 0) {
+          reclaimed.delete(host.weaver?.name ?? '');
+          history.reclaimed.delete(host.address);
+        }
+        if (name === 'weave-reset' && code === 0) history.gone.add(host.address);
         const [, peer] = /taken over from (\S+)/.exec(stdout) ?? [];
         if (peer === undefined) return;
         const first = reclaimed.get(peer);
-        if (first) log.violate('rmpeer-once', `rmpeer ${peer} ran on ${first.id}, then on ${host.id}.`);
+        if (first && !history.reclaimed.has(first.address))
+          log.violate('rmpeer-once', `rmpeer ${peer} ran on ${first.id}, then on ${host.id}.`);
         reclaimed.set(peer, host);
+        for (const address of change.wish.leaving ?? []) history.gone.add(address);
+        history.reclaimed.add(change.wish.target ?? '');
         log.count('commands', 'rmpeer');
       },
     };

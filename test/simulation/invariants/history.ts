@@ -1,10 +1,11 @@
 // The exceptions to the invariants of docs/development/simulation.md.
 //
-// A change is no longer half done after a force unlock or `give-up`, and neither is a paused upgrade that has started every
+// A change is no longer half done after a force unlock, `give-up` or the loss of a host that it relies on, and neither is a paused upgrade that has started every
 // weave that it stopped.
 //
 // - `one-change`, `resumable`: a peer that lies about its lock can hide a change that has no majority without it.
 // - `peers-kept`: the PEERS of a dead peer's successor may lack that peer early, as long as weave doesn't run there.
+// - `rmpeer-once`: it may run again once the peer that ran it first was removed as dead.
 // - `one-owner`: a finding is due 60 s after the problem began and the last fault that blinded the console, and may then be
 //   missing for 2.5 s. None is due for the target of a running change.
 // - `result`: it doesn't apply to a host on which a step was skipped. A chosen password that reached no host may be replaced
@@ -41,6 +42,10 @@ export class History {
   readonly halfway = new Set<string>();
   /** Hosts that a person has reset for a removal, or declared dead. */
   readonly removed = new Set<string>();
+  /** Hosts that have left for good: by `weave reset` or `weave rmpeer`, and were not added again. */
+  readonly gone = new Set<string>();
+  /** Hosts whose addresses `weave rmpeer` has taken. */
+  readonly reclaimed = new Set<string>();
   /** The hosts on which a change stopped weave, with that weave. */
   readonly stopped = new Map<Host, Weaver | null>();
 
@@ -71,6 +76,7 @@ export class History {
     if (this.#ended.has(change.id)) return;
     this.inFlight.set(change.id, change);
     const { joining = [], leaving = [] } = change.wish;
+    for (const host of joining) this.gone.delete(host);
     for (const host of [...joining, ...leaving]) {
       this.members.delete(host);
       this.halfway.add(host);

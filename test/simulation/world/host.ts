@@ -49,6 +49,10 @@ export class Host {
   readonly commandLines: Command['args'][] = [];
   slowUntil = 0;
   isReinstalled = false;
+  /** Whether it has lost its power for good. */
+  isDead = false;
+  /** The environment file that it had at first, which a config manager would write back. */
+  readonly managedFile: string | null;
   #lie = { kind: '', until: 0, told: new Map<string, string>() };
 
   constructor(machine: Machine, aliases: Aliases = {}) {
@@ -56,6 +60,7 @@ export class Host {
     this.id = machine.host.id;
     this.address = machine.host.address;
     this.aliases = aliases;
+    this.managedFile = this.environmentFile;
     this.stall = new Gate(machine.world.timeline);
     machine.world.onChange(() => machine.host.up || this.lock.reboot());
     const notePeerName = () => machine.host.weaver && this.peerNames.add(machine.host.weaver.name);

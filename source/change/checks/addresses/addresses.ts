@@ -1,4 +1,4 @@
-import { hostsWithVerb, namesWithVerb } from '../../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts, namesWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findOldNames, type OldName } from '../../../cluster/identity/old-names.ts';
 import { findUnreachableOwners, groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
@@ -10,6 +10,7 @@ import {
   type PeerRef,
   ringEntries,
 } from '../../../weave/peer-report.ts';
+import { changeState } from '../../saved-state.ts';
 import {
   type Check,
   type CheckContext,
@@ -23,6 +24,7 @@ import {
   acceptedAbsentPeers,
   findSilentPeers,
   lookUpHost,
+  mayOwnAddresses,
   removedPeerName,
   weavePeerName,
 } from '../host-lookup.ts';
@@ -167,13 +169,24 @@ export const incompleteHandoverIssue = (
   reports: readonly HostReport[],
   id: HostAddress,
   name: PeerName | undefined,
-  advice = '',
+  advice: Message = '',
 ): CheckIssue => {
   const holding = reports.filter(({ report }) => ringEntries(report).some(({ owner }) => owner === name));
   if (holding.length > 0)
     return msg`${hostsWithVerb(holding, 'says', 'say')} that ${hostRef(id)} still owns addresses.${advice}`;
   return unownedAddressesIssue(reports);
 };
+
+/** Says what to do if a peer still owns addresses after its reset. */
+function adviseOnLostHandover(context: CheckContext, id: HostAddress): Message {
+  if (lookUpHost(context, id).report !== null)
+    return ' Weave there still answers: see its log, then try again.';
+  const { leftOutHosts = [] } = changeState.read(context.saved);
+  if (leftOutHosts.length === 0)
+    return ' Start weave there again (systemctl start): it gets them back. Then repeat this step.';
+  // A second handover would give the same addresses to another peer.
+  return msg` ${listHosts(leftOutHosts)} may have got them. Bring it back, or if it is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+}
 
 /**
  * Checks that the other peers own all addresses of the removed peer. `weave reset` exits with 0 even if it handed none
@@ -182,12 +195,12 @@ export const incompleteHandoverIssue = (
 export const addressesHandedOver = (id: HostAddress, others: readonly HostAddress[]): Check =>
   check('handed-over', msg`The other peers own all addresses of ${hostRef(id)}`, (context) => {
     const name = removedPeerName(context, id);
-    if (name === null) return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
-    const advice =
-      lookUpHost(context, id).report === null
-        ? ' Start weave there again (systemctl start): it gets them back. Then repeat this step.'
-        : ' Weave there still answers: see its log, then try again.';
-    return checkAllReports(context, others, (reports) => incompleteHandoverIssue(reports, id, name, advice));
+    if (name === null && mayOwnAddresses(context, id))
+      return inconclusive(msg`The peer name of ${hostRef(id)} is not known.`);
+    const advice = adviseOnLostHandover(context, id);
+    return checkAllReports(context, others, (reports) =>
+      incompleteHandoverIssue(reports, id, name ?? undefined, advice),
+    );
   });
 
 /**

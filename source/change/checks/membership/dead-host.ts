@@ -23,7 +23,7 @@ import {
   warn,
   wrongChange,
 } from '../check.ts';
-import { acceptedAbsentPeers, lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { acceptedAbsentPeers, lookUpHost, weavePeerName, withoutLeftOutHosts } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
 import { findDeadPeerName, findUnidentifiedOwners, nameToRemove, peerNameUnused } from './dead-peer-name.ts';
 
@@ -60,8 +60,7 @@ const adviceIfAlive = (context: CheckContext, id: HostAddress): Message => {
   if (isOnlyPlanned(context)) return msg`To remove a live peer: ${consoleCommand('remove', hostRef(id))}.`;
   const goOn = `To go on, stop it there: ${disableUnitCommand(context, id)}.`;
   if (mayHaveRunRmpeer(context)) return goOn;
-  // p, l and x are keys of the console.
-  return `${goOn} To keep it: leave this change (p), and force unlock if the lock stays (l, x).`;
+  return `${goOn} To keep it, give this change up (g).`;
 };
 
 /** Checks that neither weave's report nor the host's facts show that weave runs there. */
@@ -168,7 +167,8 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
       const issue = livenessIssue(other, life, alive);
       if (issue !== null) return issue;
 
-      if (acceptedAbsentPeers(context).includes(other)) return null;
+      // To go on without a host in the middle of a change doesn't declare it dead.
+      if (withoutLeftOutHosts(context, acceptedAbsentPeers(context)).includes(other)) return null;
       const risk = msg`If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses.`;
       return warn(msg`${hostRef(other)} doesn't answer either. ${risk} Accept only if it is stopped.`);
     }),

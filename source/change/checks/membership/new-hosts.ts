@@ -1,5 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
+import { hasJoined } from '../../../cluster/members/joining.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NEWEST_VERSION } from '../../../host/release.ts';
@@ -94,11 +95,13 @@ const resetAdvice = (context: CheckContext, id: HostAddress): string => {
 
 /**
  * Checks that nothing of an earlier weave is on the hosts, because it would bring its old name and addresses
- * with it.
+ * with it. A host that has joined the `members` already keeps what it has.
  */
-const noLeftovers = (hosts: readonly HostAddress[]): Check =>
+const noLeftovers = (hosts: readonly HostAddress[], members: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'clean', msg`${titleSubject(hosts)} has nothing of an earlier weave`, (context, id) =>
-    leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
+    members.length > 0 && hasJoined(context.view, id)
+      ? null
+      : leftoversIssue(context, id, ` ${resetAdvice(context, id)}`),
   );
 
 /** Returns an issue if the new host `id` shares a host-specific setting or its machine id with the host `other`. */
@@ -235,7 +238,7 @@ export const readyForWeave = (
     // If this fails, the checks of later steps are not run in advance: they would fail for the same cause.
     precedesLookAhead: true,
   },
-  noLeftovers(hosts),
+  noLeftovers(hosts, members),
   hasUniqueIdentity(hosts, members),
   ...willStartWithCopy(hosts, copySource),
   peerEntriesResolve(hosts, members, entries),

@@ -44,7 +44,7 @@ import {
   resolvePeerList,
   toRuleContext,
   UNKNOWN_HOST,
-  whyNotRead,
+  unreadableHostIssue,
 } from '../host-lookup.ts';
 
 // Checks of PEERS, the list in each host's environment file of the peers that weave connects to when it starts.
@@ -112,15 +112,17 @@ type ListScope = {
   readonly only?: HostAddress;
   /** A host that is being removed, which PEERS may list or omit. */
   readonly leaving?: HostAddress;
+  /** Hosts that are being added, which PEERS may list already. */
+  readonly joining?: readonly HostAddress[];
 };
 
 /** Returns the first issue with the PEERS lists of the members, or null if they are complete. */
 function incompleteListIssue(
   context: CheckContext,
   members: readonly HostAddress[],
-  { only, leaving }: ListScope,
+  { only, leaving, joining = [] }: ListScope,
 ): CheckIssue {
-  const cluster = toRuleContext(context, leaving);
+  const cluster = { ...toRuleContext(context), changing: leaving ? [leaving, ...joining] : joining };
   const checkedHosts = only === undefined ? readableHosts(context, members) : [only];
   const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
   if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
@@ -145,17 +147,15 @@ function incompleteListIssue(
 }
 
 /** Checks that PEERS on every member names all peers, and no host that the config lacks. */
-export const peerListsComplete = (
-  members: readonly HostAddress[],
-  { only, leaving }: ListScope = {},
-): Check => {
+export const peerListsComplete = (members: readonly HostAddress[], scope: ListScope = {}): Check => {
+  const { only } = scope;
   const title = only ? msg`PEERS on ${hostRef(only)} names all peers` : 'PEERS names all peers';
   const hostsToRead = only ? [only] : members;
   const checkId = only ? 'whole-list' : 'same-lists';
   const complete = checkOn(hostsToRead, checkId, title, (context) => {
     const isAboutSolePeer = members.length === 1 && only !== undefined;
     if (isAboutSolePeer) return null;
-    return incompleteListIssue(context, members, { only, leaving });
+    return incompleteListIssue(context, members, scope);
   });
   // If this fails, the checks of later steps are not run in advance: they would fail for the same cause.
   return { ...complete, precedesLookAhead: true };
@@ -195,15 +195,13 @@ export const whyNotEditable = (
   return writable ? null : msg`${path} on ${hostRef(id)} can't be written. Is its folder read-only?`;
 };
 
-/** Checks that the host's environment file can be edited, and that it sets PEERS unless the host is the only peer. */
-export const peerListEditable = (id: HostAddress): Check =>
+/** Checks that the host's environment file can be edited, and that it sets PEERS, unless the host `isAlone` so far. */
+export const peerListEditable = (id: HostAddress, isAlone = false): Check =>
   predictable(
     checkOn([id], `file:${id}`, msg`PEERS on ${hostRef(id)} can be edited`, (context) => {
       const host = lookUpHost(context, id);
-      if (host.facts === null)
-        return msg`${hostRef(id)} can't be read: ${whyNotRead(host)} If it stays away, skip it.`;
+      if (host.facts === null) return unreadableHostIssue(host);
       const { file } = host.facts;
-      const isAlone = context.view.peers.length === 1;
       if (file.state !== 'unreadable' && file.peers === null && !isAlone)
         return msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`;
       return whyNotEditable(id, file);

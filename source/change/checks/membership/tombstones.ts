@@ -1,9 +1,9 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { hasRmpeerNeverStarted } from '../../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
-import type { PeerName } from '../../../weave/peer-report.ts';
+import { type PeerName, ringEntries } from '../../../weave/peer-report.ts';
 import { removalState } from '../../saved-state.ts';
 import {
   type Check,
@@ -13,7 +13,9 @@ import {
   checkOn,
   inconclusive,
   mandatoryCheckOn,
+  mergeIssues,
   unreadResult,
+  warn,
 } from '../check.ts';
 import { checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
@@ -70,23 +72,29 @@ export const removedNameUnmarked = (on: HostAddress): Check => {
   });
 };
 
+function describeOtherExecutor(on: HostAddress, mark: Tombstone, executor: HostAddress | null): Message {
+  const marked = mark.executor ? hostRef(mark.executor) : 'nobody';
+  const planned = executor ? hostRef(executor) : 'another host';
+  return msg`According to the mark on ${hostRef(on)}, ${marked} runs rmpeer. It must not run on ${planned}.`;
+}
+
 /**
  * Checks that the host `on` has the dead peer's tombstone from this change (`run`), naming the saved executor
  * of rmpeer.
  */
 export const tombstoneWritten = (on: HostAddress, run: string): Check =>
   checkOn([on], `marked:${on}`, msg`The peer is marked as removed on ${hostRef(on)}`, (context) => {
-    const { peerName: name, executor = null } = removalState.read(context.saved);
+    const { peerName: name, executor = null, ownedRanges } = removalState.read(context.saved);
     if (name === undefined) return inconclusive('The peer name is not known.');
     // Null was saved for a peer that owns no addresses, which needs no tombstone.
     if (name === null) return null;
     return checkTombstones(context, on, (marks) => {
       const ofThisRun = marks.find((mark) => mark.name === name && mark.run === run);
+      // No rmpeer is sent for a peer that owns nothing, so the mark of an earlier change will do.
+      if (ownedRanges?.length === 0 && marks.some((mark) => mark.name === name)) return null;
       if (ofThisRun === undefined) return msg`The peer is not marked as removed on ${hostRef(on)} yet.`;
       if (ofThisRun.executor === executor) return null;
-      const marked = ofThisRun.executor ? hostRef(ofThisRun.executor) : 'nobody';
-      const planned = executor ? hostRef(executor) : 'another host';
-      return msg`According to the mark on ${hostRef(on)}, ${marked} runs rmpeer. It must not run on ${planned}.`;
+      return describeOtherExecutor(on, ofThisRun, executor);
     });
   });
 
@@ -107,19 +115,49 @@ const findEarlierTombstones = (
   return { name, marksByHost, earlier };
 };
 
+const ownsAddresses = (context: CheckContext, id: HostAddress, others: readonly HostAddress[]): boolean =>
+  answeringPeerReports(context, others).some(({ report }) =>
+    ringEntries(report).some(({ owner }) => owner === nameToRemove(context, id)),
+  );
+
+/** Whether the executor of a tombstone was itself removed as dead. What it has not told the others is lost with it. */
+const isExecutorGone = ({ view }: CheckContext, others: readonly HostAddress[], { executor }: Tombstone) =>
+  executor !== null &&
+  !others.includes(executor) &&
+  view.removed.some(({ address }) => address === executor) &&
+  !view.returned.some(({ address }) => address === executor);
+
+/** Returns the issue of a tombstone whose rmpeer may have begun, although no peer that answers shows its result. */
+function earlierRmpeerIssue(
+  context: CheckContext,
+  id: HostAddress,
+  others: readonly HostAddress[],
+  mark: Tombstone,
+): CheckIssue {
+  const executor = mark.executor === null ? 'some peer' : hostRef(mark.executor);
+  const problem = msg`${hostRef(id)} is marked as removed, and ${executor} may have run rmpeer for it`;
+  if (isExecutorGone(context, others, mark))
+    return warn(
+      msg`${problem}. No other peer has heard of that, and ${executor} was removed as dead. Accept only if it stays off until it is reset.`,
+    );
+  const isExecutorDown = mark.executor !== null && lookUpHost(context, mark.executor).report === null;
+  const advice = isExecutorDown
+    ? msg`Bring ${executor} back, or if it is dead for good, remove it first: ${consoleCommand('remove-dead', executor)}.`
+    : `See weave-console history show ${mark.run}.`;
+  return msg`${problem}. rmpeer must never run twice. ${advice}`;
+}
+
 /**
- * Checks that no other change has removed this peer, because a second rmpeer gives the same addresses to two peers. An
- * earlier tombstone is harmless if its rmpeer certainly never began.
+ * Checks that no other change has run rmpeer for this peer, because a second one gives the same addresses to two peers.
+ * An earlier tombstone is harmless if its rmpeer certainly never began, or if the peer owns nothing any more, since
+ * none is sent then.
  */
 export const notRemovedBefore = (id: HostAddress, others: readonly HostAddress[], run: string): Check =>
   mandatoryCheckOn(others, 'not-before', msg`${hostRef(id)} was not removed before`, (context) => {
     const { marksByHost, earlier } = findEarlierTombstones(context, id, others, run);
     const mayHaveBegun = earlier.filter(({ mark }) => !hasRmpeerNeverStarted(marksByHost, mark));
-    const [first] = mayHaveBegun;
-    if (first) {
-      const ofSameRun = mayHaveBegun.filter(({ mark }) => mark.run === first.mark.run);
-      return msg`${listHosts(ofSameRun.map(({ on }) => on))} already marked ${hostRef(id)} as removed. rmpeer must never run twice: see weave-console history show ${first.mark.run}.`;
-    }
+    if (mayHaveBegun.length > 0 && ownsAddresses(context, id, others))
+      return mergeIssues(mayHaveBegun.map(({ mark }) => earlierRmpeerIssue(context, id, others, mark)));
     const unknown = answeringPeerReports(context, others).filter(
       (peer) => tombstonesOnHost(context, peer.id) === null,
     );
@@ -137,7 +175,7 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
   mandatoryCheckOn(others, 'earlier-ended', 'No earlier rmpeer can still run', (context) => {
     const { name, earlier } = findEarlierTombstones(context, id, others, run);
     const pendingExecutors = earlier
-      .filter(({ mark }) => mark.name === name)
+      .filter(({ mark }) => mark.name === name && !isExecutorGone(context, others, mark))
       .map(({ mark }) => mark.executor ?? UNKNOWN_HOST)
       .filter((on) => !tombstonesOnHost(context, on)?.some((mark) => mark.name === name && mark.run === run));
     if (pendingExecutors.length === 0) return null;

@@ -1,6 +1,5 @@
 import { formatCount, listHosts, plural } from '../../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
-import { Secret } from '../../../base/text/secret.ts';
 import type { Container } from '../../../host/containers.ts';
 import { countContainers } from '../../../host/containers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -109,9 +108,8 @@ const containerWarning = (
         ...unknownContainerIssues,
       ]);
       if (issue?.level !== 'warn') return issue;
-      // The text varies as containers come and go. The operator's acceptance is tied to `about`, so a constant value
-      // keeps the warning accepted. It is no secret: the field merely has that type.
-      return { ...issue, varies: true, about: new Secret(`containers of ${ids.join(' ')}`) };
+      // The text varies as containers come and go.
+      return { ...issue, varies: true, key: 'containers' };
     }),
   );
 

@@ -14,6 +14,7 @@ import { type HostReport, reportsSeeingPeer } from '../../../cluster/ipam/owners
 import { detectPartition } from '../../../cluster/partitions.ts';
 import { weaveEndpoint } from '../../../host/address.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { isReset } from '../../../host/peer-state.ts';
 import {
   areLinked,
   type Connection,
@@ -27,13 +28,22 @@ import {
   block,
   type Check,
   type CheckContext,
+  type CheckIssue,
   check,
   checkOn,
   inconclusive,
   mandatoryCheck,
+  unreadResult,
   warn,
 } from '../check.ts';
-import { isAddressOfHost, lookUpHost, presentPeers, removedPeerName, whyNotRead } from '../host-lookup.ts';
+import {
+  isAddressOfHost,
+  lookUpHost,
+  mayOwnAddresses,
+  presentPeers,
+  removedPeerName,
+  whyNotRead,
+} from '../host-lookup.ts';
 import { describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
 import {
@@ -135,9 +145,17 @@ export const linkedWithAllPeers = (id: HostAddress, others: readonly HostAddress
   );
 };
 
+/** Returns an issue if a host that is reset may still own addresses, which it can no longer hand over. */
+function lostHandoverIssue(context: CheckContext, id: HostAddress): CheckIssue {
+  if (context.view.awaitsRecords) return unreadResult("Weave's logs on the other peers were not read yet.");
+  if (!mayOwnAddresses(context, id)) return null;
+  const removal = consoleCommand('remove-dead', hostRef(id));
+  return msg`Weave on ${hostRef(id)} is reset, but the other peers don't have its addresses. To get them back: ${removal}.`;
+}
+
 /**
- * Checks that weave runs and answers on a host that is to be removed, so that it can hand its addresses over. `weave
- * reset` refuses on a stopped peer, and loses the addresses of a dead one.
+ * Checks that weave runs and answers on a host that is to be removed, so that it can hand its addresses over, unless it
+ * has done so. `weave reset` refuses on a stopped peer, and loses the addresses of a dead one.
  */
 export const runsForHandover = (id: HostAddress): Check =>
   checkOn([id], 'runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
@@ -154,6 +172,7 @@ export const runsForHandover = (id: HostAddress): Check =>
         msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
       );
     }
+    if (isReset(lookUpHost(context, id))) return lostHandoverIssue(context, id);
     const container = lastFacts?.container;
     if (container?.known && container.value.status !== 'running')
       return startFirst(
@@ -168,6 +187,7 @@ export const runsForHandover = (id: HostAddress): Check =>
 export const canHandOverAddresses = (id: HostAddress, others: readonly HostAddress[]): Check =>
   mandatoryCheck('heir', msg`Another peer can take over the addresses of ${hostRef(id)}`, (context) => {
     const { report } = lookUpHost(context, id);
+    if (isReset(lookUpHost(context, id))) return lostHandoverIssue(context, id);
     if (report === null) return inconclusive(msg`Weave on ${hostRef(id)} doesn't answer now.`);
     if (answeringPeerReports(context, others).some((other) => areLinked(report, other.report))) return null;
     return msg`${hostRef(id)} is linked with no other peer: its addresses would be lost. Fix its links first.`;

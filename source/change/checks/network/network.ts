@@ -2,6 +2,7 @@ import { groupsBy } from '../../../base/majority.ts';
 import { listHosts, listNames } from '../../../base/text/formatting.ts';
 import { msg } from '../../../base/text/message.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import { hasJoined } from '../../../cluster/members/joining.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { findWeavePort, firewallPorts, portAfterCopy } from '../../../cluster/weave-port.ts';
 import { isIpv4, parseHostPort } from '../../../host/address.ts';
@@ -203,7 +204,7 @@ export const portsOpen = (
       const failed = [...readableMembers, ...newHosts].flatMap((to) => {
         const isNew = newHosts.includes(to);
         const port = isNew ? newPort : findWeavePort(context.view, to);
-        const expected = expectedOutcomes(context, to, isNew);
+        const expected = expectedOutcomes(context, to, isNew && !hasJoined(context.view, to));
         const sources = isNew ? [...readableMembers, ...newHosts] : newHosts;
         const probes = portProbes(context, sources, to, peerEntries.chosen(context, to), port);
         return probes.filter(({ on, reach }) => on !== to && !expected.includes(reach));

@@ -1,3 +1,4 @@
+import { endSentence } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
@@ -23,7 +24,7 @@ import {
   warn,
   withCommands,
 } from '../check.ts';
-import { checkHostFacts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
+import { checkHostFacts, isWeaveStopped, lookUpHost, withoutLeftOutHosts } from '../host-lookup.ts';
 
 // Checks around a stop, start or reboot. Weave runs in a Docker container that a systemd unit launches, and either can
 // be up without the other. A unit's `load`, `active` and `enabled` are systemd's own words for its state.
@@ -216,12 +217,16 @@ export const lockHeldOn = (id: HostAddress): Check =>
   mandatoryCheck('locked', msg`The lock is held on ${hostRef(id)}`, ({ unlocked }) => {
     const why = unlocked?.get(id);
     if (why === undefined) return null;
-    return msg`The lock is not held on ${hostRef(id)}: ${why}. The console is taking it again.`;
+    return msg`The lock is not held on ${hostRef(id)}: ${endSentence(why)} The console is taking it again.`;
   });
 
 /** Checks that this session holds the maintenance lock on all these hosts. */
 export const lockHeldOnAll = (ids: readonly HostAddress[]): Check =>
-  mandatory(combineChecks('locked', 'The lock is held on every host', ids.map(lockHeldOn)));
+  mandatory(
+    combineChecks('locked', 'The lock is held on every host', (context) =>
+      withoutLeftOutHosts(context, ids).map(lockHeldOn),
+    ),
+  );
 
 /** Returns the host's boot id as saved state, so that `hasRebooted` can compare it later. */
 export const captureBootId = (context: CheckContext, id: HostAddress): SavedState => {

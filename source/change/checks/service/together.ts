@@ -6,16 +6,18 @@ import { isIpv4, rangesOverlap } from '../../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
 import {
+  block,
   type Check,
   type CheckContext,
   checkOn,
   mandatoryCheck,
   mandatoryCheckOn,
   mergeIssues,
+  missingHosts,
   passesIf,
   withReads,
 } from '../check.ts';
-import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead } from '../host-lookup.ts';
+import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead, withoutLeftOutHosts } from '../host-lookup.ts';
 import { describeMove } from '../membership/absent-peer.ts';
 
 // Checks for a restart of all peers at the same time.
@@ -40,17 +42,17 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
   mandatoryCheckOn(ids, 'nobody-away', 'Every peer can be reached', (context) => {
     return mergeIssues([
       issueForUnmatchedPeers(context, consequence),
-      ...ids.map((id) => {
+      ...withoutLeftOutHosts(context, ids).map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return issueIfNotRead(context, id);
         const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
         const advice = isLinked
           ? 'Weave runs there, so fix SSH first.'
           : msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
-        return (
+        const because =
           describeMove(context, id) ??
-          msg`${hostRef(id)} is away: ${whyNotRead(host)} ${consequence} ${advice}`
-        );
+          msg`${hostRef(id)} is away: ${whyNotRead(host)} ${consequence} ${advice}`;
+        return missingHosts([id], block(because));
       }),
     ]);
   });

@@ -1,0 +1,62 @@
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { changedHosts } from '../../cluster/cluster-view.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isUnreachable } from '../engine/absence.ts';
+import type { Run } from '../engine/run.ts';
+import { isChangeKind } from '../procedures/index.ts';
+import { changeState } from '../saved-state.ts';
+import {
+  commandOfChange,
+  describeFinishing,
+  lostSubjects,
+  type NextChange,
+  removalOfDead,
+} from './next-change.ts';
+
+// Where a change leads on to if it has ended without some host, or was given up.
+
+const changeOf = ({ procedure: { kind, target, newHosts } }: Run): NextChange | null =>
+  isChangeKind(kind) ? { kind, target, newHosts } : null;
+
+/** Returns the hosts that a change is about, and has gone on without. */
+export function leftOutSubjects({ procedure, saved }: Run): readonly HostAddress[] {
+  const { leftOutHosts = [] } = changeState.read(saved);
+  return leftOutHosts.filter((id) => changedHosts(procedure).includes(id));
+}
+
+/** The peers see a host for up to a minute after its death, so only SSH is asked. `remove-dead` checks the rest. */
+const isLostIn =
+  ({ context }: Run) =>
+  (id: HostAddress): boolean =>
+    context !== null && isUnreachable(context, id);
+
+/** Returns the hosts that were lost during a change, and that somebody must remove unless they return. */
+export function hostsToRemove(run: Run): readonly HostAddress[] {
+  const change = changeOf(run);
+  if (change === null) return [];
+  const { leftOutHosts = [] } = changeState.read(run.saved);
+  return [...new Set([...lostSubjects(change, isLostIn(run)), ...leftOutHosts.filter(isLostIn(run))])];
+}
+
+/** Returns the change that undoes one that is given up, if there is one. */
+export function wayBackOf(run: Run): NextChange | null {
+  const { wayBack } = run.procedure;
+  if (!wayBack || run.sent.has(wayBack.before ?? '') || hostsToRemove(run).includes(wayBack.target))
+    return null;
+  return { kind: wayBack.kind, target: wayBack.target };
+}
+
+/** Returns the sentences that say what to do after a change has ended. There are none if all went well. */
+export function describeNextSteps(run: Run, isGivenUp = run.isGivenUp === true): readonly Message[] {
+  const change = changeOf(run);
+  const view = run.context?.view;
+  if (!change || !view) return [];
+  const [advisedOn] = isGivenUp ? lostSubjects(change, isLostIn(run)) : [];
+  const removals = hostsToRemove(run)
+    .filter((id) => id !== advisedOn)
+    .map((id) => msg`If ${hostRef(id)} is dead for good: ${commandOfChange(removalOfDead(id))}.`);
+  if (!isGivenUp) return removals;
+  const wayBack = wayBackOf(run);
+  const back = wayBack ? [msg`To go back instead: ${commandOfChange(wayBack)}.`] : [];
+  return [...removals, describeFinishing(view, change, isLostIn(run)), ...back];
+}

@@ -1,0 +1,202 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts, upperFirst } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import {
+  commandOfChange,
+  describeFinishing,
+  finishingChange,
+  type NextChange,
+  removalOfDead,
+  seemsDead,
+} from '../../change/history/next-change.ts';
+import { addPeer } from '../../change/procedures/add.ts';
+import { describeChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
+import { removePeer } from '../../change/procedures/remove.ts';
+import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { resetPeer } from '../../change/procedures/reset.ts';
+import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
+import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { hasJoined, listingPeers } from '../../cluster/members/joining.ts';
+import { startsAtBoot } from '../../host/host-facts.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled, isReset, runsWeave } from '../../host/peer-state.ts';
+import { FORCE_UNLOCK, type LockNote, parseAuditLog } from '../../lock/note.ts';
+import { type FindingContext, findMember, fixKinds, type Member, type RawFinding } from '../finding.ts';
+
+// Findings about what a change has left half done. The state of a host tells most of it, to every console. The peers'
+// audit logs, which only an open console reads, tell who ended the change, and know of changes that leave no trace.
+
+type Finding = RawFinding<'unfinished-change'>;
+
+/** A change that was given up or force-unlocked, with the note of its end. */
+type AbandonedChange = NextChange & { readonly end: LockNote };
+
+/** After this long, a fault is no longer put down to a change that was given up. */
+const MAX_AGE = 7 * 24 * 3_600_000;
+
+/** Whether the later change `other` has done what `change` has left, or has made it pointless. */
+function supersedes(other: LockNote, change: NextChange): boolean {
+  if (other.did !== 'released' || !isChangeKind(other.procedure)) return false;
+  if (other.outcome === 'untouched') return false;
+  const isSameCommand = procedures[other.procedure].command === procedures[change.kind].command;
+  if (change.target === null) return isSameCommand && other.target === null;
+  const hosts = changedHosts(change);
+  // To add or restart one of several hosts leaves the others.
+  const settlesAll = hosts.length === 1 || isSameCommand || procedures[other.procedure].effect === 'removes';
+  return settlesAll && changedHosts(other).some((id) => hosts.includes(id));
+}
+
+/** Returns the changes that have ended early, and that no later one has finished. */
+function findAbandonedChanges({ peers }: FindingContext): readonly AbandonedChange[] {
+  const wall = Math.max(0, ...peers.map(({ host }) => host.history?.past?.readAt ?? 0));
+  const notes = peers.flatMap(({ host: { history } }) => (history ? parseAuditLog(history) : []));
+  return groupsBy(notes, ({ id }) => id).flatMap((own) => {
+    const begin = own.find(({ procedure }) => procedure !== FORCE_UNLOCK);
+    const end = own.find(
+      ({ did, procedure, outcome }) =>
+        did === 'released' && (procedure === FORCE_UNLOCK || outcome === 'given-up'),
+    );
+    const { at } = end ?? {};
+    if (!begin || !end || !at || !isChangeKind(begin.procedure) || wall - Date.parse(at) > MAX_AGE) return [];
+    const change = { kind: begin.procedure, target: begin.target, newHosts: begin.newHosts, end };
+    const later = notes.filter((note) => note.id !== end.id && (note.at ?? '') > at);
+    return later.some((note) => supersedes(note, change)) ? [] : change;
+  });
+}
+
+function describeEnd({ end }: AbandonedChange): string {
+  const how = end.procedure === FORCE_UNLOCK ? 'force-unlocked' : 'gave up';
+  return `${end.who} ${how} the change.${end.left ? ` Not finished: ${end.left}.` : ''}`;
+}
+
+/** Builds a finding whose remedy is the change `finish`. */
+function unfinished(
+  context: FindingContext,
+  finish: NextChange,
+  given: Pick<Finding, 'peers' | 'title' | 'because' | 'remedy'> & Partial<Finding>,
+): Finding {
+  const kind = fixKinds.find((fixKind) => fixKind === finish.kind && procedures[fixKind].scope !== 'cluster');
+  const isKnown = allHosts(context).some(({ peer }) => peer.address === finish.target);
+  const suggestedChange = kind && isKnown ? { kind, target: finish.target } : undefined;
+  return { id: 'unfinished-change', severity: 'warning', finish, suggestedChange, ...given };
+}
+
+/** Whether a member has weave's unit, but neither its container nor its data. */
+export const isResetPeer = (peer: Member): boolean =>
+  peer.state === 'stopped' && isReset(peer) && isInstalled(peer.host) !== false;
+
+/** Reports a member whose weave is reset. A removal disables the unit first, and a reset leaves it enabled. */
+function reportResetPeer(context: FindingContext, { id, unit, ipam }: Member): Finding {
+  const host = hostRef(id);
+  if (unit !== null && startsAtBoot(unit.enabled)) {
+    const finish = { kind: resetPeer.kind, target: id };
+    const removal = commandOfChange({ kind: ipam.owned ? removeDeadPeer.kind : removePeer.kind, target: id });
+    return unfinished(context, finish, {
+      peers: [id],
+      title: msg`Weave is reset on ${host}`,
+      because: 'Its data is deleted, and it has not joined again. It is still in PEERS.',
+      remedy: msg`To make it a peer again: ${commandOfChange(finish)}. To take it out: ${removal}.`,
+    });
+  }
+  const finish = ipam.owned ? removalOfDead(id) : { kind: removePeer.kind, target: id };
+  return unfinished(context, finish, {
+    peers: [id],
+    title: msg`${host} is half removed`,
+    because: `Its weave is reset and disabled, but it is still in PEERS${ipam.owned ? ' and owns addresses' : ''}.`,
+    remedy: msg`Don't start it. Finish the removal: ${commandOfChange(finish)}.`,
+  });
+}
+
+/** Returns the member that is down, and that may have run rmpeer for a host without telling the others. */
+const findSilentExecutor = (context: FindingContext, id: HostAddress): HostAddress | undefined =>
+  context.peers
+    .flatMap(({ facts }) => (facts?.reclaimed.known ? facts.reclaimed.value : []))
+    .flatMap(({ address, executor }) => (address === id ? (executor ?? []) : []))
+    .find((executor) => findMember(context, executor)?.state === 'silent');
+
+/** Reports a member that was marked as removed. */
+function reportMarkedPeer(context: FindingContext, { id, ipam }: Member): Finding {
+  const executor = ipam.owned ? findSilentExecutor(context, id) : undefined;
+  const finish = removalOfDead(executor ?? id);
+  const remedy = executor
+    ? msg`${hostRef(executor)} may have taken them. Bring it back, or if it is dead for good, remove it first`
+    : "Don't run rmpeer by hand. Finish the removal";
+  return unfinished(context, finish, {
+    peers: [id],
+    title: msg`${hostRef(id)} is half removed`,
+    because: `It is marked as removed, but is still in PEERS, and ${ipam.owned ? 'owns addresses' : 'so counts for the quorum'}.`,
+    remedy: msg`${remedy}: ${commandOfChange(finish)}.`,
+  });
+}
+
+/** Reports what the members themselves show to be half done. */
+const reportHalfChangedPeers = (context: FindingContext): readonly Finding[] =>
+  context.peers.flatMap((peer) => {
+    if (context.changing.includes(peer.id)) return [];
+    const isMarked = context.removed.some(({ address }) => address === peer.id);
+    if (isMarked && !runsWeave(peer.host) && peer.seenBy.length === 0) return reportMarkedPeer(context, peer);
+    return !context.isFresh && isResetPeer(peer) ? reportResetPeer(context, peer) : [];
+  });
+
+/** Whether a host is not as either a finished change or none would have left it. */
+function showsUnfinishedWork(
+  context: FindingContext,
+  { kind, target }: NextChange,
+  id: HostAddress,
+): boolean {
+  const member = findMember(context, id);
+  const isJoining = procedures[kind].effect === 'adds' || id !== target;
+  if (member === undefined) return isJoining || listingPeers(context, id).listing.length > 0;
+  const isDisabled = member.unit !== null && !startsAtBoot(member.unit.enabled);
+  return member.state !== 'ready' || isDisabled || listingPeers(context, id).lacking.length > 0;
+}
+
+const hasFault = ({ peers, results }: FindingContext): boolean =>
+  peers.some(({ state }) => state !== 'ready') ||
+  [...results.values()].flat().some(({ state }) => state === 'problem');
+
+/** Reports a change that the audit logs show as ended early. It is only a note if the cluster shows no trace of it. */
+function reportAbandonedChange(context: FindingContext, change: AbandonedChange): Finding | [] {
+  const hosts = changedHosts(change);
+  const isOfHosts = hosts.length > 0 && procedures[change.kind].command !== 'sync';
+  const affected = hosts.filter((id) => showsUnfinishedWork(context, change, id));
+  if (isOfHosts && affected.length === 0) return [];
+  const isLost = (id: HostAddress) => seemsDead(context, id);
+  const nameOf = (id: HostAddress) => hostDisplayName(context, id);
+  const what = describeChangeKind(
+    change.kind,
+    change.target && nameOf(change.target),
+    change.newHosts?.map(nameOf),
+  );
+  const joined = affected.filter((id) => change.kind === addPeer.kind && hasJoined(context, id));
+  const back: Message = joined[0]
+    ? msg` To go back instead: ${commandOfChange({ kind: removePeer.kind, target: joined[0] })}.`
+    : '';
+  const state = joined.length > 0 ? msg` Weave runs on ${listHosts(joined)}, which PEERS lacks.` : '';
+  return unfinished(context, finishingChange(context, change, isLost), {
+    severity: isOfHosts || hasFault(context) ? 'warning' : 'info',
+    peers: isOfHosts
+      ? affected.filter((id) => allHosts(context).some(({ peer }) => peer.address === id))
+      : [],
+    subject: [change.end.id],
+    title: `${upperFirst(what)}: not finished`,
+    because: msg`${describeEnd(change)}${state}`,
+    remedy: msg`${describeFinishing(context, change, isLost)}${back}`,
+  });
+}
+
+/** Reports what changes have left half done, each with the change that finishes it. */
+export function reportUnfinishedChanges(context: FindingContext): readonly Finding[] {
+  const byState = reportHalfChangedPeers(context);
+  const abandoned = context.change === null ? findAbandonedChanges(context) : [];
+  const isAbout = (change: AbandonedChange, { peers }: Finding) => peers.includes(change.target ?? '');
+  return [
+    ...byState.map((finding) => {
+      const change = abandoned.find((one) => isAbout(one, finding));
+      return change ? { ...finding, because: msg`${finding.because} ${describeEnd(change)}` } : finding;
+    }),
+    ...abandoned
+      .filter((change) => !byState.some((finding) => isAbout(change, finding)))
+      .flatMap((change) => reportAbandonedChange(context, change)),
+  ];
+}

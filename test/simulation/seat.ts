@@ -1,0 +1,113 @@
+import { render } from '../../source/base/text/render.ts';
+import { type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
+import type { PhaseOf } from '../../source/change/engine/run.ts';
+import { receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
+import { textOf } from '../support/plans/messages.ts';
+import type { Turn } from './invariants/commands.ts';
+import type { History } from './invariants/history.ts';
+import type { Log } from './log.ts';
+import type { Process } from './world/process.ts';
+
+export type SeatParts = {
+  readonly turn: Turn;
+  readonly process: Process;
+  readonly history: History;
+  readonly log: Log;
+  /** Returns the address of the host that the console calls so. */
+  readonly addressOf: (word: string) => string;
+};
+
+/** The keys of a running change, for any kind of person. It tells the judges what that person has seen and answered. */
+export const takeSeat = (change: ActiveChange, { turn, process, history, log, addressOf }: SeatParts) => {
+  const accepted = new Set<string>();
+  let [place, since] = ['', 0];
+  let { lock } = change.snapshot().run;
+  const screen = () => {
+    const { run, steps } = change.snapshot();
+    return { run, steps, step: steps[run.at], phase: run.phases[run.at] };
+  };
+
+  const watch = () => {
+    const { run, steps, step, phase } = screen();
+    const now = run.ended?.how ?? `${step?.id} ${phase?.phase}`;
+    if (run.lock !== lock && 'why' in run.lock)
+      log.say(`${turn.who}'s lock is ${run.lock.kind}: ${run.lock.why}`);
+    lock = run.lock;
+    if (now === place) return;
+    [place, since] = [now, process.now()];
+    log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${textOf(phase.why)}` : ''}`);
+    if (run.ended?.how === 'finished') history.finished(turn.change);
+    // A yes for later steps ends at the first fault.
+    if (['blocked', 'failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
+    if (run.ended?.how === 'paused') history.paused(turn.change);
+    const mayEnd = turn.givesUp || turn.hasGoneOn;
+    if (run.isGivenUp && mayEnd) history.end(turn.change.id);
+    if (phase?.phase !== 'running' || !step || !run.context) return;
+    const running = steps.filter((_, index) => run.phases[index]?.phase === 'running');
+    const { context } = run;
+    turn.objections = running
+      .flatMap((one) => runChecks(one.preconditions, context, one.on))
+      .flatMap(({ level, because }) =>
+        level === 'pass' || (level === 'warn' && accepted.has(render(because))) ? [] : render(because),
+      );
+  };
+
+  change.subscribe(watch);
+  watch();
+
+  const confirm = (step: Step, phase: PhaseOf<'ready'>): void => {
+    const { run, steps } = screen();
+    const typed = step.confirmWord;
+    const [group, rest] = [process.random() < 0.8, process.random() < 0.5];
+    const isLater = (one: Step) =>
+      ((group || rest) && phase.shown.has(one.id)) || (rest && step.group?.isTurn && one.group?.isTurn);
+    const confirmed = [step, ...steps.slice(run.at + 1).filter(isLater)];
+    if (confirmed.some(({ id }) => ['reset', 'evidence'].includes(id)))
+      for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
+    turn.permits = [
+      ...(phase.command
+        ? [{ on: receivingHosts(step, run.context)[0] ?? null, command: phase.command }]
+        : []),
+      ...(phase.alongside ?? []),
+      ...confirmed
+        .slice(1)
+        .flatMap((one) => (one.action.kind === 'command' ? stepHosts(one) : []))
+        .map((on) => ({ on, command: null })),
+    ].map(({ on, command }) => ({ on: on && addressOf(on), command }));
+    change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group, rest });
+  };
+
+  return {
+    screen,
+    confirm,
+    /** The step and its phase, or how the change has ended. */
+    place: () => place,
+    /** How long the change has been at that place. */
+    waited: () => process.now() - since,
+    accept: ({ check, because }: CheckRecord): void => {
+      accepted.add(render(because));
+      history.accepted.add(check);
+      log.say(`${turn.who} accepts: ${textOf(because)}`);
+      change.send({ kind: 'acknowledged', check });
+    },
+    goOnWithout: (hosts: readonly string[]): void => {
+      log.count('people', 'went on without a host');
+      log.say(`${turn.who} goes on without ${hosts.join(' ')}`);
+      for (const host of hosts) history.skipped.add(addressOf(host));
+      turn.hasGoneOn = true;
+      turn.permits = [];
+      change.send({ kind: 'go-on-without', hosts });
+    },
+    /** Calls `act` a few times a second, and resolves when the change has ended. */
+    untilEnded: async (act: () => void): Promise<void> => {
+      while (screen().run.ended === null) {
+        await process.sleep(100 + 400 * process.random());
+        act();
+      }
+      await change.ended;
+      const isFinished = place === 'finished';
+      log.count(isFinished ? 'changes finished' : 'changes left', isFinished ? turn.change.kind : place);
+    },
+  };
+};
