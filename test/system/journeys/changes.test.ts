@@ -91,12 +91,14 @@ describe.concurrent('a person at the keyboard', () => {
       // The file has no record of who h4 was.
       await screen.until(/m +choose which peer/);
       screen.type('m');
-      await screen.until(/\(h4\)[\s\S]*enter/);
-      screen.type('\r');
+      await screen.until(/1 {2}\S+ \(h4\)[\s\S]*Number: _/);
+      await typeOut(screen, '1');
+      await screen.until(/1 warning/);
       const { steps } = await walk(screen, { warning: /refuses SSH/ });
       await screen.until(/^ REHEARSAL lab .*quorum ok: 4 of 4[\s\S]*Log +not kept/);
       screen.type('q');
-      expect(await screen.until(/No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --since/)).toMatch(
+      const summary = /No step failed[\s\S]*plan remove-dead 10\.78\.0\.14 --peer-name 5a:ad:\S+ --since/;
+      expect(await screen.until(summary)).toMatch(
         new RegExp(`h4.*: done. It took .* and ${steps} confirmations`),
       );
       expect(await screen.ended).toBe(0);
