@@ -155,6 +155,24 @@ function warnOfWeakEvidence(context: CheckContext, id: HostAddress, found: DeadP
   return warn(msg`${describeDeadPeerName(id, found) ?? ''} Accept if ${condition}.`);
 }
 
+/** Returns the warning for a choice that a record contradicts, which may be a slip of the finger; otherwise null. */
+function warnOfOverruledRecord(context: CheckContext, id: HostAddress, found: DeadPeerName): CheckIssue {
+  const isChosen = found.kind === 'known' && found.evidence?.source === 'choice';
+  if (!isChosen || savedDeadPeerName(context) !== undefined) return null;
+  // Unlike `identitiesOf`, the table of the view doesn't know of the choice.
+  const { peerOf, byPeer } = context.view.identities;
+  for (const host of [id, byPeer(found.ref).id ?? id]) {
+    const peer = peerOf(host);
+    if (peer === null || peer.evidence.source === 'guess') continue;
+    if (host === id && peer.name === found.ref.name) return null;
+    const record = describeDeadPeerName(host, { kind: 'known', ref: peer, evidence: peer.evidence }) ?? '';
+    return warn(
+      msg`You chose ${formatPeerRef(found.ref)}, but ${record} Accept only if that is no longer true.`,
+    );
+  }
+  return null;
+}
+
 /**
  * Checks that the dead host's peer name is known, and that no other peer has that name as its nickname, because rmpeer
  * looks for nicknames first. A finding offers the removal even if this fails, since the plan lets a person choose.
@@ -171,7 +189,11 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
         if (found.kind === 'none')
           return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
         if (found.kind === 'unknown') return unknownNameIssue(context, id);
-        return whyRmpeerCannotUse(found.ref, reports) ?? warnOfWeakEvidence(context, id, found);
+        return (
+          whyRmpeerCannotUse(found.ref, reports) ??
+          warnOfWeakEvidence(context, id, found) ??
+          warnOfOverruledRecord(context, id, found)
+        );
       }),
     ),
   );

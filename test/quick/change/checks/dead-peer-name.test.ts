@@ -89,9 +89,27 @@ describe('if nothing tells the name', () => {
 });
 
 describe('a choice', () => {
-  it('overrules what this machine remembers', async () => {
+  it('overrules what this machine remembers, with a warning that says what that is', async () => {
     const planned = await planRemoval(viewWith([h4, h5], remembered), h4.id, 'h5');
     expect(planned).toMatchObject({ rmpeer: h5.name, question: expect.stringContaining('as chosen by') });
+    expect(planned.issue).toMatch(
+      /^warn: You chose \S+ \(h5\), but 10.0.0.4 is the peer \S+ \(h4\), as this machine/,
+    );
+  });
+
+  it('is warned of if the peer has the name of another host', async () => {
+    const view = viewWith([h4, named(5, 'h5.example.org', { hostname: 'h5.example.org' })]);
+    expect((await planRemoval(view, h4.id, 'h5.example.org')).issue).toMatch(
+      /^warn: You chose .*, but h5.example.org is the peer .*going only by its nickname/,
+    );
+  });
+
+  it.each([
+    ['agrees with what this machine remembers', remembered],
+    ['contradicts no record', []],
+  ])('needs no warning if it %s', async (_, records) => {
+    const planned = await planRemoval(viewWith([h4, h5], records), h4.id, 'h4');
+    expect(planned).toMatchObject({ rmpeer: h4.name, issue: '' });
   });
 
   it.each([
