@@ -95,7 +95,15 @@ function findEntriesOfSilentHosts(
         .map(({ key }) => ({ id: host.peer.address, key, evidence: GUESSED })),
     ),
   );
-  grant(inferFromNumbering(hosts).map(([key, id]) => ({ id, key, evidence: GUESSED })));
+  const byNumbering = inferFromNumbering(hosts).map(([key, id]) => ({ id, key, evidence: GUESSED }));
+  grant(byNumbering);
+  // A host whose guessed entry has gone to another gets the one that this has left, so that both remain members.
+  grant(
+    byNumbering.flatMap(({ id, key }) => {
+      const taker = [...granted.values()].find((claim) => claim.key === key);
+      return byNumbering.filter((left) => left.id === taker?.id).map((left) => ({ ...left, id }));
+    }),
+  );
   return new Map([...granted.values()].map((claim) => [claim.key, claim]));
 }
 

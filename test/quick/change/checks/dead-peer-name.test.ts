@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../../../source/cluster/build-view.ts';
+import { reviseIdentities } from '../../../../source/cluster/identity/identities.ts';
 import type { IdentityRecord } from '../../../../source/host/identity-record.ts';
 import {
   answersOf,
@@ -89,6 +90,19 @@ describe('if nothing tells the name', () => {
 });
 
 describe('a choice', () => {
+  it("can correct the numbering, if two dead hosts have each other's number in the login network", async () => {
+    const machines = [...survivors, h4, h5].map((one, at) => {
+      const loginIp = `192.168.0.${[1, 2, 3, 5, 4][at]}`;
+      return { ...one, id: loginIp, loginIp };
+    });
+    const view = buildView('prod', answersOf(machines), { now: 1000, records: logs });
+    const choice = { id: '192.168.0.5', name: h4.name };
+    const { hostOf } = reviseIdentities(view.identities, { choice });
+    // An entry without a host would block the change.
+    expect([h4.entry, h5.entry].map(hostOf)).toEqual(['192.168.0.5', '192.168.0.4']);
+    expect((await planRemoval(view, choice.id, 'h4')).rmpeer).toBe(h4.name);
+  });
+
   it('overrules what this machine remembers, with a warning that says what that is', async () => {
     const planned = await planRemoval(viewWith([h4, h5], remembered), h4.id, 'h5');
     expect(planned).toMatchObject({ rmpeer: h5.name, question: expect.stringContaining('as chosen by') });
