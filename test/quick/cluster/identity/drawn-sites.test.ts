@@ -134,7 +134,10 @@ function expectNoWrongLookup({ identities }: ClusterView, machines: readonly Mac
   }
 }
 
-it('takes no host for another, and sends rmpeer for no other peer', async () => {
+// In one piece, 2,000 sites would come close to the time limit of a test on a busy machine.
+const batches = inject('isSample') ? [0] : [0, 1, 2, 3, 4];
+
+it.each(batches)('takes no host for another, and sends rmpeer for no other peer: batch %i', async (batch) => {
   const counts = { removals: 0, choices: 0, untraceable: 0 };
   await fc.assert(
     fc.asyncProperty(sites, async (site) => {
@@ -154,7 +157,7 @@ it('takes no host for another, and sends rmpeer for no other peer', async () => 
         if (issue.includes('Choose it')) counts.choices++;
       }
     }),
-    { numRuns: inject('isSample') ? 150 : 2000 },
+    { numRuns: inject('isSample') ? 150 : 400, seed: inject('propertySeed') + batch },
   );
   // A console that always refused would pass, too.
   expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
