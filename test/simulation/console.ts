@@ -55,7 +55,7 @@ export const openConsole = ({
   const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
   const hosts = configured.map((address) => inventoryPeer({ address }));
   // Slow polling costs less, and gives the checks older facts.
-  const interval = random.next() < 0.1 ? 2_000 : 10_000;
+  const interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000;
   const session = openSession({
     inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,

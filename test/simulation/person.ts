@@ -81,12 +81,10 @@ export class Person {
     const linked = hosts.filter(
       ({ weaver }) => weaver && [...weaver.ends].some(({ link }) => link.established),
     );
-    return [
-      ...new Set([
-        ...(listIn(named.environmentFile, hosts) ?? []),
-        ...[named, ...linked].map(({ address }) => address),
-      ]),
-    ];
+    const listed = listIn(named.environmentFile, hosts) ?? [];
+    // A console adds the linked peers only if PEERS is too short.
+    const more = linked.length > listed.length ? [named, ...linked] : [named];
+    return [...new Set([...listed, ...more.map(({ address }) => address)])];
   }
 
   /** Makes a change, if one is given, and then does what the screens say. */

@@ -20,7 +20,9 @@ export type SeatParts = {
 
 /** The keys of a running change, for any kind of person. It tells the judges what that person has seen and answered. */
 export const takeSeat = (change: ActiveChange, { turn, process, history, log, addressOf }: SeatParts) => {
-  const accepted = new Set<string>();
+  const accepted = new Set(
+    [...change.snapshot().run.acknowledged.values()].map(({ because }) => render(because)),
+  );
   let [place, since] = ['', 0];
   let { lock } = change.snapshot().run;
   const screen = () => {

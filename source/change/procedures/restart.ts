@@ -1,4 +1,5 @@
 import { hostRef, msg } from '../../base/text/message.ts';
+import { isLockedOut } from '../../cluster/members/locked-out.ts';
 import { settingsRule } from '../../cluster/rules/consistency-rules.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
@@ -7,8 +8,9 @@ import {
   captureBeforeRestart,
   notSoleAddressOwner,
 } from '../checks/addresses/addresses-at-restart.ts';
-import { warn } from '../checks/check.ts';
+import { type Check, passesIf, warn } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { clocksInSync } from '../checks/hosts.ts';
 import {
   interruptsNoPrime,
@@ -22,7 +24,7 @@ import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
-import { checkRule } from '../checks/reports.ts';
+import { answeringPeerReports, checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
 import { captureVersions, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
@@ -46,6 +48,13 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   const others = hostAddresses(plan.others);
   const restart = { peer: target, others };
   const absenceWarnings = warnOfAbsentPeers(others, () => 'This change leaves it alone.');
+  /** Leaves the peer out of a check of the running weaves while it is locked out: the restart is to mend that. */
+  const unlessLockedOut = (original: Check): Check =>
+    passesIf((context) => {
+      const reports = answeringPeerReports(context, others).map(({ report }) => report);
+      const isWhole = noPartition(others).run(context).level === 'pass';
+      return isWhole && isLockedOut(lookUpHost(context, id), reports);
+    }, original);
   const notPartitioned = unlessOnlyPeer(others, noPartition(all));
   const allLinkedDirectly = unlessOnlyPeer(others, fullMesh(all));
   // The ring is weave's table of who owns which addresses. A cluster that has none yet passes, too.
@@ -62,14 +71,14 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         managedBySystemd(id),
         lockHeldOn(id),
         ...absenceWarnings,
-        notPartitioned,
-        ringsAgree,
+        unlessLockedOut(notPartitioned),
+        unlessLockedOut(ringsAgree),
         interruptsNoPrime(id, all),
         majorityRemainsWithout(id, others),
         notSoleAddressOwner(id, others),
-        allLinkedDirectly,
+        unlessLockedOut(allLinkedDirectly),
         peerNamesUnique(all),
-        ...sameNetworkSettings(all),
+        ...sameNetworkSettings(all).map(unlessLockedOut),
         checkRule(passwordRule, all),
         // Weave reads its file at this start. Another port, say, would cut it off.
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
@@ -84,7 +93,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
       }),
     }),
     ...restartSteps(restart, saved, {
-      preconditions: [...absenceWarnings, notPartitioned, ringsAgree],
+      preconditions: [...absenceWarnings, ...[notPartitioned, ringsAgree].map(unlessLockedOut)],
       pauseForReboot,
     }),
     finalCheck({

@@ -104,7 +104,7 @@ export const confirmDeadStep = (removal: Removal, saved: SavedState): Step => {
       : '';
   const instruction = hasNoHost
     ? msg`Check that the former ${removalState.read(saved).nickname ?? 'peer'} was deleted or reinstalled. Neither its weave nor its containers may ever run again.${alsoAbsent}`
-    : msg`Check ${allHostRefs([id, ...absentPeers], ' and ')} at its own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
+    : msg`Check ${allHostRefs([id, ...absentPeers], ' and ')} at ${absentPeers.length > 0 ? 'their' : 'its'} own screen or power switch, not over the network. Weave must be stopped, stay stopped, and be reset before it ever starts again.`;
   return checkStep({
     id: CONFIRM_DEAD_ID,
     title: msg`Confirm that ${deadPeerRef(removal)} is ${hasNoHost ? 'gone' : 'dead'}`,

@@ -1,8 +1,8 @@
 import { majorityOf } from '../../base/majority.ts';
 import { memoizeByList } from '../../base/memoize.ts';
-import { currentReport, type HostState } from '../../host/host-state.ts';
+import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { runsWeave } from '../../host/peer-state.ts';
+import { isReset, runsWeave } from '../../host/peer-state.ts';
 import { ringEntries } from '../../weave/peer-report.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
 
@@ -32,10 +32,12 @@ export const findFormerPeers = (
   const hostsPerList = lists.map((list) => hostsInList(list));
   const areAllEqual = new Set(hostsPerList).size <= 1;
   if (areAllEqual) return [];
-  const rarelyListed = hosts.filter(({ peer }) => {
-    const listsWithoutHost = hostsPerList.filter((ids) => !ids.has(peer.address));
+  const rarelyListed = hosts.filter((host) => {
+    const listsWithoutHost = hostsPerList.filter((ids) => !ids.has(host.peer.address));
     const isInSomeList = listsWithoutHost.length < lists.length;
-    return isInSomeList && listsWithoutHost.length >= majorityOf(lists.length);
+    // Of three peers, one may have been down while another was reset, which leaves one list against one.
+    const needed = isReset(currentHost(host)) ? lists.length / 2 : majorityOf(lists.length);
+    return isInSomeList && listsWithoutHost.length >= needed;
   });
   // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.
   if (rarelyListed.some(runsWeave)) return [];

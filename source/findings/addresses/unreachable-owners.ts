@@ -158,6 +158,7 @@ const adviseOnDownOwners = (
   if (hosts.length > 1 && majorityState === 'held')
     return {
       remedy: msg`Fix the hosts or their network. If they are dead for good, remove one after the other: ${consoleCommand('remove-dead', hostRef(hosts[0]))}.`,
+      suggestedChange: cliques.length === 1 ? suggestChange(removeDeadPeer.kind, ownerHosts[0]) : undefined,
     };
   return {
     remedy: `Fix the host or its network.${suggestedChange ? ' If it is dead for good, remove or replace it.' : ''}`,

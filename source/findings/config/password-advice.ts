@@ -1,12 +1,21 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { allHostRefs, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { allHostRefs, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { restartAllTogether } from '../../change/procedures/restart-together.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { hostsInState } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
-import { type Advice, adviceWithCommands, type FindingContext, SUGGEST_SYNC, unitOn } from '../finding.ts';
+import {
+  type Advice,
+  adviceWithCommands,
+  type FindingContext,
+  SUGGEST_SYNC,
+  suggestChange,
+  suggestRestart,
+  unitOn,
+} from '../finding.ts';
 
 /** Returns the advice to run commands that name weave's unit. Hosts share commands only if they have the same unit. */
 const runForEachUnit = (
@@ -24,12 +33,13 @@ const runForEachUnit = (
 };
 
 /** The advice if the files are right, so that weave still runs with an old password. */
-const adviseRestart = (context: FindingContext, lockedOut: readonly HostAddress[]): Advice => {
-  // The console refuses a restart during a partition. Once these peers are stopped, they no longer count as one.
-  const stop = runForEachUnit(context, lockedOut, 'Run', (unit) => [`systemctl stop ${unit}`]);
+const adviseRestart = (lockedOut: readonly HostAddress[]): Advice => {
+  // Several such peers are linked with each other, and a restart of one is refused while the cluster is partitioned.
+  const [only] = lockedOut.length === 1 ? lockedOut : [];
+  const how = only === undefined ? 'Restart all peers together' : msg`Restart weave on ${hostRef(only)}`;
   return {
-    remedy: msg`All files have the same password. Stop weave on ${listHosts(lockedOut)}, then start it from this console. ${stop}`,
-    suggestedChange: undefined,
+    remedy: msg`All files have the same password. ${how}.`,
+    suggestedChange: only === undefined ? suggestChange(restartAllTogether.kind, null) : suggestRestart(only),
   };
 };
 
@@ -68,7 +78,7 @@ export const adviseOnLockedOutPeers = (
   if (!areAllFilesKnown || !isMinority || hasNewcomers) return null;
 
   const withWrongFile = hostsInState(fileResults, 'problem');
-  if (withWrongFile.length === 0) return adviseRestart(context, lockedOut);
+  if (withWrongFile.length === 0) return adviseRestart(lockedOut);
 
   // A sync only copies from a host that keeps its list of peers in an environment file. The command `adopt` moves the
   // list there, but it can't run while peers are cut off.

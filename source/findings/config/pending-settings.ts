@@ -1,6 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
+import { isLockedOut } from '../../cluster/members/locked-out.ts';
 import {
   describeRangeChange,
   findRangeChange,
@@ -72,6 +73,10 @@ const whyNotToRestart = (
   found: readonly PendingSetting[],
   ids: readonly HostAddress[],
 ): Message | null => {
+  const others = context.reports.flatMap(({ id, report }) => (ids.includes(id) ? [] : report));
+  const isOnlyPort = found.every(({ key }) => key === 'port');
+  const hasMissedChange = context.peers.some((peer) => ids.includes(peer.id) && isLockedOut(peer, others));
+  if (isOnlyPort && hasMissedChange) return null;
   const caution = CAUTIONS.find(({ keys }) => found.some(({ key }) => keys.includes(key)));
   if (caution) return caution.remedy;
   if (wouldBeCutOff(context, ids))

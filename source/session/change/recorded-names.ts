@@ -1,6 +1,7 @@
 import { runningChange } from '../../change/procedures/index.ts';
 import { savedEntry } from '../../change/steps/peer-lists.ts';
 import { addedHosts, allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
+import { findMoves } from '../../cluster/members/moves.ts';
 import { hostPart } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
@@ -38,7 +39,9 @@ export const hostsAsRecorded = (
     const isInConfig = hosts.some(({ address }) => address === recorded);
     if (isInConfig) continue;
     const configAddress = hostOfRow(recorded) ?? hostOf(recorded) ?? hostOf(peersEntryOf(recorded));
-    if (configAddress !== null) recordedAddresses.set(configAddress, recorded);
+    // A moved host is the same peer, but its login in this config leads nowhere.
+    const hasMoved = findMoves(view).some(({ host }) => host === configAddress);
+    if (configAddress !== null && !hasMoved) recordedAddresses.set(configAddress, recorded);
   }
 
   const result: HostConfig[] = [];

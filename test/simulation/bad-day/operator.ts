@@ -29,7 +29,7 @@ import { Truth } from './truth.ts';
 /** How long the operator looks at a screen that doesn't move, once no fault is passing. Weave relinks within this time. */
 const PATIENCE = 150_000;
 /** How long the dashboard gets to show what a change has left. */
-const FIRST_LOOK = 20_000;
+const FIRST_LOOK = 10_000;
 /** No way out needs more changes. */
 const MOST_CHANGES = 12;
 
@@ -51,6 +51,8 @@ const panelText = ({ title, lines, actions }: Panel): string =>
 export class LiteralOperator {
   /** What they looked at last. */
   lastScreen = '';
+  /** All that they have read. */
+  readonly screens = new Set<string>();
   readonly #console: Console;
   readonly #site: Site;
   readonly #truth: Truth;
@@ -70,6 +72,7 @@ export class LiteralOperator {
     if (screen.replaceAll(/\d+ ?s\b/g, '') !== this.lastScreen.replaceAll(/\d+ ?s\b/g, ''))
       this.#site.log.say(`${this.#console.who} reads: ${screen.replaceAll('\n', ' ')}`);
     this.lastScreen = screen;
+    this.screens.add(screen);
   }
 
   /** Whether a warning asks to vouch for the death of a host that will be back. */
@@ -107,7 +110,10 @@ export class LiteralOperator {
   async #drive(started: StartResult): Promise<void> {
     const { who, process, lockSession } = this.#console;
     const { history, log, hosts } = this.#site;
-    if (!started.ok) return this.#look(`[refused] ${started.why} ${started.shortage?.whyNot ?? ''}`);
+    if (!started.ok)
+      return this.#look(
+        `[refused] ${started.why} ${started.shortage ? (started.shortage.whyNot ?? '<go on without a majority>') : ''}`,
+      );
     const change = started.maintenance;
     const { run, reason } = change.snapshot();
     const wish = history.wishes.get(reason) as Wish;

@@ -1,6 +1,7 @@
 import { procedures } from '../../../source/change/procedures/index.ts';
 import type { Wish } from '../changes.ts';
 import type { Site } from '../person.ts';
+import { formerAddress } from '../world/addresses.ts';
 import { addressOf } from '../world/host.ts';
 import type { Offer } from './advice.ts';
 
@@ -16,7 +17,8 @@ export class Truth {
   staysOff = (word: string): boolean => {
     const { hosts } = this.#site;
     const host = hosts.find(
-      ({ address, peerNames }) => address === addressOf(hosts, word) || peerNames.has(word),
+      ({ address, peerNames }) =>
+        formerAddress(address) === formerAddress(addressOf(hosts, word)) || peerNames.has(word),
     );
     if (host === undefined) return false;
     const isOldName = host.peerNames.has(word) && host.machine.host.weaver?.name !== word;

@@ -50,7 +50,8 @@ export const demandWayOut = async (people: readonly Person[], site: Site, untilD
   const fail = (why: string) => log.violate('way-out', `${why}. The last screen:\n${screen}`);
   if (lacksMajority(site)) {
     log.count('bad days', 'without a majority');
-    if (!WAY_WITHOUT_MAJORITY.test(screen)) fail('Without a majority, the screen names no way on');
+    if (![...(dora.operator?.screens ?? [])].some((one) => WAY_WITHOUT_MAJORITY.test(one)))
+      fail('Without a majority, the screen names no way on');
     return;
   }
   const isPeer = ({ isDead, weaver, address }: Host) =>

@@ -22,7 +22,7 @@ const situations: readonly Situation[] = [
     command: 'remove h2',
     twists: [[/must stay true for/, 'off h3']],
     peers: [1, 4, 5],
-    says: [/h3 is down\. This step waits for it/, /h3 may have got the addresses of h2/],
+    says: [/h3.*\. This step waits for it/, /h3 may have got the addresses of h2/],
   },
   {
     name: 'the new host dies at the end of its addition',

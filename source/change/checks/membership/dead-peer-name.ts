@@ -107,7 +107,7 @@ function unknownNameIssue(context: CheckContext, id: HostAddress): CheckIssue {
   const problem = msg`Nothing on record says which peer ${hostRef(id)} is, and rmpeer for another one can't be undone.`;
   return {
     ...inconclusive(
-      msg`${problem} Choose it by ${PEER_NAME_OPTION} with its name or nickname, or with "${NO_PEER}" if it is none of these:`,
+      msg`${problem} Choose it in the plan, or by ${PEER_NAME_OPTION} with its name or nickname, or with "${NO_PEER}" if it is none of these:`,
     ),
     details: candidates,
   };

@@ -206,9 +206,10 @@ export const dataIsStale = (target: ResetTarget): Check =>
     if (report !== null) return issueFromOwnReport(context, target, { id, report }, other);
     const ownedCount = addressCountByOthers(context, target, other);
     if (ownedCount === null) return possibleOwnerIssue(context, target);
-    if (ownedCount > 0)
-      return startFirst(context, id, msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`);
-    return null;
+    if (ownedCount === 0) return null;
+    const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
+    if (lookUpHost(context, id).facts !== null) return startFirst(context, id, because);
+    return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
   });
 
 /**
