@@ -44,7 +44,7 @@ const buildChecklist = ({ members, target, others }: TargetedInput): Checklist =
           peersKnowOwnAddress([id]),
           quorumIsMajority(id, ids),
         ],
-        expects: { hosts: ids, answer: 'weave' },
+        expects: { hosts: hostAddresses(others), answer: 'weave' },
       }),
       // Check again, since weave may have been restarted with another PEERS list after the pre-check.
       // A quorum that only causes a warning was dealt with in the pre-check, so it passes here.

@@ -25,7 +25,15 @@ import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
 import { captureUnadoptedPeers, finishAdoptionSteps, guardReturnedPeer } from '../steps/missed-adoption.ts';
-import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
+import {
+  finalCheck,
+  hostAddresses,
+  perPeerFields,
+  preCheck,
+  relyingOn,
+  type Step,
+  step,
+} from '../steps/step.ts';
 import { undoByCommands } from '../steps/undo.ts';
 import { copyUnitSteps } from '../steps/unit.ts';
 import { captureTargetChanges, updateTargetsSteps } from '../steps/update-targets.ts';
@@ -58,7 +66,7 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
       ...withoutUnit.map((host) => onlyInPlan(copyCanReplaceDocker(source, host))),
       onlyInPlan(encryptionKept(from, ids)),
     ],
-    expects: { hosts: ids, answer: 'ssh' },
+    expects: { hosts: hostAddresses(others), answer: 'ssh' },
     saveState: (context) => {
       const peerList = lookUpHost(context, from).facts?.file.peers ?? [];
       return Object.assign(
@@ -143,7 +151,10 @@ const buildChecklist = (input: TargetedInput): Checklist => {
       const copies = copySteps(input, others);
       return [
         syncPreCheck(source, others, ids),
-        ...copies.map((copy) => guardReturnedPeer(copy, saved)),
+        ...relyingOn(
+          [from],
+          copies.map((copy) => guardReturnedPeer(copy, saved)),
+        ),
         ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
         ...others.flatMap((host) => updateTargetsSteps(host, saved)),

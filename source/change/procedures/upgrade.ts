@@ -86,7 +86,7 @@ const targetReleaseChecks = (id: HostAddress, target: TargetRelease): readonly C
 ];
 /** Whether the peer has the target's script installed and runs its version. */
 const isOnTargetRelease = (context: CheckContext, id: HostAddress, target: TargetRelease): boolean =>
-  allPass(runChecks(targetReleaseChecks(id, target), context));
+  allPass(runChecks(targetReleaseChecks(id, target), context, id));
 
 /**
  * Wraps a check so that it passes for a peer that is on the target already. An upgrade can thus start anew at any time,
@@ -183,6 +183,8 @@ const trialStep = (id: HostAddress, { version }: TargetRelease): Step =>
     label: 'it works',
     why: 'Take as long as you need. A pause frees the lock, and U continues the upgrade.',
     on: id,
+    // Without its trial, no peer has shown that the release works.
+    reliesOn: [id],
     abandon: { safe: 'always', rollsBack: true },
     autoSkipReason: (saved) =>
       upgradeState.read(saved).wasTried ? `several peers run ${version} already` : null,

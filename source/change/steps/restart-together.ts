@@ -67,7 +67,7 @@ export const restartTogetherStep = (
   const restarting = hostAddresses(hosts);
   const isBack = (host: HostAddress, context: CheckContext): boolean =>
     wasStartedSince(context, stepId, host) &&
-    allPass(runChecks([runsNow(host), weaveAnswers(host)], context));
+    allPass(runChecks([runsNow(host), weaveAnswers(host)], context, host));
   const action = parallelAction(
     hosts,
     (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),

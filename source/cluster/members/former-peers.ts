@@ -3,6 +3,7 @@ import { memoizeByList } from '../../base/memoize.ts';
 import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isReset, runsWeave } from '../../host/peer-state.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
 import { ringEntries } from '../../weave/peer-report.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
 
@@ -35,8 +36,9 @@ export const findFormerPeers = (
   const rarelyListed = hosts.filter((host) => {
     const listsWithoutHost = hostsPerList.filter((ids) => !ids.has(host.peer.address));
     const isInSomeList = listsWithoutHost.length < lists.length;
-    // Of three peers, one may have been down while another was reset, which leaves one list against one.
-    const needed = isReset(currentHost(host)) ? lists.length / 2 : majorityOf(lists.length);
+    // Of three peers, one may have been down while another was removed, which leaves one list against one.
+    const isRetired = isReset(currentHost(host)) && launchPeers(host.lastReading?.facts)?.length === 0;
+    const needed = isRetired ? lists.length / 2 : majorityOf(lists.length);
     return isInSomeList && listsWithoutHost.length >= needed;
   });
   // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.

@@ -15,6 +15,7 @@ import {
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
+import { ADOPT_COMMAND } from '../../host/startup/peer-list-obstacles.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import {
@@ -141,7 +142,7 @@ export const reportUnlistedHosts = (context: FindingContext) => {
     title: msg`Weave runs on ${listHosts(running)}, which is no peer`,
     because: 'It is not listed in PEERS on any host. It can hand out addresses that belong to others.',
     remedy: isLinked
-      ? msg`Remove it, so that the others get its addresses: ${consoleCommand('remove', hostRef(first?.id))}. To keep it as a peer: ${consoleCommand('add', hostRef(first?.id))}.`
+      ? msg`Remove it, so that the others get its addresses: ${consoleCommand('remove', hostRef(first?.id))}. To keep it as a peer: ${ADOPT_COMMAND}.`
       : msg`Stop weave there and disable its unit. To make it a peer: ${consoleCommand('add', hostRef(first?.id))}.`,
   });
 };

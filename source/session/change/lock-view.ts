@@ -226,8 +226,9 @@ export function firstStepAdvice(
 ): Message {
   if (whyNotResumable(record, evidence) !== null)
     return msg`It can't be resumed from here, so force unlock first: ${see}`;
-  const hasMajority = evidence.filter((peer) => peer.record !== null).length >= majorityOf(evidence.length);
-  if (hasMajority || findProcedure(record.procedure)?.runsWithoutMajority)
+  const unread = evidence.filter((peer) => peer.record === null).length;
+  const lacksMajority = unread > 0 && evidence.length - unread < majorityOf(evidence.length);
+  if (!lacksMajority || findProcedure(record.procedure)?.runsWithoutMajority)
     return msg`Resume it first: ${resume}`;
   return msg`It can't be resumed until a majority of the peers answers. If they are dead for good, force unlock: ${see}`;
 }

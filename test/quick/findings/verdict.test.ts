@@ -244,7 +244,6 @@ describe('a single look', () => {
 });
 
 describe('the advice for d and e, which a password has cut off,', () => {
-  const stop = 'All files have the same password. Stop weave on d e, then start it from this console.';
   const edit =
     'The console cannot repair this. Edit the unit or the environment file on d e by hand, so that it has the password of the other peers.';
   const restart = (unit: string) => [
@@ -266,21 +265,10 @@ describe('the advice for d and e, which a password has cut off,', () => {
 
   it.each([
     [
-      'stops the unit that both have',
+      'restarts all peers if the files are right',
       sameFiles,
       'weave',
-      [`${stop} Run there:`, '  systemctl stop weave.service'],
-    ],
-    [
-      'stops the unit of each',
-      sameFiles,
-      'overlay',
-      [
-        `${stop} Run on d:`,
-        '  systemctl stop weave.service',
-        'Run on e:',
-        '  systemctl stop overlay.service',
-      ],
+      ['All files have the same password. Restart all peers together.'],
     ],
     [
       'restarts the unit that both have',

@@ -204,15 +204,18 @@ export class LiteralOperator {
     }
     const advised = await this.#readPlan(planned.maintenance);
     const decided = planned.maintenance.snapshot().run;
-    planned.maintenance.send({ kind: 'pause' });
+    const closePlan = () => planned.maintenance.send({ kind: 'pause' });
     if (advised !== null) {
+      closePlan();
       await this.#follow(advised);
       return true;
     }
     this.#begun += 1;
     log.count('changes followed', kind);
     for (const check of decided.acknowledged.keys()) history.accepted.add(check.replace(/.*\//, ''));
-    await this.#drive(await service.begin({ ...request, reason: history.asked(wish) }, undefined, decided));
+    const started = await service.begin({ ...request, reason: history.asked(wish) }, undefined, decided);
+    closePlan();
+    await this.#drive(started);
     return true;
   }
 

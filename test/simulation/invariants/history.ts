@@ -96,8 +96,9 @@ export class History {
 
   /** A person has paused. An upgrade is then not half done, if every weave that it stopped was started again. */
   paused({ id, wish }: Change): void {
-    const isBack = ([{ machine }, old]: [Host, Weaver | null]) =>
-      machine.host.weaver !== null && (machine.host.weaver !== old || old.running);
+    const isBack = ([{ machine, address }, old]: [Host, Weaver | null]) =>
+      this.skipped.has(address) ||
+      (machine.host.weaver !== null && (machine.host.weaver !== old || old.running));
     if (wish.mayRest && [...this.stopped].every(isBack)) this.end(id);
   }
 

@@ -100,12 +100,7 @@ it.each([
 it.each([
   ['a plan', true, null, undefined],
   ['a change that did nothing yet', false, null, 'Free it first: p.'],
-  [
-    'a change that is half done',
-    false,
-    'reset',
-    'Repair by hand, or leave this one half done: pause (p), then force unlock (l, x).',
-  ],
+  ['a change that is half done', false, 'reset', 'To free it, give this change up: g.'],
 ])('shows the way from %s to another change that a check advises', (_, plan, step, way) => {
   const change = playChange(procedureFor('remove-peer', host('h3')), { plan });
   if (step) change.until(step, 'ready');

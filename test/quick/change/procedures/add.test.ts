@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../../source/change/build-procedure.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
+import { isLeftOut } from '../../../../source/change/engine/absence.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import { procedures } from '../../../../source/change/procedures/index.ts';
-import { optionalReason, stepDiff } from '../../../../source/change/steps/step.ts';
+import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { revealInput } from '../../../../source/remote/command.ts';
 import { startFacts } from '../../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
@@ -314,13 +315,14 @@ it('continues without a peer that is away, if a person accepts that', () => {
   const context = adding({ reports: { h5: 'timeout' }, hosts: { h5: notInspected('h5') } });
   const noted = stepOf(add, 'preflight').saveState?.(context) ?? {};
   expect(noted).toEqual({ ...saved, away: [host('h5')] });
-  expect(issues(add, `list:${host('h5')}`, context, noted)).toBe('block file:h5, unknown command !');
-  const optional = (name: string, given: typeof context, away: string[]) =>
-    optionalReason(stepOf(add, `list:${host(name)}`, { ...saved, away: away.map(host) }), given) !== null;
-  expect([optional('h5', adding(), ['h5']), optional('h1', context, ['h5'])]).toEqual([true, false]);
-  // It may also have died since.
-  expect([optional('h5', context, []), optional('h5', adding(), [])]).toEqual([true, false]);
-  expect(stepOf(add, `list:${host('h5')}`, saved).saveState?.(context)).toEqual({ away: [host('h5')] });
+  const leftOut = (name: string, given: typeof context) =>
+    isLeftOut(stepOf(add, `list:${host(name)}`, noted), { ...given, saved: noted });
+  // A host that is back in time gets its step after all.
+  expect([leftOut('h5', context), leftOut('h1', context), leftOut('h5', adding())]).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });
 
 describe('the environment file of the new peer', () => {

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { buildProcedure } from '../../../../source/change/build-procedure.ts';
+import { isLeftOut } from '../../../../source/change/engine/absence.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { procedures } from '../../../../source/change/procedures/index.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../../source/change/steps/reads.ts';
-import { optionalReason, stepDiff } from '../../../../source/change/steps/step.ts';
+import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { unitText } from '../../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import {
@@ -381,29 +382,19 @@ describe('a host that can not be reached', () => {
       reports: each(() => 'timeout' as const, names),
       hosts: each((name) => notInspected(name), names),
     });
-  const skippable = (what: string, noted: SavedState, context: ReturnType<typeof lost>) =>
-    optionalReason(stepOf(create, `${what}:${host('h4')}`, noted), context) !== null;
 
-  it.each(['file', 'unit', 'start'])('can be skipped at %s, as long as the rest is a majority', (what) => {
-    expect([skippable(what, away('h4'), running()), skippable(what, saved, running())]).toEqual([
-      true,
-      false,
-    ]);
-    expect([skippable(what, saved, lost('h4')), skippable(what, away('h1', 'h2'), lost('h4'))]).toEqual([
-      true,
-      false,
-    ]);
-    const takes = (context: ReturnType<typeof lost>) =>
-      stepOf(create, `${what}:${host('h4')}`, away('h1')).saveState?.(context);
-    expect([takes(lost('h4')), takes(running())]).toEqual([{ away: away('h1', 'h4').away }, {}]);
+  it.each(['file', 'unit', 'start'])('misses its step %s once its absence is accepted', (what) => {
+    const leftOut = (noted: SavedState) =>
+      isLeftOut(stepOf(create, `${what}:${host('h4')}`, noted), { ...lost('h4'), saved: noted });
+    expect([leftOut(away('h4')), leftOut(saved)]).toEqual([true, false]);
   });
 
   it('is left out of the rest, and does not stop the final check', () => {
     expect(stepOf(create, 'prime', away('h1')).on).toBe(host('h2'));
     expect(issues(create, 'prime', lost('h1'), away('h1'))).toBe('');
     expect(hostsToRead(stepOf(create, 'linked', away('h1')))).toEqual(ids.slice(1));
-    expect(issues(create, 'linked', lost('h4'))).toBe('block host-reached');
-    expect(stepOf(create, 'linked', saved).saveState?.(lost('h4'))).toEqual({ away: [host('h4')] });
+    expect(issues(create, 'linked', lost('h4'))).toBe('block host-reached, block all-report');
+    expect(issues(create, 'linked', lost('h4'), away('h4'))).toBe('');
     const rest = { ...lost('h1'), view: running({ reports: { ...primed, h1: 'timeout' } }).view };
     expect(issues(create, 'summary', rest, away('h1'))).toBe('');
     expect(issues(create, 'linked', lost('h1', 'h2', 'h3'), away('h1', 'h2', 'h3'))).toContain(

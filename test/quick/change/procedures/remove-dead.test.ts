@@ -2,7 +2,6 @@ import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
-import { optionalReason } from '../../../../source/change/steps/step.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';
 import { weaveRmpeer } from '../../../../source/remote/tombstones.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
@@ -368,7 +367,12 @@ it('does not end while weave runs on the host again, with its old addresses', ()
 
 it.each<[string, CheckContext['unlocked'], Tombstone, RegExp]>([
   ['in a plan', undefined, markOf(), /weave-console remove 10.77.0.15\.$/],
-  ['before rmpeer', new Map(), markOf(), /is alive\. To go on, .* --now weave\S* To keep it: .*force unlock/],
+  [
+    'before rmpeer',
+    new Map(),
+    markOf(),
+    /is alive\. To go on, .* --now weave\S* To keep it, give this change up/,
+  ],
   ['once rmpeer has begun', new Map(), markOf({ begun: true }), /is alive\. To go on, .* --now weave\S*$/],
 ])('advises what can be done about a peer that is back %s', (_, unlocked, mark, advice) => {
   const context = dead({ saved, reports: { h5: returned }, hosts: { h1: marking('h1', [mark]) } });
@@ -430,18 +434,11 @@ describe('other peers that are silent', () => {
     expect(action.kind === 'human' && textOf(action.instruction)).toContain('10.77.0.15 and 10.77.0.16');
   });
 
-  it('may also die before they are marked, but not the one that runs rmpeer', () => {
-    const died = dead({
-      saved,
-      reports: { h2: 'timeout' },
-      hosts: { h1: notInspected('h1'), h2: notInspected('h2') },
-    });
-    const mark = (name: string) => stepOf(remove, `mark:${host(name)}`, saved);
-    expect(textOf(optionalReason(mark('h2'), died))).toMatch(/^only if weave on 10\.77\.0\.12 is dead, too/);
-    expect(
-      [optionalReason(mark('h2'), dead({ saved })), optionalReason(mark('h1'), died)].map(textOf),
-    ).toEqual([null, null]);
-    expect(mark('h2').saveState?.(died)).toEqual({ away: [host('h2')] });
+  it('are not taken for dead by the decision to go on without them', () => {
+    const told = (noted: SavedState) =>
+      /(\w+) told:h6/.exec(issues(four, 'rmpeer', world(notInspected('h6')), noted))?.[1];
+    const accepted = { ...saved, away: [host('h6')] };
+    expect([told(accepted), told({ ...accepted, 'left-out': [host('h6')] })]).toEqual([undefined, 'warn']);
   });
 });
 

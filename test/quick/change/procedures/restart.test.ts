@@ -140,11 +140,12 @@ describe('before a peer is stopped', () => {
     expect(issues(one, 'preflight', healthy(given))).toEqual(including(expected));
   });
 
-  it('only an accepted absence may stand; a restart of all peers accepts none', () => {
+  it('only an accepted absence may stand', () => {
     expect(issues(one, 'stop', healthy(silent))).toBe('warn seen:h5');
     expect(issues(one, 'stop', healthy(silent), { away: [host('h5')] })).toBe('');
     expect(issues(all, `stop:${id}`, healthy())).toBe('');
-    expect(issues(all, `stop:${id}`, healthy(silent), { away: [host('h5')] })).toBe('block all-there');
+    expect(issues(all, `stop:${id}`, healthy(silent))).toBe('block all-there');
+    expect(issues(all, `stop:${id}`, healthy(silent), { away: [host('h5')] })).toBe('');
   });
 
   it('it must not be the only owner of addresses, by whoever knows', () => {

@@ -189,5 +189,5 @@ it('never offers a second rmpeer for the same name', () => {
   expect(dead([first, ...others])?.suggestedChange).toBeDefined();
   const again = dead([marked(first, [mark()]), ...others]);
   expect(again?.suggestedChange).toBeUndefined();
-  expect(textOf(again?.remedy)).toContain("Don't run rmpeer again");
+  expect(textOf(again?.remedy)).toContain("don't run rmpeer by hand");
 });

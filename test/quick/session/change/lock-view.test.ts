@@ -4,6 +4,7 @@ import type { LockDecision } from '../../../../source/lock/votes.ts';
 import {
   adviceGivenLock,
   buildLockView,
+  firstStepAdvice,
   lockDocument,
   lockLine,
 } from '../../../../source/session/change/lock-view.ts';
@@ -53,7 +54,10 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   const afterwards = expect.stringMatching(/Resume it first: u\. If that doesn't help: Fix it\.$/);
   expect(advice({ id: 'not-in-config', aliases: ['h7', `${record.target}1`] })).toEqual(afterwards);
   const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
-  const upgrade: LockDecision = { ...left, record: { ...record, target: null, step } };
+  const upgrade: LockDecision = {
+    ...left,
+    record: { ...record, procedure: 'restart-all', target: null, step },
+  };
   const stopped = (target: string) => ({
     peers: [target],
     suggestedChange: { kind: 'restart-peer', target },
@@ -65,4 +69,34 @@ it('advises to wait for a change, or to resume it, before its effects are repair
   expect(advice({ peers: ['10.9.9.9'] })).toEqual(afterwards);
   expect(advice({ peers: ['10.9.9.9'] }, held)).toBe('Fix it.');
   expect(advice({ severity: 'info' })).toBe('Fix it.');
+});
+
+it.each([
+  ['a change that can be resumed', {}, 0, /^Resume it first: u$/],
+  [
+    'a change of a later release',
+    { procedure: 'defragment' },
+    0,
+    /^It can't be resumed from here, so force unlock/,
+  ],
+  [
+    'a change whose arguments are lost',
+    { procedure: 'set', target: null },
+    0,
+    /^It can't be resumed from here/,
+  ],
+  ['a change that needs the majority that is dead', {}, 2, /^It can't be resumed until a majority/],
+  ['a change that runs without a majority', { procedure: 'reclaim-peer' }, 2, /^Resume it first: u$/],
+])('says to resume only if that can help: %s', (_, more, deadCount, advice) => {
+  const own = { ...record, ...more };
+  const evidence = ['h1', 'h2', 'h3'].map((peer, at) => ({
+    peer,
+    problem: null,
+    lease: null,
+    record: at < deadCount ? null : own,
+    recordAge: null,
+    running: null,
+  }));
+  const lock = { kind: 'left-behind', record: own, whose: 'other', evidence } as const;
+  expect(render(firstStepAdvice(lock, { see: 'l', resume: 'u' }))).toMatch(advice);
 });

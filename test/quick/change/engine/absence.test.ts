@@ -1,0 +1,140 @@
+import { describe, expect, it } from 'vitest';
+import { formatLine, render } from '../../../../source/base/text/render.ts';
+import { describeChange } from '../../../../source/change/describe/describe.ts';
+import { describeGivingUp, describeGoingOn } from '../../../../source/change/describe/ways-out.ts';
+import { hostsInTheWay } from '../../../../source/change/engine/absence.ts';
+import { buildChangeRecord } from '../../../../source/change/history/record.ts';
+import { parseLockRecord, serializeRecord } from '../../../../source/lock/record.ts';
+import { host, notInspected } from '../../../support/cluster/world.ts';
+import {
+  lockRecord,
+  type PlayedChange,
+  playChange,
+  procedureFor,
+} from '../../../support/plans/played-change.ts';
+
+const removal = () => playChange(procedureFor('remove-peer', host('h3')));
+const addition = () => playChange(procedureFor('add-peer', host('h6')));
+
+/** Makes a host fail for good, whatever the recorded commands do to it afterwards. */
+function lose(change: PlayedChange, name: string): PlayedChange {
+  const { stage, pass } = change;
+  change.pass = (seconds) => {
+    stage.readings.set(host(name), notInspected(name));
+    if (host(name) in stage.reports) stage.reports = { ...stage.reports, [host(name)]: 'timeout' };
+    else stage.outside = { [host(name)]: null };
+    pass(seconds);
+  };
+  change.pass();
+  return change;
+}
+
+const panelOf = (change: PlayedChange) => {
+  const { run, steps, now, log } = change.snapshot();
+  return describeChange(run, steps, now, { log });
+};
+const actionsOf = (change: PlayedChange) => panelOf(change).actions.map(({ action }) => action);
+const goOnWithout = (change: PlayedChange, name: string) =>
+  change.send({ kind: 'go-on-without', hosts: [host(name)] });
+const recordOf = (change: PlayedChange) => buildChangeRecord(change.snapshot().log);
+const nextOf = (change: PlayedChange) => recordOf(change)?.next.map(formatLine).join(' ');
+
+describe('a host that dies during a change', () => {
+  it.each([
+    ['whose result is awaited', () => lose(removal().until('reset', 'verifying'), 'h2')],
+    [
+      'that is blocked',
+      () => lose(removal().until(`list:${host('h1')}`, 'ready'), 'h2').until(`list:${host('h2')}`, 'blocked'),
+    ],
+    [
+      'whose result is unknown',
+      () => lose(removal().until('reset', 'verifying'), 'h2').until('reset', 'uncertain'),
+    ],
+  ])('is named by a step %s, which offers to go on without it', (_, play) => {
+    const change = play();
+    expect(hostsInTheWay(change.snapshot().run)).toEqual([host('h2')]);
+    expect(panelOf(change).lines.at(-1)?.text).toMatch(/h2.* This step waits for it\./);
+    expect(actionsOf(change)).toEqual(expect.arrayContaining(['without', 'give-up']));
+    expect(actionsOf(change)).not.toContain('override');
+  });
+
+  it('gets no further step, and the record says what it still needs', () => {
+    const change = lose(removal().until('reset', 'verifying'), 'h2');
+    goOnWithout(change, 'h2');
+    change.until('end', 'done');
+    expect(change.ran.filter((step) => step.includes(host('h2')))).toEqual([]);
+    expect(recordOf(change)).toMatchObject({
+      result: 'done',
+      accepted: ['h2 does not answer. A person decided to go on without it.'],
+      remaining: [expect.stringMatching(/^h2 is away\. When it is back, remove h3 from PEERS there/)],
+    });
+    expect(nextOf(change)).toBe('If h2 is dead for good: weave-console remove-dead h2.');
+  });
+
+  it('may hold the addresses of the peer that was reset, and the question says so', () => {
+    const says = (change: PlayedChange) =>
+      describeGoingOn(change.snapshot().run, [host('h2')])
+        .map((text) => render(text))
+        .join(' ');
+    expect(says(lose(removal().until('reset', 'verifying'), 'h2'))).toContain(
+      'may have got the addresses of',
+    );
+    expect(says(lose(removal().until('disable', 'ready'), 'h2'))).not.toContain('may have got');
+  });
+
+  it('ends the change if that needs it, before PEERS loses a peer that still owns addresses', () => {
+    const change = lose(removal().until('disable', 'ready'), 'h3');
+    goOnWithout(change, 'h3');
+    expect(change.ran).toEqual([]);
+    expect(recordOf(change)).toMatchObject({ end: 'untouched' });
+    expect(nextOf(change)).toMatch(/^If h3 is dead for good: weave-console remove-dead h3\./);
+    expect(actionsOf(change)).toContain('remove-dead');
+  });
+
+  it('keeps a change about itself from ending as plain done', () => {
+    const change = lose(addition().until(`connect:${host('h1')}`, 'ready'), 'h6').until('summary', 'blocked');
+    goOnWithout(change, 'h6');
+    change.until('end', 'done');
+    expect(recordOf(change)).toMatchObject({ result: 'finished, but its host is lost', isProved: undefined });
+  });
+
+  it('can not be a host that answers', () => {
+    const change = lose(removal().until('reset', 'verifying'), 'h2');
+    const before = change.snapshot().run;
+    goOnWithout(change, 'h4');
+    expect(change.snapshot().run).toBe(before);
+  });
+});
+
+describe('giving a change up', () => {
+  it('says what is half done and the way back, and is on record', () => {
+    const change = addition().until(`list:${host('h1')}`, 'ready');
+    expect(
+      describeGivingUp(change.snapshot().run)
+        .slice(1)
+        .map((text) => render(text)),
+    ).toEqual([
+      'Done: Configure h6, Start weave on h6.',
+      'Not done: Update PEERS on 5 peers, Connect 5 peers to h6, Final check.',
+      `To do what is left: weave-console add ${host('h6')}.`,
+      `To go back instead: weave-console remove ${host('h6')}.`,
+    ]);
+    change.send({ kind: 'give-up' });
+    expect(change.snapshot().log.at(-1)).toMatchObject({ kind: 'closed', released: true, givenUp: true });
+    expect(actionsOf(change)).toEqual(['back', 'copy', 'close']);
+  });
+
+  it('is refused while a command runs', () => {
+    const change = removal().until('reset', 'running');
+    change.send({ kind: 'give-up' });
+    expect([change.snapshot().run.ended, actionsOf(change)]).toEqual([null, ['pause']]);
+  });
+});
+
+it('stores a record that earlier releases would misread under a procedure that they do not know', () => {
+  const step = { index: 2, of: 9, id: 'reset', sent: 'this', needsNewerReader: true } as const;
+  const text = serializeRecord({ ...lockRecord, step });
+  expect(JSON.parse(text)).toMatchObject({ schema: 2, procedure: 'add-peer.2' });
+  expect(parseLockRecord(text)).toEqual({ kind: 'record', record: { ...lockRecord, step } });
+  expect(JSON.parse(serializeRecord(lockRecord)).procedure).toBe('add-peer');
+});

@@ -1,0 +1,107 @@
+import { describe, expect, it } from 'vitest';
+import { buildView } from '../../../source/cluster/build-view.ts';
+import { findingsInWorkOrder } from '../../../source/findings/index.ts';
+import type { HostFacts } from '../../../source/host/host-facts.ts';
+import type { HostState } from '../../../source/host/host-state.ts';
+import { bareHost, known, unitFacts } from '../../support/cluster/host-facts.ts';
+import { down, silent, withLook } from '../../support/cluster/host-state.ts';
+import { address, entry, hosts, live, name } from '../../support/cluster/mesh.ts';
+
+const NOW = Date.UTC(2026, 10, 23);
+const DAY = 86_400_000;
+
+const first = (given: readonly HostState[]) => findingsInWorkOrder(buildView('c', given, { now: 1000 }))[0];
+
+/** Three hosts, of which the first two are linked. The third owns addresses only if `owns` is set. */
+const withThirdGone = (facts: Record<number, Partial<HostFacts>>, owns: boolean) => {
+  const entries = [
+    entry('10.32.0.0', 0),
+    entry('10.32.0.64', 1),
+    entry('10.32.0.128', owns ? 2 : 0, 1, !owns),
+  ];
+  const survivor = (other: number) => ({ connections: [live(other)], sees: [0, 1], ipam: { entries } });
+  return hosts(3, facts, [], { 0: survivor(1), 1: survivor(0) });
+};
+
+const reset = (enabled: string) => ({ ...bareHost, unit: known(unitFacts({ active: 'inactive', enabled })) });
+
+describe('a peer that a change has left half done', () => {
+  it.each([
+    ['is reset and disabled', 'disabled', false, 'c is half removed', 'remove-peer'],
+    [
+      'is reset and disabled, and has lost its addresses',
+      'disabled',
+      true,
+      'c is half removed',
+      'reclaim-peer',
+    ],
+    ['is reset and still enabled', 'enabled', false, 'Weave is reset on c', 'wipe-peer'],
+  ])('%s', (_, enabled, owns, title, kind) => {
+    const finding = first(withLook(withThirdGone({ 2: reset(enabled) }, owns), 2, down));
+    expect(finding).toMatchObject({ id: 'unfinished-change', title, finish: { kind, target: address(2) } });
+  });
+
+  it('is marked as removed, and still in PEERS', () => {
+    const mark = {
+      name: name(2),
+      address: address(2),
+      nickname: 'c',
+      at: null,
+      run: 'r1',
+      executor: address(0),
+    };
+    const marked = { reclaimed: known([{ ...mark, begun: true }]) };
+    expect(first(withLook(withThirdGone({ 0: marked, 1: marked }, false), 2, silent()))).toMatchObject({
+      title: 'c is half removed',
+      finish: { kind: 'reclaim-peer', target: address(2) },
+    });
+  });
+});
+
+describe('a change in the audit logs', () => {
+  const note = (id: string, procedure: string, daysAgo: number, more: object) => ({
+    did: 'released',
+    id,
+    epoch: 1,
+    who: 'anna@desk',
+    procedure,
+    target: null,
+    reason: '',
+    startedAt: '',
+    at: new Date(NOW - daysAgo * DAY).toISOString(),
+    ...more,
+  });
+  const givenUp = (daysAgo: number) =>
+    note('a', 'restart-all', daysAgo, { outcome: 'given-up', left: 'Restart weave on c' });
+  const findingFor = (notes: readonly object[]) => {
+    const history = {
+      past: { readAt: NOW, earlierBoots: [], contacts: [] },
+      changes: known(notes.map((one) => JSON.stringify(one))),
+    };
+    return first(hosts(3).map((host) => ({ ...host, history })));
+  };
+
+  it.each([
+    ['was given up', [givenUp(1)], 'anna@desk gave up the change. Not finished: Restart weave on c.'],
+    [
+      'was force-unlocked',
+      [
+        note('a', 'restart-all', 2, { did: 'taken' }),
+        note('a', 'break-lock', 1, { epoch: 2, who: 'ben@desk' }),
+      ],
+      'ben@desk force-unlocked the change.',
+    ],
+    ['was run again since', [givenUp(2), note('b', 'restart-all', 1, { outcome: 'finished' })], undefined],
+    ['was given up more than a week ago', [givenUp(8)], undefined],
+    [
+      'has left its host as it was',
+      [note('a', 'remove-peer', 1, { outcome: 'given-up', target: address(1) })],
+      undefined,
+    ],
+  ])('%s', (_, notes, because) => {
+    const finding = findingFor(notes);
+    expect(finding?.because).toBe(because);
+    // The cluster is healthy, so it is only a note.
+    expect(finding?.severity).toBe(because && 'info');
+  });
+});
