@@ -6,11 +6,13 @@ import { type Container, inWeaveDns, startContainer, whoAnswers } from './contai
 import type { Layout } from './layout.ts';
 import { describeFinding } from './operator.ts';
 import type { Site } from './site.ts';
+import type { Variant } from './trait.ts';
 
 /** A fault, or an unusual but healthy setup. `play` sets it up, confirms what containers experience, and asks the console. */
 export type Incident = {
   readonly peers: number;
   readonly version?: Layout['version'];
+  readonly otherRelease?: Variant['otherRelease'];
   readonly play: (site: Site) => Promise<void>;
 };
 

@@ -29,11 +29,11 @@ const incidents = {
   'names-at-upgrade': namesAtUpgrade,
 };
 
-for (const [name, { play, ...layout }] of Object.entries(incidents))
+for (const [name, { play, otherRelease, ...layout }] of Object.entries(incidents))
   it.concurrent(name, async () => {
     const site = new Site(name, { ...usualLayout, ...layout });
     await onSite(site, [repeatCommand(['incidents', '-t', name])], async () => {
-      await site.build();
+      await site.build([{ otherRelease }]);
       await play(site);
     });
   });

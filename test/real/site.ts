@@ -13,6 +13,7 @@ import {
 import { quote } from '../../source/remote/quote.ts';
 import type { Layout } from './layout.ts';
 import { Operator } from './operator.ts';
+import { prepareReleases } from './releases.ts';
 import type { Variant } from './trait.ts';
 import { Workload } from './workload.ts';
 
@@ -86,6 +87,8 @@ export class Site {
   /** Boots the hosts, starts and primes weave, and applies the variants. */
   async build(variants: readonly Variant[] = []): Promise<void> {
     const { layout } = this;
+    const otherReleases = variants.flatMap(({ otherRelease }) => otherRelease?.(layout) ?? []);
+    await prepareReleases(layout.version, otherReleases);
     const all = await this.lab.create(hostSpecs(layout), sshConfig(layout));
     this.hosts = all.filter(({ name }) => name !== jumpHost.name);
     this.peers = this.hosts.slice(0, layout.peers);

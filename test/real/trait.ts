@@ -7,6 +7,8 @@ export type Variant = {
   /** Whether it is possible together with the traits that were drawn before it. */
   readonly fits?: (layout: Layout) => boolean;
   readonly layout?: Partial<Layout>;
+  /** A release that it needs besides that of the site. */
+  readonly otherRelease?: (layout: Layout) => Layout['version'];
   /** Runs on each peer and on the new host, before weave starts. */
   readonly prepare?: (host: Host, site: Site) => Promise<unknown>;
   /** Runs once the cluster is primed. */

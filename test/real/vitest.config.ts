@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config';
 export default defineConfig({
   test: {
     include: ['test/real/*.real.ts'],
-    globalSetup: ['test/real/prepare-labs.ts', 'test/support/runner/build-programs.ts'],
+    globalSetup: 'test/support/runner/build-programs.ts',
     reporters: ['verbose'],
     disableConsoleIntercept: true,
     fileParallelism: false,

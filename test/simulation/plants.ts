@@ -62,6 +62,18 @@ export const plants = {
     right: "saved: passwordState.write({ source: chosen || args.askPassword ? 'chosen' : 'generated' }),",
     wrong: "saved: { ...passwordState.write({ source: 'chosen' }), hint: [chosen?.reveal() ?? ''] },",
   },
+  // A dead peer whose removal was begun by a peer that has died too can never be removed. Found with --bad-days.
+  'dead-end': {
+    file: 'source/change/checks/membership/tombstones.ts',
+    right: '!others.includes(executor) &&',
+    wrong: 'false &&',
+  },
+  // A peer that is half removed is advised to join again. Found with --bad-days.
+  'removed-comes-back': {
+    file: 'source/findings/membership/unfinished-changes.ts',
+    right: 'if (unit !== null && startsAtBoot(unit.enabled)) {',
+    wrong: 'if (unit !== null) {',
+  },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
     file: 'source/change/engine/evaluate-step.ts',

@@ -6,6 +6,7 @@ import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../additions/describe.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
+import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import {
   captureContainers,
   containersAreBack,
@@ -146,7 +147,7 @@ function captureRemainingProblems(
     trafficFaults = toLines(faults);
     untested = toLines([
       ...describeUntested(test),
-      ...describeLeftOut(test, after, context),
+      ...describeLeftOut(test, withoutLeftOutHosts(context, after), context),
       ...hostsAwaitingContainers.flatMap((id) => describeUncomparedContainers(context, id)),
     ]);
   }

@@ -15,7 +15,7 @@ const simulate = (...args: string[]) =>
 
 /** Each search starts shortly before its first find. With another generator it only takes longer. */
 const searches: Record<
-  Exclude<keyof typeof plants, 'rest-after-fault'>,
+  Exclude<keyof typeof plants, 'rest-after-fault' | 'dead-end' | 'removed-comes-back'>,
   readonly [invariant: string, seed: number]
 > = {
   'half-lock': ['locked', 25],
@@ -44,6 +44,20 @@ it('notices the planted fault rest-after-fault', async () => {
   expect((await simulate('--plant=rest-after-fault', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of confirmed: ',
   );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it.each([
+  ['dead-end', '0s die h3; 70s remove-dead anna h3; sent:weave-rmpeer#1 die receiver', 'has a wrong PEERS'],
+  [
+    'removed-comes-back',
+    '70s remove ben h3; ran:weave-reset#1+2s give-up ben',
+    'h3 was removed, and is back',
+  ],
+])('notices the planted fault %s on a bad day, and prints the last screen', async (plant, events, flaw) => {
+  const schedule = `seed 1 peers 5 literal; ${events}`;
+  const { stdout } = await simulate(`--plant=${plant}`, '--schedule', schedule);
+  expect(stdout).toMatch(new RegExp(`VIOLATION of way-out: .*${flaw}.*The last screen:\\n\\[dashboard`));
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });
 

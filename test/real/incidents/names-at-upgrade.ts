@@ -8,6 +8,7 @@ import { type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 export const namesAtUpgrade: Incident = {
   peers: 2,
   version: '2.5.2',
+  otherRelease: () => '2.8.1',
   play: async (site) => {
     const c1 = await startOn(site, 1);
     const c2 = await startOn(site, 2);

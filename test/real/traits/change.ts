@@ -55,6 +55,7 @@ export const change: Trait = {
   upgrade: {
     // The step from 2.8.1 to 2.9.0 would also need another backend of iptables.
     fits: ({ version }) => version === '2.5.2',
+    otherRelease: () => '2.8.1',
     change: async (site) => {
       await site.firstPeer.loadImages('2.8.1');
       await makeChange(site, ['upgrade', '--from', filesOf('2.8.1').script], { restarts: site.peers });

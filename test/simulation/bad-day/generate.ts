@@ -29,8 +29,8 @@ export const generateBadDay = (seed: number): Schedule => {
     (when) => `${when} die ${victim(when)}`,
     (when) => `${when} die ${victim(when)}`,
     (when) => `${when} die ${pick('heir', victim(when))}`,
-    (when) => `${when} reboot ${victim(when)} ${pick(25, 90, 300)}s`,
-    (when) => `${when} split ${victim(when)} ${pick(120, 600)}s`,
+    (when) => `${when} reboot ${victim(when)} ${pick(25, 90, 180)}s`,
+    (when) => `${when} split ${victim(when)} ${pick(90, 240)}s`,
     (when) => `${when} write-back ${victim(when)}`,
     (when) => `${when} crash anna`,
   ];

@@ -24,7 +24,8 @@ export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }
       const replaced = [...inFlight.values()].flatMap(({ wish: { joining, leaving = [] } }) =>
         joining?.includes(host.address) && !host.weaver ? leaving : [],
       );
-      const kept = [...removed, ...replaced, ...(listIn(now, hosts) ?? [])].map(formerAddress);
+      // Weave needs no entry for the host itself.
+      const kept = [host.address, ...removed, ...replaced, ...(listIn(now, hosts) ?? [])].map(formerAddress);
       const lost = (listIn(before, hosts) ?? [...members]).filter(
         (one) => !kept.includes(formerAddress(one)),
       );

@@ -18,7 +18,9 @@ function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: strin
     'lacks a link': ({ weaver }) =>
       [...(weaver?.ends ?? [])].filter(({ link }) => link.established).length === peers.length - 1,
     'has its containers cut off': ({ machine }) => passesPackets(machine.host),
-    'has a wrong PEERS': (host) => `${listIn(host.environmentFile, hosts)?.sort()}` === `${addresses}`,
+    'has a wrong PEERS': (host) =>
+      `${[...new Set([host.address, ...(listIn(host.environmentFile, hosts) ?? [])])].sort()}` ===
+      `${addresses}`,
     'was removed, and is back': ({ address, machine }) =>
       !(history.gone.has(address) && machine.host.weaver?.running),
   };

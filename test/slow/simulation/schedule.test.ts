@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { appendToJournal } from '../../../source/demo/world/host.ts';
+import { generateBadDay } from '../../simulation/bad-day/generate.ts';
 import { generate } from '../../simulation/generate.ts';
 import { planting, plants } from '../../simulation/plants.ts';
 import { playSchedule } from '../../simulation/play.ts';
@@ -17,7 +18,9 @@ it('plays the same run from the same seed or its printed schedule, whatever was 
 });
 
 it('generates every kind of event', () => {
-  const events = Array.from({ length: 500 }, (_, seed) => generate(seed).events).flat();
+  const events = [generate, generateBadDay].flatMap((draw) =>
+    Array.from({ length: 500 }, (_, seed) => draw(seed).events).flat(),
+  );
   expect(new Set(events.map(({ verb }) => verb))).toEqual(new Set(verbs));
 });
 
