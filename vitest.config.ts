@@ -69,7 +69,7 @@ export default defineConfig({
           include: [testsIn(name)],
           globalSetup: 'test/support/runner/build-programs.ts',
           // A console polls for as long as its test takes, so more tests at a time are more work.
-          maxConcurrency: Number(process.env.MC ?? 2),
+          maxConcurrency: 2,
           testTimeout: 600_000,
           expect: { poll: { timeout: 150_000 } },
         },

@@ -46,14 +46,19 @@ const firewallCommands = (site: Site, text: string) =>
     hostsIn(site, where).map((host) => ({ host, script: `${lastingIptables}\n${commands}` })),
   );
 
+/** Makes the harmless change that a finding offers, if there is one. */
+export const makeOfferedChange = async (site: Site): Promise<void> => {
+  const { findings } = await site.operator.findings('status');
+  const [change] = findings.map(offeredChange).filter(Boolean);
+  if (change) await runAdvised(site, change);
+};
+
 /** Boots the peers that are down, and makes the change that a finding then offers for them. */
 export const bringPeersBack = async (site: Site): Promise<void> => {
   site.operator.note('the peer that was down boots');
   await onAll(site.peersDown, (host) => host.boot());
   await waitForCluster(site.peers);
-  const { findings } = await site.operator.findings('status');
-  const [change] = findings.map(offeredChange).filter(Boolean);
-  if (change) await runAdvised(site, change);
+  await makeOfferedChange(site);
 };
 
 /** Works on the site as the advice says. Throws if that is nothing that this site should need. */

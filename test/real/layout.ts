@@ -2,6 +2,7 @@ import type { Host } from '../../scripts/lab/host.ts';
 import type { Network } from '../../scripts/lab/network.ts';
 import type { Version } from '../../scripts/lab/releases.ts';
 import { environmentFile, scriptFile, unitWith } from '../../scripts/lab/weave.ts';
+import type { Fault } from './bad-day.ts';
 
 /** A host, and the entries in PEERS: its own, and those of all peers. */
 export type Listing = { readonly host: Host; readonly self: string; readonly all: readonly string[] };
@@ -48,6 +49,10 @@ export type Layout = {
   readonly resetsAtStart: boolean;
   /** The ids of notes that are true of this site. Any other finding is false. */
   readonly trueFindings: readonly string[];
+  /** Whether the site has one peer less when the faults come. */
+  readonly losesPeer: boolean;
+  readonly faults: readonly Fault[];
+  readonly faultAtStep: number;
 };
 
 export const usualLayout: Layout = {
@@ -68,4 +73,7 @@ export const usualLayout: Layout = {
   hasDns: true,
   resetsAtStart: false,
   trueFindings: [],
+  losesPeer: false,
+  faults: [],
+  faultAtStep: 1,
 };

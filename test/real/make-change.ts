@@ -17,7 +17,7 @@ type Effects = {
 };
 
 /** Plans a change, and follows the advice of blocked plans. Returns the arguments and the text of the plan that passes. */
-const planUntilItPasses = async (site: Site, request: readonly string[]) => {
+export const planUntilItPasses = async (site: Site, request: readonly string[]) => {
   let args = request;
   const followed = new Set<string>();
   for (;;) {

@@ -1,5 +1,5 @@
 import { ok } from 'node:assert';
-import { appendFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Lab } from '../../scripts/lab/lab.ts';
 import { attempt, type Result, run } from '../../scripts/lab/processes.ts';
@@ -28,7 +28,7 @@ export class Operator {
   lastScreen = '';
   readonly logFile: string;
   readonly #lab: Lab;
-  readonly #clusterOptions: readonly string[];
+  #clusterOptions: readonly string[];
   readonly #since = Date.now();
 
   constructor(lab: Lab, clusterOptions: readonly string[]) {
@@ -53,6 +53,13 @@ export class Operator {
 
   async saveCluster(addresses: readonly string[]): Promise<void> {
     await run(this.#command(['config', 'add', 'prod', '--hosts', addresses.join(',')]));
+  }
+
+  /** Goes on as a colleague would, with no config and no state, who knows the address of one peer. */
+  startOver(address: string): void {
+    for (const folder of ['.config', '.local/state'])
+      rmSync(`${this.#lab.home}/${folder}`, { recursive: true, force: true });
+    this.#clusterOptions = ['--peers', address];
   }
 
   /** Runs a command without a terminal. */

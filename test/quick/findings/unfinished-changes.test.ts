@@ -4,7 +4,7 @@ import { findingsInWorkOrder } from '../../../source/findings/index.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { bareHost, known, unitFacts } from '../../support/cluster/host-facts.ts';
-import { down, silent, withLook } from '../../support/cluster/host-state.ts';
+import { down, hostState, silent, withLook } from '../../support/cluster/host-state.ts';
 import { address, entry, hosts, live, name } from '../../support/cluster/mesh.ts';
 
 const NOW = Date.UTC(2026, 10, 23);
@@ -51,8 +51,9 @@ describe('a peer that a change has left half done', () => {
       executor: address(0),
     };
     const marked = { reclaimed: known([{ ...mark, begun: true }]) };
-    expect(first(withLook(withThirdGone({ 0: marked, 1: marked }, false), 2, silent()))).toMatchObject({
-      title: 'c is half removed',
+    const survivors = withThirdGone({ 0: marked, 1: marked }, false).slice(0, 2);
+    expect(first([...survivors, hostState(address(2), silent())])).toMatchObject({
+      title: '10.0.0.3 is half removed',
       finish: { kind: 'reclaim-peer', target: address(2) },
     });
   });

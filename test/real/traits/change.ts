@@ -46,6 +46,7 @@ export const change: Trait = {
   },
   'remove-dead': {
     fits: ({ peers }) => peers >= 3,
+    layout: { losesPeer: true },
     change: async (site) => {
       await site.crash(site.newHost);
       await losePacketsTo(site, site.peerAddress(site.newHost));

@@ -4,6 +4,7 @@ import { change } from './change.ts';
 import { config } from './config.ts';
 import { containers } from './containers.ts';
 import { extras } from './extras.ts';
+import { fault, faultAtStep, faultDuring } from './fault.ts';
 import { firewall } from './firewall.ts';
 import { list } from './list.ts';
 import { names } from './names.ts';
@@ -34,4 +35,7 @@ export const traits: Readonly<Record<string, Trait>> = {
   subnets,
   extras,
   change,
+  fault,
+  'fault-at-step': faultAtStep,
+  'fault-during': faultDuring,
 };

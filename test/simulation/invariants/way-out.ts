@@ -34,11 +34,13 @@ function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: strin
   ];
 }
 
-/** Whether most hosts in the PEERS of the living hosts are dead. */
+/** Whether no majority of the peers lives. A host counts until its removal has reached the PEERS of every other peer. */
 function lacksMajority({ hosts }: Site): boolean {
-  const living = hosts.filter(({ isDead }) => !isDead);
-  const listed = new Set(living.flatMap(({ environmentFile }) => listIn(environmentFile, hosts) ?? []));
-  const voters = hosts.filter(({ address }) => listed.has(address));
+  const listedBy = (some: readonly Host[]) => {
+    const listed = new Set(some.flatMap(({ environmentFile }) => listIn(environmentFile, hosts) ?? []));
+    return hosts.filter(({ address }) => listed.has(address));
+  };
+  const voters = listedBy(listedBy(hosts.filter(({ isDead }) => !isDead)));
   return voters.length > 0 && voters.filter(({ isDead }) => !isDead).length < majorityOf(voters.length);
 }
 

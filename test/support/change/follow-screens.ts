@@ -1,9 +1,26 @@
-import { appendFileSync } from 'node:fs';
 import type { Screen } from '../program/pty.ts';
 import { boxOf, typeOut } from './change-journey.ts';
 
-/** Something that happens once, as soon as the screen shows `when`. It takes the place of the person's answer. */
-export type Twist = { readonly when: RegExp; readonly happens: () => unknown };
+/** Something that happens once, as soon as it is due. It takes the place of the person's answer. */
+export type Twist = {
+  /** Gets the text of the box that needs a person, and the screens that were answered so far. */
+  readonly isDue: (box: string, answered: readonly string[]) => boolean;
+  readonly happens: () => unknown;
+};
+
+export type Following = {
+  /** Gets the text of the screen as one line. */
+  readonly isOver: (screen: string) => boolean;
+  readonly twists?: readonly Twist[];
+  /** Whether the hosts that are silent are gone for good. Otherwise none is removed as dead. */
+  readonly areDead?: boolean;
+  /** How long (ms) a screen may offer nothing. The person then gives the change up, or the test fails. */
+  readonly patience?: number;
+  readonly onAnswer?: (screen: string) => void;
+};
+
+/** No way out needs more answers. */
+const MOST_ANSWERS = 120;
 
 /** The text of a screen without its frames, as one line. */
 const prose = (text: string): string => text.replaceAll(/[\s┃│]+/g, ' ');
@@ -14,8 +31,8 @@ export const boxText = (text: string): string =>
     [boxOf(text).title, ...text.split('\n').flatMap((line) => /^ ┃(.*)┃/.exec(line)?.[1] ?? [])].join(' '),
   );
 
-/** Returns the key that a screen offers to somebody who wants to go on, and whose silent hosts are dead; null if none. */
-function offeredKey(text: string): string | null {
+/** Returns the key that a screen offers to somebody who wants to go on; null if none. */
+function offeredKey(text: string, areDead: boolean): string | null {
   const { title } = boxOf(text);
   const said = prose(text);
   if (/Type \S+ to /.test(said)) return null;
@@ -23,50 +40,51 @@ function offeredKey(text: string): string | null {
     return 'y';
   if (/read to the end to decide/.test(said)) return ' ';
   if (/ s go on without /.test(said)) return 's';
-  if (/ o go on without the missing peers/.test(said)) return 'o';
-  if (/finding/.test(title))
-    return /┃ ([uDWR]) {2}\S/.exec(text)?.[1] ?? /\b(D) remove dead/.exec(text)?.[1] ?? null;
+  if (areDead && / o go on without the missing peers/.test(said)) return 'o';
+  const mayRemoveDead = areDead && / D remove dead /.test(said);
+  if (/finding/.test(title)) {
+    const key = /┃ ([uWR]) {2}(?!.*gone for good)\S/.exec(text)?.[1];
+    return key ?? (areDead ? /┃ ([uD]) {2}\S/.exec(text)?.[1] : null) ?? (mayRemoveDead ? 'D' : null);
+  }
   if (/^(?:\d+ (?:of \d+ )?)?warning/.test(title)) return / a accept/.test(said) ? 'a' : null;
   if (/^(?:plan|your decision)/.test(title)) return 'y';
-  if (/^(?:done|given up|finished)/.test(title)) return / D remove dead /.test(said) ? 'D' : '\r';
+  if (/^(?:done|given up|finished)/.test(title)) return mayRemoveDead ? 'D' : '\r';
   return null;
 }
 
 const wordAsked = (text: string) => /Type (\S+) to [^:\n]+: _/.exec(text)?.[1];
 
 /**
- * Presses only the keys that the screens offer, until the dashboard shows `goal`. It never overrides a check, and never
- * unlocks by force. Resolves with every screen that it has answered.
+ * Presses only the keys that the screens offer, until `isOver`. It never overrides a check, and never unlocks by force.
+ * Resolves with every screen that it has answered.
  */
-export async function followScreens(
-  screen: Screen,
-  goal: RegExp,
-  twists: readonly Twist[] = [],
-  name = '',
-): Promise<readonly string[]> {
+export async function followScreens(screen: Screen, following: Following): Promise<readonly string[]> {
+  const { twists = [], areDead = true, patience = 120_000, onAnswer } = following;
   const pending = [...twists];
   const answered: string[] = [];
-  const isDue = (text: string) => pending[0]?.when.test(boxText(text)) === true;
-  const isOver = (text: string) => pending.length === 0 && goal.test(prose(text));
-  const question = (text: string) => `${JSON.stringify(boxOf(text))} ${offeredKey(text)} ${wordAsked(text)}`;
+  const keyFor = (text: string) => offeredKey(text, areDead);
+  const isDue = (text: string) => pending[0]?.isDue(boxText(text), answered) === true;
+  const isOver = (text: string) => pending.length === 0 && following.isOver(prose(text));
+  const question = (text: string) => `${JSON.stringify(boxOf(text))} ${keyFor(text)} ${wordAsked(text)}`;
+  const losePatience = (error: Error): string => {
+    if (/ g give up/.test(prose(screen.text()))) return screen.text();
+    const trail = answered.map((one) => Object.values(boxOf(one)).join(': '));
+    throw new Error([error.message, 'before it:', ...trail].join('\n'));
+  };
   for (;;) {
     const text = await screen
-      .until((now) => isDue(now) || isOver(now) || Boolean(wordAsked(now) ?? offeredKey(now)), 45_000)
-      .catch((error: Error) => {
-        appendFileSync(`/tmp/trail/${name}`, `STUCK\n${screen.text()}\n`);
-        throw new Error(
-          `${error.message}\nbefore it:\n${answered.map((one) => Object.values(boxOf(one)).join(': ')).join('\n')}`,
-        );
-      });
+      .until((now) => isDue(now) || isOver(now) || Boolean(wordAsked(now) ?? keyFor(now)), patience)
+      .catch(losePatience);
     if (isOver(text)) return answered;
-    if (answered.length > 60)
+    if (answered.length > MOST_ANSWERS)
       throw new Error(`The screens lead in a circle:\n${answered.slice(-3).join('\n')}`);
-    answered.push(text);
-    appendFileSync(`/tmp/trail/${name}`, `${text}\n\n`);
     const word = wordAsked(text);
-    if (isDue(text)) await pending.shift()?.happens();
+    const twist = isDue(text) ? pending.shift() : undefined;
+    answered.push(text);
+    onAnswer?.(text);
+    if (twist) await twist.happens();
     else if (word !== undefined) await typeOut(screen, word);
-    else screen.type(offeredKey(text) ?? '');
+    else screen.type(keyFor(text) ?? 'g');
     // A key is refused if the question has only just appeared, and is then pressed again.
     await screen.until((now) => question(now) !== question(text), 2_000).catch(() => {});
   }

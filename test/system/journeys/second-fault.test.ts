@@ -87,7 +87,7 @@ const situations: readonly Situation[] = [
     command: 'remove-dead h5',
     twists: [[/your decision.*Reclaim h5/, 'off h1']],
     peers: [2, 3, 4],
-    says: [/so the change ends here/, /h1 was removed as dead\. Accept only if it stays off/],
+    says: [/so the change ends here/, /127\.77\.0\.11 was removed as dead\. Accept only if it stays off/],
   },
   {
     name: 'the new host of a replacement dies while PEERS is updated',
@@ -133,6 +133,15 @@ const situations: readonly Situation[] = [
     peers: [1],
   },
   {
+    name: 'the network is cut for a while during an addition',
+    command: 'add h6',
+    twists: [
+      [/your decision.*Connect 5 peers/, 'cut'],
+      [/No direct link|no direct link/, 'heal'],
+    ],
+    peers: [1, 2, 3, 4, 5, 6],
+  },
+  {
     name: 'a host dies while the cluster is created',
     demo: { scenario: 'fresh-hosts' },
     command: 'create',
@@ -146,15 +155,14 @@ describe.concurrent('the screens lead to a healthy cluster when', () => {
     const { demo: options = { scenario: 'healthy' }, command, twists, peers, says = [] } = situation;
     const { demo, screen, end } = await openJourney(options, command.split(' '));
     onTestFinished(end);
-    const answered = await followScreens(
-      screen,
-      new RegExp(`✔ healthy.* ${peers.length} of ${peers.length} .*lock free.*: actions`),
-      twists.map(([when, what]) => ({
-        when,
+    const goal = new RegExp(`✔ healthy.* ${peers.length} of ${peers.length} .*lock free.*: actions`);
+    const answered = await followScreens(screen, {
+      isOver: (text) => goal.test(text),
+      twists: twists.map(([when, what]) => ({
+        isDue: (box) => when.test(box),
         happens: () => (what.length === 1 ? screen.type(what) : demo.faults.run(what)),
       })),
-      situation.name.replaceAll(' ', '-'),
-    );
+    });
 
     const members = peers.map((host) => `127.77.0.1${host}`);
     expect(await statusAfter(demo)).toMatchObject(healthy(members));
