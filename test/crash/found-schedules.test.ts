@@ -32,7 +32,7 @@ it.each([
   [
     'a change can be finished after each peer was away at some time',
     'seed 1115 peers 3; 0s kill h3 900s; 70s remove anna h2; ran:write-environment#1 cut sender receiver 3s',
-    'anna skips list:10.0.0.1',
+    'anna goes on without 10.0.0.1',
   ],
   [
     'a simulated weave that hung forgets the peer that left meanwhile',
@@ -41,7 +41,7 @@ it.each([
   ],
   [
     'a removal is finished after the power failed in the middle of the reset',
-    'seed 12129 peers 3; 70s remove anna h2; 73s reboot h2 25s',
+    'seed 12129 peers 3; 70s remove anna h2; 73s reboot h2 25s; 74s crash anna',
     'dora sends weave-reset',
   ],
   [
@@ -171,7 +171,7 @@ it.each([
   ],
   [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
-    'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s',
+    'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',
   ],
   [

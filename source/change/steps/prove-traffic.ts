@@ -6,7 +6,6 @@ import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../additions/describe.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
-import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import {
   captureContainers,
   containersAreBack,
@@ -122,7 +121,7 @@ const describeLeftOut = (
   );
   if (leftOut.length === 0) return [];
   return [
-    msg`The traffic of ${listHosts(leftOut)} is not known: weave runs there, but did not answer the console.`,
+    msg`The traffic of ${listHosts(leftOut)} is not known: weave there did not answer the console, although other peers are still linked to it.`,
   ];
 };
 
@@ -147,7 +146,7 @@ function captureRemainingProblems(
     trafficFaults = toLines(faults);
     untested = toLines([
       ...describeUntested(test),
-      ...describeLeftOut(test, withoutLeftOutHosts(context, after), context),
+      ...describeLeftOut(test, after, context),
       ...hostsAwaitingContainers.flatMap((id) => describeUncomparedContainers(context, id)),
     ]);
   }
