@@ -133,9 +133,10 @@ function membershipReason(
     const verb = effect === 'resets' ? 'reset' : 'remove';
     return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${verb}.`;
   }
-  if (effect === 'removes' && isMember && view.peers.length === 1)
-    return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
-  return null;
+  if (effect !== 'removes' || !isMember || view.peers.length > 1) return null;
+  if (view.peers[0]?.host.lastReading === null && view.reports.length === 0)
+    return `${name} doesn't answer, and no other peer is known here. Name a peer that is up: --peers HOST.`;
+  return `${name} is the last peer: no other can take over its addresses. Stop and reset it by hand instead.`;
 }
 
 /** Returns why a change that takes a target can't apply to this one and these new hosts, or null if it can. */

@@ -8,14 +8,12 @@ import {
   type PastedCommand,
 } from '../base/text/message.ts';
 import type { NextChange } from '../change/history/next-change.ts';
-import { addPeer } from '../change/procedures/add.ts';
 import { adoptCluster } from '../change/procedures/adopt.ts';
 import { createCluster } from '../change/procedures/create.ts';
 import { healSplit } from '../change/procedures/heal.ts';
 import { procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import { primePeer } from '../change/procedures/prime.ts';
-import { removePeer } from '../change/procedures/remove.ts';
 import { removeDeadPeer } from '../change/procedures/remove-dead.ts';
 import { resetPeer } from '../change/procedures/reset.ts';
 import { restartPeer } from '../change/procedures/restart.ts';
@@ -56,17 +54,10 @@ export const fixKinds = [
   healSplit.kind,
   movePeer.kind,
   restartAllTogether.kind,
-  addPeer.kind,
-  removePeer.kind,
 ] as const;
 
 /** The fixes that can't be undone. */
-export const irreversibleFixes = [
-  removeDeadPeer.kind,
-  removePeer.kind,
-  resetPeer.kind,
-  healSplit.kind,
-] as const;
+export const irreversibleFixes = [removeDeadPeer.kind, resetPeer.kind, healSplit.kind] as const;
 
 /** A change that can fix a finding. */
 export type Fix = {

@@ -5,6 +5,7 @@ import { render } from '../base/text/render.ts';
 import type { Millis } from '../base/time.ts';
 import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
+import { procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
 import { renderForView } from '../cluster/describe/names.ts';
@@ -23,7 +24,13 @@ import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
 import { upgradeProgress } from '../host/release.ts';
 import { isPartition } from './addresses/unreachable-owners.ts';
-import { createFindingContext, type FindingContext, type Fix, type RawFinding } from './finding.ts';
+import {
+  createFindingContext,
+  type FindingContext,
+  type Fix,
+  type RawFinding,
+  SUGGEST_SYNC,
+} from './finding.ts';
 import { withRemovalAdvice } from './membership/unresponsive-peers.ts';
 import { withSymptoms } from './symptoms.ts';
 import {
@@ -126,6 +133,19 @@ const runFinders = (
   return kept;
 };
 
+/** Leaves out the advice to sync a peer whose removal is to be finished. That would undo half of the removal. */
+function withoutRepairsOfLeavingPeers(findings: readonly RawFinding<FindingId>[]): RawFinding<FindingId>[] {
+  const leaving = findings.flatMap(({ finish, peers }) =>
+    finish && procedures[finish.kind].effect === 'removes' ? peers : [],
+  );
+  return findings.filter(
+    ({ suggestedChange, peers, culprits = peers }) =>
+      suggestedChange?.kind !== SUGGEST_SYNC.kind ||
+      culprits.length === 0 ||
+      !culprits.every((id) => leaving.includes(id)),
+  );
+}
+
 /** Returns all findings of a view, worst first. Each peer that isn't ready is named by at least one. */
 export const collectFindings = memoize((view: ClusterView): readonly Finding[] => {
   const context = createFindingContext(view);
@@ -135,12 +155,12 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   );
   // Traffic failures that only follow from a missing link are left out if a critical finding is there already.
   const isCritical = peerFindings.some(({ severity }) => severity === 'critical');
-  const findings = [
+  const findings = withoutRepairsOfLeavingPeers([
     ...peerFindings,
     ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
     // These look for problems that would do harm only at the next start of weave.
     ...runFinders(context, latentFinders),
-  ];
+  ]);
 
   const offerUnlessBlocked = (suggestedChange: Fix): Pick<Finding, 'fix' | 'blocked' | 'blockReason'> => {
     const why = preCheckBlockReason(view, suggestedChange.kind, suggestedChange.target, suggestedChange.args);

@@ -225,6 +225,8 @@ export type Inventory = {
   readonly bell?: boolean;
   /** The command-line options that select this cluster, such as `--cluster prod`. */
   readonly naming?: string;
+  /** Set if those options name one host, which stands for its cluster. `naming` returns them for another host. */
+  readonly entry?: { readonly host: string; readonly naming: (host: string) => string };
   /** Set if these are not the real hosts. */
   readonly copy?:
     | {

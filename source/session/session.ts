@@ -1,6 +1,7 @@
 import type { Clock, Millis } from '../base/time.ts';
 import { buildView } from '../cluster/build-view.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
+import { currentNaming } from '../cluster/describe/naming.ts';
 import { waitFactor } from '../cluster/slow-hosts.ts';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
 import type { HostEvent } from '../host/host-state.ts';
@@ -133,6 +134,7 @@ export const openSession = (parts: SessionParts): Session => {
         now,
         previous,
         change: change.current(previous),
+        naming: currentNaming(snapshot().inventory, previous),
         traffic,
         labels: labelMode(),
         ...records.forView(),

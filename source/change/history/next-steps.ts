@@ -54,7 +54,11 @@ export function describeNextSteps(run: Run, isGivenUp = run.isGivenUp === true):
   const [advisedOn] = isGivenUp ? lostSubjects(change, isLostIn(run)) : [];
   const removals = hostsToRemove(run)
     .filter((id) => id !== advisedOn)
-    .map((id) => msg`If ${hostRef(id)} is dead for good: ${commandOfChange(removalOfDead(id))}.`);
+    .map((id) => {
+      // The end of the change already says that its own host is lost.
+      const what = changedHosts(change).includes(id) ? '' : msg`${hostRef(id)} doesn't answer. `;
+      return msg`${what}If ${hostRef(id)} is dead for good: ${commandOfChange(removalOfDead(id))}.`;
+    });
   if (!isGivenUp) return removals;
   const wayBack = wayBackOf(run);
   const back = wayBack ? [msg`To go back instead: ${commandOfChange(wayBack)}.`] : [];

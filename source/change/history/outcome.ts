@@ -1,4 +1,5 @@
-import type { Message } from '../../base/text/message.ts';
+import { hostsWithVerb } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { type ChangeEnding, leftToDo, MAX_NOTE_UNDO } from '../../lock/note.ts';
@@ -10,6 +11,7 @@ import { type Step, stepHosts, stepUndo } from '../steps/step.ts';
 import { mergeUndos, nothingToUndo } from '../steps/undo.ts';
 import { createLogReader } from './log-reader.ts';
 import { ANY_CLUSTER_OPTIONS } from './logged-text.ts';
+import { leftOutSubjects } from './next-steps.ts';
 import { buildChangeRecord, type ChangeRecord } from './record.ts';
 import { foreignHandovers } from './sessions.ts';
 
@@ -36,7 +38,12 @@ const undoOfStep = (step: Step, run: Run, log: readonly JournalEntry[]) => {
 /** Returns how to undo a finished change as a whole; undefined if the undos of the logged commands are enough. */
 export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Message[] | undefined => {
   if (isRollingBack(run)) return [nothingToUndo('the change was rolled back').text];
-  if (run.procedure.undo !== undefined) return [run.procedure.undo];
+  const { undo: ownUndo } = run.procedure;
+  const lost = leftOutSubjects(run);
+  if (ownUndo !== undefined)
+    return [
+      lost.length === 0 ? ownUndo : msg`Only once ${hostsWithVerb(lost, 'is', 'are')} back: ${ownUndo}`,
+    ];
   if (!ranPartlyElsewhere(log)) return undefined;
   // The log is incomplete, so collect the undos from the run's steps.
   const undos = allSteps(run).flatMap((step, index) => {

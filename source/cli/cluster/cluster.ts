@@ -15,7 +15,7 @@ import {
   withNewAddress,
   withNewPeer,
 } from '../../host/inventory.ts';
-import { type CommonOptions, formatCommandLine } from '../options.ts';
+import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { requireDestination } from './destination.ts';
 import { type Discovery, planLogins } from './discovery.ts';
 import { entryToSave, hostFinders, resolvePlanned, sshConfig } from './host-logins.ts';
@@ -113,9 +113,10 @@ function configToSave(
 /** Builds the `Cluster` for the hosts of `--peers`, which need no config. Throws UsageProblem. */
 export const clusterFromPeers = async (
   peers: readonly string[],
-  { cluster: givenName, config: file }: CommonOptions,
+  options: CommonOptions,
   { user, jump, ...overrides }: Overrides,
 ): Promise<Cluster> => {
+  const { cluster: givenName, config: file } = options;
   let config = configFromPeers(peers, { user, jump });
   const defaultName = () => (peers.length === 1 ? parseDestination(peers[0] ?? '').host : 'unnamed');
   const name = givenName ?? defaultName();
@@ -161,13 +162,22 @@ export const clusterFromPeers = async (
   };
   if (peers.length !== 1) return cluster;
 
+  const named = parseDestination(peers[0] ?? '');
+  const entry = {
+    host: named.host,
+    naming: (host: string) =>
+      formatClusterOptions({
+        ...options,
+        peers: [named.user === undefined ? host : `${named.user}@${host}`],
+      }),
+  };
   // A single named host stands for its whole cluster, so the peers that it lists replace it in `config`.
   const discover = async (host: HostState) => {
     const listed = listedMembers(host);
     if (listed === null) return null;
     discovery = await planLogins(host, listed, { user: config.user, port: overrides.port, jump }, sshConfig);
     config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
-    return { ...reading.inventory, hosts: await resolvePlanned(config, discovery.hosts, overrides) };
+    return { ...reading.inventory, entry, hosts: await resolvePlanned(config, discovery.hosts, overrides) };
   };
   return { ...cluster, discover };
 };

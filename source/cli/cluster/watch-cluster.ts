@@ -198,8 +198,10 @@ export const watchCluster = async (
     exitSummary: () => {
       if (changes === null) return { lines: [], code: exitCode.done };
       const lastChangeAndLock = changes.left();
-      const audits = auditLogs(session.snapshot().view);
-      return buildExitSummary({ ...lastChangeAndLock, audits }, clusterOptions);
+      const { view } = session.snapshot();
+      const namesOtherHost = isReal && view.naming !== inventory.naming;
+      const options = (namesOtherHost && view.naming) || clusterOptions;
+      return buildExitSummary({ ...lastChangeAndLock, audits: auditLogs(view) }, options);
     },
   };
 };

@@ -20,8 +20,8 @@ export const findChangeToFinish = (view: ClusterView): Finding | undefined =>
 /** Says what the key does, as a finding offers it. */
 export function describeFinishKey(view: ClusterView, { kind, target, newHosts }: NextChange): string {
   const nameOf = (id: string) => hostDisplayName(view, id);
-  const caveat = kind === removeDeadPeer.kind ? ': only if it is gone for good' : '';
-  return `${describeChangeKind(kind, target && nameOf(target), newHosts?.map(nameOf))}${caveat}`;
+  const what = describeChangeKind(kind, target && nameOf(target), newHosts?.map(nameOf));
+  return kind === removeDeadPeer.kind ? `${what}: only if it is gone for good` : `${what}: do what is left`;
 }
 
 function openFinishingPlan(ui: Ui): void {

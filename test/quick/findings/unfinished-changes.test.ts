@@ -41,6 +41,12 @@ describe('a peer that a change has left half done', () => {
     expect(finding).toMatchObject({ id: 'unfinished-change', title, finish: { kind, target: address(2) } });
   });
 
+  it('is not to be enabled again by a sync', () => {
+    const given = withLook(withThirdGone({ 2: reset('disabled') }, false), 2, down);
+    const findings = findingsInWorkOrder(buildView('c', given, { now: 1000 }));
+    expect(findings.map(({ title }) => title)).toEqual(['c is half removed']);
+  });
+
   it('is marked as removed, and still in PEERS', () => {
     const mark = {
       name: name(2),
