@@ -13,6 +13,7 @@ import { addPeer } from '../../change/procedures/add.ts';
 import { describeChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
+import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
@@ -81,15 +82,27 @@ function unfinished(
   return { id: 'unfinished-change', severity: 'warning', finish, suggestedChange, ...given };
 }
 
-/** Whether a member has weave's unit, but neither its container nor its data. */
-export const isResetPeer = (peer: Member): boolean =>
-  peer.state === 'stopped' && isReset(peer) && isInstalled(peer.host) !== false;
+const isEnabled = ({ unit }: Member): boolean => unit !== null && startsAtBoot(unit.enabled) === true;
+
+/**
+ * Whether a member has weave's unit, but neither its container nor its data. While no peer has a ring, an enabled one
+ * may just not have been started yet.
+ */
+export const isResetPeer = ({ space }: FindingContext, peer: Member): boolean =>
+  peer.state === 'stopped' &&
+  isReset(peer) &&
+  isInstalled(peer.host) !== false &&
+  (space.rings.length > 0 || !isEnabled(peer));
 
 /** Reports a member whose weave is reset. A removal disables the unit first, and a reset leaves it enabled. */
-function reportResetPeer(context: FindingContext, { id, unit, ipam }: Member): Finding {
+function reportResetPeer(context: FindingContext, peer: Member): Finding {
+  const { id, ipam } = peer;
   const host = hostRef(id);
-  if (unit !== null && startsAtBoot(unit.enabled)) {
-    const finish = { kind: resetPeer.kind, target: id };
+  if (isEnabled(peer)) {
+    // Without its data, it would hand out its used addresses again.
+    const finish: NextChange = ipam.owned
+      ? { kind: replacePeer.kind, target: id, newHosts: [id] }
+      : { kind: resetPeer.kind, target: id };
     const removal = commandOfChange({ kind: ipam.owned ? removeDeadPeer.kind : removePeer.kind, target: id });
     return unfinished(context, finish, {
       peers: [id],
@@ -135,7 +148,7 @@ const reportHalfChangedPeers = (context: FindingContext): readonly Finding[] =>
     if (context.changing.includes(peer.id)) return [];
     const isMarked = context.removed.some(({ address }) => address === peer.id);
     if (isMarked && !runsWeave(peer.host) && peer.seenBy.length === 0) return reportMarkedPeer(context, peer);
-    return !context.isFresh && isResetPeer(peer) ? reportResetPeer(context, peer) : [];
+    return !context.isFresh && isResetPeer(context, peer) ? reportResetPeer(context, peer) : [];
   });
 
 /** Whether a host is not as either a finished change or none would have left it. */

@@ -141,7 +141,8 @@ export const reportStoppedPeers = (context: FindingContext) => {
     !lacksDocker(peer);
   const stopped = membersWhere(
     context,
-    (peer) => isStoppedWithoutFailure(peer) && isInstalled(peer.host) !== false && !isResetPeer(peer),
+    (peer) =>
+      isStoppedWithoutFailure(peer) && isInstalled(peer.host) !== false && !isResetPeer(context, peer),
   );
   const notInstalled = membersWhere(
     context,

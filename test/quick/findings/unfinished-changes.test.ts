@@ -36,6 +36,7 @@ describe('a peer that a change has left half done', () => {
       'reclaim-peer',
     ],
     ['is reset and still enabled', 'enabled', false, 'Weave is reset on c', 'wipe-peer'],
+    ['is reset, still enabled, and owns addresses', 'enabled', true, 'Weave is reset on c', 'replace-peer'],
   ])('%s', (_, enabled, owns, title, kind) => {
     const finding = first(withLook(withThirdGone({ 2: reset(enabled) }, owns), 2, down));
     expect(finding).toMatchObject({ id: 'unfinished-change', title, finish: { kind, target: address(2) } });

@@ -63,7 +63,6 @@ export const byHand: readonly Work[] = [
     says: /^Correct PEERS on \S+ by hand/,
     work: onEach((machine, { stage }) => stage.writeList(machine)),
   },
-  { name: 'switch it on', says: /^Check that the host is up/, work: cure('boot') },
   {
     name: 'remove containers',
     says: /^Remove containers that are no longer needed/,

@@ -4,7 +4,7 @@ import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import type { Stage } from '../../../source/demo/stage.ts';
 import { runContainer } from '../../../source/demo/world/containers.ts';
-import { prime, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
+import { handOverAddresses, prime, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import { defect } from './defects.ts';
 import type { Site } from './site.ts';
 
@@ -25,7 +25,7 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
   drift: ['list-drift: sync h1', 'unit-not-enabled: sync h1', 'list-drift: sync h1'],
   'not-uniform': ['not-uniform: adopt'],
   'seeded-apart': ['seeded-apart: heal'],
-  'moved-host': ['not-in-config: move 10.0.0.5 127.78.0.15'],
+  'moved-host': ['unseen: move h5 127.78.0.15'],
   clones: [
     'name-collision: systemctl stop weave.service; weave stop; rm -f /etc/machine-id /var/lib/dbus/machine-id; tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id; weave reset --force; systemctl start weave.service',
   ],
@@ -308,7 +308,24 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   'a peer without addresses switched off': {
     on: 'idle',
     make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h3')),
-    row: ['tcp-no-route: switch it on'],
+    row: ['tcp-no-route: remove-dead h3'],
+  },
+  'a new address, while Docker keeps no logs': {
+    on: 'moved-host',
+    peers: 5,
+    make: onAll(({ host }) => Object.assign(host.log, { length: 0, push: () => 0 })),
+    row: ['not-in-config: move 10.0.0.5 127.78.0.15'],
+  },
+  'a removal that ended after the reset': {
+    make: on(
+      'h2',
+      ({ files }) => files.remove(hostPaths.wants),
+      ({ host, world }) => host.weaver && handOverAddresses(world, host.weaver),
+      (machine) => machine.sleep(900),
+      (machine) => machine.stop(),
+      ({ host, world }) => world.wipe(host.id),
+    ),
+    row: ['unfinished-change: remove h2'],
   },
   'a peer reinstalled': {
     make: on(
