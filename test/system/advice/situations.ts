@@ -310,10 +310,13 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h3')),
     row: ['tcp-no-route: remove-dead h3'],
   },
-  'a new address, while Docker keeps no logs': {
+  'a new address, of which no log tells': {
     on: 'moved-host',
     peers: 5,
-    make: onAll(({ host }) => Object.assign(host.log, { length: 0, push: () => 0 })),
+    make: (stage, site) => {
+      for (const { host } of stage.peers) host.log.length = 0;
+      site.reopen();
+    },
     row: ['not-in-config: move 10.0.0.5 127.78.0.15'],
   },
   'a removal that ended after the reset': {
