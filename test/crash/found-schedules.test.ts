@@ -170,6 +170,21 @@ it.each([
     'dora resumed add-peer',
   ],
   [
+    'a peer that a change has gone on without counts for the majority once it is back',
+    'seed 268 peers 3; 70s upgrade-from-file anna; 70s sync ben h2; 78s reboot h2 12s; ran:traffic#5 crash sender',
+    'dora sends unit-stop to h3',
+  ],
+  [
+    'a new cluster is primed on another host if the first one is left out',
+    'seed 1320 peers 3 spares 0 new; 70s create-encrypted anna; sent:weave-prime#1 cut sender receiver 12s',
+    'sends weave-prime to h2',
+  ],
+  [
+    'a change is resumed by a console that has only the address of its dead target, and no record of it',
+    'seed 1940 peers 3 names; 0s die h3; 70s replace anna h3,h4; sent:change#3 stall receiver 12s; sent:change#3 crash sender',
+    'dora resumed replace-dead-peer',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

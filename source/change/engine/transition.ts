@@ -168,9 +168,12 @@ const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], n
     reason: render(reason),
     parts: entryParts({ reason }),
   });
-  const [after, effects] = run.context === null ? withEffects(run) : onContext(run, step, run.context, now);
+  // A step that any peer can take, such as the first prime, is now built for another host.
+  const rebuilt = currentStep(run) ?? step;
+  const [after, effects] =
+    run.context === null ? withEffects(run) : onContext(run, rebuilt, run.context, now);
   const isStillAtStep = after.ended === null && after.at === run.at;
-  const renewal = isStillAtStep ? [recordEffect(after, step), readHostsEffect(step)] : [];
+  const renewal = isStillAtStep ? [recordEffect(after, rebuilt), readHostsEffect(rebuilt)] : [];
   return withEffects(after, entry, ...effects, ...renewal);
 };
 

@@ -121,7 +121,7 @@ const describeLeftOut = (
   );
   if (leftOut.length === 0) return [];
   return [
-    msg`The traffic of ${listHosts(leftOut)} is not known: weave there did not answer the console, although other peers are still linked to it.`,
+    msg`The traffic of ${listHosts(leftOut)} is not known: weave there is linked to other peers, but was left out of the test.`,
   ];
 };
 

@@ -14,6 +14,25 @@ import type { Session } from '../model.ts';
 // list. The steps and saved state in a lock record use the addresses of the console that began the change, so a console
 // that resumes the change must switch to them.
 
+/**
+ * Returns the address here and in the record of a target that is dead, and so can't say who it is. The members can't
+ * change under the lock, so it is the one that is left over once all others are `matched` or `renamed`.
+ */
+function findDeadTarget(
+  view: ClusterView,
+  { peers, target }: LockRecord,
+  matched: readonly HostAddress[],
+  renamed: readonly HostAddress[],
+): readonly [here: HostAddress, recorded: HostAddress] | null {
+  const [unmatched, ...moreUnmatched] = peers.filter((id) => !matched.includes(id));
+  const [leftOver, ...moreLeftOver] = view.peers.filter(
+    ({ id }) => !peers.includes(id) && !renamed.includes(id),
+  );
+  if (unmatched !== target || leftOver?.host.lastReading !== null) return null;
+  const isOnlyOne = moreUnmatched.length + moreLeftOver.length + findMoves(view).length === 0;
+  return isOnlyOne ? [leftOver.id, unmatched] : null;
+}
+
 /** Returns the hosts, each renamed to the address that the lock record uses for it. */
 export const hostsAsRecorded = (
   hosts: readonly HostConfig[],
@@ -43,6 +62,10 @@ export const hostsAsRecorded = (
     const hasMoved = findMoves(view).some(({ host }) => host === configAddress);
     if (configAddress !== null && !hasMoved) recordedAddresses.set(configAddress, recorded);
   }
+
+  const matched = [...hosts.map(({ address }) => address), ...recordedAddresses.values(), ...added];
+  const deadTarget = findDeadTarget(view, record, matched, [...recordedAddresses.keys()]);
+  if (deadTarget) recordedAddresses.set(...deadTarget);
 
   const result: HostConfig[] = [];
   for (const host of hosts) {

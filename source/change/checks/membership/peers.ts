@@ -138,7 +138,8 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   checkOn([id], 'majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
-    const answering = answeringPeerReports(context, others).length;
+    // A peer that the change has gone on without counts again once it is back.
+    const answering = answeringPeerReports({ ...context, hidden: undefined }, others).length;
     const all = others.length + 1;
     if (isWeaveStopped(context, id) || answering >= majorityOf(all)) return null;
     if (all <= 2 && answering === others.length)

@@ -68,7 +68,7 @@ describe('a host that dies during a change', () => {
       accepted: ['h2 does not answer. A person decided to go on without it.'],
       remaining: [expect.stringMatching(/^h2 is away\. When it is back, remove h3 from PEERS there/)],
     });
-    expect(nextOf(change)).toBe('If h2 is dead for good: weave-console remove-dead h2.');
+    expect(nextOf(change)).toBe("h2 doesn't answer. If h2 is dead for good: weave-console remove-dead h2.");
   });
 
   it('may hold the addresses of the peer that was reset, and the question says so', () => {
