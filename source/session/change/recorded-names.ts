@@ -54,16 +54,15 @@ export const hostsAsRecorded = (
 
   // Maps a host's address in the config to its address in the record, where the two differ.
   const recordedAddresses = new Map<HostAddress, HostAddress>();
-  for (const recorded of record.peers) {
-    const isInConfig = hosts.some(({ address }) => address === recorded);
-    if (isInConfig) continue;
+  const configured = hosts.map(({ address }) => address);
+  for (const recorded of record.peers.filter((id) => !configured.includes(id))) {
     const configAddress = hostOfRow(recorded) ?? hostOf(recorded) ?? hostOf(peersEntryOf(recorded));
     // A moved host is the same peer, but its login in this config leads nowhere.
     const hasMoved = findMoves(view).some(({ host }) => host === configAddress);
     if (configAddress !== null && !hasMoved) recordedAddresses.set(configAddress, recorded);
   }
 
-  const matched = [...hosts.map(({ address }) => address), ...recordedAddresses.values(), ...added];
+  const matched = [...configured, ...recordedAddresses.values(), ...added];
   const deadTarget = findDeadTarget(view, record, matched, [...recordedAddresses.keys()]);
   if (deadTarget) recordedAddresses.set(...deadTarget);
 
