@@ -1,7 +1,9 @@
 import { defineConfig } from 'vitest/config';
+import usual from '../../vitest.config.ts';
 
 /** The tests on real clusters. Their files don't end in `.test.ts`, so no other command starts a lab. */
 export default defineConfig({
+  plugins: usual.plugins,
   test: {
     include: ['test/real/*.real.ts'],
     globalSetup: 'test/support/runner/build-programs.ts',
