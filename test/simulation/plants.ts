@@ -71,8 +71,8 @@ export const plants = {
   // A peer that is half removed is advised to join again. Found with --bad-days.
   'removed-comes-back': {
     file: 'source/findings/membership/unfinished-changes.ts',
-    right: 'if (unit !== null && startsAtBoot(unit.enabled)) {',
-    wrong: 'if (unit !== null) {',
+    right: 'if (isEnabled(peer)) {',
+    wrong: 'if (peer.unit !== null) {',
   },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
