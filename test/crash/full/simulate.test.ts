@@ -15,13 +15,12 @@ const simulate = (...args: string[]) =>
 
 /** Each search starts shortly before its first find. With another generator it only takes longer. */
 const searches: Record<
-  Exclude<keyof typeof plants, 'rest-after-fault' | 'dead-end' | 'removed-comes-back'>,
+  Exclude<keyof typeof plants, 'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back'>,
   readonly [invariant: string, seed: number]
 > = {
   'half-lock': ['locked', 25],
   'no-fence': ['locked', 46],
   'repeated-step': ['confirmed', 1],
-  'rmpeer-twice': ['rmpeer-once', 26],
   'short-list': ['peers-kept', 16],
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
@@ -36,6 +35,19 @@ it.each(Object.entries(searches))('finds the planted fault %s', async (plant, [i
   expect(code).toBe(1);
   const withoutPlant = await playSchedule(parseSchedule(printedIn(stdout)));
   expect(withoutPlant.violation).toBeNull();
+});
+
+// The mark on the first executor is a second guard, so that host must be out of reach.
+it('notices the planted fault rmpeer-twice', async () => {
+  const schedule = [
+    'seed 29 peers 5; 0s die h2; 70s remove-dead anna h2; sent:weave-rmpeer#1 split receiver 300s',
+    'ran:weave-rmpeer#1 kill receiver 300s; ran:weave-rmpeer#1 cut ben receiver 300s; ran:weave-rmpeer#1 crash sender',
+    'ran:weave-rmpeer#1+60s unlock ben; ran:weave-rmpeer#1+70s remove-dead ben h2',
+  ].join('; ');
+  expect((await simulate('--plant=rmpeer-twice', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of rmpeer-once: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });
 
 // Only a patient person sees a blocked step become ready, so a search would take long.
