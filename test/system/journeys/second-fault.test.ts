@@ -137,7 +137,7 @@ const situations: readonly Situation[] = [
     command: 'add h6',
     twists: [
       [/your decision.*Connect 5 peers/, 'cut'],
-      [/No direct link|no direct link/, 'heal'],
+      [/no (?:direct )?link/i, 'heal'],
     ],
     peers: [1, 2, 3, 4, 5, 6],
   },
