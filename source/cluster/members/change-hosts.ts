@@ -34,12 +34,15 @@ export const hostsForChange = (
 
 /**
  * Returns the hosts that count towards the majority for the maintenance lock: the members, and every other entry in
- * their PEERS, even if the config lacks it.
+ * their PEERS, even if the config lacks it. A member that doesn't answer may have missed a removal, so its last PEERS
+ * doesn't give a vote to a host that is known to be no member.
  */
 export const lockMembers = (view: ClusterView): readonly HostAddress[] => {
   const { hostOf } = view.identities;
-  const listed = view.peers
-    .flatMap(({ host }) => launchPeers(host.lastReading?.facts) ?? [])
-    .map((entry) => hostOf(entry) ?? withoutDefaultPort(entry));
+  const listed = view.peers.flatMap(({ host: { reading, lastReading } }) =>
+    (launchPeers(lastReading?.facts) ?? [])
+      .filter((entry) => reading?.kind === 'facts' || hostOf(entry) === null)
+      .map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)),
+  );
   return [...new Set([...view.peers.map(({ id }) => id), ...listed])];
 };

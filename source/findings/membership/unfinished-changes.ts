@@ -85,14 +85,14 @@ function unfinished(
 const isEnabled = ({ unit }: Member): boolean => unit !== null && startsAtBoot(unit.enabled) === true;
 
 /**
- * Whether a member has weave's unit, but neither its container nor its data. While no peer has a ring, an enabled one
- * may just not have been started yet.
+ * Whether a member has weave's unit, but neither its container nor its data. While no peer has a ring, it may just
+ * not have been started yet.
  */
-export const isResetPeer = ({ space }: FindingContext, peer: Member): boolean =>
+export const isResetPeer = ({ space, reports }: FindingContext, peer: Member): boolean =>
   peer.state === 'stopped' &&
   isReset(peer) &&
   isInstalled(peer.host) !== false &&
-  (space.rings.length > 0 || !isEnabled(peer));
+  (space.rings.length > 0 || (reports.length === 0 && !isEnabled(peer)));
 
 /** Reports a member whose weave is reset. A removal disables the unit first, and a reset leaves it enabled. */
 function reportResetPeer(context: FindingContext, peer: Member): Finding {

@@ -10,6 +10,7 @@ export type Offer = NextChange & Pick<ChangeRequest, 'args'>;
 
 /** Returns the change that these words on a command line start. */
 function offerOfWords([command, ...words]: readonly string[]): readonly Offer[] {
+  if (words[0] === '--unset') return [{ kind: 'set', target: null, args: { unset: words.slice(1) } }];
   const [flags, rest] = [
     words.filter((word) => word.startsWith('--')),
     words.filter((word) => !word.startsWith('--')),

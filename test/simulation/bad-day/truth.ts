@@ -51,11 +51,12 @@ export class Truth {
     const { command, effect, scope } = procedures[offer.kind];
     if ('isDoneOn' in offer || 'joining' in offer) return offer;
     const earlier = [...history.wishes.values()].find(({ kind }) => kind === offer.kind);
-    if (scope === 'cluster' && earlier) return { ...earlier };
+    if (scope === 'cluster' && earlier && !offer.args?.unset) return { ...earlier };
     const named = hosts.find(({ peerNames }) => peerNames.has(offer.target ?? ''));
     const [target = '', ...more] = [offer.target ?? '', ...(offer.newHosts ?? [])].map((word) =>
       addressOf(hosts, word),
     );
+    if (command === 'prime') return { ...offer, mayRest: true };
     if (command === 'add') return { ...offer, joining: [target, ...more] };
     if (command === 'replace')
       return { ...offer, joining: more, leaving: more.includes(target) ? [] : [target] };

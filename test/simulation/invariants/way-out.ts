@@ -34,13 +34,18 @@ function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: strin
   ];
 }
 
-/** Whether no majority of the peers lives. A host counts until its removal has reached the PEERS of every other peer. */
-function lacksMajority({ hosts }: Site): boolean {
+/**
+ * Whether no majority of the peers lives. A dead host counts until its removal has reached the PEERS of every other peer,
+ * and a living one only while it is a peer.
+ */
+function lacksMajority({ hosts, history }: Site): boolean {
   const listedBy = (some: readonly Host[]) => {
     const listed = new Set(some.flatMap(({ environmentFile }) => listIn(environmentFile, hosts) ?? []));
     return hosts.filter(({ address }) => listed.has(address));
   };
-  const voters = listedBy(listedBy(hosts.filter(({ isDead }) => !isDead)));
+  const voters = listedBy(listedBy(hosts.filter(({ isDead }) => !isDead))).filter(
+    ({ isDead, weaver, address }) => isDead || weaver !== null || history.members.has(address),
+  );
   return voters.length > 0 && voters.filter(({ isDead }) => !isDead).length < majorityOf(voters.length);
 }
 

@@ -57,9 +57,13 @@ import {
 export const hostPeerList = (context: CheckContext, id: HostAddress): readonly string[] | null =>
   launchPeers(lookUpHost(context, id).lastFacts);
 
-/** Returns the first non-empty PEERS list of the hosts `ids` that are not accepted as absent, or an empty list. */
+/**
+ * Returns the first non-empty PEERS of these hosts, or an empty list. A host that doesn't answer comes last: it may have
+ * missed a removal.
+ */
 export const firstPeerList = (context: CheckContext, ids: readonly HostAddress[]): readonly string[] =>
   presentPeers(context, ids)
+    .toSorted((a, b) => Number(!lookUpHost(context, a).facts) - Number(!lookUpHost(context, b).facts))
     .map((id) => hostPeerList(context, id))
     .find((list) => list?.length) ?? [];
 
