@@ -24,6 +24,7 @@ import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.t
 import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
+import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
 // its own steps (`Checklist`). This file adds what changes share: traffic tests, restoring DNS names and exposed
@@ -33,13 +34,14 @@ import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './s
  * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
  * files that a configuration tool manages.
  */
-const withLookAhead = (first: Step, stepsOf: Checklist['steps']): Step => {
+const withLookAhead = (first: Step, rest: readonly Step[], stepsOf: Checklist['steps']): Step => {
   const planned = createStepPlanner(first, stepsOf);
   return {
     ...first,
     preconditions: [
       ...first.preconditions,
       laterStepsPass(planned, first.preconditions),
+      filesCanBeWritten(rest, planned),
       warnOfManagedFiles(planned),
     ],
     action: { kind: 'check-only', laterWarnings: (context) => foreseeWarnings(planned, context) },
@@ -59,7 +61,7 @@ const withExtendedPreCheck = (
   // The saved state and the later steps rely on a reading of every host.
   const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
   const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
-  return [writesFiles ? withLookAhead(preCheck, stepsOf) : preCheck, ...rest];
+  return [writesFiles ? withLookAhead(preCheck, rest, stepsOf) : preCheck, ...withFinalReadOfFiles(rest)];
 };
 
 /**
@@ -178,7 +180,12 @@ export const buildProcedure = (
   const readHost: Procedure['readHost'] = (host, position = {}) => {
     const { at: stepIndex = 0, saved = initialState, view } = position;
     const config = requireHost(hosts, host);
-    return readHostCommand(config, runId, probeOptionsFor(steps(saved), host, stepIndex, view));
+    const options = probeOptionsFor(steps(saved), host, stepIndex, view);
+    return readHostCommand(
+      config,
+      runId,
+      position.isReadOnly ? { ...options, trial: false, writes: [] } : options,
+    );
   };
   return {
     // The checklist overrides this if it has a target.

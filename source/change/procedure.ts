@@ -102,7 +102,13 @@ export type Procedure = Checklist &
   };
 
 /** The step for which a host is read, by default the pre-check. The view supplies the names and ports of peers. */
-export type ReadPosition = { readonly at?: number; readonly saved?: SavedState; readonly view?: ClusterView };
+export type ReadPosition = {
+  readonly at?: number;
+  readonly saved?: SavedState;
+  readonly view?: ClusterView;
+  /** Set if no trial may run, since trials write. */
+  readonly isReadOnly?: boolean;
+};
 
 /** The hosts that a person names for a change: its target, and the hosts after it, which the change adds. */
 export type NamedHosts = {

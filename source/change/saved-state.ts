@@ -142,6 +142,7 @@ export const endState = defineState({
   /** Why the traffic or the containers of some hosts are not known. */
   untested: listField('end-untested'),
   lostContainers: listField('end-containers'),
+  undoneEdits: listField('end-files'),
 });
 
 /** Returns the saved state without the fields that `fields` has. */

@@ -259,6 +259,9 @@ export const findingTable = {
   // Docker refuses this version of weave, which therefore [won't start again](starting.md). Remedy: [Upgrade
   // weave](changes/upgrade.md).
   'docker-mismatch': {},
+  // Docker's disk or `/run` has no space or no inodes left, or Docker's own firewall rules are gone. Remedy: Make room, or
+  // restart Docker.
+  'no-new-containers': {},
   // systemd skips a variable in the environment file, or reads a comment as part of its value. Remedy: [Correct the
   // file](starting.md#how-systemd-reads-the-files).
   'file-misread': {},

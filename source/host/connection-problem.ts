@@ -39,6 +39,8 @@ export type ConnectionProblem = {
   readonly waitsFor?: 'ssh_config' | 'host' | 'person';
   /** Set while the question for sudo's password is open. */
   readonly waitsForSudo?: true;
+  /** What sudo said when it refused for a reason that no password would solve. */
+  readonly sudoSaid?: string;
   /** Advice for the user, where the usual advice for this kind would mislead. */
   readonly help?: string;
   /** The time until the next attempt to connect, in ms. */

@@ -166,6 +166,14 @@ type Leftovers = {
 /** The version of a Docker daemon, and the API versions that it accepts. Older snapshots lack `newestApi`. */
 export type Docker = { readonly version: string; readonly oldestApi: string; readonly newestApi?: string };
 
+export type Disk = { readonly folder: string; readonly freeKib: number };
+
+/** The result of running the host's weave script with a command that changes nothing. */
+export type Trial =
+  | { readonly kind: 'passed'; readonly hasAskedRouter: boolean }
+  | { readonly kind: 'timed-out'; readonly command: string }
+  | { readonly kind: 'failed'; readonly command: string; readonly error: string | null };
+
 /** The facts that decide whether weave can start on a host. Null means not known. */
 export type StartFacts = {
   readonly docker: Docker | 'podman' | null;
@@ -175,6 +183,9 @@ export type StartFacts = {
   readonly isRangeGiven: boolean;
   /** Whether WEAVE_DOCKER_ARGS passes DOCKER_API_VERSION to weave's container. */
   readonly isApiPassed: boolean;
+  /** The file systems that a new container needs, and that are full. */
+  readonly shortages?: readonly { readonly of: 'space' | 'inodes'; readonly folder: string }[];
+  readonly lacksDockerRules?: true;
 
   // The fields below are read only for a change that starts weave; `systemd` also for a file with flaws.
   /** The version of systemd. */
@@ -184,11 +195,17 @@ export type StartFacts = {
   /** The images of weave on the host, without registry and owner, as in `weaveexec:2.8.1`. */
   readonly images: readonly string[] | null;
   /** The fullest of the disks that Docker writes to. */
-  readonly disk: { readonly folder: string; readonly freeKib: number } | null;
+  readonly disk: Disk | null;
   /** The backend of the host's own iptables. */
   readonly iptables?: 'nft' | 'legacy' | null;
   /** Set if `iptables` is nft, and is not known to forward the packets of containers without weave's own rules. */
   readonly needsWeaveRules?: true;
+  /** Missing if none was asked for, or if the host lacks the script, its image or a running Docker. */
+  readonly trial?: Trial;
+  /** The path of the config of root's Docker client, if it sends a container's requests for 127.0.0.1 to a proxy. */
+  readonly clientProxy?: string;
+  /** The files beside which a trial write has failed. */
+  readonly writeErrors?: readonly { readonly path: string; readonly error: string }[];
 };
 
 /** All that the probe script reports about a host. Its texts are safe to print. */
@@ -201,6 +218,8 @@ export type HostFacts = {
   readonly sudo: boolean | null;
   /** What sudo said when it refused. */
   readonly sudoRefusal?: string;
+  /** Set if sudoers allows this account only a list of commands. It is read only for a change. */
+  readonly isSudoLimited?: true;
   /** The programs that ran out of time, such as `docker`. */
   readonly timedOut?: readonly string[];
   readonly machineId: Known<string>;

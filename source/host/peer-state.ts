@@ -5,6 +5,7 @@ import { ipamPhase, type PeerReport } from '../weave/peer-report.ts';
 import { type ConnectionProblem, reasonMayBeAlive } from './connection-problem.ts';
 import { currentHost, currentReading, type Host, type HostState } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
+import { pendingSettings } from './startup/pending-settings.ts';
 
 // Derives the state of a peer from two sources, which are fetched over SSH at different times. A poll asks weave's
 // status port for its report. A reading runs the probe, a script that looks at weave's systemd unit and container.
@@ -66,6 +67,20 @@ export function isInstalled(state: HostState): boolean | null {
 /** Whether weave's container and its data are gone from a host, as after `weave reset`. */
 export const isReset = ({ facts, container, report }: Host): boolean =>
   report === null && container?.status === 'absent' && facts?.leftovers.volume === false;
+
+/**
+ * Whether a failed start has left weave's container behind, which makes the next start fail, too. A router with other
+ * settings than the unit's was started by hand.
+ */
+export const isHalfStarted = ({
+  unit,
+  container,
+  facts,
+}: Pick<Host, 'unit' | 'container' | 'facts'>): boolean =>
+  unit?.active === 'failed' &&
+  ['running', 'created'].includes(container?.status ?? '') &&
+  facts !== null &&
+  pendingSettings(facts).length === 0;
 
 /** Returns the state of a peer whose latest poll gave no report; null if it gave one. */
 export function stateWithoutReport(host: HostState): PeerState | null {

@@ -5,14 +5,7 @@ import { redactUnknownWords } from '../base/text/secret.ts';
 import { isIpv4 } from './address.ts';
 import { readBridgeFacts } from './bridge-facts.ts';
 import { readContainers } from './containers.ts';
-import type {
-  ContainerFacts,
-  HostFacts,
-  PortReachability,
-  StartFacts,
-  UnitFacts,
-  UnitFile,
-} from './host-facts.ts';
+import type { ContainerFacts, HostFacts, PortReachability, UnitFacts, UnitFile } from './host-facts.ts';
 import { readOwnAddresses } from './own-addresses.ts';
 import { readInUse } from './ports-in-use.ts';
 import {
@@ -28,6 +21,7 @@ import {
   unknownFact,
 } from './probe-fields.ts';
 import { PACE_LINE } from './slowness.ts';
+import { readError, readStartFacts } from './start-facts.ts';
 import { readSetup, selectListFile } from './startup/read-setup.ts';
 import { launchPeers } from './startup/startup.ts';
 import type { Tombstone } from './tombstone.ts';
@@ -94,45 +88,6 @@ const readClock = (fields: ProbeFields): Known<number> => {
   if (seconds === null) return unknownFact('date did not say a time');
   // A time in whole seconds is half a second behind on average.
   return knownFact(seconds * 1000 + 500);
-};
-
-/** Returns the fullest of the disks that Docker writes to; null if one of them is not known. */
-const readDisk = (fields: ProbeFields): StartFacts['disk'] => {
-  let fullest: StartFacts['disk'] = null;
-  for (const [free, folder] of fields.all('disk').map(splitFirstWord)) {
-    const freeKib = parseInteger(free);
-    if (freeKib === null) return null;
-    if (fullest === null || freeKib < fullest.freeKib) fullest = { folder: clean(folder, 300), freeKib };
-  }
-  return fullest;
-};
-
-/** Reads `iptables -V`. Versions before 1.8 are legacy, and don't say so. */
-const readIptables = (output: string | undefined): StartFacts['iptables'] => {
-  if (output === undefined) return undefined;
-  if (output.includes('nf_tables')) return 'nft';
-  return /v\d/.test(output) ? 'legacy' : null;
-};
-
-/** Parses the facts that decide whether weave can start on the host. */
-const readStart = (fields: ProbeFields): StartFacts => {
-  // The line looks like `27.3.1 1.24 1.47`. The last word may be missing.
-  const [, version, oldestApi, newestApi] =
-    /^(\S{1,40}) (\d\.\d{1,3})(?: (\d\.\d{1,3}))?$/.exec(fields.first('docker') ?? '') ?? [];
-  const docker = version && oldestApi ? { version: clean(version), oldestApi, newestApi } : null;
-  const cleaned = (name: string) => fields.all(name).map((line) => clean(line, 300));
-  return {
-    docker: fields.first('podman') ? 'podman' : docker,
-    unitVariables: Object.fromEntries(cleaned('unit-variable').map(splitFirstWord)),
-    isRangeGiven: fields.first('range-given') === 'yes',
-    isApiPassed: fields.first('api-passed') === 'yes',
-    systemd: parseInteger(fields.first('systemd')),
-    missingScript: cleaned('script-missing')[0] ?? null,
-    images: fields.first('images-known') ? cleaned('image') : null,
-    disk: readDisk(fields),
-    iptables: readIptables(fields.first('iptables')),
-    ...(fields.first('needs-weave-rules') === 'yes' && { needsWeaveRules: true }),
-  };
 };
 
 const readUnitFile = (fields: ProbeFields): UnitFile => ({
@@ -217,6 +172,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     root: fields.first('uid') === '0',
     sudo: parseYesNo(fields.first('sudo')),
     sudoRefusal: clean(fields.all('sudo-said').join(' '), 300) || undefined,
+    ...(fields.first('sudo-limited') === 'yes' && { isSudoLimited: true }),
     ...(fields.first('timed-out') && {
       timedOut: [...new Set(fields.all('timed-out').map((name) => clean(name, 40)))].sort(),
     }),
@@ -243,8 +199,8 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     routes: readRoutes(fields),
     addresses: readOwnAddresses(fields),
     fatalLogLines: fields.all('last-words').slice(0, 4).map(logLine),
-    lastLine: logLine(fields.first('last-line') ?? '') || null,
-    start: readStart(fields),
+    lastLine: readError(fields, 'last-line'),
+    start: readStartFacts(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), parseYesNo),
     udpReaches: byAddress(fields.all('reaches-udp'), (value) => value === 'yes'),

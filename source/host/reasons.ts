@@ -1,6 +1,6 @@
 import { type Message, msg } from '../base/text/message.ts';
 import { render } from '../base/text/render.ts';
-import { redactUnknownWords } from '../base/text/secret.ts';
+import { redactLabelledSecrets, redactUnknownWords } from '../base/text/secret.ts';
 
 /**
  * The text for each reason that a remote script reports. A reason is a word, followed by data for `%s`, such as a path.
@@ -125,5 +125,7 @@ export const describeOutputLine = (line: string): string => {
     kind === 'fence'
       ? describeFence(word, 'this host')
       : describeReason('command', word + redactUnknownWords(data));
+  // No command gives Docker a secret.
+  if (/^(?:docker: )?Error response from daemon: /.test(line)) return redactLabelledSecrets(line);
   return text === undefined ? redactUnknownWords(line) : redactUnknownWords(before) + render(text);
 };

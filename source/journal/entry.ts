@@ -169,7 +169,10 @@ const closed = entrySchema('closed', {
   proved: z.boolean().optional(),
   /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */
   problems: z
-    .object({ kind: z.enum(['incomplete', 'traffic', 'containers', 'untested']), lines: z.array(text) })
+    .object({
+      kind: z.enum(['incomplete', 'traffic', 'undone', 'containers', 'untested']),
+      lines: z.array(text),
+    })
     .optional(),
   /** What to put into the tool that manages the changed files. */
   managed: z.object({ tool: text, host: text, lines: z.array(text) }).optional(),

@@ -45,6 +45,10 @@ export type ProbeOptions = {
   readonly names?: boolean;
   /** What decides whether weave can start there: images, disk space, the versions of systemd and iptables. */
   readonly starts?: boolean;
+  /** Runs the weave script with a command that changes nothing. It starts a short-lived container. */
+  readonly trial?: boolean;
+  /** The files beside which a small write is tried. */
+  readonly writes?: readonly string[];
   /** The installed, new and old weave scripts, and the images with their architecture. */
   readonly upgrade?: boolean;
   /** Which Docker an update would install. */
@@ -115,7 +119,7 @@ const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
 
 /** The options that are passed to the probe by name, as a list with commas. */
-const EXTRAS = ['attached', 'names', 'starts', 'upgrade', 'packages', 'launch', 'ssh'] as const;
+const EXTRAS = ['attached', 'names', 'starts', 'trial', 'upgrade', 'packages', 'launch', 'ssh'] as const;
 
 /**
  * Returns a setting as an argument of the probe.
@@ -141,6 +145,7 @@ const optionArguments = (
   const extras = EXTRAS.filter((extra) => options[extra]);
   // To the script, `-` means "none": no extras here, and no port to test below.
   const args = [extras.join() || '-', ...layoutArguments(peer)];
+  for (const path of options.writes ?? []) args.push('--write', path);
   // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {

@@ -51,7 +51,9 @@ import probeInspect from './scripts/probe/inspect.sh' with { type: 'text' };
 import probeNetwork from './scripts/probe/network.sh' with { type: 'text' };
 import probeRedactAwk from './scripts/probe/redact.awk' with { type: 'text' };
 import probeRules from './scripts/probe/rules.sh' with { type: 'text' };
+import probeScrubAwk from './scripts/probe/scrub.awk' with { type: 'text' };
 import probeStart from './scripts/probe/start.sh' with { type: 'text' };
+import probeTrial from './scripts/probe/trial.sh' with { type: 'text' };
 import probeUnitAwk from './scripts/probe/unit.awk' with { type: 'text' };
 import probeUnit from './scripts/probe/unit.sh' with { type: 'text' };
 import probeUnitCommandsAwk from './scripts/probe/unit-commands.awk' with { type: 'text' };
@@ -125,7 +127,9 @@ const includes = {
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
   'probe/rules.sh': probeRules,
+  'probe/scrub.awk': probeScrubAwk,
   'probe/start.sh': probeStart,
+  'probe/trial.sh': probeTrial,
   'probe/unit-commands.awk': probeUnitCommandsAwk,
   'probe/unit-values.awk': probeUnitValuesAwk,
   'probe/unit-words.awk': probeUnitWordsAwk,

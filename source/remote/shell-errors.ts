@@ -5,6 +5,9 @@ export const cshProbe = { line: 'echo is-csh-$?shell.', answer: /is-csh-[01]\./ 
 export const isPasswordExpired = (stderr: string): boolean =>
   /^Password change required but no TTY/m.test(stderr);
 
+export const LIMITED_SUDO =
+  'sudoers there allows this account only some commands, and a change runs sh as root: allow all commands, or log in as root';
+
 /**
  * Explains an error of sudo or login that no password would solve, as a clause without a full stop.
  * Null if it is unknown.
@@ -12,11 +15,8 @@ export const isPasswordExpired = (stderr: string): boolean =>
 export const explainAccountError = (stderr: string, user = ''): string | null => {
   if (/you must have a tty/.test(stderr))
     return `sudo there wants a terminal: put "Defaults:${user || 'USER'} !requiretty" into sudoers for this account`;
-  if (
-    /not in the sudoers|not allowed to (?:execute|run)|may not run sudo|I'm afraid I can't do that/.test(
-      stderr,
-    )
-  )
+  if (/not allowed to execute/.test(stderr)) return LIMITED_SUDO;
+  if (/not in the sudoers|not allowed to run|may not run sudo|I'm afraid I can't do that/.test(stderr))
     return 'sudoers there does not let this account run commands as root: allow that, or log in as root';
   if (/sudo'?: (?:(?:command )?not found|No such file)/i.test(stderr))
     return 'the host has no sudo: log in as root';

@@ -74,9 +74,12 @@ export const readHostAsRoot = async (
   clock: Clock,
 ): Promise<HostReading> => {
   const first = await readHost(shell, peer, command, clock);
-  if (first.kind !== 'facts' || !wantsPassword(first.facts.sudoRefusal ?? '')) return first;
+  if (first.kind !== 'facts' || first.facts.isSudoLimited || !wantsPassword(first.facts.sudoRefusal ?? ''))
+    return first;
   const second = await readHost(shell, peer, { ...command, privileged: true }, clock);
-  return second.kind === 'facts' ? second : first;
+  if (second.kind === 'facts') return second;
+  const { sudoSaid } = second.why;
+  return sudoSaid ? { ...first, facts: { ...first.facts, sudoRefusal: sudoSaid } } : first;
 };
 
 /**

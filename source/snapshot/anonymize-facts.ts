@@ -16,7 +16,9 @@ const HARMLESS_FIELDS = new Set(
   container container-absent container-debug left-container left-volume left-bridge routes-known script-version
   file-flaw environment-secret password-digest running-password-digest systemd reclaimed-known tool timed-out
   clock-ms clock-s bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind
-  vxlan-down firewall-digest firewall-ufw firewall-firewalld firewall-other`.split(/\s+/),
+  vxlan-down firewall-digest firewall-ufw firewall-firewalld firewall-other firewall-lacks-docker`.split(
+    /\s+/,
+  ),
 );
 /** Words of a unit that say nothing about a site. */
 const HARMLESS_UNIT_WORD =
@@ -139,6 +141,8 @@ export const createFactAnonymizer =
       case 'file':
         // The text is `KIND /PATH`.
         return text.replace(/\/.*/, alias);
+      case 'short-of':
+        return text.replace(/\/(?!run$|var\/lib\/docker$).*/, alias);
       case 'unit':
         return anonymizeUnitProperty(alias, text);
       case 'route':

@@ -67,7 +67,8 @@ export const removeSecrets = (snapshot: Snapshot): Snapshot => {
     // These fields hold only names. Redaction would mistake a name such as `auth-token` for the label of a secret.
     if (/^(?:attached-container|unlinked-container|foreign-name|firewall[a-z-]*)$/.test(field)) return text;
     if (field === 'container') return text.replace(/"(Error|Output)":"(?:[^"\\]|\\.)*"/g, '"$1":""');
-    if (/^(?:last-line|last-words)$/.test(field)) return redactUnknownWords(text, unresolvedHostNames);
+    if (/^(?:last-line(?:-scrubbed)?|last-words)$/.test(field))
+      return redactUnknownWords(text, unresolvedHostNames);
     // The probe has redacted these already. A second pass would also remove peers from the list.
     const isRedacted = /^(?:environment|unit-line|(?:running|container)-arguments|\w+-secret)$/.test(field);
     return (isRedacted ? text : redactLabelledSecrets(text))

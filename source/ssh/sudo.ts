@@ -1,3 +1,4 @@
+import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
 import { type Outcome, succeeded } from '../remote/command.ts';
@@ -34,8 +35,10 @@ type Parts = {
 const sudoProblem = (where: string, text: string): ConnectionProblem =>
   createProblem('no-shell', `sudo on ${where} ${text} Nothing was run.`);
 
-const accountProblem = (where: string, stderr: string): ConnectionProblem =>
-  sudoProblem(where, `can't be used: ${explainAccountError(stderr)}.`);
+const accountProblem = (where: string, stderr: string): ConnectionProblem => ({
+  ...sudoProblem(where, `can't be used: ${explainAccountError(stderr)}.`),
+  sudoSaid: clean(stderr.trim(), 300),
+});
 
 /** Asks for a password until sudo accepts one, at most `maxPasswordPrompts` times. */
 const askForPassword = async ({ where, run, passwords }: Parts, ask: Ask): Promise<SudoAccess> => {

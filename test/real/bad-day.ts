@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { expect } from 'vitest';
 import type { Host } from '../../scripts/lab/host.ts';
 import { onAll } from '../../scripts/lab/processes.ts';
@@ -8,7 +9,12 @@ import { type Following, followScreens } from '../support/change/follow-screens.
 import { makeOfferedChange } from './advice.ts';
 import { planUntilItPasses } from './make-change.ts';
 import type { Site } from './site.ts';
-import { expectCompletePeers, expectContainersTalk, expectNoFalseFinding } from './statements.ts';
+import {
+  expectCompletePeers,
+  expectContainersTalk,
+  expectNoFalseFinding,
+  fingerprint,
+} from './statements.ts';
 
 /** A change, and the peers that it is meant to leave. */
 export type Plot = {
@@ -83,6 +89,7 @@ export async function haveBadDay(site: Site, plot: Plot, faults: readonly Fault[
   if (layout.resetsAtStart || !plot.peers.includes(plot.target))
     await workload.discard(workload.on(plot.target));
 
+  const before = await fingerprint(site, { withLock: false });
   let screen = operator.open(args);
   let peers = plot.peers;
   let isKilled = false;
@@ -131,7 +138,10 @@ export async function haveBadDay(site: Site, plot: Plot, faults: readonly Fault[
     if (isKilled) {
       isKilled = false;
       startOver();
-      screen = operator.open([]);
+      // A change that has touched no host leaves nothing to take over.
+      screen = operator.open(
+        isDeepStrictEqual(await fingerprint(site, { withLock: false }), before) ? args : [],
+      );
       await followScreens(screen, following);
     }
   } finally {

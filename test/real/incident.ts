@@ -11,6 +11,8 @@ import type { Variant } from './trait.ts';
 /** A fault, or an unusual but healthy setup. `play` sets it up, confirms what containers experience, and asks the console. */
 export type Incident = {
   readonly peers: number;
+  readonly hasNewHost?: boolean;
+  readonly user?: Layout['user'];
   readonly version?: Layout['version'];
   readonly otherRelease?: Variant['otherRelease'];
   readonly play: (site: Site) => Promise<void>;

@@ -1,8 +1,10 @@
 import { it } from 'vitest';
 import { busyCluster } from './incidents/busy-cluster.ts';
+import { cannotStart } from './incidents/cannot-start.ts';
 import { connectionLimit } from './incidents/connection-limit.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
+import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
 import { liveRestore } from './incidents/live-restore.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
@@ -11,6 +13,7 @@ import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
 import { takenPort } from './incidents/taken-port.ts';
 import { twoSubnets } from './incidents/two-subnets.ts';
+import { unfitHost } from './incidents/unfit-host.ts';
 import { usualLayout } from './layout.ts';
 import { onSite, repeatCommand, Site } from './site.ts';
 
@@ -27,6 +30,9 @@ const incidents = {
   'busy-cluster': busyCluster,
   'taken-port': takenPort,
   'names-at-upgrade': namesAtUpgrade,
+  'cannot-start': cannotStart,
+  'failed-start': failedStart,
+  'unfit-host': unfitHost,
 };
 
 for (const [name, { play, otherRelease, ...layout }] of Object.entries(incidents))

@@ -69,12 +69,12 @@ export const weaveStartedAt = async (host: Host): Promise<string> =>
   (await host.attempt("docker container inspect -f '{{.State.StartedAt}}' weave")).stdout.trim();
 
 /** What a change could touch on the running hosts: weave's files, images and container. */
-export const fingerprint = ({ hosts }: Site): Promise<string[][]> =>
+export const fingerprint = ({ hosts }: Site, { withLock = true } = {}): Promise<string[][]> =>
   onAll(
     hosts.filter(({ isUp }) => isUp),
     async (host) => [
       await host.run(`
-      find /etc /opt /usr/local /var/lib/weave-console -path '*weave*' -xtype f -exec sha256sum {} + | sort
+      find /etc /opt /usr/local ${withLock ? '/var/lib/weave-console' : ''} -path '*weave*' -xtype f -exec sha256sum {} + | sort
       docker images -q | sort`),
       await weaveStartedAt(host),
     ],

@@ -40,6 +40,8 @@ export type CheckContext = {
    * only planned.
    */
   readonly doneByHand?: ReadonlyMap<string, Millis>;
+  /** Whether a step was skipped or left out. It is missing while a change is only planned. */
+  readonly wasSkipped?: (step: string) => boolean;
   /** The hosts that are looked at as if they did not answer, even if they do. */
   readonly hidden?: readonly HostAddress[];
 };
@@ -82,7 +84,7 @@ type CheckResult = {
 };
 
 /** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
-export type ExtraFact = Exclude<keyof ProbeOptions, 'ask' | 'ports' | 'portOf'>;
+export type ExtraFact = Exclude<keyof ProbeOptions, 'ask' | 'ports' | 'portOf' | 'writes'>;
 
 /** One host that a check reads, and what it needs from there besides the usual facts. */
 export type HostRead = {
@@ -90,6 +92,8 @@ export type HostRead = {
   readonly extraFacts?: readonly ExtraFact[];
   /** The entries of PEERS that the host must resolve and connect to, with the port of each. */
   readonly entries?: (view: ClusterView | undefined) => ReadonlyMap<string, number>;
+  /** A file beside which a write is tried. */
+  readonly writes?: string;
   /** Set if the last reading is good enough, so that the host is not read again for this check. */
   readonly mayBeOld?: true;
 };

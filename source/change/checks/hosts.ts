@@ -1,8 +1,8 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
-import { leftoverNames } from '../../host/host-facts.ts';
+import { type HostFacts, leftoverNames } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { explainShellError } from '../../remote/shell-errors.ts';
+import { explainShellError, LIMITED_SUDO } from '../../remote/shell-errors.ts';
 import {
   block,
   type Check,
@@ -78,18 +78,24 @@ export const warnIfUnreachable = (id: HostAddress): Check =>
     unreachableIssue(context, id, warnOfAbsence, ' Its files stay as they are.'),
   );
 
+/** Says why the account can't run commands as root on a host; null if it can. */
+export function whyNotRoot(id: HostAddress, facts: HostFacts): Message | null {
+  const { root, sudo, sudoRefusal = 'nothing', isSudoLimited, user } = facts;
+  if (root || sudo === true) return null;
+  const refusal = isSudoLimited
+    ? LIMITED_SUDO
+    : (explainShellError(sudoRefusal, user) ?? `sudo refused, and said: ${sudoRefusal}`);
+  const why = sudo === null ? 'the config says "sudo": "never"' : refusal;
+  return msg`${user || 'This account'} can't become root on ${hostRef(id)}: ${why}.`;
+}
+
 /** Checks that every host runs commands as root, and has flock and awk, which are needed to replace files safely. */
 export const hasRootAndTools = (hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'root', msg`${titleSubject(hosts)} runs commands as root`, (context, id) =>
-    checkHostFacts(context, id, ({ root, sudo, sudoRefusal = 'nothing', user, tools }) => {
-      if (!root && sudo !== true) {
-        const wasSudoNotTried = sudo === null;
-        const why = wasSudoNotTried
-          ? 'the config says "sudo": "never"'
-          : (explainShellError(sudoRefusal, user) ?? `sudo refused, and said: ${sudoRefusal}`);
-        return msg`${user || 'This account'} can't become root on ${hostRef(id)}: ${why}.`;
-      }
-      const missing = ['flock', 'awk'].filter((tool) => !tools.includes(tool));
+    checkHostFacts(context, id, (facts) => {
+      const missing = ['flock', 'awk'].filter((tool) => !facts.tools.includes(tool));
+      const notRoot = whyNotRoot(id, facts);
+      if (notRoot !== null) return notRoot;
       if (missing.length === 0) return null;
       return msg`${hostRef(id)} has no ${missing.join(' and no ')}. Install it first.`;
     }),

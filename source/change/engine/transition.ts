@@ -17,6 +17,7 @@ import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import {
+  allSteps,
   currentStep,
   endAfter,
   endRun,
@@ -55,7 +56,9 @@ const passOverIfAbsent = (run: Run, step: Step, context: CheckContext, now: Mill
 const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): RunUpdate => {
   if (before.context !== null && given.now < before.context.now) return ignoreEvent(before);
   const sinceLastContext = before.context === null ? 0 : given.now - before.context.now;
-  const context = { ...given, saved: before.saved, doneByHand: before.doneByHand };
+  const wasSkipped = (id: string) =>
+    before.phases[allSteps(before).findIndex((one) => one.id === id)]?.phase === 'skipped';
+  const context = { ...given, saved: before.saved, doneByHand: before.doneByHand, wasSkipped };
   const run = { ...before, context };
   const phase = run.phases[run.at];
   const passedOver = passOverIfAbsent(run, step, context, now);

@@ -28,6 +28,7 @@ export const resultTexts = {
 export const problemTexts = {
   incomplete: 'finished, but its host is lost',
   traffic: 'finished, but traffic fails',
+  undone: 'finished, but an edit was undone',
   containers: 'finished, but containers are missing',
   untested: 'finished, but traffic is not proved',
 } as const;

@@ -44,14 +44,20 @@ const loggedText = (run: Run, message: Message | null | undefined): string | und
 
 /** Returns what is still wrong after the final check; undefined if nothing is. */
 const remainingProblems = (run: Run) => {
-  const { trafficFaults = [], lostContainers = [], untested = [] } = endState.read(run.saved);
-  const lines = [...trafficFaults, ...untested, ...lostContainers];
+  const {
+    trafficFaults = [],
+    lostContainers = [],
+    untested = [],
+    undoneEdits = [],
+  } = endState.read(run.saved);
+  const lines = [...trafficFaults, ...undoneEdits, ...untested, ...lostContainers];
   const lost = leftOutSubjects(run);
   if (lost.length > 0) {
     const text = render(msg`${hostsWithVerb(lost, 'has', 'have')} stopped answering during the change.`);
     return { kind: 'incomplete' as const, lines: [text, ...lines] };
   }
   if (trafficFaults.length > 0) return { kind: 'traffic', lines } as const;
+  if (undoneEdits.length > 0) return { kind: 'undone', lines } as const;
   if (lostContainers.length > 0) return { kind: 'containers', lines } as const;
   return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
 };

@@ -2,7 +2,7 @@ import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { downloadUrl, type Release } from '../../host/release.ts';
-import { unitEnableNow, unitName } from '../../remote/unit.ts';
+import { unitName } from '../../remote/unit.ts';
 import type { ScriptSource } from '../../remote/upgrade.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import {
@@ -22,6 +22,7 @@ import {
   onlyInPlan,
   readsOn,
   warn,
+  warningsAs,
 } from '../checks/check.ts';
 import {
   hostWithMostSettings,
@@ -50,11 +51,10 @@ import {
 import { fullMesh } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
-import { willStillStart } from '../checks/service/start.ts';
+import { scriptWorks, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, ProcedureInput, ProcedureSpec } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
-import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep } from '../steps/files.ts';
 import { installWeave } from '../steps/install-weave.ts';
 import { entriesForCreation } from '../steps/peer-entries.ts';
@@ -168,6 +168,8 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             from,
             list: () => peerList,
             edit: network.edit,
+            // A bare host has only just got its script.
+            preconditions: [warningsAs('pass', scriptWorks([host.address]))],
             why: 'Every host gets the same PEERS and settings.',
             group: { id: 'files', title: (hosts) => `Write PEERS on ${hosts} hosts` },
             ...ifLeftOut(host.address),
@@ -219,11 +221,12 @@ const ifLeftOut = (id: HostAddress) => ({
 /** Returns the step that enables and starts weave on a host of the new cluster. */
 const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => {
   const id = host.address;
+  const start = startWeaveFields(host);
   return step({
-    ...startWeaveFields(host),
+    ...start,
     id: `start:${id}`,
     // Unlike the usual start action, this one is followed by no traffic test: no link is certain before all hosts run.
-    action: commandAction(() => unitEnableNow(host)),
+    action: { ...start.action, weave: undefined },
     why: 'It connects to the others. Nobody has addresses before the prime.',
     group: {
       id: 'starts',

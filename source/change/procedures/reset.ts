@@ -43,13 +43,19 @@ import {
   warnIfNoUnit,
   weaveStillStopped,
 } from '../checks/service/service.ts';
-import { dockerCompatible, willStart, willStillStart } from '../checks/service/start.ts';
+import { willReset, willStart, willStillStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { retireEnvironmentFileStep } from '../steps/files.ts';
-import { comesBackAfterWipe, joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
+import {
+  comesBackAfterWipe,
+  joinAfterWipeChecks,
+  joinAfterWipeStep,
+  stillWiped,
+  wipeStep,
+} from '../steps/reset.ts';
 import { stopStep } from '../steps/restart.ts';
 import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
@@ -72,7 +78,8 @@ function canRejoinChecks(target: HostConfig, { id, others }: ResetTarget) {
   const all = [...others, id];
   return [
     ...joinAfterWipeChecks({ peer: target, others }),
-    ...willStart([id]),
+    // The reset may be the repair of a start that has failed.
+    ...willStart([id]).filter((check) => check.id !== 'last-start'),
     warnOfClosedPorts([id], all),
     peerNamesUnique(all),
     ...sameNetworkSettings(all),
@@ -94,7 +101,7 @@ function resetPreCheck(target: HostConfig, resetTarget: ResetTarget): Step {
       onlyInPlan(dockerRuns(id)),
       managedBySystemd(id),
       lockHeldOn(id),
-      ...(member ? canRejoinChecks(target, resetTarget) : [warnIfNoUnit(id), dockerCompatible(id)]),
+      ...(member ? canRejoinChecks(target, resetTarget) : [warnIfNoUnit(id), ...willReset(id)]),
       warnOfContainersAtReset(id),
     ],
     expects: { hosts: others, answer: 'weave' },
@@ -174,7 +181,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       }),
       member
         ? joinAfterWipeStep(restart, {
-            preconditions: [...othersAreSound, weaveFullyRemoved(id), ...joinAfterWipeChecks(restart)],
+            preconditions: [...othersAreSound, stillWiped(id), ...joinAfterWipeChecks(restart)],
             title: msg`Start weave on ${hostRef(id)} to rejoin the cluster`,
             label: msg`start ${hostRef(id)}`,
             why: msg`${hostRef(id)} is still in PEERS, so it becomes a peer again, with new data. To keep it out, remove it afterwards.`,

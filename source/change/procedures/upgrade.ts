@@ -28,7 +28,7 @@ import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
-import { willStartAnyVersion } from '../checks/service/start.ts';
+import { scriptWorks, willStartAnyVersion } from '../checks/service/start.ts';
 import {
   hasRoomForImages,
   imagesOfTarget,
@@ -247,6 +247,7 @@ function upgradePreCheck(
         ]),
       ),
       ...targetStartChecks(toUpgrade, target),
+      scriptWorks(toUpgrade),
       warnOfRiskyStart(toUpgrade),
       warnOfClosedPorts(toUpgrade, all),
       warnOfOnlyRelay(toUpgrade),

@@ -61,7 +61,7 @@ export const editSettingsSteps = (
       (_, context) => {
         const file = fileOf(context);
         // Check only that the file can be read and written. An `obstacle`, such as PEERS being set twice, is ignored.
-        return file ? whyNotEditable(id, { ...file, obstacle: null }) : null;
+        return file ? whyNotEditable(context, id, { ...file, obstacle: null }) : null;
       },
     );
     const hasPrivateMode = hostCheck(

@@ -5,7 +5,7 @@ import { isReset } from '../../host/peer-state.ts';
 import { EXIT_WOULD_RESTART, weaveReset } from '../../remote/weave.ts';
 import { addressesHandedOver, sameRing } from '../checks/addresses/addresses.ts';
 import { formatOwnedRanges } from '../checks/addresses/rmpeer.ts';
-import { type CheckContext, passesIf } from '../checks/check.ts';
+import { type Check, type CheckContext, passesIf } from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
@@ -14,7 +14,7 @@ import { attachedContainers, warnOfContainersAtReset } from '../checks/network/c
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/network/links.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
 import { unitDisabled, warnIfNoUnit } from '../checks/service/service.ts';
-import { dockerCompatible } from '../checks/service/start.ts';
+import { willReset } from '../checks/service/start.ts';
 import { changeState, removalState, type SavedState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
 import { captureConnectTargets } from './peer-lists.ts';
@@ -61,6 +61,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     label: () => msg`reset ${hostRef(id)}`,
     why: 'Its addresses go to another peer. The unit is disabled first, or a reboot would bring it back as a cluster of its own.',
   };
+  const unlessReset = (check: Check) => passesIf((context) => isReset(lookUpHost(context, id)), check);
   // Steps with the same group and the same word to type are confirmed together.
   const asOneQuestion = (saved: SavedState) => ({
     group,
@@ -72,9 +73,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     /** The checks that weave can be reset on its host. */
     hostChecks: [
       ...canRunAsRoot(id),
-      ...[dockerCompatible(id), warnIfNoUnit(id), warnOfContainersAtReset(id)].map((check) =>
-        passesIf((context) => isReset(lookUpHost(context, id)), check),
-      ),
+      ...[...willReset(id), warnIfNoUnit(id), warnOfContainersAtReset(id)].map(unlessReset),
     ],
     /** Returns the saved state about the peer, which can't be read after its reset. */
     saveState: (context: CheckContext): SavedState => {
@@ -95,7 +94,7 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
     steps: (saved: SavedState): readonly Step[] => [
       disableUnitStep(peer, {
         why: 'Otherwise a reboot would bring it back as a cluster of its own. Weave keeps running for now.',
-        preconditions: [warnIfNoUnit(id)],
+        preconditions: [warnIfNoUnit(id), ...willReset(id).map(unlessReset)],
         ...asOneQuestion(saved),
       }),
       step({

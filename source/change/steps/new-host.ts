@@ -13,7 +13,7 @@ import { listsOtherPeers } from '../checks/membership/peer-lists.ts';
 import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { unitCanBeEnabled, unitLoaded, unitRuns } from '../checks/service/service.ts';
-import { willStillStart } from '../checks/service/start.ts';
+import { scriptWorks, willStillStart } from '../checks/service/start.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from './files.ts';
 import { primeStep } from './prime.ts';
 import { startWeaveFields } from './restart.ts';
@@ -65,6 +65,8 @@ export const configureNewHostSteps = (
       list,
       id: stepId(newHost, 'write-file'),
       why: 'All other settings are copied from the peers.',
+      // A bare host has only just got its script.
+      preconditions: [warningsAs('pass', scriptWorks([host.address]))],
       group,
     }),
     ...copyExtraEnvironmentFileSteps(runId, host, { from, group }),
@@ -114,13 +116,11 @@ export const startNewHostSteps = (
     label: () => msg`start ${hostRef(id)}`,
     isTurn: isOneOfSeveral || undefined,
   };
-  const start = startWeaveFields(host);
-  const command = (context: CheckContext) => unitEnableNow(host, copiedBootTargets(context, newHost));
+  const start = startWeaveFields(host, (context) => unitEnableNow(host, copiedBootTargets(context, newHost)));
   return [
     step({
       ...start,
       id: stepId(newHost, 'launch'),
-      action: { ...start.action, command },
       why: 'It joins the cluster. The other peers are not touched.',
       group,
       preconditions: [

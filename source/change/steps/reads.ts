@@ -21,8 +21,8 @@ const stepReads = (step: Step): readonly HostRead[] => [
   ...checkReads([...step.preconditions, ...step.postconditions, ...(commandOf(step)?.retryChecks ?? [])]),
 ];
 
-const isExtraRead = ({ extraFacts = [], entries }: HostRead): boolean =>
-  extraFacts.length > 0 || entries !== undefined;
+const isExtraRead = ({ extraFacts = [], entries, writes }: HostRead): boolean =>
+  extraFacts.length > 0 || entries !== undefined || writes !== undefined;
 
 /** Returns the hosts that must be read again before the checks of this step run. */
 export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
@@ -73,7 +73,9 @@ export const probeOptionsFor = (
   );
   const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
   const factNames = reads.flatMap(({ extraFacts = [] }) => extraFacts);
+  const writes = [...new Set(reads.flatMap((read) => read.writes ?? []))];
   return {
+    ...(writes.length > 0 && { writes }),
     ...Object.fromEntries(factNames.map((name) => [name, true])),
     ...(portByEntry.size > 0 && {
       ask: [...portByEntry.keys()],

@@ -1,10 +1,11 @@
 import { hostRef, msg } from '../../base/text/message.ts';
-import type { HostConfig } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitName } from '../../remote/unit.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART, weaveWipe } from '../../remote/weave.ts';
 import { sameRing } from '../checks/addresses/addresses.ts';
-import { type Check, onlyInPlan, warningsAs } from '../checks/check.ts';
+import { type Check, onlyInPlan, passesIf, warningsAs } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { weaveFullyRemoved } from '../checks/hosts.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { dialsPortOfOthers, takesDataOfOthers } from '../checks/membership/rejoin.ts';
@@ -47,6 +48,10 @@ export const wipeStep = (
     ...overrides,
   });
 };
+
+/** Checks that a host has no data from before its wipe. That clears a failed unit, so what a failed start has left is new. */
+export const stillWiped = (id: HostAddress): Check =>
+  passesIf((context) => lookUpHost(context, id).unit?.active === 'failed', weaveFullyRemoved(id));
 
 /** Returns the checks that a peer's files let it join the `others` once its data is gone. */
 export const joinAfterWipeChecks = (restart: Restart): readonly Check[] => [

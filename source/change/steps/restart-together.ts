@@ -6,7 +6,7 @@ import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import { addressesRestored, peerNameUnchanged } from '../checks/addresses/addresses-at-restart.ts';
-import { allPass, type CheckContext, combineChecks, runChecks } from '../checks/check.ts';
+import { allPass, type CheckContext, combineChecks, runChecks, warningsAs } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import {
@@ -27,7 +27,7 @@ import {
   restartsWithSameVersion,
   unitRuns,
 } from '../checks/service/service.ts';
-import { startFailureReason, willStart, willStillStart } from '../checks/service/start.ts';
+import { scriptWorks, startFailureReason, willStart, willStillStart } from '../checks/service/start.ts';
 import {
   allRestarted,
   captureStarts,
@@ -158,6 +158,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
           nobodyIsAway,
           comesBack,
           combineChecks('will-start', 'Weave will start on every host', all.flatMap(willStillStart)),
+          warningsAs('pass', scriptWorks(all)),
           checkRule(passwordRule, all),
           ...preconditions,
         ],

@@ -1,8 +1,9 @@
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { isHalfStarted } from '../../host/peer-state.ts';
 import { dockerUpgradeWarning } from '../../host/startup/docker-update.ts';
 import { unitEnableNow, unitName, unitStart, unitStop } from '../../remote/unit.ts';
-import { unitAndWeaveStop } from '../../remote/weave.ts';
+import { unitAndWeaveRestart, unitAndWeaveStop } from '../../remote/weave.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import {
   addressesRestored,
@@ -16,6 +17,7 @@ import { startsWithSameRange } from '../checks/addresses/range.ts';
 import { type Check, type CheckContext, onlyInPlan, passesIf, warningsAs } from '../checks/check.ts';
 import { restartsWithSamePassword } from '../checks/config/encryption.ts';
 import { unitReadsPeerList } from '../checks/config/startup.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { listsOtherPeers, peerListsComplete } from '../checks/membership/peer-lists.ts';
 import {
@@ -41,7 +43,12 @@ import {
   unitRuns,
   weaveStopped,
 } from '../checks/service/service.ts';
-import { savedDockerUpdateNotice, startFailureReason, willStillStart } from '../checks/service/start.ts';
+import {
+  savedDockerUpdateNotice,
+  scriptWorks,
+  startFailureReason,
+  willStillStart,
+} from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
 import { changeState, hostState } from '../saved-state.ts';
 import { commandAction } from './action.ts';
@@ -205,7 +212,10 @@ export const startAsSamePeerStep = (restart: Restart): Step => {
 };
 
 /** Returns the step that stops weave on the peer and waits until the other peers no longer see it. */
-export const stopStep = (restart: Restart, overrides: StepFields<'preconditions'>): Step => {
+export const stopStep = (
+  restart: Restart,
+  { preconditions, ...overrides }: StepFields<'preconditions'>,
+): Step => {
   const { peer, others } = restart;
   const id = peer.address;
   return step({
@@ -218,6 +228,7 @@ export const stopStep = (restart: Restart, overrides: StepFields<'preconditions'
       (context) => (outlivesUnit(context, id) ? unitAndWeaveStop(peer) : unitStop(peer)),
       { weave: 'stops' },
     ),
+    preconditions: [...preconditions, warningsAs('pass', scriptWorks([id]))],
     postconditions: [weaveStopped(id), stoppedPeerGoneFromMesh(id, others)],
     wait: waitUpTo(90_000),
     undo: undoByHand(msg`systemctl start ${unitName(peer.unit)} on ${hostRef(id)}.`),
@@ -258,11 +269,15 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
 };
 
 /** Returns the fields that all steps that start weave share. The default command also enables the unit at boot. */
-export const startWeaveFields = (peer: HostConfig, command = unitEnableNow) => ({
+export const startWeaveFields = (peer: HostConfig, command = (_: CheckContext) => unitEnableNow(peer)) => ({
   title: msg`Start weave on ${hostRef(peer.address)}`,
   label: msg`start ${hostRef(peer.address)}`,
   on: peer.address,
-  action: commandAction(() => command(peer), { weave: 'starts' }),
+  action: commandAction(
+    (context) =>
+      isHalfStarted(lookUpHost(context, peer.address)) ? unitAndWeaveRestart(peer) : command(context),
+    { weave: 'starts' },
+  ),
   wait: waitUpTo(90_000, { failFastReason: startFailureReason(peer.address) }),
 });
 
@@ -277,7 +292,7 @@ export const startAndRejoinStep = (
   const { peer, others } = restart;
   const id = peer.address;
   return step({
-    ...startWeaveFields(peer, unitStart),
+    ...startWeaveFields(peer, () => unitStart(peer)),
     id: stepId('start', restart),
     why: 'It connects to the other peers again.',
     preconditions: [...preconditions, ...willStillStart(id), lockHeldOn(id)],

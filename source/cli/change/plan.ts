@@ -197,7 +197,10 @@ async function outputPlan(
     return;
   }
   const { advice, line } = closingAdvice(plan, typed, inventory, options);
-  print(...planLines(plan), '', ...savedLines, `Nothing was changed. ${advice}`, `  ${line}`);
+  const untried = inventory.readOnly
+    ? ['This console is read-only, so it has run no trial on the hosts.']
+    : [];
+  print(...planLines(plan), '', ...savedLines, ...untried, `Nothing was changed. ${advice}`, `  ${line}`);
 }
 
 /** Returns the peer that differs least from the others, as a list. `plan align` copies from it if no host is given. */

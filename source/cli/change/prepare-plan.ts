@@ -120,7 +120,10 @@ export const preparePlan = async (
   const readHost = createHostReader(procedure, read, clock);
   const readings = new Map(
     await Promise.all(
-      procedure.hosts.map(async ({ address }) => [address, await readHost(address, { view })] as const),
+      procedure.hosts.map(
+        async ({ address }) =>
+          [address, await readHost(address, { view, isReadOnly: inventory.readOnly })] as const,
+      ),
     ),
   );
   // The checks run at the time of the earliest poll, or the wait for a slow host would make the other reports too old.

@@ -147,7 +147,8 @@ const dockerUpdate: StandIn = ({ host }, args) => {
 };
 
 /** The simulated `docker rm weave`. */
-const dockerRm: StandIn = ({ host }) => {
+const dockerRm: StandIn = ({ host }, args) => {
+  if (args.at(-1) !== 'weave') return result(1);
   const running = runningWeaver(host) !== null;
   if (running || host.weaver === null) return result(1);
   host.weaver = null;

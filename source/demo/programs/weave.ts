@@ -113,10 +113,14 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
             lines([`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)]),
           );
     case 'status':
+      if (args.length === 0)
+        return withWeaver(machine, SCRIPT_ERROR, ({ version }) => result(0, `Version: ${version}\n`));
       if (args[0] !== 'peers') return unknownCall('weave status', args);
       return withWeaver(machine, SCRIPT_ERROR, (weaver) =>
         result(0, [weaver, ...weaver.known.keys()].map(peerWithLinks).join('')),
       );
+    case 'docker-bridge-ip':
+      return result(0, '172.17.0.1');
     case 'prime':
       return withWeaver(machine, CURL_CANNOT_CONNECT, async (weaver) => {
         const isPrimed = await new Promise<boolean>((resolve) => prime(world, weaver, resolve));

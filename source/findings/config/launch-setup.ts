@@ -8,7 +8,7 @@ import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
 import { formatLocation } from '../../host/files/unit-directives.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isRunning } from '../../host/peer-state.ts';
+import { isHalfStarted, isRunning } from '../../host/peer-state.ts';
 import { groupObstacles } from '../../host/startup/obstacle.ts';
 import {
   adoptionObstacle,
@@ -130,7 +130,7 @@ const unitOmitsNoRestart = ({ facts }: Member): boolean =>
 const wasLaunchedByHand = (peer: Member): boolean => {
   const { unit, facts } = peer;
   const isUnitOff = unit?.active === 'inactive' || unit?.active === 'failed';
-  if (!isUnitOff || !isRunning(peer)) return false;
+  if (!isUnitOff || !isRunning(peer) || isHalfStarted(peer)) return false;
   // The unit may have launched the container earlier, and Docker restarted it since.
   if (hasDockerRestartPolicy(peer) && unitOmitsNoRestart(peer)) return false;
   const startup = facts && analyzeStartup(facts);

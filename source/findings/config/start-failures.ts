@@ -4,6 +4,7 @@ import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { hasByteOrderMark, leftoverNames } from '../../host/host-facts.ts';
 import { isRunning } from '../../host/peer-state.ts';
+import { dockerRulesObstacle, roomObstacle } from '../../host/startup/container-obstacles.ts';
 import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
 import { fileObstacle } from '../../host/startup/file-obstacles.ts';
 import { nameObstacle, routeObstacle } from '../../host/startup/network-obstacles.ts';
@@ -43,6 +44,7 @@ const INSTALL_DOCKER = 'Install Docker there.';
 /** The title of each finding about obstacles, given the hosts that have them. */
 const TITLES = {
   'docker-mismatch': (who: Message) => msg`Weave won't start again on ${who}`,
+  'no-new-containers': (who: Message) => msg`New containers can't start on ${who}`,
   'file-misread': (who: Message) => msg`systemd misreads the config file on ${who}`,
   'range-overlap': (who: Message) => msg`A route on ${who} overlaps the IP range`,
   leftover: (who: Message) => msg`${who} has old weave data`,
@@ -138,6 +140,11 @@ export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
+    ...reportObstacles(
+      context,
+      'no-new-containers',
+      ({ facts }) => facts && (roomObstacle(facts) ?? dockerRulesObstacle(facts)),
+    ),
     ...reportMisreadFiles(context),
     ...reportUnresolvableNames(context),
     ...reportObstacles(context, 'range-overlap', (host) => routeOverlapObstacle(host, range)),

@@ -14,7 +14,7 @@ const change = z.object({
       'finished, paused, untouched, resting, unwatched, given-up, lost-lock, open, or moved-on if it went on elsewhere and is not known to be finished. If the peers cannot be asked, this is how the log ends',
     ),
   problems: z
-    .enum(['incomplete', 'traffic', 'containers', 'untested'])
+    .enum(['incomplete', 'traffic', 'undone', 'containers', 'untested'])
     .nullable()
     .describe('What was still wrong or not proved after the last step'),
   result: z.string().describe('The same for people'),

@@ -10,7 +10,8 @@ import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isInstalled, isRunning } from '../../host/peer-state.ts';
+import { isHalfStarted, isInstalled, isRunning } from '../../host/peer-state.ts';
+import { hasRouterDied } from '../../host/startup/port-obstacles.ts';
 import {
   adviceWithCommands,
   type FindingContext,
@@ -121,13 +122,31 @@ const reportStoppedDocker = (context: FindingContext) => {
 const reportFailedUnits = (context: FindingContext) => {
   const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
   const first = findMember(context, failed[0]);
+  const resetAdvice =
+    first?.facts && hasRouterDied(first.facts) && context.reports.length > 0
+      ? msg` If its data is damaged, delete that and let it join again: ${consoleCommand('reset', hostRef(first.id))}.`
+      : '';
   return findingAbout(failed, {
     id: 'unit-failed',
     severity: 'critical',
     title: msg`Weave failed on ${listHosts(failed)}`,
     because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
-    remedy: "Read the unit's log there and fix the cause, then start it.",
+    remedy: msg`Read the unit's log there and fix the cause, then start it.${resetAdvice}`,
     suggestedChange: suggestRestart(failed[0]),
+  });
+};
+
+const reportHalfStartedPeers = (context: FindingContext) => {
+  const peers = context.peers.filter((peer) => isRunning(peer) && isHalfStarted(peer));
+  const [first] = peers;
+  return findingAbout(peers, {
+    id: 'unit-failed',
+    severity: 'warning',
+    subject: ['half-started', ...peers.map(({ id }) => id)],
+    title: msg`The unit has failed on ${listHosts(peers)}, but weave runs`,
+    because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
+    remedy: 'Restart weave there. Its plan tries first whether that will work.',
+    suggestedChange: suggestRestart(first?.id),
   });
 };
 
@@ -151,6 +170,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
   return [
     ...reportStoppedDocker(context),
     ...reportFailedUnits(context),
+    ...reportHalfStartedPeers(context),
     ...findingAbout(stopped, {
       id: WEAVE_STOPPED,
       subject: ['stopped', ...stopped],

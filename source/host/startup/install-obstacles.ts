@@ -31,22 +31,3 @@ export const imageObstacle = (facts: HostFacts): Obstacle | null => {
     weight: isContainerRunning(facts) ? 'fatal' : 'doubt',
   };
 };
-
-/**
- * The free space that Docker needs. Each start makes new containers, but they are small, so only a full disk counts.
- */
-const LEAST_FREE_MIB = 16;
-
-/** Returns an obstacle if Docker's disk is full, or if its free space is not known. */
-export const diskObstacle = ({ start: { disk } }: HostFacts): Obstacle | null => {
-  if (disk === null)
-    return possibleObstacle(
-      (on) => msg`Docker's free disk space on ${on} is not known.`,
-      'Check it with df.',
-    );
-  if (disk.freeKib >= LEAST_FREE_MIB * 1024) return null;
-  return fatalObstacle(
-    (on) => msg`The disk of ${disk.folder} on ${on} is full: less than ${LEAST_FREE_MIB} MiB are free.`,
-    'Make room for Docker first.',
-  );
-};

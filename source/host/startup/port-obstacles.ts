@@ -57,7 +57,7 @@ const CHECKED_ERRORS =
 /** Returns a possible obstacle if weave's last start failed with an error that no other check covers. */
 export const lastFailureObstacle = ({ unit, lastLine }: HostFacts): Obstacle | null => {
   const hasFailed = unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
-  const isFatal = lastLine !== null && /^(?:FATA|ERROR:|docker: |unable to )|Aborting/.test(lastLine);
+  const isFatal = lastLine !== null && /^(?:FATA|panic: |ERROR:|docker: |unable to )|Aborting/.test(lastLine);
   if (!hasFailed || !isFatal || CHECKED_ERRORS.test(lastLine)) return null;
   // Remove the timestamp, or each failed start would count as a new warning.
   const error = lastLine.replace(/^FATA: [\d/]+ [\d:.]+ /, '');
@@ -66,3 +66,7 @@ export const lastFailureObstacle = ({ unit, lastLine }: HostFacts): Obstacle | n
     'It will fail again unless that is fixed.',
   );
 };
+
+/** Whether the router itself has exited at its last start, for a cause that may lie in its data. */
+export const hasRouterDied = (facts: HostFacts): boolean =>
+  lastFailureObstacle(facts) !== null && /^(?:FATA|panic: )/.test(facts.lastLine ?? '');

@@ -1,4 +1,4 @@
-# Reads the facts of a host that weave doesn't report. Changes nothing. Runs on dash, bash and busybox.
+# Reads the facts of a host that weave doesn't report. Changes nothing for good. Runs on dash, bash and busybox.
 #
 # Arguments: 1 unit               4 machine id file       7 state folder
 #            2 environment file   5 boot id file          8 salt for digests; without one there are no digests
@@ -10,11 +10,13 @@
 #              attached  the restart policies of the containers, and what `weave ps` sees
 #              names     all names that this peer has in weaveDNS, and the host names of the containers
 #              starts    the images, the disk and the ports in use
+#              trial     whether the weave script works, by running it
 #              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
 #              upgrade, packages  see probe-upgrade.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
 #            for a path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
+#            `--write PATH` tries a write beside that file.
 #            Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
@@ -61,16 +63,18 @@ exec 2>/dev/null </dev/null
 . ./probe/start.sh
 . ./probe/network.sh
 . ./probe/bridge.sh
+. ./probe/trial.sh
 . ./probe/inspect.sh
 
 # Read the pairs of options. The triples stay in "$@".
-more_env_files= more_unit_files= needs= backups_of=
+more_env_files= more_unit_files= needs= backups_of= writes=
 while :; do
   case $1 in
   # One path on each line. The `?` tells emit_env_files to put the root folder of a demo host in front.
   --environment) more_env_files="$more_env_files?$2$nl" ;;
   --unit-file) more_unit_files="$more_unit_files $2" ;;
   --backups) backups_of=$2 ;;
+  --write) writes=$writes$2$nl ;;
   --needs) needs="$needs $2" ;;
   *) break ;;
   esac
@@ -90,6 +94,9 @@ emit_account() {
   else
     emit sudo no
     emit sudo-said "$error"
+    # sudo asks for a password even if it would refuse the command. Its list is free once any command needs none.
+    is_for_change && allowed=$($timeout sudo -n -l) || return
+    case $allowed in *[\):,]' ALL'* | */sh | */sh[,"$nl"]*) ;; *) emit sudo-limited yes ;; esac
   fi
 }
 
@@ -183,6 +190,7 @@ main() {
   # If the unit or the container has failed, look for the cause.
   if shows_failure "$unit_state" || shows_failure "$state"; then emit_failure_log; fi
   if wants launch || wants starts || has_unit_failed; then emit_ports_in_use; fi
+  emit_shortages
   emit_bridge
   emit_tombstones
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do

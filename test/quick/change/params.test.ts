@@ -119,6 +119,6 @@ it('a procedure made of the shared blocks records its arguments before its first
     'stop:h2: h2',
     'start:h2: h2',
     'traffic:h2: ',
-    'summary: ',
+    'summary: h1 h2',
   ]);
 });

@@ -646,6 +646,27 @@ const problems: Readonly<Record<string, ClusterView>> = {
     { start: startFacts({ docker: { version: '28.5.2', oldestApi: '1.24' } }) },
     {},
   ),
+  'no-new-containers: a full /run': files(
+    {},
+    { start: startFacts({ shortages: [{ of: 'space', folder: '/run' }] }) },
+    {},
+  ),
+  "no-new-containers: Docker's rules are gone": files(
+    {},
+    { start: startFacts({ lacksDockerRules: true }) },
+    {},
+  ),
+  'unit-failed: a damaged database': isDown({
+    ...stoppedHost,
+    unit: known(unitFacts({ active: 'failed', result: 'exit-code' })),
+    lastLine:
+      'FATA: 2026/11/22 12:11:20.583074 [boltDB] Unable to open /weavedb/weavedata.db: invalid database',
+  }),
+  'unit-failed: the router runs on': files(
+    {},
+    { unit: known(unitFacts({ active: 'failed', result: 'timeout' })) },
+    {},
+  ),
   'file-misread: a byte order mark': files(
     {},
     {

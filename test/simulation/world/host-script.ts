@@ -126,6 +126,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
     const all = new Set([`weave:${scriptVersion}`, `weaveexec:${scriptVersion}`, ...pulled]);
     out += flag('images-known', true) + is('image', [...all].join('\n'));
   }
+  if (deep.includes('trial') && machine.dockerRuns) out += is('trial', 'docker-bridge-ip 0');
   if (/launch|starts/.test(deep)) out += flag('ports-known', true) + is('port-in-use', 'tcp 0016 00000000');
   if (deep.includes('ssh')) out += is('ssh-connection', `10.9.0.1 50000 ${login ?? machine.host.address} 22`);
   if (/starts|upgrade/.test(deep)) out += is('iptables', 'iptables v1.8.9 (nf_tables)');

@@ -19,6 +19,7 @@ const USUAL = [
   'id',
   'openssl',
   'printf',
+  'rm',
   'sed',
   'sh',
   'sha256sum',

@@ -76,6 +76,7 @@ export const byHand: readonly Work[] = [
   { name: 'mend SSH', says: /^Check the routes and the VPN/, work: ({ clock }) => clock.sleep(MUTE_LASTS) },
   mending('set the clock', /Fix time synchronization/, 'wrong clock'),
   mending('delete the route', /^Delete the route/, 'route into the range'),
+  mending('make room', /^Free some space/, 'full /run'),
   mending('disable the other unit', /^Disable one of them/, 'second unit'),
   mending('wait longer', /^To wait longer/, 'slow Docker'),
   mending('lower the load', /^Check load and memory/, 'high load'),

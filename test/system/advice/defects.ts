@@ -33,6 +33,7 @@ const defects = {
     probe: (text) => text.replace(/(?<== clock-ms )\d+/, (time) => `${Number(time) + 120_000}`),
   },
   'route into the range': { probe: withField('route 10.40.0.0/16 dev tun0') },
+  'full /run': { probe: withField('short-of space /run') },
   'second unit': { probe: withField('other-unit weave-old.service') },
   'slow Docker': { probe: withField('timed-out docker') },
   'high load': {},

@@ -83,10 +83,10 @@ function copyIssue(
     const fileToCopy = source.facts.file;
     if (fileToCopy.state === 'missing') return msg`${hostRef(from)} has no ${fileToCopy.path} to copy.`;
     // The source is only read, so it need not be writable.
-    sourceIssue = whyNotEditable(from, { ...fileToCopy, writable: true });
+    sourceIssue = whyNotEditable(context, from, { ...fileToCopy, writable: true });
   }
   // The target is replaced, so its content is no obstacle.
-  const targetIssue = whyNotEditable(id, { ...targetFile, obstacle: null });
+  const targetIssue = whyNotEditable(context, id, { ...targetFile, obstacle: null });
   return mergeIssues([sourceIssue, targetIssue]);
 }
 

@@ -41,7 +41,7 @@ export const noSettingLost = (ids: readonly HostAddress[]): Check =>
       const lostSettings = [...sharedFileSettings(context, id)].filter(
         ([name, value]) => kept.get(name) !== value,
       );
-      if (lostSettings.length === 0) return whyNotEditable(id, file);
+      if (lostSettings.length === 0) return whyNotEditable(context, id, file);
       const content = file.content?.reveal();
       const names = lostSettings
         .map(([name]) => clean(redactSettingName(name, undefined, content), 80))

@@ -1,6 +1,7 @@
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findMoves } from '../../../cluster/members/moves.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { hasRouterDied } from '../../../host/startup/port-obstacles.ts';
 import { unitName } from '../../../remote/unit.ts';
 import { block, type CheckContext, type CheckIssue, isOnlyPlanned, withCommands } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -19,7 +20,12 @@ export const describeMove = ({ view }: CheckContext, id: HostAddress): Message |
  */
 export const startFirst = (context: CheckContext, id: HostAddress, because: Message): CheckIssue => {
   const unit = lookUpHost(context, id).state?.peer.unit ?? 'weave.service';
+  const { facts } = lookUpHost(context, id);
+  const reset =
+    facts && hasRouterDied(facts)
+      ? msg` If its data is damaged: ${consoleCommand('reset', hostRef(id))}.`
+      : '';
   if (isOnlyPlanned(context))
-    return msg`${because} Start it first: ${consoleCommand('restart', hostRef(id))}.`;
+    return msg`${because} Start it first: ${consoleCommand('restart', hostRef(id))}.${reset}`;
   return withCommands(block(msg`${because} Start it first.`), id, [`systemctl start ${unitName(unit)}`]);
 };

@@ -46,6 +46,7 @@ import {
   UNKNOWN_HOST,
   unreadableHostIssue,
 } from '../host-lookup.ts';
+import { whyNotRoot } from '../hosts.ts';
 
 // Checks of PEERS, the list in each host's environment file of the peers that weave connects to when it starts.
 // A check returns null if it passes. A plan can run a `predictable` check on the predicted result of earlier steps.
@@ -188,13 +189,15 @@ export const listsOtherPeers = (id: HostAddress, others: readonly HostAddress[])
 
 /** Returns why a file can't be edited, or null if it can. */
 export const whyNotEditable = (
+  context: CheckContext,
   id: HostAddress,
   { path, state, obstacle, writable }: FileState,
 ): CheckIssue => {
+  const { facts } = lookUpHost(context, id);
+  const notRoot = facts && (state === 'unreadable' || !writable) ? whyNotRoot(id, facts) : null;
+  if (notRoot !== null) return notRoot;
   if (state === 'unreadable')
-    return inconclusive(
-      msg`${path} on ${hostRef(id)} can't be read: this account needs sudo, or it is not a text file.`,
-    );
+    return inconclusive(msg`${path} on ${hostRef(id)} can't be read, or is not a text file.`);
   if (obstacle !== null) return msg`${path} on ${hostRef(id)} ${obstacle}. Edit it by hand.`;
   return writable ? null : msg`${path} on ${hostRef(id)} can't be written. Is its folder read-only?`;
 };
@@ -208,7 +211,7 @@ export const peerListEditable = (id: HostAddress, isAlone = false): Check =>
       const { file } = host.facts;
       if (file.state !== 'unreadable' && file.peers === null && !isAlone)
         return msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`;
-      return whyNotEditable(id, file);
+      return whyNotEditable(context, id, file);
     }),
   );
 
@@ -221,7 +224,7 @@ export const allPeerListsEditable = (ids: readonly HostAddress[]): Check =>
     mergeIssues(
       presentPeers(context, ids).map((id) => {
         const file = lookUpHost(context, id).facts?.file;
-        return file?.peers ? whyNotEditable(id, file) : null;
+        return file?.peers ? whyNotEditable(context, id, file) : null;
       }),
     ),
   );

@@ -4,7 +4,9 @@ import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { hasStaleRing, isProvenConflict } from '../../../cluster/ipam/ring-conflicts.ts';
 import { hasStaleData } from '../../../cluster/members/removed-peers.ts';
+import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { hasRouterDied, lastFailureObstacle } from '../../../host/startup/port-obstacles.ts';
 import { countOwnedAddresses, ringEntries } from '../../../weave/peer-report.ts';
 import { describeRingDisagreement, sameRing } from '../addresses/addresses.ts';
 import { maxReportedAddressCount } from '../addresses/addresses-at-restart.ts';
@@ -193,9 +195,17 @@ const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Reset
   return warn(msg`${words} Accept only if it is not.`);
 };
 
+const warnOfRepairByReset = (id: HostAddress, facts: HostFacts): CheckIssue => {
+  const failure = lastFailureObstacle(facts)?.because(hostRef(id)) ?? '';
+  return warn(
+    msg`${failure} A reset helps only if its data is the cause. It then gets its addresses back from the other peers.`,
+  );
+};
+
 /**
  * Checks that the host's weave data is stale, so that a reset deletes nothing that the other peers rely on. If weave
- * there doesn't answer, the check passes only if the others say that the host owns no addresses.
+ * there doesn't answer, the check passes only if the others say that the host owns no addresses, or if weave dies at
+ * its start.
  */
 export const dataIsStale = (target: ResetTarget): Check =>
   mandatoryCheck('minority', msg`The data of ${hostRef(target.id)} is stale`, (context) => {
@@ -208,7 +218,9 @@ export const dataIsStale = (target: ResetTarget): Check =>
     if (ownedCount === null) return possibleOwnerIssue(context, target);
     if (ownedCount === 0) return null;
     const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
-    if (lookUpHost(context, id).facts !== null) return startFirst(context, id, because);
+    const { facts } = lookUpHost(context, id);
+    if (facts && target.member && hasRouterDied(facts)) return warnOfRepairByReset(id, facts);
+    if (facts !== null) return startFirst(context, id, because);
     return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
   });
 

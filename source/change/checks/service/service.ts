@@ -2,6 +2,7 @@ import { endSentence } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { startsAtBoot, type UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { isHalfStarted } from '../../../host/peer-state.ts';
 import { FORK_SINCE, isOlderVersion } from '../../../host/release.ts';
 import { ADOPT_COMMAND } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchOption, launchVariable } from '../../../host/startup/startup.ts';
@@ -157,7 +158,8 @@ export const managedBySystemd = (id: HostAddress): Check => {
     const isUnitDown = active === 'inactive' || active === 'failed';
     if (container !== 'running' || !isUnitDown)
       return msg`The unit of ${hostRef(id)} is ${active}, the container ${container}. Wait until that ends.`;
-    // Weave runs while its unit is down. Only these two setups lead to that without a start by hand.
+    // Weave runs while its unit is down. Only a failed start and two setups lead to that without a start by hand.
+    if (isHalfStarted(lookUpHost(context, id))) return null;
     if (endsAfterLaunch(context, id) || restartsByDocker(context, id)) return null;
     // Without a unit, another check says what to do.
     if (lookUpHost(context, id).unit?.load === 'not-found') return null;

@@ -6,11 +6,12 @@ import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
 import { copiedApiObstacle, dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../host/startup/docker-update.ts';
 import { fileObstacle } from '../../../host/startup/file-obstacles.ts';
-import { diskObstacle, imageObstacle, scriptObstacle } from '../../../host/startup/install-obstacles.ts';
+import { imageObstacle, scriptObstacle } from '../../../host/startup/install-obstacles.ts';
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import { iptablesObstacle, nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
@@ -124,7 +125,7 @@ const acceptsSettings = obstacleCheck('settings-valid', 'Weave takes its options
 const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObstacle(facts));
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
 const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
-const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', diskObstacle);
+const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', roomObstacle);
 const portsFree = obstacleCheck('ports-free', 'No other program has a port of weave', portObstacle);
 const noFailureKnown = obstacleCheck(
   'last-start',
@@ -156,12 +157,19 @@ const peerListResolves = obstacleCheck(
   },
 );
 
-/** Checks that the host's Docker works with its weave version. `weave reset` needs that as much as a start does. */
-export const dockerCompatible = (id: HostAddress): Check => ({
-  ...dockerFitsWeave([id]),
-  // The usual facts are enough here, without those of `starts`.
-  reads: readsOn([id]),
+/** Checks by a trial that the weave script runs on these hosts. A full disk has a check of its own, with better advice. */
+export const scriptWorks = (ids: readonly HostAddress[]): Check => ({
+  ...obstacleCheck('trial', 'A trial of the weave script passes', (facts) =>
+    roomObstacle(facts) ? null : trialObstacle(facts),
+  )(ids),
+  reads: readsOn(ids, 'trial'),
 });
+
+/** Returns the checks that `weave reset` can run on the host. The usual facts are enough, without those of `starts`. */
+export const willReset = (id: HostAddress): readonly Check[] => [
+  ...[dockerFitsWeave([id]), hasDiskSpace([id])].map((one) => ({ ...one, reads: readsOn([id]) })),
+  warningsAs('pass', scriptWorks([id])),
+];
 
 /**
  * Returns the checks that apply to any weave version. `routeCheck` is `noRouteOverlaps`, whose warnings the caller may
@@ -187,6 +195,7 @@ const installedVersionStarts = (ids: readonly HostAddress[]): readonly Check[] =
 export const willStart = (ids: readonly HostAddress[]): readonly Check[] => [
   ...installedVersionStarts(ids),
   noFailureKnown(ids),
+  scriptWorks(ids),
   ...hostAllowsStart(ids, warningsAs('block', noRouteOverlaps(ids))),
 ];
 
@@ -252,6 +261,7 @@ export const willStartWithCopy = (
   usesHostIptables(ids, copySource),
   portsFree(ids, copySource),
   hasDiskSpace(ids),
+  scriptWorks(ids),
   warningsAs('block', noRouteOverlaps(ids, copySource)),
   systemdReadsCopiedFile(ids, copySource),
 ];

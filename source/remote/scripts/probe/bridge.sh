@@ -55,10 +55,23 @@ emit_firewall() {
   text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
-  if [ -n "$text" ]; then printf '%s\n' "$text"; else emit_unknown firewall failed awk; fi
+  [ -n "$text" ] || { emit_unknown firewall failed awk; return; }
+  case $text in
+  no-docker-rules*) text=${text#*"$nl"}; if docker_writes_rules; then emit firewall-lacks-docker yes; fi ;;
+  esac
+  printf '%s\n' "$text"
 }
 
-# ask_router PATH: asks weave's control port. A host without curl uses the one in weave's image.
+# Whether Docker's daemon is known to manage iptables, by its arguments and its config.
+docker_writes_rules() {
+  read_first_line "$root/run/docker.pid" && daemon=$(tr '\0' ' ' <"$root/proc/$line/cmdline") || return 1
+  case $daemon in *--iptables=[fF0]*) return 1 ;; esac
+  daemon_config=$root/etc/docker/daemon.json
+  case $daemon in *--config-file[=\ ]*) daemon_config=${daemon##*--config-file?}; daemon_config=${daemon_config%% *} ;; esac
+  ! $sudo grep -qE '"iptables" *: *false' "$daemon_config"
+}
+
+# ask_router PATH: asks weave's control address, which it leaves in $value. A host without curl uses the one in weave's image.
 ask_router() {
   running_option http-addr
   case $value in '') value=127.0.0.1:6784 ;; :*) value=127.0.0.1$value ;; esac

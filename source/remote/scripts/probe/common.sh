@@ -11,6 +11,9 @@ root=
 peers=
 # Weave's password, to keep it out of log lines.
 password=
+# All values that were removed from the unit and its files, one on each line. $has_unread_file is set if more may exist.
+secrets= has_unread_file=
+scrub_awk=$(cat ./probe/scrub.awk)
 # The awk functions that remove secrets. read-host.ts supplies those in $AWK_PATTERNS.
 redact_awk=$(cat ./probe/redact.awk)
 redact_awk=$AWK_PATTERNS$nl$redact_awk$nl
@@ -91,7 +94,10 @@ emit() {
 }
 
 # emit_unknown FIELD WORD [DATA]: prints why a fact is unknown. host/reasons.ts has the text for each word.
-emit_unknown() { printf '! %s %s\n' "$1" "$2${3:+ $3}"; }
+emit_unknown() {
+  case "$1 $2" in 'environment missing') ;; 'environment '*) has_unread_file=yes ;; esac
+  printf '! %s %s\n' "$1" "$2${3:+ $3}"
+}
 
 # emit_exact FIELD TEXT: prints a text so that no byte is lost. One that isn't ASCII travels as hex, in FIELD-hex.
 emit_exact() {
@@ -110,11 +116,34 @@ hash_file() { digest=$($sudo $sha256 "$1"); digest=${digest#\\}; digest=${digest
 emit_secret() {
   name=${2%% *} value=${2#* }
   case $name in WEAVE_PASSWORD | --password) password=$value ;; esac
+  secrets=$secrets$value$nl
   # This value stays hidden, so tell separately that it gives weave's container a version of Docker's API.
   case $2 in 'WEAVE_DOCKER_ARGS '*DOCKER_API_VERSION*) emit api-passed yes ;; esac
   [ -n "$salt" ] && [ -n "$value" ] || return 0
   hash_text "$value"
   emit "$1" "$name $digest"
+}
+
+# Whether a line is an error of weave's router, of the weave script's curl, or of Docker. Others may be a site's own.
+is_from_known_program() {
+  case $1 in
+  'FATA: '????/??/??' '* | 'ERRO: '????/??/??' '* | 'panic: '* | 'curl: ('* | 'docker: '* | 'Error response from daemon: '*) ;;
+  *) return 1 ;;
+  esac
+}
+
+# emit_error FIELD LINE: prints an error. That of a known program goes into FIELD-scrubbed, without its secrets, if all
+# of them are known. The console then shows it whole.
+emit_error() {
+  [ -n "$2" ] || return 0
+  # The container may still have a password that the files no longer have. $config comes from container.sh.
+  if is_from_known_program "$2" && [ -z "$has_unread_file" ] && scrubbed=$({
+    printf '%s\n%s' "$2" "$secrets"
+    printf '%s\n' "$config" |
+      sed -n -E -e '/^- --?(password|token)$/{n;s/^- //p;}' -e 's/^(- --?(password|token)|[A-Z_]*(PASS|TOKEN|SECRET)[A-Z_]*)=//p'
+  } | awk "$scrub_awk") && [ -n "$scrubbed" ]; then emit "$1-scrubbed" "$scrubbed"; return; fi
+  # Without a password the pattern is a newline, which no line has.
+  case $2 in *"${password:-$nl}"*) ;; *) emit "$1" "$2" ;; esac
 }
 
 # can_access r|w PATH: whether the path is readable or writable. It uses the shell's builtin `test` even with sudo:

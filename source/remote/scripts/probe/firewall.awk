@@ -5,7 +5,8 @@
 # Variables: proc, the path of /proc; range, weave's address range; port, weave's port;
 #            dns, the ADDRESS:PORT of weaveDNS, which containers reach over the interface docker_bridge.
 # Input:     the output of probe/rules.sh.
-# Output:    firewall VERDICT                        on connections between containers
+# Output:    no-docker-rules                         as the first line, if a table of iptables lacks Docker's rules
+#            firewall VERDICT                        on connections between containers
 #            firewall-drops-dns LINK PORT VERDICT    if INPUT drops lookups
 #            firewall-dns-address ADDRESS            where the dropped lookups were going
 #            firewall-drops-link tcp|udp VERDICT     if INPUT drops connections from other peers
@@ -47,6 +48,9 @@ $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 # A line such as `*filter` begins a table.
 /^\*/ { table = substr($1, 2) }
 
+/^-A .* -j DOCKER/ { has_docker_rules[table] = 1 }
+filter ~ / docker-bridges$/ { has_docker_rules["filter"] = has_docker_rules["nat"] = 1 }
+
 # Stage 2: skip lines that change in normal operation, to keep the checksum stable. These are comments, and what Docker
 # edits when a container starts: NAT, its own chains, and its PREROUTING rule for the container's address.
 /^#/ { next }
@@ -84,6 +88,7 @@ tolower($0) ~ /[ \t](drop|reject)([ ;]|$)/ && !/ -i docker0 .*(--dport 678[34]|-
 
 END {
   if (!is_input_complete || unfinished != "") { print "! firewall failed iptables-save"; exit }
+  if (!has_docker_rules["filter"] || !has_docker_rules["nat"]) print "no-docker-rules"
   # Without this setting, packets that stay on a bridge never meet iptables.
   getline is_bridge_filtered < (proc "/sys/net/bridge/bridge-nf-call-iptables")
   print is_bridge_filtered | digest

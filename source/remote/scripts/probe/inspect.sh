@@ -83,16 +83,15 @@ emit_ssh_connection() {
 }
 
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that
-# optional group of facts. The emit_ functions for images, disks and iptables are in start.sh.
+# optional group of facts. The emit_ functions for images and iptables are in start.sh.
 inspect() {
   emit_fence_state
   emit_unit_files
   if wants launch; then emit_launch; fi
   if wants ssh; then emit_ssh_connection; fi
-  if [ -n "$will_start" ]; then
-    emit_images &
-    emit_disks
-  fi
+  if [ -n "$will_start" ]; then emit_images & fi
+  if wants trial; then emit_weave_trial & fi
+  emit_write_trials
   if wants starts || wants upgrade; then emit_iptables; fi
   # These two are in probe-upgrade.sh.
   if wants upgrade; then emit_upgrade; fi

@@ -60,19 +60,10 @@ would_pull() (
   case $nl$(list_images)$nl in *"$nl$wanted$nl"* | *"${nl}docker.io/$wanted$nl"*) return 1 ;; esac
 )
 
-# emit_free_space FOLDER: prints the free KiB of its file system.
-emit_free_space() {
-  table=$($sudo $timeout df -Pk "$1") || { emit disk "unknown $1"; return; }
-  measured_folder=$1
-  # The fourth column of df's last line is the free space.
-  set -- ${table##*"$nl"}
-  emit disk "$4 $measured_folder"
-}
-
-# Prints the free space where Docker keeps its data.
-emit_disks() {
+# Prints the folders in which Docker keeps its data, one on each line.
+list_docker_folders() {
   info=$($docker info --format '{{.DockerRootDir}}{{println}}{{.DriverStatus}}')
-  case $info in /*) emit_free_space "${info%%"$nl"*}" ;; *) emit_free_space /var/lib ;; esac
+  case $info in /*) echo "${info%%"$nl"*}" ;; *) echo /var/lib ;; esac
   # With the containerd image store, images and containers are in containerd's folder. Volumes stay in Docker's.
   case $info in *io.containerd.snapshotter*) ;; *) return ;; esac
 
@@ -81,7 +72,49 @@ emit_disks() {
   folder=$root${folder:-/var/lib/containerd}
   path_exists "$folder"
   # 1 means that the folder is certainly missing.
-  if [ $? != 1 ]; then emit_free_space "$folder"; fi
+  if [ $? != 1 ]; then echo "$folder"; fi
+}
+
+# emit_disk FOLDER LEAST-KIB: sets $free_kib, and prints whether a new container would lack space or inodes there.
+emit_disk() {
+  free_kib=unknown folder=$1 least=$2
+  table=$($sudo $timeout df -Pk "$folder") || return
+  # The fourth column of df's last line is what is free, and the second the total.
+  set -- ${table##*"$nl"}
+  free_kib=$4
+  if [ "$4" -lt "$least" ]; then emit short-of "space $folder"; fi
+  table=$($sudo $timeout df -Pi "$folder")
+  set -- ${table##*"$nl"}
+  # A file system that makes its inodes as it needs them has a total of 0.
+  if [ "$2" -gt 0 ] && [ "$4" -lt $least_inodes ]; then emit short-of "inodes $folder"; fi
+}
+
+# What a few new containers need. They are small, so only a full disk counts.
+least_docker_kib=16384 least_run_kib=512 least_inodes=64
+
+# Whether /run or a disk of Docker may be full. `docker info` is too slow for every poll, so this looks at the usual
+# places, and at the root and the volume of weave's container.
+may_be_short() {
+  pid=${state#*'"Pid":'}
+  pid=${pid%%[!0-9]*}
+  # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
+  set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$root/var/lib/docker" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
+  while [ $# -ge 4 ]; do
+    if [ $(($1 * ($2 / 512) / 2)) -lt $least_docker_kib ] || { [ "$4" -gt 0 ] && [ "$3" -lt $least_inodes ]; }; then return 0; fi
+    shift 4
+  done
+  return 1
+}
+
+# Prints which of the file systems that a new container needs are full. For a start, it also prints Docker's free space.
+emit_shortages() {
+  [ -n "$will_start" ] || may_be_short || return
+  emit_disk "$root/run" $least_run_kib
+  has docker || return
+  list_docker_folders | while IFS= read -r docker_folder; do
+    emit_disk "$docker_folder" $least_docker_kib
+    if [ -n "$will_start" ]; then emit disk "$free_kib $docker_folder"; fi
+  done
 }
 
 # Prints why weave failed, from the unit's journal and the container's log:
@@ -105,7 +138,11 @@ emit_failure_log() {
     # General hints that Docker and weave print after the real error.
     *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
     # The cause is then the last line of the container's log.
-    'The weave container has died'*) last=${logs:-$line}; last=${last##*"$nl"} ;;
+    'The weave container has died'*) 
+      # After a panic, the last line is only the end of a stack trace.
+      last=$(printf '%s\n' "$logs" | sed -n '/^panic: /{p;q;}')
+      last=${last:-${logs:-$line}}
+      last=${last##*"$nl"} ;;
     # A warning that didn't stop the start.
     *', ignoring'*) ;;
     *' timed out'*) last=$line ;;
@@ -115,9 +152,7 @@ emit_failure_log() {
     esac
   done
   unset IFS
-
-  # Never print a line that holds the password. Without a password the pattern is a newline, which no line has.
-  case $last in '' | *"${password:-$nl}"*) ;; *) emit last-line "$last" ;; esac
+  emit_error last-line "$last"
 }
 
 # Prints the ports and addresses on which programs wait for connections or datagrams, in hex.

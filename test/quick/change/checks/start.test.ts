@@ -3,7 +3,7 @@ import { type CheckContext, runChecks } from '../../../../source/change/checks/c
 import { launchesLikeSource } from '../../../../source/change/checks/config/unit-files.ts';
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
-import { stepDiff } from '../../../../source/change/steps/step.ts';
+import { commandOf, stepDiff } from '../../../../source/change/steps/step.ts';
 import type { FileFlaw, StartFacts } from '../../../../source/host/host-facts.ts';
 import { withCopiedFiles } from '../../../../source/host/startup/copied-files.ts';
 import { dockerObstacle, dockerSpecificVariables } from '../../../../source/host/startup/docker-obstacles.ts';
@@ -70,7 +70,8 @@ it.each<[string, string, Given]>([
   ['a value in Latin-1', 'file-read !', flaw('not-utf-8', '')],
   ['no script', 'script', start({ missingScript: '/usr/local/bin/weave' })],
   ['no image', 'images', start({ images: ['weaveexec:2.8.1'] })],
-  ['a full disk', 'disk', start({ disk: { folder: '/var/lib/docker', freeKib: 0 } })],
+  ['a full disk', 'disk', start({ shortages: [{ of: 'space', folder: '/var/lib/docker' }] })],
+  ['no inodes', 'disk', start({ shortages: [{ of: 'inodes', folder: '/run' }] })],
 ])('%s blocks the plan, the stop, the reset and the start', (_, id, h2) => {
   for (const change of [restart, all, reset]) {
     const on = change === all ? `:${host('h2')}` : '';
@@ -78,6 +79,69 @@ it.each<[string, string, Given]>([
       expect(issues(change, step, world({ h2 }))).toContain(`block ${id}`);
   }
   expect(issues(reset, 'wipe', world({ h2 }))).toContain(`block ${id}`);
+});
+
+const failedTrial = start({ trial: { kind: 'failed', command: 'weave status', error: 'docker: quux' } });
+
+it.each<[string, Procedure, string]>([
+  ['restart', restart, 'stop'],
+  ['restart --all', all, `stop:${host('h2')}`],
+  ['reset', reset, 'stop'],
+  ['remove', changeOf('remove-peer', five, 'h2'), 'disable'],
+  ['restart --together', changeOf('restart-together', five, null), 'restart'],
+])('a failed trial blocks the plan of %s, and its first harmful step', (_, change, step) => {
+  for (const id of ['preflight', step])
+    expect(issues(change, id, world({ h2: failedTrial }))).toContain('block trial');
+  expect(said(change, 'trial', { h2: failedTrial })).toContain('“docker: quux”');
+});
+
+it.each<[string, StartFacts['trial'], string]>([
+  ['the router was asked', { kind: 'passed', hasAskedRouter: true }, ''],
+  ['it could not be asked', { kind: 'passed', hasAskedRouter: false }, 'warn trial'],
+  ['it gave no answer', { kind: 'timed-out', command: 'weave status' }, 'block trial'],
+])("a proxy in Docker's client config, where %s", (_, trial, expected) => {
+  const h2 = start({ trial, clientProxy: '/root/.docker/config.json' });
+  expect(issues(restart, 'preflight', world({ h2 })).match(/\w+ trial/)?.[0] ?? '').toBe(expected);
+  if (expected) expect(said(restart, 'trial', { h2 })).toContain('config.json');
+});
+
+it.each([
+  ['the file that changes', '/etc/sysconfig/weave', true],
+  ['another file', '/etc/other', false],
+])('a failed trial write beside %s', (_, path, isBlocked) => {
+  const h3 = start({ writeErrors: [{ path, error: 'No space left on device' }] });
+  const found = issues(changeOf('remove-peer', five, 'h2'), 'preflight', world({ h3 }));
+  expect(found.includes('block write-trial')).toBe(isBlocked);
+});
+
+it('runs no trial for a read-only console', () => {
+  const remove = changeOf('remove-peer', five, 'h2');
+  const asked = (isReadOnly: boolean) =>
+    five
+      .flatMap((name) => remove.readHost(host(name), { isReadOnly }).args)
+      .join(' ')
+      .match(/trial|--write/g);
+  expect([new Set(asked(false)), asked(true)]).toEqual([new Set(['trial', '--write']), null]);
+});
+
+it.each([
+  ['a start that has failed after the launch', 'failed', 'weave-restart'],
+  ['a stop', 'inactive', 'unit-start'],
+])('the start cleans up after %s only', (_, active, command) => {
+  const container = known(containerFacts({ status: active === 'failed' ? 'running' : 'exited' }));
+  const context = world({ h2: { unit: unitOf({ active }), container } });
+  expect(commandOf(stepOf(restart, 'start'))?.command(context)?.name).toBe(command);
+});
+
+it.each([
+  ['the router has exited', 'FATA: 2026/01/02 03:04:05 invalid database', 'warn minority'],
+  ['Docker has failed', 'docker: no space left on device', 'block minority'],
+])('the reset of a peer that owns addresses, after %s', (_, lastLine, expected) => {
+  const context = worldAt('18-golden-add/0-before')({
+    hosts: { h2: { ...failed, lastLine } },
+    reports: { h2: 'refused' },
+  });
+  expect(issues(reset, 'preflight', context)).toContain(expected);
 });
 
 const modern = { scriptVersion: known('2.9.0') };

@@ -305,9 +305,15 @@ it.each<Record<string, string>>([{ WEAVE_PORT: '6790' }, { WEAVE_PORT: '1', PEER
 
 it('reads from each host only what the step needs', () => {
   const asked = (name: string, step?: string) => readArguments(add, host(name), step).slice(9);
-  expect(asked('h1', 'preflight')).toEqual([host('h6'), host('h6'), '6783']);
+  expect(asked('h1', 'preflight')).toEqual([
+    '--write',
+    '/etc/sysconfig/weave',
+    host('h6'),
+    host('h6'),
+    '6783',
+  ]);
   expect([asked('h6').length, asked('h6', 'launch').length, asked('h1', 'write-file').length]).toEqual([
-    18, 0, 0,
+    22, 0, 0,
   ]);
 });
 

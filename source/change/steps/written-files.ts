@@ -1,0 +1,88 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { formatLine, renderLines } from '../../base/text/render.ts';
+import { displayPath } from '../../host/files/unit-directives.ts';
+import { type Check, type CheckContext, checkOn, mergeIssues, onlyInPlan } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
+import { endState } from '../saved-state.ts';
+import type { StepPlanner } from './look-ahead.ts';
+import { alsoSaving, commandOf, FINAL_CHECK_ID, type Step } from './step.ts';
+
+// What all changes do about the files that their steps write: try a write beforehand, and read them again at the end.
+
+const fileSteps = (steps: readonly Step[]) =>
+  steps.flatMap((step) => {
+    const file = commandOf(step)?.file;
+    return file && step.on !== null ? { step, on: step.on, file } : [];
+  });
+
+/** Checks by a trial that the files which these steps will replace can be written. */
+export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner): Check {
+  const reads = fileSteps(steps).flatMap(({ on, file }) =>
+    file.diff ? { host: on, writes: file.path } : [],
+  );
+  return onlyInPlan(
+    checkOn(reads, 'write-trial', 'The files that change can be written', (now) => {
+      if (reads.every(({ host }) => !lookUpHost(now, host).facts?.start.writeErrors)) return null;
+      const { steps: planned, context } = planSteps(now);
+      const issues = fileSteps(planned).map(({ on, file }) => {
+        const failure = lookUpHost(now, on).facts?.start.writeErrors?.find(({ path }) => path === file.path);
+        if (failure === undefined || file.diff?.(context)?.lines.length === 0) return null;
+        const error = failure.error || 'it ran out of time';
+        return msg`${displayPath(file.path)} on ${hostRef(on)} can't be replaced. A trial write beside it failed: “${error}”. Fix that first.`;
+      });
+      return mergeIssues(issues);
+    }),
+  );
+}
+
+type FileStep = ReturnType<typeof fileSteps>[number];
+
+const fileChecks = ({ step }: FileStep): readonly Check[] =>
+  step.postconditions.filter(({ predictable }) => predictable);
+
+const addedLines = ({ file }: FileStep, context: CheckContext): readonly string[] =>
+  (file.diff?.(context)?.lines ?? []).flatMap((line) => (line.startsWith('+ ') ? line.slice(2) : []));
+
+/** Says which of these edits somebody has undone, and how to make them last. */
+function describeUndoneEdits(edits: readonly FileStep[], context: CheckContext): readonly Message[] {
+  const made = edits.filter(
+    ({ step, on }) => !context.wasSkipped?.(step.id) && lookUpHost(context, on).facts,
+  );
+  const undone = made.filter((edit) => fileChecks(edit).some(({ run }) => run(context).level === 'block'));
+  if (undone.length === 0) return [];
+  const intact = made.find(({ on }) => undone.every((edit) => edit.on !== on));
+  return [
+    ...groupsBy(undone, ({ file }) => file.path).map((same) => {
+      const lines = addedLines(same[0], context);
+      const hosts = listHosts(same.map(({ on }) => on));
+      const fact = msg`Somebody has undone the edit of ${displayPath(same[0].file.path)} on ${hosts}.`;
+      return lines.length === 0
+        ? msg`${fact} If a config manager writes that file, it must get the same edit.`
+        : msg`${fact} If a config manager writes that file, it must get this:${commandLines(lines)}`;
+    }),
+    intact
+      ? msg`Then copy the file again: ${consoleCommand('sync', hostRef(intact.on))}`
+      : 'Then run this change again.',
+  ];
+}
+
+/** Makes the final check read every file that the steps have written, and save which were put back since. */
+export function withFinalReadOfFiles(steps: readonly Step[]): readonly Step[] {
+  const lastByFile = new Map(fileSteps(steps).map((edit) => [`${edit.on} ${edit.file.path}`, edit]));
+  const edits = [...lastByFile.values()].filter(({ file }) => file.diff);
+  if (edits.length === 0) return steps;
+  const reads = edits.flatMap(fileChecks).flatMap((check) => check.reads ?? []);
+  const save = (context: CheckContext) => {
+    const undoneEdits = describeUndoneEdits(edits, context).flatMap((text) =>
+      renderLines(text, { clusterOptions: context.view.naming }).map(formatLine),
+    );
+    return undoneEdits.length > 0 ? endState.write({ undoneEdits }) : {};
+  };
+  return steps.map((step) =>
+    step.id === FINAL_CHECK_ID
+      ? alsoSaving({ ...step, reads: [...(step.reads ?? []), ...reads] }, save)
+      : step,
+  );
+}

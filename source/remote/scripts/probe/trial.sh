@@ -1,0 +1,79 @@
+# Part of probe.sh: tries what a change will need. These are its only parts that write, and they leave nothing behind.
+#
+# Uses, besides common.sh and the arguments of probe.sh:
+#   $docker, $settings  the command that runs Docker, and the unit's variables for it (container.sh)
+#   $writes             the paths of `--write`, one on each line (probe.sh)
+
+# try_weave WORD: runs `weave WORD` with the unit's variables and no others. Prints its output, and then its exit code.
+try_weave() {
+  trial_name=weave-console-trial-$$-$1
+  # shellcheck disable=SC2031 # This is the PATH of probe.sh.
+  $sudo $long_timeout env -i PATH="$PATH" $settings ${control:+WEAVE_HTTP_ADDR=$control} \
+    WEAVEEXEC_DOCKER_ARGS="--name $trial_name" "$weave" "$1" 2>&1
+  trial_code=$?
+  # `--rm` misses a container that hangs, and sometimes one that could not start.
+  [ $trial_code = 0 ] || $sudo $long_timeout $plain_docker rm -f -v "$trial_name" >/dev/null
+  printf '\n%s\n' "$trial_code"
+}
+
+# emit_trial_of WORD: prints `trial WORD EXIT-CODE`, and after a failure the line that names its cause.
+emit_trial_of() {
+  said=$(try_weave "$1")
+  emit trial "$1 ${said##*"$nl"}"
+  [ "${said##*"$nl"}" != 0 ] || return
+  cause=
+  IFS=$nl$(printf '\r')
+  for line in ${said%"$nl"*}; do
+    case $line in
+    *' --help'* | 'weave script '* | WARNING*) ;;
+    'docker: '*) cause=$line; break ;;
+    *[A-Za-z]*) cause=$line ;;
+    esac
+  done
+  unset IFS
+  emit_error trial-said "$cause"
+}
+
+# Docker gives the web proxy of root's client config to every container, and so to the curl of the weave script.
+emit_client_proxy() {
+  client_config=$root/root/.docker/config.json
+  case $($sudo cat -- "$client_config" | tr -d ' \n\t\r') in
+  *'"noProxy":"'*127.0.0.* | *'"noProxy":"*"'*) ;;
+  *'"httpProxy":"'[!\"]* | *'"allProxy":"'[!\"]*) emit client-proxy "$client_config" ;;
+  esac
+}
+
+# Runs the host's weave script in its container. A launch first asks for the address of Docker's bridge, and at last for
+# the router's status. The status is tried only if the router gives it to the host: a hung one needs its restart.
+emit_weave_trial() {
+  { [ "$uid" = 0 ] || [ -n "$sudo" ]; } && [ -n "$release" ] && { [ -n "$state" ] || [ -n "$listed" ]; } || return
+  would_pull && return
+  control=
+  if is_running && ask_router /status >/dev/null; then control=$value; fi
+  if [ -n "$control" ]; then emit_trial_of status & fi
+  emit_trial_of docker-bridge-ip
+  emit_client_proxy
+  wait
+}
+
+# Writes a small file beside each of $writes, or in the nearest folder above it. A wildcard of systemd skips its name.
+emit_write_trials() {
+  [ "$uid" = 0 ] || [ -n "$sudo" ] || return
+  IFS=$nl
+  for path in $writes; do
+    unset IFS
+    # shellcheck disable=SC2016 # The inner shell expands these.
+    error=$($sudo $timeout sh -c 'exec 2>&1
+      folder=$(readlink -f -- "$1" 2>/dev/null) || folder=$1
+      until folder=${folder%/*}; [ -d "$folder/" ]; do :; done
+      file=$folder/.weave-console-trial-$$
+      trap "rm -f -- \"\$file\"" EXIT
+      trap "exit 1" HUP INT TERM
+      set -C
+      head -c 8192 /dev/zero >"$file"' trial "$root${path#"$root"}") && continue
+    error=${error%%"$nl"*}
+    # The C library's words come last, as in `head: write error: No space left on device`.
+    emit write-failed "${error##*: }:$path"
+  done
+  unset IFS
+}

@@ -1,0 +1,189 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+type Texts = Record<string, string>;
+
+const RUNS = `'{"Status":"running","Running":true,"Pid":7} null'`;
+const HAS_IMAGE = 'images) echo weaveworks/weaveexec:2.8.1 ;;';
+const docker = (more = HAS_IMAGE) =>
+  `echo "$*" >>{}/docker-calls; case $1 in ${more} inspect) echo ${RUNS} ;; esac`;
+const weave = (body: string) =>
+  `#!/bin/sh\nSCRIPT_VERSION="2.8.1"\nDOCKERHUB_USER=\${DOCKERHUB_USER:-weaveworks}\n${body}\n`;
+const systemctl = (...lines: string[]) =>
+  `[ "$*" != 'show -p UnitPath' ] || { echo UnitPath={}/etc/systemd/system; exit; }
+  printf '%s\\n' LoadState=loaded 'EnvironmentFiles={}/env (ignore_errors=no)' ${lines.join(' ')}`;
+
+/** Runs the probe as root on a host that has these files below its folder. */
+const probe = (stubs: Texts, files: Texts, options?: ProbeOptions) => {
+  const host = stubHost({ id: 'echo 0', systemctl: systemctl(), docker: docker(), curl: ':', ...stubs });
+  onTestFinished(host.remove);
+  const { folder } = host;
+  for (const [name, text] of Object.entries({ env: 'PEERS=10.0.0.1\n', ...files }))
+    host.write(name, text.replaceAll('{}', folder), 0o755);
+  const peer = inventoryPeer({ environmentFile: `${folder}/env`, weave: `${folder}/weave` });
+  const { stdout } = host.run(readHostCommand(peer, 's', options));
+  const answer = readHostFacts(stdout);
+  if (answer.kind !== 'facts') throw new Error(answer.why);
+  const lines = (name: string) =>
+    existsSync(`${folder}/${name}`)
+      ? readFileSync(`${folder}/${name}`, 'utf8').trim().split('\n').sort()
+      : [];
+  return { ...answer.facts, stdout, folder, lines };
+};
+
+describe('the trial of the weave script', () => {
+  const recording = { weave: weave('echo "$* $WEAVE_PORT" >>{}/calls') };
+
+  it.each<[string, Texts, ProbeOptions | undefined, string[]]>([
+    ['a router that answers', {}, { trial: true }, ['docker-bridge-ip 6790', 'status 6790']],
+    ['a router that hangs', { curl: 'exit 28' }, { trial: true }, ['docker-bridge-ip 6790']],
+    ['a host that would pull the image', { docker: docker('') }, { trial: true }, []],
+    ['a poll', {}, undefined, []],
+    ['a reading without a trial', {}, { starts: true }, []],
+  ])('with %s', (_, stubs, options, calls) => {
+    const { lines, start } = probe(stubs, { ...recording, env: 'WEAVE_PORT=6790\n' }, options);
+    expect([lines('calls'), start.trial?.kind]).toEqual([calls, calls.length > 0 ? 'passed' : undefined]);
+  });
+
+  it.each([
+    [
+      "Docker's error, without its hint",
+      `echo 'docker: Error response from daemon: quux is frobbed.'; echo "Run 'docker run --help' for more"; exit 125`,
+      { kind: 'failed', error: 'docker: Error response from daemon: quux is frobbed.' },
+    ],
+    [
+      "no unknown word of a site's script",
+      'echo cannot use Zq81x; exit 1',
+      { error: 'cannot use (removed)' },
+    ],
+    ['a time limit', 'exit 124', { kind: 'timed-out', command: 'weave docker-bridge-ip' }],
+  ])('reports %s, and removes its container', (_, body, trial) => {
+    const { start, lines } = probe({}, { weave: weave(body) }, { trial: true });
+    expect(start.trial).toMatchObject(trial);
+    expect(lines('docker-calls')).toContainEqual(
+      expect.stringMatching(/^rm -f -v weave-console-trial-\d+-status$/),
+    );
+  });
+
+  it.each([
+    ['"httpProxy": "http://p:3128"', true],
+    ['"httpProxy": "http://p:3128",\n "noProxy": "localhost,127.0.0.1"', false],
+    ['"httpsProxy": "http://p:3128"', false],
+  ])("sees whether root's Docker client sends weave to a proxy: %s", (settings, isSent) => {
+    const files = { ...recording, 'root/.docker/config.json': `{"proxies": {"default": {${settings}}}}` };
+    expect(probe({}, files, { trial: true }).start.clientProxy !== undefined).toBe(isSent);
+  });
+});
+
+describe('the trial write', () => {
+  const writes = ['/etc/sysconfig/weave', '/etc/not/there/yet'];
+  const files = { 'etc/sysconfig/weave': '' };
+
+  it('leaves nothing behind', () => {
+    const { start, folder } = probe({}, files, { writes });
+    expect([start.writeErrors, readdirSync(`${folder}/etc`, { recursive: true })]).toEqual([
+      undefined,
+      ['sysconfig', 'sysconfig/weave'],
+    ]);
+  });
+
+  it('reports why it has failed, and leaves nothing behind', () => {
+    const head = `[ "$3" = /dev/zero ] || exec cat "$4"; echo 'head: write error: No space left on device' >&2; exit 1`;
+    const { start, folder } = probe({ head }, files, { writes });
+    expect(start.writeErrors).toEqual(writes.map((path) => ({ path, error: 'No space left on device' })));
+    expect(readdirSync(`${folder}/etc/sysconfig`)).toEqual(['weave']);
+  });
+});
+
+it.each([
+  ['nothing', '9000 4096 9000 9000', '9 9 900000', []],
+  ['space', '0 4096 9000 9000', '9 9 0', ['space', 'space']],
+  ['inodes', '9000 4096 0 9000', '9 9 900000', ['inodes', 'inodes']],
+  ['nothing, where inodes are not counted', '9000 4096 0 0', '9 9 900000', []],
+])('a poll sees that /run and Docker are short of %s', (_, stat, blocks, expected) => {
+  const [, , free, total] = stat.split(' ');
+  const df = `[ $1 = -Pi ] && echo a ${total} 1 ${free} || echo a ${blocks}`;
+  const { start, lines } = probe({ stat: `echo ${stat}`, df }, {});
+  expect(start.shortages?.map(({ of }) => of) ?? []).toEqual(expected);
+  expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(expected.length > 0);
+});
+
+describe("Docker's own rules", () => {
+  const rules = (filter: string, nat: string) => ({
+    'iptables-save': `printf '%s\\n' '*nat' '${nat}' COMMIT '*filter' ':FORWARD ACCEPT [0:0]' '${filter}' COMMIT`,
+  });
+  const [filter, nat] = ['-A FORWARD -j DOCKER-USER', '-A PREROUTING -j DOCKER'];
+  const daemon = { 'run/docker.pid': '9', 'proc/9/cmdline': 'dockerd\0' };
+
+  it.each<[string, Texts, Texts, true | undefined]>([
+    ['are there', rules(filter, nat), daemon, undefined],
+    ['are flushed', rules('', ''), daemon, true],
+    ['are flushed from one table', rules(filter, ''), daemon, true],
+    [
+      'are turned off in its config',
+      rules('', ''),
+      { ...daemon, 'etc/docker/daemon.json': '{"iptables": false}' },
+      undefined,
+    ],
+    [
+      'are turned off by its arguments',
+      rules('', ''),
+      { ...daemon, 'proc/9/cmdline': 'dockerd\0--iptables=false\0' },
+      undefined,
+    ],
+    ['are not judged if its settings are unknown', rules('', ''), {}, undefined],
+  ])('%s', (_, stubs, files, isLacking) => {
+    const { start, path } = probe(stubs, files);
+    expect([start.lacksDockerRules, path?.firewall?.known]).toEqual([isLacking, true]);
+  });
+});
+
+describe('the last error of a failed unit', () => {
+  const FATAL = 'FATA: 2026/01/02 03:04:05.678901';
+  const env = 'PEERS=10.0.0.1\nWEAVE_PASSWORD="tulip 7/Quince"\nSITE_KEY=zebra99\n';
+
+  it.each([
+    [
+      'keeps the words of the router',
+      `${FATAL} [boltDB] Unable to open /weavedb/weavedata.db: invalid database`,
+      null,
+    ],
+    ['loses the password', `${FATAL} bad tulip 7/Quince here`, `${FATAL} bad (removed) here`],
+    ['loses a piece of it', `${FATAL} dial Quince: no such host`, `${FATAL} dial (removed) no such host`],
+    [
+      'loses another hidden value',
+      'docker: invalid reference zebra99',
+      'docker: invalid reference (removed)',
+    ],
+    ['loses the password of the container', `${FATAL} bad oldpw77`, `${FATAL} bad (removed)`],
+    ['loses a labelled secret', 'docker: bad token secret=abc', 'docker: bad token secret=(removed)'],
+    ["loses the unknown words of a site's script", 'vault said Zq81x', '(removed)'],
+  ])('%s', (_, line, expected) => {
+    const stubs = {
+      systemctl: systemctl('ActiveState=failed'),
+      journalctl: `echo '${line}'`,
+      docker: docker(`inspect) printf '%s\\n' ${RUNS} WEAVE_PASSWORD=oldpw77 ;;`),
+    };
+    const { lastLine, stdout } = probe(stubs, { env });
+    expect(lastLine).toBe(expected ?? line);
+    expect(stdout).not.toMatch(/tulip|Quince|zebra99|oldpw77/);
+  });
+});
+
+it.each([
+  ['a list of programs', '    (root) NOPASSWD: /usr/bin/docker, /usr/bin/systemctl', true],
+  ['all programs, with a password', '    (ALL : ALL) ALL\n    (root) NOPASSWD: /usr/bin/docker', undefined],
+  ['the shell, with a password', '    (root) /bin/sh\n    (root) NOPASSWD: /usr/bin/docker', undefined],
+])('sees whether sudo is limited: %s', (_, list, isLimited) => {
+  const sudo = `[ "$*" != '-n -l' ] || { echo '${list}'; exit; }; echo 'sudo: a password is required' >&2; exit 1`;
+  const host = stubHost({ id: 'echo 1000', sudo });
+  onTestFinished(host.remove);
+  const answer = readHostFacts(
+    host.run(readHostCommand(inventoryPeer({ sudo: 'passwordless' }), 's', {})).stdout,
+  );
+  expect(answer.kind === 'facts' && answer.facts.isSudoLimited).toBe(isLimited);
+});
