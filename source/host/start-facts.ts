@@ -37,7 +37,10 @@ function readTrial(fields: ProbeFields): Trial | null {
   if (word === undefined) return { kind: 'passed', hasAskedRouter: runs.some(([one]) => one === 'status') };
   const command = `weave ${clean(word, 40)}`;
   if (TIMED_OUT.includes(Number(code))) return { kind: 'timed-out', command };
-  return { kind: 'failed', command, error: readError(fields, 'trial-said') };
+  // Each trial has another container. With its id, no two errors would be the same, and an override would not last.
+  const error =
+    readError(fields, 'trial-said')?.replace(/\b[0-9a-f]{64}\b|weave-console-trial-[\w-]+/g, 'ID') ?? null;
+  return { kind: 'failed', command, error };
 }
 
 /** Reads lines such as `No space left on device:/etc/sysconfig/weave`. */

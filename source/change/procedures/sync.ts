@@ -25,6 +25,7 @@ import { changeState } from '../saved-state.ts';
 import { commandAction } from '../steps/action.ts';
 import { copyEnvironmentFileStep, copyExtraEnvironmentFileSteps } from '../steps/files.ts';
 import { captureUnadoptedPeers, finishAdoptionSteps, guardReturnedPeer } from '../steps/missed-adoption.ts';
+import { captureOutdatedMarks, deleteOutdatedMarksSteps } from '../steps/outdated-marks.ts';
 import {
   finalCheck,
   hostAddresses,
@@ -71,6 +72,7 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
       const peerList = lookUpHost(context, from).facts?.file.peers ?? [];
       return Object.assign(
         changeState.write({ peerList }),
+        captureOutdatedMarks(context),
         captureUnadoptedPeers(context, from, hostAddresses(others)),
         // Save which peers each running weave must connect to or forget, to match its new PEERS.
         ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
@@ -158,6 +160,7 @@ const buildChecklist = (input: TargetedInput): Checklist => {
         ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
         ...others.flatMap((host) => updateTargetsSteps(host, saved)),
+        ...deleteOutdatedMarksSteps(members, saved),
         finalCheck({
           why: 'Nothing was restarted: running peers keep their old settings until then.',
           preconditions: [

@@ -26,6 +26,7 @@ import {
   type RawFinding,
   type Spare,
   STARTED_APART,
+  SUGGEST_SYNC,
   suggestChange,
 } from '../finding.ts';
 
@@ -82,7 +83,8 @@ const reportReturnedPeer = (
       severity: 'warning',
       title: msg`${who} is marked as removed`,
       because: msg`The mark is out of date: ${who} agrees with all other peers (${removalRun}).`,
-      remedy: msg`Delete the line of ${name} in the file "reclaimed" on ${listHosts(hostsWithMark)}.`,
+      remedy: msg`Sync the config, which deletes the mark on ${listHosts(hostsWithMark)}.`,
+      suggestedChange: SUGGEST_SYNC,
     };
   const day = removedAt === null ? '' : ` on ${new Date(removedAt).toISOString().slice(0, 10)}`;
   const byHand =

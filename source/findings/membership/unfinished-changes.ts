@@ -10,6 +10,8 @@ import {
   seemsDead,
 } from '../../change/history/next-change.ts';
 import { addPeer } from '../../change/procedures/add.ts';
+import { createCluster } from '../../change/procedures/create.ts';
+import { healSplit } from '../../change/procedures/heal.ts';
 import { describeChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
@@ -168,12 +170,21 @@ const hasFault = ({ peers, results }: FindingContext): boolean =>
   peers.some(({ state }) => state !== 'ready') ||
   [...results.values()].flat().some(({ state }) => state === 'problem');
 
+/** Whether the purpose of a change was reached in another way, so that it can't be run again. */
+function isMoot({ space, faults }: FindingContext, { kind }: NextChange): boolean {
+  const { command } = procedures[kind];
+  if (command === createCluster.command) return space.rings.length > 0;
+  return (
+    kind === healSplit.kind && space.rings.length < 2 && !faults.some(({ fault }) => fault === 'seeded-apart')
+  );
+}
+
 /** Reports a change that the audit logs show as ended early. It is only a note if the cluster shows no trace of it. */
 function reportAbandonedChange(context: FindingContext, change: AbandonedChange): Finding | [] {
   const hosts = changedHosts(change);
   const isOfHosts = hosts.length > 0 && procedures[change.kind].command !== 'sync';
   const affected = hosts.filter((id) => showsUnfinishedWork(context, change, id));
-  if (isOfHosts && affected.length === 0) return [];
+  if (isOfHosts ? affected.length === 0 : isMoot(context, change)) return [];
   const isLost = (id: HostAddress) => seemsDead(context, id);
   const nameOf = (id: HostAddress) => hostDisplayName(context, id);
   const what = describeChangeKind(

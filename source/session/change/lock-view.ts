@@ -226,7 +226,9 @@ export function firstStepAdvice(
 ): Message {
   if (whyNotResumable(record, evidence) !== null)
     return msg`It can't be resumed from here, so force unlock first: ${see}`;
-  const unread = evidence.filter((peer) => peer.record === null).length;
+  // A resume looks for a host that has moved at its new address.
+  const moved = Number(findProcedure(record.procedure)?.params?.addressChange !== undefined);
+  const unread = evidence.filter((peer) => peer.record === null).length - moved;
   const lacksMajority = unread > 0 && evidence.length - unread < majorityOf(evidence.length);
   if (!lacksMajority || findProcedure(record.procedure)?.runsWithoutMajority)
     return msg`Resume it first: ${resume}`;

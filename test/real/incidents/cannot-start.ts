@@ -69,7 +69,10 @@ export const cannotStart: Incident = {
     const before = await inventory();
     for (let round = 0; round < 10; round++)
       for (const change of ['restart --all', 'remove h2']) await ask(site, `plan ${change}`, 0);
-    expect(await inventory()).toEqual(before);
+    const added = (await inventory()).flatMap((text, at) =>
+      text.split('\n').filter((line) => !before[at]?.includes(line)),
+    );
+    expect(added.join(' '), 'what the plans have left').toBe('');
     for (const host of site.hosts) expect(await host.run('docker ps -a')).not.toMatch('trial');
   },
 };

@@ -42,7 +42,7 @@ export const unfitHost: Incident = {
       isOver: (text) => /┏━ (?:done|finished)/.test(text),
       twists: [
         {
-          isDue: (box) => /Connect 2 peers/.test(box),
+          isDue: (box) => /^your decision.*Connect 2 peers/.test(box),
           happens: () => h2.run('cp /root/managed /etc/sysconfig/weave'),
         },
       ],

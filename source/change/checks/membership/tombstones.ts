@@ -62,15 +62,21 @@ export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
     return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
   });
 
-/** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
-export const removedNameUnmarked = (on: HostAddress): Check => {
+/** Checks that the host `on` keeps no tombstone for these peer names. */
+export const namesUnmarked = (
+  on: HostAddress,
+  namesOf: (context: CheckContext) => readonly PeerName[],
+): Check => {
   const title = msg`${hostRef(on)} has no mark of the peer name`;
   return tombstoneCheck(on, `name-unmarked:${on}`, title, (marks, context) => {
-    const { peerName } = removalState.read(context.saved);
-    if (!marks.some(({ name }) => name === peerName)) return null;
-    return msg`${hostRef(on)} still marks ${peerName} as removed.`;
+    const mark = marks.find(({ name }) => namesOf(context).includes(name));
+    return mark ? msg`${hostRef(on)} still marks ${mark.name} as removed.` : null;
   });
 };
+
+/** Checks that the host `on` keeps no tombstone for the peer name that this change has removed. */
+export const removedNameUnmarked = (on: HostAddress): Check =>
+  namesUnmarked(on, ({ saved }) => [removalState.read(saved).peerName ?? []].flat());
 
 function describeOtherExecutor(on: HostAddress, mark: Tombstone, executor: HostAddress | null): Message {
   const marked = mark.executor ? hostRef(mark.executor) : 'nobody';
