@@ -1,5 +1,4 @@
 import { UsageProblem } from '../../source/base/text/usage-problem.ts';
-import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import { chooseKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
@@ -229,11 +228,7 @@ export class Person {
 
   /** Switches `set` or `password` to its rollback, if the console offers that. */
   restore(): void {
-    this.console?.process.run(() => {
-      this.#change?.send({ kind: 'roll-back' });
-      const run = this.#change?.snapshot().run;
-      if (this.turn && run && isRollingBack(run)) this.#site.history.restored.add(this.turn.change.wish);
-    });
+    this.console?.process.run(() => this.#change?.send({ kind: 'roll-back' }));
   }
 
   quit(): void {

@@ -1,5 +1,6 @@
 import { render } from '../../source/base/text/render.ts';
 import { type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
+import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
 import { receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
@@ -42,6 +43,7 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     if (run.ended?.how === 'finished') history.finished(turn.change);
     // A yes for later steps ends at the first fault.
     if (['blocked', 'failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
+    if (isRollingBack(run)) history.restored.add(turn.change.wish);
     if (run.ended?.how === 'paused') history.paused(turn.change);
     const mayEnd = turn.givesUp || turn.hasGoneOn;
     if (run.isGivenUp && mayEnd) history.end(turn.change.id);

@@ -13,6 +13,7 @@ import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connec
 import type { HostFacts } from '../../host/host-facts.ts';
 import { createHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { isReset } from '../../host/peer-state.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import {
@@ -199,6 +200,12 @@ export const isWeaveStopped = (context: CheckContext, id: HostAddress): boolean 
     ['inactive', 'failed', ''].includes(unit.active) &&
     ['exited', 'created', 'dead', 'absent'].includes(container.status)
   );
+};
+
+/** Whether a host is as a removal leaves it: reset and disabled, in a cluster that has its addresses. */
+export const isHalfRemoved = (context: CheckContext, id: HostAddress): boolean => {
+  const host = lookUpHost(context, id);
+  return isReset(host) && host.unit?.enabled === 'disabled' && context.view.space.rings.length > 0;
 };
 
 /** Returns the names that a host may use for itself in its settings: its address and, if known, its host name. */

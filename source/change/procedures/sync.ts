@@ -6,14 +6,14 @@ import { passwordInUseRule } from '../../cluster/rules/password-rules.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { withUnitState } from '../../host/predicted-facts.ts';
 import { unitEnable, unitName } from '../../remote/unit.ts';
-import { combineChecks, onlyInPlan, warn } from '../checks/check.ts';
+import { combineChecks, onlyInPlan, passesIf, warn } from '../checks/check.ts';
 import { peerListForTarget } from '../checks/config/config-copy.ts';
 import { sourceHasFiles, sourceListsAllPeers } from '../checks/config/copied-files.ts';
 import { encryptionKept } from '../checks/config/encryption.ts';
 import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts';
 import { copyCanReplaceDocker } from '../checks/config/missed-adoption.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { isHalfRemoved, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable, warnIfUnreachable } from '../checks/hosts.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -193,7 +193,10 @@ const enableUnitStep = (host: HostConfig): Step => {
     action: commandAction(() => unitEnable(host), {
       predict: (facts) => withUnitState(facts, { enabled: 'enabled' }),
     }),
-    postconditions: [enabledAtBoot(id, { enabling: true })],
+    // A host that is half removed must not come back at its next boot.
+    postconditions: [
+      passesIf((context) => isHalfRemoved(context, id), enabledAtBoot(id, { enabling: true })),
+    ],
     undo: undoByCommands(id, `systemctl disable ${unitName(host.unit)}`),
   });
 };

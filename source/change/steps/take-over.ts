@@ -2,8 +2,8 @@ import { msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { type CheckContext, passesIf } from '../checks/check.ts';
+import { isHalfRemoved, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { type PlannedFacts, pendingTakeOver, unitManagesWeave } from '../checks/membership/adoption.ts';
 import { unitLoaded } from '../checks/service/service.ts';
@@ -36,7 +36,7 @@ export const takeOverStep = (
       const need = takeOverNeeds(context);
       return need && unitTakeOver(host, need);
     }),
-    postconditions: [unitManagesWeave(id, plannedFacts)],
+    postconditions: [passesIf((context) => isHalfRemoved(context, id), unitManagesWeave(id, plannedFacts))],
     wait: waitUpTo(20_000, { stableFor: 2_000 }),
     undo: (context) => {
       const { unit, container } = lookUpHost(context, id);

@@ -2,6 +2,7 @@ import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { allHostRefs, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { restartAllTogether } from '../../change/procedures/restart-together.ts';
+import { appearsDown } from '../../cluster/describe/peer-status.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { hostsInState } from '../../cluster/rules/rule.ts';
@@ -11,6 +12,7 @@ import {
   type Advice,
   adviceWithCommands,
   type FindingContext,
+  membersWhere,
   SUGGEST_SYNC,
   suggestChange,
   suggestRestart,
@@ -71,7 +73,10 @@ export const adviseOnLockedOutPeers = (
   lockedOut: readonly HostAddress[],
 ): Advice | null => {
   const fileResults = context.results.get(passwordRule.id) ?? [];
-  const areAllFilesKnown = fileResults.length > 0 && fileResults.every(({ state }) => state !== 'unknown');
+  const down = membersWhere(context, (peer) => appearsDown(peer, context));
+  const areAllFilesKnown =
+    fileResults.length > 0 &&
+    fileResults.every(({ host, state }) => state !== 'unknown' || down.includes(host));
   const isMinority = lockedOut.length * 2 < context.peers.length;
   // A sync goes by the majority, which may be hosts that have not joined yet.
   const hasNewcomers = findNewcomers(context.reports).some((id) => !lockedOut.includes(id));

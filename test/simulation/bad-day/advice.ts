@@ -6,22 +6,25 @@ import type { Finding } from '../../../source/findings/index.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 
 /** A change that a screen offers, by a key or as a command to type. */
-export type Offer = NextChange & Pick<ChangeRequest, 'args'>;
+export type Offer = NextChange & Pick<ChangeRequest, 'args'> & { readonly hasOption?: true };
 
 /** Returns the change that these words on a command line start. */
 function offerOfWords([command, ...words]: readonly string[]): readonly Offer[] {
-  if (words[0] === '--unset') return [{ kind: 'set', target: null, args: { unset: words.slice(1) } }];
-  const [flags, rest] = [
-    words.filter((word) => word.startsWith('--')),
-    words.filter((word) => !word.startsWith('--')),
-  ];
-  const kind = changeKinds.find((one) => {
-    const { command: own, variant, isChosen } = procedures[one];
-    return own === command && !isChosen && `${flags}` === (variant ? `--${variant.flag}` : '');
-  });
+  const flag = words.find((word) => word.startsWith('--'))?.slice(2);
+  const rest = words.filter((word) => !word.startsWith('--'));
+  const kinds = changeKinds.filter((one) => procedures[one].command === command && !procedures[one].isChosen);
+  const withVariant = (wanted?: string) => kinds.find((one) => procedures[one].variant?.flag === wanted);
+  const kind = withVariant(flag) ?? withVariant();
   // A word in capitals stands for something that the person must know.
   if (kind === undefined || rest.some((word) => /^[A-Z]+$/.test(word))) return [];
-  const { scope, params } = procedures[kind];
+  const { scope, params, variant } = procedures[kind];
+  if (flag !== variant?.flag) {
+    const syntax = params?.args[flag ?? '']?.syntax;
+    if (scope !== 'cluster' || !syntax?.includes('<')) return [];
+    return [
+      { kind, target: null, args: { [`${flag}`]: syntax.includes('...') ? rest : rest[0] }, hasOption: true },
+    ];
+  }
   if (scope === 'cluster') return [{ kind, target: null, args: assignWords(params?.args, rest).args }];
   return [{ kind, target: rest[0] ?? null, newHosts: rest.slice(1) }];
 }

@@ -162,10 +162,12 @@ export class LiteralOperator {
     });
     this.#look(panelText(panelOf(change)));
     const [dead] = offers(panelOf(change), 'remove-dead') ? hostsToRemove(change.snapshot().run) : [];
+    await process.sleep(1_000);
     if (dead !== undefined) await this.#follow([{ kind: 'reclaim-peer', target: dead }]);
   }
 
-  #attemptOf = ({ kind, target }: Offer): string => `${kind} ${target} ${this.#truth.fingerprint()}`;
+  #attemptOf = ({ kind, target, args, hasOption }: Offer): string =>
+    `${kind} ${hasOption ? JSON.stringify(args) : target} ${this.#truth.fingerprint()}`;
 
   #mayFollow(offer: Offer): boolean {
     const callsDead = offer.kind === 'reclaim-peer';

@@ -51,7 +51,7 @@ export class Truth {
     const { command, effect, scope } = procedures[offer.kind];
     if ('isDoneOn' in offer || 'joining' in offer) return offer;
     const earlier = [...history.wishes.values()].find(({ kind }) => kind === offer.kind);
-    if (scope === 'cluster' && earlier && !offer.args?.unset) return { ...earlier };
+    if (scope === 'cluster' && earlier && !('hasOption' in offer)) return { ...earlier };
     const named = hosts.find(({ peerNames }) => peerNames.has(offer.target ?? ''));
     const [target = '', ...more] = [offer.target ?? '', ...(offer.newHosts ?? [])].map((word) =>
       addressOf(hosts, word),

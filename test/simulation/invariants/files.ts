@@ -14,15 +14,20 @@ export const listIn = (text: string | null | undefined, hosts: readonly Host[]) 
 /** PEERS never loses a peer that wasn't removed. A new file must name all peers. */
 export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }: History, log: Log) => {
   const files = new Map(hosts.map((host) => [host, host.environmentFile]));
+  const isDead = (address: string) => hosts.some((host) => host.address === address && host.isDead);
+  // A host without weave's data has nothing that its removal could reset first.
+  const isOut = (address: string) =>
+    hosts.some((host) => host.address === address && host.machine.host.volume === null);
   return (): void => {
     for (const host of hosts) {
       const [before, now] = [files.get(host), host.environmentFile];
       if (now === before) continue;
       files.set(host, now);
+      if (now !== null && now === host.managedFile) continue;
       if (now === null && (removed.has(host.address) || host.isReinstalled)) continue;
       // The files of a successor are written before the old peer is removed, and weave starts there only afterwards.
       const replaced = [...inFlight.values()].flatMap(({ wish: { joining, leaving = [] } }) =>
-        joining?.includes(host.address) && !host.weaver ? leaving : [],
+        leaving.filter((one) => isOut(one) || (joining?.includes(host.address) && (!host.weaver || isDead(one)))),
       );
       // Weave needs no entry for the host itself.
       const kept = [host.address, ...removed, ...replaced, ...(listIn(now, hosts) ?? [])].map(formerAddress);

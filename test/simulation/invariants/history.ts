@@ -4,7 +4,7 @@
 // weave that it stopped.
 //
 // - `one-change`, `resumable`: a peer that lies about its lock can hide a change that has no majority without it.
-// - `peers-kept`: the PEERS of a dead peer's successor may lack that peer early, as long as weave doesn't run there.
+// - `peers-kept`: the PEERS of a dead peer's successor may lack that peer early, and a config manager may put any file back.
 // - `rmpeer-once`: it may run again once the peer that ran it first was removed as dead.
 // - `one-owner`: a finding is due 60 s after the problem began and the last fault that blinded the console, and may then be
 //   missing for 2.5 s. None is due for the target of a running change.

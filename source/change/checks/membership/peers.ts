@@ -3,6 +3,7 @@ import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import { leastLinkedPeer } from '../../../cluster/cluster-view.ts';
 import type { HostReport } from '../../../cluster/ipam/owners.ts';
+import { isLockedOut } from '../../../cluster/members/locked-out.ts';
 import { rangeRule, versionRule } from '../../../cluster/rules/consistency-rules.ts';
 import { encryptionRule } from '../../../cluster/rules/password-rules.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -133,13 +134,17 @@ export const interruptsNoPrime = (id: HostAddress, ids: readonly HostAddress[]):
 
 /**
  * Checks that the other peers that answer are a majority of the cluster without `id`. It passes if weave is
- * already stopped on `id`. With one or two peers no majority can remain, so it only warns, provided that any
+ * already stopped or locked out on `id`. With one or two peers no majority can remain, so it only warns, provided that any
  * other peer answers.
  */
 export const majorityRemainsWithout = (id: HostAddress, others: readonly HostAddress[]): Check =>
   checkOn([id], 'majority', msg`The others are a majority without ${hostRef(id)}`, (context) => {
     // A peer that the change has gone on without counts again once it is back.
-    const answering = answeringPeerReports({ ...context, hidden: undefined }, others).length;
+    const reports = answeringPeerReports({ ...context, hidden: undefined }, others).map(
+      ({ report }) => report,
+    );
+    if (isLockedOut(lookUpHost(context, id), reports)) return null;
+    const answering = reports.length;
     const all = others.length + 1;
     if (isWeaveStopped(context, id) || answering >= majorityOf(all)) return null;
     if (all <= 2 && answering === others.length)
