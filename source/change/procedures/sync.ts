@@ -195,7 +195,10 @@ const enableUnitStep = (host: HostConfig): Step => {
     }),
     // A host that is half removed must not come back at its next boot.
     postconditions: [
-      passesIf((context) => isHalfRemoved(context, id), enabledAtBoot(id, { enabling: true })),
+      passesIf(
+        (context) => host.layout?.hasUnit !== false && isHalfRemoved(context, id),
+        enabledAtBoot(id, { enabling: true }),
+      ),
     ],
     undo: undoByCommands(id, `systemctl disable ${unitName(host.unit)}`),
   });

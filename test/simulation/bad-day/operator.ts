@@ -16,6 +16,7 @@ import type {
   ChangeRequest,
   ChangeState,
   StartResult,
+  TypedConsent,
 } from '../../../source/session/change/model.ts';
 import type { Wish } from '../changes.ts';
 import type { Console } from '../console.ts';
@@ -105,6 +106,15 @@ export class LiteralOperator {
         return advised;
       if (this.#isOutOfPatience(waited)) return advised;
     }
+  }
+
+  /** Starts a change. If only dead hosts keep the living majority from its lock, the console offers to go on without them. */
+  async #withConsent(start: (consent?: TypedConsent) => Promise<StartResult>): Promise<StartResult> {
+    const first = await start();
+    const seen = first.ok || first.shortage?.whyNot ? undefined : first.shortage?.seen;
+    if (!seen || ![...seen.missing.keys()].every(this.#truth.staysOff) || !this.#truth.hasMajority())
+      return first;
+    return start({ seen, typed: this.#console.session.snapshot().view.cluster });
   }
 
   async #drive(started: StartResult): Promise<void> {
@@ -215,7 +225,10 @@ export class LiteralOperator {
     this.#begun += 1;
     log.count('changes followed', kind);
     for (const check of decided.acknowledged.keys()) history.accepted.add(check.replace(/.*\//, ''));
-    const started = await service.begin({ ...request, reason: history.asked(wish) }, undefined, decided);
+    const reason = history.asked(wish);
+    const started = await this.#withConsent((consent) =>
+      service.begin({ ...request, reason }, consent, decided),
+    );
     closePlan();
     await this.#drive(started);
     return true;
@@ -239,7 +252,7 @@ export class LiteralOperator {
     if (lock.kind !== 'left-behind' || !firstStep.startsWith('Resume') || this.#tried.has(attempt))
       return false;
     this.#tried.add(attempt);
-    await this.#drive(await service.resume(lock.record));
+    await this.#drive(await this.#withConsent((consent) => service.resume(lock.record, consent)));
     return true;
   }
 

@@ -25,6 +25,9 @@ export class Truth {
     return host.isDead || isOldName || (host.weaver === null && host.machine.host.volume === null);
   };
 
+  hasMajority = (): boolean =>
+    this.#site.history.isMajority(this.#site.hosts.filter(({ isDead }) => !isDead));
+
   /** For how long no reboot or partition has been under way. */
   calmFor = (): number => this.#site.world.now - this.#site.calmAt();
 

@@ -57,15 +57,14 @@ export const demandWayOut = async (people: readonly Person[], site: Site, untilD
   await untilDone();
   const screen = dora.operator?.lastScreen ?? '';
   const fail = (why: string) => log.violate('way-out', `${why}. The last screen:\n${screen}`);
-  if (lacksMajority(site)) {
-    log.count('bad days', 'without a majority');
-    if (![...(dora.operator?.screens ?? [])].some((one) => WAY_WITHOUT_MAJORITY.test(one)))
-      fail('Without a majority, the screen names no way on');
-    return;
-  }
-  const isPeer = ({ isDead, weaver, address }: Host) =>
-    !isDead && (weaver !== null || history.members.has(address));
-  const flaws = flawsOf(site, hosts.filter(isPeer), screen);
-  if (flaws.length > 0) fail(flaws.join('; '));
-  else log.count('bad days', 'led to a healthy cluster');
+  const peers = hosts.filter(
+    ({ isDead, weaver, address }) => !isDead && (weaver !== null || history.members.has(address)),
+  );
+  if (peers.length === 0) return log.count('bad days', 'without a living peer');
+  const flaws = flawsOf(site, peers, screen);
+  if (flaws.length === 0) return log.count('bad days', 'led to a healthy cluster');
+  if (!lacksMajority(site)) return fail(flaws.join('; '));
+  log.count('bad days', 'without a majority');
+  if (![...(dora.operator?.screens ?? [])].some((one) => WAY_WITHOUT_MAJORITY.test(one)))
+    fail('Without a majority, the screen names no way on');
 };
