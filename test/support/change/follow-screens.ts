@@ -47,6 +47,7 @@ function offeredKey(text: string, areDead: boolean): string | null {
     return key ?? (areDead ? /┃ ([uD]) {2}\S/.exec(text)?.[1] : null) ?? (mayRemoveDead ? 'D' : null);
   }
   if (/^(?:\d+ (?:of \d+ )?)?warning/.test(title)) return / a accept/.test(said) ? 'a' : null;
+  if (/^unfinished change/.test(title)) return / u resume/.test(said) ? 'u' : null;
   if (/^(?:plan|your decision)/.test(title)) return 'y';
   if (/^(?:done|given up|finished)/.test(title)) return mayRemoveDead ? 'D' : '\r';
   return null;
