@@ -42,6 +42,8 @@ export type CheckContext = {
   readonly doneByHand?: ReadonlyMap<string, Millis>;
   /** Whether a step was skipped or left out. It is missing while a change is only planned. */
   readonly wasSkipped?: (step: string) => boolean;
+  /** Whether the command of the current step was sent before. */
+  readonly isRetry?: boolean;
   /** The hosts that are looked at as if they did not answer, even if they do. */
   readonly hidden?: readonly HostAddress[];
 };

@@ -58,7 +58,13 @@ const onContext = (before: Run, step: Step, given: CheckContext, now: Millis): R
   const sinceLastContext = before.context === null ? 0 : given.now - before.context.now;
   const wasSkipped = (id: string) =>
     before.phases[allSteps(before).findIndex((one) => one.id === id)]?.phase === 'skipped';
-  const context = { ...given, saved: before.saved, doneByHand: before.doneByHand, wasSkipped };
+  const context = {
+    ...given,
+    saved: before.saved,
+    doneByHand: before.doneByHand,
+    wasSkipped,
+    isRetry: before.sent.has(step.id),
+  };
   const run = { ...before, context };
   const phase = run.phases[run.at];
   const passedOver = passOverIfAbsent(run, step, context, now);

@@ -268,14 +268,19 @@ const manualWorkStep = (restart: Restart, saved: SavedState): Step => {
   });
 };
 
-/** Returns the fields that all steps that start weave share. The default command also enables the unit at boot. */
+/**
+ * Returns the fields that all steps that start weave share. The default command also enables the unit at boot.
+ * A retry first removes what the failed start has left.
+ */
 export const startWeaveFields = (peer: HostConfig, command = (_: CheckContext) => unitEnableNow(peer)) => ({
   title: msg`Start weave on ${hostRef(peer.address)}`,
   label: msg`start ${hostRef(peer.address)}`,
   on: peer.address,
   action: commandAction(
     (context) =>
-      isHalfStarted(lookUpHost(context, peer.address)) ? unitAndWeaveRestart(peer) : command(context),
+      context.isRetry && isHalfStarted(lookUpHost(context, peer.address))
+        ? unitAndWeaveRestart(peer)
+        : command(context),
     { weave: 'starts' },
   ),
   wait: waitUpTo(90_000, { failFastReason: startFailureReason(peer.address) }),

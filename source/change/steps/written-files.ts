@@ -52,7 +52,8 @@ function describeUndoneEdits(edits: readonly FileStep[], context: CheckContext):
   );
   const undone = made.filter((edit) => fileChecks(edit).some(({ run }) => run(context).level === 'block'));
   if (undone.length === 0) return [];
-  const intact = made.find(({ on }) => undone.every((edit) => edit.on !== on));
+  // New hosts get their files first, and an old peer is the better source.
+  const intact = made.findLast(({ on }) => undone.every((edit) => edit.on !== on));
   return [
     ...groupsBy(undone, ({ file }) => file.path).map((same) => {
       const lines = addedLines(same[0], context);

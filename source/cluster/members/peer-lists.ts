@@ -94,12 +94,10 @@ export const hostsNamedBy = (
   hosts: readonly HostState[],
   hostOf: EntryResolver,
 ): ReadonlySet<HostAddress> | null => {
-  // The file of a removed host still names the host itself, so only running hosts count for themselves. If no other
-  // list could name it, a stopped host with weave's data does, too.
-  const hasData = (id: HostAddress) =>
-    hosts.find(({ peer }) => peer.address === id)?.lastReading?.facts.leftovers.volume === true;
+  // The file of a removed host still names the host itself, so only running hosts count for themselves, unless no
+  // other list could name them.
   const counted = lists.map(({ id, list, isRunning }) =>
-    isRunning || (lists.length === 1 && hasData(id)) ? list : list.filter((entry) => hostOf(entry) !== id),
+    isRunning || lists.length === 1 ? list : list.filter((entry) => hostOf(entry) !== id),
   );
   const named = resolveLists(counted, hostOf);
   if (named === null) return null;

@@ -10,7 +10,7 @@ const fact = (hosts: string) =>
 
 it.each<[string, string[], string[], string]>([
   ['no file', [], [], ''],
-  ['one file', ['h2'], [], `${fact('h2')} Then copy the file again: weave-console sync h1`],
+  ['one file', ['h2'], [], `${fact('h2')} Then copy the file again: weave-console sync h4`],
   ['all files', four, [], `${fact('h1 h2 h3 h4')} Then run this change again.`],
   ['a file whose step was skipped', ['h2'], [`list:${host('h2')}`], ''],
 ])('the final check finds %s as it was before', (_, putBack, skipped, expected) => {

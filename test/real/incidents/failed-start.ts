@@ -1,4 +1,5 @@
 import { runChange } from '../confirm-steps.ts';
+import { startContainer } from '../containers.ts';
 import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
 
 /** A start that fails after the router is launched, and then a database that a power cut has damaged. */
@@ -18,6 +19,7 @@ export const failedStart: Incident = {
       systemctl daemon-reload`);
     expectMentions(await ask(site, 'status', 3), 'The unit has failed on h2, but weave runs');
     await runChange(site.operator, ['restart', 'h2']);
+    await startOn(site, 2);
 
     await h2.run(`
       systemctl stop weave
@@ -25,8 +27,9 @@ export const failedStart: Incident = {
       if systemctl start weave; then exit 1; fi`);
     const { findings } = await site.operator.findings('status');
     expectMentions(JSON.stringify(findings), 'weavedata.db: invalid database', 'weave-console reset h2');
+    expectMentions(await ask(site, 'plan reset h2', 0), 'invalid database');
     await runChange(site.operator, ['reset', 'h2']);
-    await startOn(site, 2);
-    await waitUntilReachesName(c1, 'c2');
+    await startContainer(h2, 'late');
+    await waitUntilReachesName(c1, 'late');
   },
 };

@@ -199,6 +199,8 @@ export class LiteralOperator {
     const target = offer.target ?? (spec.scope === 'cluster' ? null : (spec.defaultTarget?.(view) ?? null));
     const wish = this.#truth.wishFor({ ...offer, target });
     const kind = chooseKind(wish.kind, wish, view);
+    // The title of this plan calls the host dead.
+    if (kind === 'replace-dead-peer' && !this.#truth.staysOff(target ?? '')) return true;
     log.say(`${this.#console.who} plans ${kind} ${target ?? ''} ${newHosts}`);
     const params = await service.resolveParams(kind, wish.args).catch((error: unknown) => {
       if (error instanceof UsageProblem) return error;

@@ -41,13 +41,13 @@ function offeredKey(text: string, areDead: boolean): string | null {
   if (/read to the end to decide/.test(said)) return ' ';
   if (/ s go on without /.test(said)) return 's';
   if (areDead && / o go on without the missing peers/.test(said)) return 'o';
+  if (/ u resume\b/.test(said) && /^(?:unfinished change|$)/.test(title)) return 'u';
   const mayRemoveDead = areDead && / D remove dead /.test(said);
   if (/finding/.test(title)) {
     const key = /┃ ([uWR]) {2}(?!.*gone for good)\S/.exec(text)?.[1];
     return key ?? (areDead ? /┃ ([uD]) {2}\S/.exec(text)?.[1] : null) ?? (mayRemoveDead ? 'D' : null);
   }
   if (/^(?:\d+ (?:of \d+ )?)?warning/.test(title)) return / a accept/.test(said) ? 'a' : null;
-  if (/^unfinished change/.test(title)) return / u resume/.test(said) ? 'u' : null;
   if (/^(?:plan|your decision)/.test(title)) return 'y';
   if (/^(?:done|given up|finished)/.test(title)) return mayRemoveDead ? 'D' : '\r';
   return null;

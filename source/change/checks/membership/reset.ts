@@ -212,14 +212,13 @@ export const dataIsStale = (target: ResetTarget): Check =>
     const { id, others } = target;
     const [other] = answeringPeerReports(context, others);
     if (other === undefined) return inconclusive('No other peer answers.');
-    const { report } = lookUpHost(context, id);
+    const { report, facts } = lookUpHost(context, id);
     if (report !== null) return issueFromOwnReport(context, target, { id, report }, other);
+    if (facts && target.member && hasRouterDied(facts)) return warnOfRepairByReset(id, facts);
     const ownedCount = addressCountByOthers(context, target, other);
     if (ownedCount === null) return possibleOwnerIssue(context, target);
     if (ownedCount === 0) return null;
     const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
-    const { facts } = lookUpHost(context, id);
-    if (facts && target.member && hasRouterDied(facts)) return warnOfRepairByReset(id, facts);
     if (facts !== null) return startFirst(context, id, because);
     return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
   });

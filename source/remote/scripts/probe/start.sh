@@ -148,7 +148,8 @@ emit_failure_log() {
     *' timed out'*) last=$line ;;
     # Any other line of systemd counts only if there is nothing better.
     *'.service: '*) last=${last:-$line} ;;
-    *[A-Za-z]*) last=$line ;;
+    # A launch that works prints only the id of its container.
+    *[!0-9a-f]*[A-Za-z]* | *[A-Za-z]*[!0-9a-f[:space:]]*) last=$line ;;
     esac
   done
   unset IFS

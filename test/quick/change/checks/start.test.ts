@@ -127,10 +127,11 @@ it('runs no trial for a read-only console', () => {
 it.each([
   ['a start that has failed after the launch', 'failed', 'weave-restart'],
   ['a stop', 'inactive', 'unit-start'],
-])('the start cleans up after %s only', (_, active, command) => {
+])('only the retry of a start cleans up, and not after every stop: %s', (_, active, command) => {
   const container = known(containerFacts({ status: active === 'failed' ? 'running' : 'exited' }));
   const context = world({ h2: { unit: unitOf({ active }), container } });
-  expect(commandOf(stepOf(restart, 'start'))?.command(context)?.name).toBe(command);
+  expect(commandOf(stepOf(restart, 'start'))?.command({ ...context, isRetry: true })?.name).toBe(command);
+  expect(commandOf(stepOf(restart, 'start'))?.command(context)?.name).toBe('unit-start');
 });
 
 it.each([
