@@ -5,7 +5,7 @@ import type { Host } from '../../scripts/lab/host.ts';
 import { onAll } from '../../scripts/lab/processes.ts';
 import { environmentFile, waitForCluster } from '../../scripts/lab/weave.ts';
 import { boxOf } from '../support/change/change-journey.ts';
-import { type Following, followScreens } from '../support/change/follow-screens.ts';
+import { boxText, type Following, followScreens } from '../support/change/follow-screens.ts';
 import { makeOfferedChange } from './advice.ts';
 import { planUntilItPasses } from './make-change.ts';
 import type { Site } from './site.ts';
@@ -34,6 +34,9 @@ export type Fault =
 const OUTAGE = 100_000;
 /** How long (ms) a screen may offer nothing. Weave links again within this time after an outage has begun. */
 const PATIENCE = 300_000;
+
+/** The advice to open the cluster by another peer. */
+const LOST_ROUTE = /If that stays down, quit/;
 
 type RingEntry = { readonly Token: string; readonly Nickname: string };
 
@@ -120,6 +123,7 @@ export async function haveBadDay(site: Site, plot: Plot, faults: readonly Fault[
   const following: Following = {
     isOver: (text) =>
       isKilled ||
+      LOST_ROUTE.test(boxText(screen.text())) ||
       (outages.size === 0 &&
         new RegExp(` ${peers.length} of ${peers.length} .*lock free.*: actions`).test(text)),
     areDead: !plot.target.isUp || faults.some(({ kind }) => kind === 'death'),
@@ -135,7 +139,8 @@ export async function haveBadDay(site: Site, plot: Plot, faults: readonly Fault[
     operator.startOver((peers.find((host) => site.peers.includes(host)) as Host).address);
   try {
     await followScreens(screen, { ...following, twists });
-    if (isKilled) {
+    if (isKilled || LOST_ROUTE.test(boxText(screen.text()))) {
+      screen.kill();
       isKilled = false;
       startOver();
       // A change that has touched no host leaves nothing to take over.

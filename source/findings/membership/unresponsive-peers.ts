@@ -191,6 +191,15 @@ export const reportStoppedPeers = (context: FindingContext) => {
   ];
 };
 
+/** Says how to go on if one of these silent peers is the console's only way to others. */
+function adviseOnLostJumpPeer(silent: readonly Member[]): Message {
+  const behind = silent.filter(({ host: { poll } }) => poll?.kind === 'silent' && poll.why.unasked);
+  const routes = behind.flatMap(({ host }) => host.peer.routes ?? []);
+  const jumpPeer = silent.find(({ id }) => routes.some(({ through }) => through === id));
+  if (jumpPeer === undefined) return '';
+  return msg` This console reaches the others only through ${hostRef(jumpPeer.id)}. If that stays down, quit, and give --peers the address at which you log in to another peer.`;
+}
+
 /**
  * Reports peers that SSH doesn't reach, whose answer can't be read, or whose login is still waiting. A peer
  * is called down only if no other peer sees it.
@@ -218,7 +227,7 @@ export const reportSilentPeers = (context: FindingContext) => {
       title,
       ...more,
       because: msg`${pollErrorText(context, peers[0])}${seen}`,
-      remedy: helpFor(members.map(({ host }) => host.poll)),
+      remedy: msg`${helpFor(members.map(({ host }) => host.poll))}${adviseOnLostJumpPeer(members)}`,
     });
   };
   const down = membersWhere(context, (peer) => isSilent(peer) && isDown(peer) && !hasBrokenLink(peer.id));

@@ -695,6 +695,17 @@ const problems: Readonly<Record<string, ClusterView>> = {
   ]),
   'unseen: no SSH': view(withLook(hosts(3), 2, silent())),
   'unseen: no SSH to any host': view(all(2).map((id) => hostState(id, silent()))),
+  'unseen: the peer that is the way to the other is down': view(
+    all(2).map((id, at) => {
+      const look = silent();
+      if (at === 0 || look.kind !== 'silent') return hostState(id, look);
+      const host = hostState(id, { ...look, why: { ...look.why, unasked: true } });
+      return {
+        ...host,
+        peer: { ...host.peer, routes: [{ kind: 'jump', login: host.peer, through: address(0) }] },
+      };
+    }),
+  ),
   'unseen: an unreadable answer': view(
     withLook(hosts(3), 1, { kind: 'garbled', at: 1, via: 'curl', why: 'not JSON' }),
   ),

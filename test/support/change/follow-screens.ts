@@ -42,7 +42,8 @@ function offeredKey(text: string, areDead: boolean): string | null {
   if (/ s go on without /.test(said)) return 's';
   if (areDead && / o go on without the missing peers/.test(said)) return 'o';
   if (/ u resume\b/.test(said) && /^(?:unfinished change|$)/.test(title)) return 'u';
-  const mayRemoveDead = areDead && / D remove dead /.test(said);
+  // No plan can pass while no peer answers.
+  const mayRemoveDead = areDead && !/ 0 of \d+ answer/.test(said) && / D remove dead /.test(said);
   if (/finding/.test(title)) {
     const key = /┃ ([uWR]) {2}(?!.*gone for good)\S/.exec(text)?.[1];
     return key ?? (areDead ? /┃ ([uD]) {2}\S/.exec(text)?.[1] : null) ?? (mayRemoveDead ? 'D' : null);
