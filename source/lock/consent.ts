@@ -16,6 +16,8 @@ export type LockEvidence = {
   readonly peer: HostAddress;
   /** Why its lock or its lock file can't be read; null if they can. */
   readonly problem: string | null;
+  /** Set if its lock is unread for another cause than silence, as when the config lacks the peer. */
+  readonly mayBeAlive?: true;
   readonly lease: LeaseSeen | null;
   readonly record: 'none' | 'broken' | LockRecord | null;
   /** The age of its lock file in seconds, by the peer's own clock. */
@@ -30,7 +32,15 @@ export const collectEvidence = (peers: readonly HostAddress[], peerLocks: PeerLo
     const seen = peerLocks.get(peer);
     if (seen?.kind !== 'seen') {
       const problem = seen?.why ?? 'not asked yet';
-      return { peer, problem, lease: null, record: null, recordAge: null, running: null };
+      return {
+        peer,
+        problem,
+        ...(seen?.kind === 'unknown' && { mayBeAlive: true }),
+        lease: null,
+        record: null,
+        recordAge: null,
+        running: null,
+      };
     }
     const { lease, record, running } = seen;
     const evidence = { peer, problem: null, lease, record: 'none', recordAge: null, running } as const;

@@ -226,9 +226,11 @@ export function firstStepAdvice(
 ): Message {
   if (whyNotResumable(record, evidence) !== null)
     return msg`It can't be resumed from here, so force unlock first: ${see}`;
-  // A resume looks for a host that has moved at its new address.
+  // A resume also reaches a host that has moved, and one of the change that the config lacks.
   const moved = Number(findProcedure(record.procedure)?.params?.addressChange !== undefined);
-  const unread = evidence.filter((peer) => peer.record === null).length - moved;
+  const isReachedByResume = ({ peer, mayBeAlive }: LockEvidence) =>
+    mayBeAlive && changedHosts(record).includes(peer);
+  const unread = evidence.filter((one) => one.record === null && !isReachedByResume(one)).length - moved;
   const lacksMajority = unread > 0 && evidence.length - unread < majorityOf(evidence.length);
   if (!lacksMajority || findProcedure(record.procedure)?.runsWithoutMajority)
     return msg`Resume it first: ${resume}`;
