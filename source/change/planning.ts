@@ -12,7 +12,7 @@ import { hostsForChange } from '../cluster/members/change-hosts.ts';
 import { hasJoined, listingPeers } from '../cluster/members/joining.ts';
 import { currentHost, currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
-import { isInstalled, runsWeave } from '../host/peer-state.ts';
+import { isInstalled, isReset, runsWeave } from '../host/peer-state.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { launchPeers } from '../host/startup/startup.ts';
 import { buildProcedure } from './build-procedure.ts';
@@ -63,10 +63,12 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
   return `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
 };
 
-/** Whether a member runs weave and is missing in some PEERS, or is in PEERS and has never got weave. */
+/** Whether a member runs weave and is missing in some PEERS, or is in PEERS and has neither data nor addresses. */
 function isHalfAdded(view: ClusterView, id: HostAddress): boolean {
   if (hasJoined(view, id)) return listingPeers(view, id).lacking.length > 0;
-  return view.peers.some((peer) => peer.id === id && isInstalled(peer.host) === false && !peer.ipam.owned);
+  return view.peers.some(
+    (peer) => peer.id === id && (isInstalled(peer.host) === false || isReset(peer)) && !peer.ipam.owned,
+  );
 }
 
 /**

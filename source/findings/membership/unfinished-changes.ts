@@ -97,9 +97,25 @@ export const isResetPeer = ({ space, reports }: FindingContext, peer: Member): b
   (space.rings.length > 0 || (reports.length === 0 && !isEnabled(peer)));
 
 /** Reports a member whose weave is reset. A removal disables the unit first, and a reset leaves it enabled. */
-function reportResetPeer(context: FindingContext, peer: Member): Finding {
+function reportResetPeer(
+  context: FindingContext,
+  peer: Member,
+  abandoned: readonly AbandonedChange[],
+): Finding {
   const { id, ipam } = peer;
   const host = hostRef(id);
+  const wasToJoin = abandoned.some(
+    (change) => change.kind === addPeer.kind && changedHosts(change).includes(id),
+  );
+  if (wasToJoin && !ipam.owned) {
+    const add = { kind: addPeer.kind, target: id };
+    return unfinished(context, add, {
+      peers: [id],
+      title: msg`${host} is half added`,
+      because: 'It has its files, but weave was never started there.',
+      remedy: msg`To finish that: ${commandOfChange(add)}. To take it out: ${commandOfChange({ kind: removePeer.kind, target: id })}.`,
+    });
+  }
   if (isEnabled(peer)) {
     // Without its data, it would hand out its used addresses again.
     const finish: NextChange = ipam.owned
@@ -145,12 +161,15 @@ function reportMarkedPeer(context: FindingContext, { id, ipam }: Member): Findin
 }
 
 /** Reports what the members themselves show to be half done. */
-const reportHalfChangedPeers = (context: FindingContext): readonly Finding[] =>
+const reportHalfChangedPeers = (
+  context: FindingContext,
+  abandoned: readonly AbandonedChange[],
+): readonly Finding[] =>
   context.peers.flatMap((peer) => {
     if (context.changing.includes(peer.id)) return [];
     const isMarked = context.removed.some(({ address }) => address === peer.id);
     if (isMarked && !runsWeave(peer.host) && peer.seenBy.length === 0) return reportMarkedPeer(context, peer);
-    return !context.isFresh && isResetPeer(context, peer) ? reportResetPeer(context, peer) : [];
+    return !context.isFresh && isResetPeer(context, peer) ? reportResetPeer(context, peer, abandoned) : [];
   });
 
 /** Whether a host is not as either a finished change or none would have left it. */
@@ -211,8 +230,8 @@ function reportAbandonedChange(context: FindingContext, change: AbandonedChange)
 
 /** Reports what changes have left half done, each with the change that finishes it. */
 export function reportUnfinishedChanges(context: FindingContext): readonly Finding[] {
-  const byState = reportHalfChangedPeers(context);
   const abandoned = context.change === null ? findAbandonedChanges(context) : [];
+  const byState = reportHalfChangedPeers(context, abandoned);
   const isAbout = (change: AbandonedChange, { peers }: Finding) => peers.includes(change.target ?? '');
   return [
     ...byState.map((finding) => {

@@ -24,10 +24,12 @@ export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }
       if (now === before) continue;
       files.set(host, now);
       if (now !== null && now === host.managedFile) continue;
-      if (now === null && (removed.has(host.address) || host.isReinstalled)) continue;
+      if (now === null && (removed.has(host.address) || host.isReinstalled || isOut(host.address))) continue;
       // The files of a successor are written before the old peer is removed, and weave starts there only afterwards.
       const replaced = [...inFlight.values()].flatMap(({ wish: { joining, leaving = [] } }) =>
-        leaving.filter((one) => isOut(one) || (joining?.includes(host.address) && (!host.weaver || isDead(one)))),
+        leaving.filter(
+          (one) => isOut(one) || (joining?.includes(host.address) && (!host.weaver || isDead(one))),
+        ),
       );
       // Weave needs no entry for the host itself.
       const kept = [host.address, ...removed, ...replaced, ...(listIn(now, hosts) ?? [])].map(formerAddress);

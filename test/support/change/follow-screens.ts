@@ -14,7 +14,7 @@ export type Following = {
   readonly twists?: readonly Twist[];
   /** Whether the hosts that are silent are gone for good. Otherwise none is removed as dead. */
   readonly areDead?: boolean;
-  /** How long (ms) a screen may offer nothing. The person then gives the change up, or the test fails. */
+  /** How long (ms) a screen may offer nothing. The person then cancels the plan or gives the change up, or the test fails. */
   readonly patience?: number;
   readonly onAnswer?: (screen: string) => void;
 };
@@ -54,6 +54,10 @@ function offeredKey(text: string, areDead: boolean): string | null {
   return null;
 }
 
+/** A person cancels a plan that stays blocked, and looks at the findings again. */
+const isBlockedPlan = (text: string): boolean => boxOf(text).title.startsWith('blocked: nothing was changed');
+const ESCAPE = '\x1b';
+
 const wordAsked = (text: string) => /Type (\S+) to [^:\n]+: _/.exec(text)?.[1];
 
 /**
@@ -69,14 +73,13 @@ export async function followScreens(screen: Screen, following: Following): Promi
   const isOver = (text: string) => pending.length === 0 && following.isOver(prose(text));
   const question = (text: string) => `${JSON.stringify(boxOf(text))} ${keyFor(text)} ${wordAsked(text)}`;
   const losePatience = (error: Error): string => {
-    if (/ g give up/.test(prose(screen.text()))) return screen.text();
+    if (/ g give up/.test(prose(screen.text())) || isBlockedPlan(screen.text())) return screen.text();
     const trail = answered.map((one) => Object.values(boxOf(one)).join(': '));
     throw new Error([error.message, 'before it:', ...trail].join('\n'));
   };
   for (;;) {
-    const text = await screen
-      .until((now) => isDue(now) || isOver(now) || Boolean(wordAsked(now) ?? keyFor(now)), patience)
-      .catch(losePatience);
+    const needsPerson = (now: string) => isDue(now) || isOver(now) || Boolean(wordAsked(now) ?? keyFor(now));
+    const text = await screen.until(needsPerson, patience).catch(losePatience);
     if (isOver(text)) return answered;
     if (answered.length > MOST_ANSWERS)
       throw new Error(`The screens lead in a circle:\n${answered.slice(-3).join('\n')}`);
@@ -86,7 +89,7 @@ export async function followScreens(screen: Screen, following: Following): Promi
     onAnswer?.(text);
     if (twist) await twist.happens();
     else if (word !== undefined) await typeOut(screen, word);
-    else screen.type(keyFor(text) ?? 'g');
+    else screen.type(keyFor(text) ?? (isBlockedPlan(text) ? ESCAPE : 'g'));
     // A key is refused if the question has only just appeared, and is then pressed again.
     await screen.until((now) => question(now) !== question(text), 2_000).catch(() => {});
   }
