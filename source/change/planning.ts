@@ -67,7 +67,10 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
 function isHalfAdded(view: ClusterView, id: HostAddress): boolean {
   if (hasJoined(view, id)) return listingPeers(view, id).lacking.length > 0;
   return view.peers.some(
-    (peer) => peer.id === id && (isInstalled(peer.host) === false || isReset(peer)) && !peer.ipam.owned,
+    (peer) =>
+      peer.id === id &&
+      (isInstalled(peer.host) === false || isReset(currentHost(peer.host))) &&
+      !peer.ipam.owned,
   );
 }
 
