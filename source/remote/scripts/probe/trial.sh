@@ -7,8 +7,7 @@
 # try_weave WORD: runs `weave WORD` with the unit's variables and no others. Prints its output, and then its exit code.
 try_weave() {
   trial_name=weave-console-trial-$$-$1
-  # shellcheck disable=SC2031 # This is the PATH of probe.sh.
-  $sudo $long_timeout env -i PATH="$PATH" $settings ${control:+WEAVE_HTTP_ADDR=$control} \
+  $sudo $long_timeout env -i PATH="$search_path" $settings ${control:+WEAVE_HTTP_ADDR=$control} \
     WEAVEEXEC_DOCKER_ARGS="--name $trial_name" "$weave" "$1" 2>&1
   trial_code=$?
   # `--rm` misses a container that hangs, and sometimes one that could not start.
