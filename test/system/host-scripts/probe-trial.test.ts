@@ -161,11 +161,7 @@ describe('the last error of a failed unit', () => {
     ],
     ['loses the password of the container', `${FATAL} bad oldpw77`, `${FATAL} bad (removed)`],
     ['loses a labelled secret', 'docker: bad token secret=abc', 'docker: bad token secret=(removed)'],
-    [
-      'is not the id that a launch prints',
-      `Failed at step EXEC\n${'3fa9'.repeat(16)}\r`,
-      'Failed at step EXEC',
-    ],
+    ['is not the id that a launch prints', `cannot start\n${'3fa9'.repeat(16)}\r`, 'cannot start'],
     ["loses the unknown words of a site's script", 'vault said Zq81x', '(removed)'],
   ])('%s', (_, line, expected) => {
     const stubs = {
