@@ -51,9 +51,17 @@ export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
 
 /**
  * Whether a peer's state is not settled yet: it was never polled, or it seems stopped and its host was not probed yet.
+ * A probe that failed before the host came back doesn't count.
  */
-export const isBeingChecked = ({ state, host }: { readonly state: PeerState; readonly host: HostState }) =>
-  state === 'unseen' || (state === 'stopped' && host.reading === null);
+export const isBeingChecked = ({
+  state,
+  host: { reading, since },
+}: {
+  readonly state: PeerState;
+  readonly host: HostState;
+}) =>
+  state === 'unseen' ||
+  (state === 'stopped' && (reading === null || (reading.kind === 'none' && reading.at < (since ?? 0))));
 
 /** Whether the host has a weave unit or container; null if not known. */
 export function isInstalled(state: HostState): boolean | null {

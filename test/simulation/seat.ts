@@ -19,11 +19,13 @@ export type SeatParts = {
   readonly addressOf: (word: string) => string;
 };
 
+/** A dead host fails with one error after another, and stays the same warning. */
+const warningId = ({ check, key, because }: CheckRecord): string =>
+  key ? `${check} ${key}` : render(because);
+
 /** The keys of a running change, for any kind of person. It tells the judges what that person has seen and answered. */
 export const takeSeat = (change: ActiveChange, { turn, process, history, log, addressOf }: SeatParts) => {
-  const accepted = new Set(
-    [...change.snapshot().run.acknowledged.values()].map(({ because }) => render(because)),
-  );
+  const accepted = new Set([...change.snapshot().run.acknowledged.values()].map(warningId));
   let [place, since] = ['', 0];
   let { lock } = change.snapshot().run;
   const screen = () => {
@@ -52,9 +54,10 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     const { context } = run;
     turn.objections = running
       .flatMap((one) => runChecks(one.preconditions, context, one.on))
-      .flatMap(({ level, because }) =>
-        level === 'pass' || (level === 'warn' && accepted.has(render(because))) ? [] : render(because),
-      );
+      .filter(
+        (result) => result.level !== 'pass' && !(result.level === 'warn' && accepted.has(warningId(result))),
+      )
+      .map(({ because }) => render(because));
   };
 
   change.subscribe(watch);
@@ -89,8 +92,9 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     place: () => place,
     /** How long the change has been at that place. */
     waited: () => process.now() - since,
-    accept: ({ check, because }: CheckRecord): void => {
-      accepted.add(render(because));
+    accept: (warning: CheckRecord): void => {
+      const { check, because } = warning;
+      accepted.add(warningId(warning));
       history.accepted.add(check);
       log.say(`${turn.who} accepts: ${textOf(because)}`);
       change.send({ kind: 'acknowledged', check });
