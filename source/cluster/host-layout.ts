@@ -1,6 +1,6 @@
 import { mostCommon } from '../base/majority.ts';
 import { memoize } from '../base/memoize.ts';
-import { type Directive, parseCommands } from '../host/files/unit-directives.ts';
+import { type Directive, parseCommands, parseDirectives } from '../host/files/unit-directives.ts';
 import type { FileState, HostFacts } from '../host/host-facts.ts';
 import type { HostConfig, HostLayout, StartSetting } from '../host/inventory.ts';
 import { environmentFiles } from '../host/startup/effective-unit.ts';
@@ -15,6 +15,7 @@ export const ADMIN_UNIT_DIR = '/etc/systemd/system';
 /** Units that every host with Docker has. */
 const USUAL_UNIT =
   /^(?:docker\.(?:service|socket)|(?:multi-user|default|graphical|basic|network(?:-online)?)\.target)$/;
+const REQUIRES = /^(?:Requires|Requisite|BindsTo)$/;
 /** Matches the names and paths from a host that are safe to pass on. */
 const SAFE_NAME = /^[\w/][\w@+,./:-]*$/;
 
@@ -45,6 +46,13 @@ const requiredPaths = (directives: readonly Directive[]): readonly string[] =>
     .flat()
     .flatMap(({ text }) => ABSOLUTE_PATH.exec(text)?.[1] ?? []);
 
+/** Returns the programs and units without which a unit of this text can't start. */
+export const needsOfUnit = (text: string): readonly string[] => {
+  const directives = parseDirectives(text, '');
+  const units = directives.flatMap(({ key, value }) => (REQUIRES.test(key) ? value.split(/\s+/) : []));
+  return [...new Set([...units, ...requiredPaths(directives)])].filter((name) => SAFE_NAME.test(name));
+};
+
 /** Returns the files that a copy of a host's unit must bring along, and the programs and units that it `needs`. */
 const detectLayout = memoize((facts: HostFacts): HostLayout => {
   const { directives, files, list } = analyzeStartup(facts);
@@ -68,7 +76,7 @@ const detectLayout = memoize((facts: HostFacts): HostLayout => {
       ...(facts.setup?.dropIns ?? []),
       ...bootTargets(facts).map((name) => `${ADMIN_UNIT_DIR}/${name}`),
     ]).filter((path) => path.startsWith(`${ADMIN_UNIT_DIR}/`)),
-    needs: safePaths([...programs, ...referencedUnits(directives, /^(?:Requires|Requisite|BindsTo)$/)]),
+    needs: safePaths([...programs, ...referencedUnits(directives, REQUIRES)]),
   };
 });
 

@@ -4,6 +4,7 @@ import { parseEnvironmentPaths } from './files/environment-paths.ts';
 import { effectiveDirectives, parseDirectives } from './files/unit-directives.ts';
 import type { FileState, HostFacts, Setup, UnitFacts } from './host-facts.ts';
 import { knownFact } from './probe-fields.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from './startup/docker-api.ts';
 import { environmentFiles } from './startup/effective-unit.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
 import { launchVariable } from './startup/startup.ts';
@@ -91,11 +92,11 @@ export const withEnvironmentFile = (facts: HostFacts, name: string, text: string
     facts,
     environmentFiles(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
   );
-  const before = launchVariable(withSecretsRevealed(facts), 'WEAVE_DOCKER_ARGS');
-  const after = launchVariable(next, 'WEAVE_DOCKER_ARGS');
+  const before = launchVariable(withSecretsRevealed(facts), DOCKER_ARGS_VARIABLE);
+  const after = launchVariable(next, DOCKER_ARGS_VARIABLE);
   if (before === after) return next;
   // `isApiPassed` was derived on the host from the old WEAVE_DOCKER_ARGS, so it is derived again from the new value.
-  const isApiPassed = after?.includes('DOCKER_API_VERSION') === true;
+  const isApiPassed = after?.includes(API_VARIABLE) === true;
   return { ...next, start: { ...next.start, isApiPassed } };
 };
 

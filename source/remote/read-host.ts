@@ -22,7 +22,7 @@ import { type Command, reads } from './command.ts';
 import { CONTAINER_QUERIES } from './containers.ts';
 import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
-
+import { needsOfNewUnit } from './unit.ts';
 import { isWeaveAddress } from './weave.ts';
 
 // Builds the command for the probe, `scripts/probe.sh`. Monitoring runs it all the time. A change (a maintenance
@@ -145,6 +145,9 @@ const optionArguments = (
   const extras = EXTRAS.filter((extra) => options[extra]);
   // To the script, `-` means "none": no extras here, and no port to test below.
   const args = [extras.join() || '-', ...layoutArguments(peer)];
+  if (options.starts && peer.layout?.hasUnit === false)
+    for (const name of needsOfNewUnit(peer))
+      if (!peer.layout.needs.includes(name)) args.push('--needs', name);
   for (const path of options.writes ?? []) args.push('--write', path);
   // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);

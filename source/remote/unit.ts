@@ -1,5 +1,5 @@
 import type { Millis } from '../base/time.ts';
-import { pathOnHost } from '../cluster/host-layout.ts';
+import { needsOfUnit, pathOnHost } from '../cluster/host-layout.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 
@@ -57,6 +57,12 @@ WantedBy=multi-user.target
 
 /** Returns the text of the unit for a host that has none: the one in the config, or the documented one. */
 export const unitText = (peer: HostConfig): string => peer.siteUnit?.text ?? guideUnit(peer);
+
+/** Returns what `unitText` needs of a host, besides the weave script, which a change installs. */
+export const needsOfNewUnit = (peer: HostConfig): readonly string[] =>
+  needsOfUnit(unitText(peer)).filter(
+    (name) => !name.endsWith('/weave') && name !== pathOnHost(peer.weave, peer.layout?.root),
+  );
 
 const PLAIN_PATH = /^\/[\w@+,./-]+$/;
 

@@ -24,6 +24,7 @@ import {
   warn,
   warningsAs,
 } from '../checks/check.ts';
+import { describeApiVersions } from '../checks/config/docker-api.ts';
 import {
   hostWithMostSettings,
   noPeerEntryDropped,
@@ -31,7 +32,7 @@ import {
   sameEnvironmentFiles,
 } from '../checks/config/new-cluster-files.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
-import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
+import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { factsOfHosts, readableHosts, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
 import {
@@ -125,6 +126,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
       ...network.describe(context),
       ...peerEntries.describe(context),
       ...install.describe(context),
+      ...describeApiVersions(context, ids),
     ],
     hosts: [...members, ...outsideSuppliers],
     afterwards: network.afterwards,
@@ -150,6 +152,7 @@ const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoic
             mandatory(hasNoOldWeaveData(...ids)),
             ...install.preconditions(readyForWeave(ids, chooseCopySource, [], peerEntries)),
             unitsReadEnvironmentFile(members),
+            newUnitsCanStart(members),
             onlyInPlan(noSettingLost(ids)),
             noPeerEntryDropped(ids),
           ]),

@@ -18,7 +18,7 @@ import { canRunAsRoot, hostsReachable, warnIfUnreachable } from '../checks/hosts
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, unitCanBeEnabled } from '../checks/service/service.ts';
-import { copyFitsDocker, systemdReadsCopiedFile } from '../checks/service/start.ts';
+import { systemdReadsCopiedFile } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
@@ -55,7 +55,6 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
       // `precedesLookAhead`: if such a check fails, the plan omits the failures that it would cause in later steps.
       { ...onlyInPlan(sourceHasFiles(from)), precedesLookAhead: true },
       systemdReadsCopiedFile(ids, () => from),
-      copyFitsDocker(ids, from),
       { ...sourceListsAllPeers(from, ids), precedesLookAhead: true },
       onlyInPlan(
         combineChecks(
@@ -99,6 +98,7 @@ const copySteps = (
     // Copying the source's file onto itself removes its byte order mark, if it has one.
     copyEnvironmentFileStep(runId, source, {
       from,
+      keepsApi: true,
       title: msg`Remove the byte order mark on ${hostRef(from)}`,
       label: 'remove mark',
       why: 'It hides the first variable from systemd. Nothing restarts.',

@@ -9,7 +9,8 @@ import { fileDiff, type WrittenFile } from '../../host/files/file-diff.ts';
 import { type FilePart, redactEnvironmentFile } from '../../host/files/redaction.ts';
 import { type FileState, type HostFacts, hasByteOrderMark } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { withEnvironmentFile } from '../../host/predicted-facts.ts';
+import { withEnvironmentFile, withSecretsRevealed } from '../../host/predicted-facts.ts';
+import { withApiOfTarget } from '../../host/startup/docker-api.ts';
 import { type Assignments, mustHideBackup } from '../../host/startup/settings-edit.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
 import type { Command } from '../../remote/command.ts';
@@ -186,19 +187,39 @@ type FileCopyOptions = Partial<Step> & {
    * gets mode 600.
    */
   readonly edit?: (text: string, context: CheckContext) => string | null;
+  /** Leaves Docker's API version as it is in the text. Otherwise the host gets the one that its Docker needs. */
+  readonly keepsApi?: true;
 };
 
 /** Returns the step that writes an environment file on `host` as a copy of the one on the host `from`. */
 export const copyEnvironmentFileStep = (
   runId: string,
   host: HostConfig,
-  { from, path = host.environmentFile, list, edit, preconditions = [], ...overrides }: FileCopyOptions,
+  {
+    from,
+    path = host.environmentFile,
+    list,
+    edit,
+    keepsApi,
+    preconditions = [],
+    ...overrides
+  }: FileCopyOptions,
 ): Step => {
   const id = host.address;
   const currentCopy = memoize((context: CheckContext) =>
     from ? prepareConfigCopy(context, from, host) : null,
   );
-  const textBeforeEdit = (context: CheckContext): string | null => {
+  const withFittingApi = (text: string | null, context: CheckContext): string | null => {
+    const { facts } = lookUpHost(context, id);
+    if (text === null || facts === null || keepsApi) return text;
+    const copy = currentCopy(context);
+    return withApiOfTarget(text, {
+      target: withSecretsRevealed(facts),
+      targetText: findFile(facts, path)?.content?.reveal() ?? '',
+      source: copy && { facts: copy.sourceFacts, fileName: sourceFile(copy, path)?.name ?? path },
+    });
+  };
+  const copiedText = (context: CheckContext): string | null => {
     if (from === null) return withPeerList('', list?.(context) ?? []);
     const copy = currentCopy(context);
     if (copy === null) return null;
@@ -208,7 +229,7 @@ export const copyEnvironmentFileStep = (
     path,
     isCopy: true,
     text: (context) => {
-      const text = textBeforeEdit(context);
+      const text = withFittingApi(copiedText(context), context);
       return edit && text !== null ? edit(text, context) : text;
     },
     isPrivate: (file, context) => {

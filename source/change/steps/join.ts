@@ -15,11 +15,12 @@ import {
 } from '../checks/check.ts';
 import { peerListOmitsSelf } from '../checks/config/config-copy.ts';
 import { canWriteCopiedFile } from '../checks/config/copied-files.ts';
+import { describeApiVersions } from '../checks/config/docker-api.ts';
 import { copyHasClusterPassword } from '../checks/config/encryption.ts';
 import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts';
 import { copyHasRunningSettings } from '../checks/config/running-settings.ts';
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
-import { unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
+import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
 import { factsOfHosts, lookUpHost, resolvePeerList, UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
@@ -148,7 +149,7 @@ const copyChecks = (join: Join, host: HostConfig): readonly Check[] => {
   const { chooseCopySource } = join;
   // A `siteUnit` is a unit from the config, which the host gets in place of a copied one.
   const unitChecks = host.siteUnit
-    ? [unitsReadEnvironmentFile([host])]
+    ? [unitsReadEnvironmentFile([host]), newUnitsCanStart([host])]
     : [dependencyCheck(join, host), copyHasClusterRange(chooseCopySource)];
   return [
     ...unitChecks,
@@ -209,7 +210,11 @@ export const joinCluster = ({ run, members, newHosts, leaving, addressChoice }: 
       allPeerListsEditable(memberIds),
     ]),
     /** Returns the lines of the plan that say which addresses the new hosts have, and what is installed. */
-    describe: (context: CheckContext) => [...peerEntries.describe(context), ...install.describe(context)],
+    describe: (context: CheckContext) => [
+      ...peerEntries.describe(context),
+      ...install.describe(context),
+      ...describeApiVersions(context, newIds),
+    ],
     /** The peers whose absence the pre-check saves. */
     expects: { hosts: memberIds, answer: 'weave' } as const,
     /** Returns what the pre-check saves. */

@@ -8,7 +8,7 @@ import { type HostSpecificTest, sharedOptions } from '../../host/files/host-spec
 import { describeHiddenNames } from '../../host/files/redaction.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
-import { dockerSpecificVariables } from '../../host/startup/docker-obstacles.ts';
+import { API_VARIABLE, apiSettingKey, DOCKER_ARGS_VARIABLE } from '../../host/startup/docker-api.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
 import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';
@@ -83,6 +83,7 @@ const fileVariables = ({ facts }: Host, isHostSpecific: HostSpecificTest) => {
 type ComparedHost = {
   readonly id: Host['id'];
   readonly variables: ReadonlyMap<string, FileVariable> | null;
+  readonly apiKey: string | null;
   readonly differences: string[];
 };
 
@@ -104,7 +105,7 @@ const noteDifferences = (hosts: readonly ComparedHost[], name: string): void => 
 
 /**
  * The rule that all environment files set the same variables and launch options.
- * The password, the peers and host-specific settings are left out, and an empty variable counts as not set.
+ * The password, the peers, Docker's API version and host-specific settings are left out, and an empty variable counts as not set.
  */
 export const settingsRule: Rule = unlessFileMissing({
   id: 'variables',
@@ -120,16 +121,17 @@ export const settingsRule: Rule = unlessFileMissing({
       (host): ComparedHost => ({
         id: host.id,
         variables: fileVariables(host, isHostSpecific),
+        apiKey: host.facts && apiSettingKey(host.facts),
         differences: [],
       }),
     );
-    // Only some versions of Docker need these variables, so they may differ.
-    const dockerSpecific = dockerSpecificVariables(hosts.flatMap(({ facts }) => facts ?? []));
     const names = new Set(compared.flatMap(({ variables }) => [...(variables?.keys() ?? [])]));
     for (const name of names) {
-      const mayDiffer =
-        dockerSpecific.includes(name) || compared.some(({ variables }) => variables?.get(name)?.mayDiffer);
-      if (!mayDiffer) noteDifferences(compared, name);
+      if (name === API_VARIABLE || compared.some(({ variables }) => variables?.get(name)?.mayDiffer))
+        continue;
+      // Only a digest of this value is known, and that includes the API version.
+      const groupOf = ({ apiKey }: ComparedHost) => (name === DOCKER_ARGS_VARIABLE ? apiKey : null);
+      for (const group of Map.groupBy(compared, groupOf).values()) noteDifferences(group, name);
     }
     return compared.map(({ id, variables, differences }) => {
       if (variables === null) return unknownResult(id);

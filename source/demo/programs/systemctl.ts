@@ -65,6 +65,7 @@ const show = (machine: Machine, args: readonly string[]): Result => {
   const propertyNames = propertyArgument.split(',');
   if (propertyArgument.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames);
   const name = args.slice(1).find((word) => !word.startsWith('-') && word !== propertyArgument) ?? '';
+  if (name === 'docker.service' && propertyArgument === 'LoadState') return result(0, 'LoadState=loaded\n');
   const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
   const shown = all.filter(([key]) => propertyNames.includes(key));
   return result(

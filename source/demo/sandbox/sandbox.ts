@@ -48,6 +48,7 @@ export const makeHost = (root: string, programs: string, requests: string): Host
   // A link for each, so that an upgrade replaces the script of one host.
   for (const name of readdirSync(programs)) symlinkSync(join(programs, name), join(root, 'bin', name));
   files.link('usr/local/bin', join(root, 'bin'));
+  files.link('usr/bin/docker', join(root, 'bin', 'docker'));
   symlinkSync(requests, join(root, '.world', 'requests'));
   return files;
 };

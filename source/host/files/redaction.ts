@@ -186,6 +186,7 @@ const redactArgumentList = (value: string): string => {
 export const redactValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
   if (value === '') return value;
   if (holders.includes(name)) return redactArgumentList(value);
+  if (name === 'WEAVE_DOCKER_ARGS' && /^-e DOCKER_API_VERSION(?:=\d\.\d+)?$/.test(value)) return value;
   if (isShownVariable(name)) return hasExpectedFormat(name, value) ? value : REDACTED;
   return values.includes(name) && isPlain(value) ? value : REDACTED;
 };

@@ -12,5 +12,5 @@ export const withCopiedFiles = (
   file: { ...file, flaws: file.flaws.filter(({ kind }) => kind !== 'byte-order-mark') },
   setup,
   unitFile,
-  start: { ...target.start, isApiPassed: start.isApiPassed, isRangeGiven: start.isRangeGiven },
+  start: { ...target.start, isRangeGiven: start.isRangeGiven },
 });

@@ -1,7 +1,8 @@
 import { type Message, msg } from '../../base/text/message.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { isOlderVersion, isVersion, NEWER_API_SINCE } from '../release.ts';
-import { dockerObstacle, dockerOf, isTooNew } from './docker-obstacles.ts';
+import { dockerOf, isTooNew } from './docker-api.ts';
+import { dockerObstacle } from './docker-obstacles.ts';
 import { nextVersion } from './next-version.ts';
 
 /** Returns the oldest API version that this version of Docker accepts by default. */

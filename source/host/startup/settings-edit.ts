@@ -5,6 +5,14 @@ import { parseEnvironmentFile } from '../files/environment-file.ts';
 import { backupPath, matchesFilePattern } from '../files/environment-paths.ts';
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
+import {
+  API_VARIABLE,
+  apiFor,
+  DOCKER_ARGS_VARIABLE,
+  dockerOf,
+  neededApi,
+  withApiOption,
+} from './docker-api.ts';
 import { analyzeStartup } from './startup.ts';
 
 // Computes new texts for the environment files of weave's systemd unit. Nothing here writes to a host.
@@ -33,6 +41,16 @@ const assign = (facts: HostFacts, file: FileState, text: string, name: string, v
   return isMainFile && !isSetInAnyFile ? withVariable(text, name, value) : text;
 };
 
+/** Returns the values for one host. New options for Docker don't cost it the API version that its Docker needs. */
+const keepingApiOption = (values: Assignments, facts: HostFacts): Assignments => {
+  const dockerArgs = values.get(DOCKER_ARGS_VARIABLE);
+  const docker = dockerOf(facts);
+  const isNeeded = facts.start.isApiPassed && docker !== null && neededApi(docker) !== null;
+  if (dockerArgs === undefined || !isNeeded || values.has(API_VARIABLE) || dockerArgs?.includes(API_VARIABLE))
+    return values;
+  return new Map([...values, [DOCKER_ARGS_VARIABLE, withApiOption(dockerArgs ?? '', apiFor(facts))]]);
+};
+
 /**
  * Returns the edit that changes variables in each file that sets them.
  * A variable that no file sets is added to the host's main file, `facts.file`.
@@ -42,7 +60,8 @@ export const assignVariables =
   (facts, file) => {
     if (file.content === null) return null;
     let text = file.content.reveal();
-    for (const [name, value] of values) text = assign(facts, file, text, name, value);
+    for (const [name, value] of keepingApiOption(values, facts))
+      text = assign(facts, file, text, name, value);
     return text;
   };
 

@@ -16,6 +16,7 @@ import {
   type Word,
 } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE, withApiOption } from './docker-api.ts';
 import { analyzeStartup, launchOption } from './startup.ts';
 
 // Breaks the way a host starts weave into named settings, such as `--port` or `WEAVE_MTU`, so that hosts can be
@@ -105,7 +106,7 @@ export const unitSettings = (directives: readonly Directive[]): readonly UnitSet
 };
 
 /**
- * Returns all settings with which a host starts weave, except the peers.
+ * Returns all settings with which a host starts weave, except the peers and Docker's API version.
  * A secret variable is represented by its digest, and an empty one is left out. So is a variable with whole
  * arguments, such as PEERS: the options in it are settings of their own.
  */
@@ -114,8 +115,11 @@ export const settingsOfHost = memoize((facts: HostFacts): ReadonlyMap<string, st
   const settings = new Map<string, string>();
   for (const { name, value } of unitSettings(directives.filter(({ key }) => key !== 'Environment')))
     settings.set(name, value);
-  for (const [name, { value, digest }] of variables)
-    if (value !== '' && !variablesWithArguments.includes(name)) settings.set(name, digest ?? value);
+  for (const [name, { value: written, digest }] of variables) {
+    const value = name === DOCKER_ARGS_VARIABLE ? withApiOption(written, null) : written;
+    if (value !== '' && name !== API_VARIABLE && !variablesWithArguments.includes(name))
+      settings.set(name, digest ?? value);
+  }
   for (const { option, value } of options) settings.set(`--${option}`, value);
   return settings;
 });

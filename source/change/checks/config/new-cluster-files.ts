@@ -5,6 +5,7 @@ import { hostRef, msg } from '../../../base/text/message.ts';
 import { copyEnvironmentFile, sharedSettings } from '../../../host/files/environment-edit.ts';
 import { redactSettingName } from '../../../host/files/redaction.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
+import { withoutApi } from '../../../host/startup/docker-api.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import { type Check, type CheckContext, check, checkOn, mergeIssues, predictable, warn } from '../check.ts';
 import { checkFactsOfEach, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
@@ -15,7 +16,7 @@ import { whyNotEditable } from '../membership/peer-lists.ts';
 
 /** Returns the settings in a host's environment file that should be the same on all hosts, by name. */
 const sharedFileSettings = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>
-  sharedSettings(lookUpHost(context, id).facts?.file.content?.reveal() ?? '');
+  sharedSettings(withoutApi(lookUpHost(context, id).facts?.file.content?.reveal() ?? ''));
 
 /**
  * Returns the host whose environment file has the most shared settings, or null if no host has a file. A new
@@ -79,7 +80,7 @@ export const sameEnvironmentFiles = (ids: readonly HostAddress[]): Check =>
       const files = hostsRead.map((id) => {
         const text = lookUpHost(context, id).facts?.file.content?.reveal() ?? '';
         // A copy onto an empty file leaves out the host-specific settings.
-        return { id, sharedText: copyEnvironmentFile(text, '') };
+        return { id, sharedText: withoutApi(copyEnvironmentFile(text, '') ?? '') };
       });
       const usualText = mostCommon(files.map(({ sharedText }) => sharedText));
       const differing = files.filter(({ sharedText }) => sharedText !== usualText).map(({ id }) => id);

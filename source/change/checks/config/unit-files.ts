@@ -11,9 +11,10 @@ import type { HostFacts, UnitFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { withSecretsRevealed } from '../../../host/predicted-facts.ts';
 import { haveSameUnit, settingsInUnit } from '../../../host/startup/copy-unit.ts';
+import { fatalObstacle, type Obstacle } from '../../../host/startup/obstacle.ts';
 import { analyzeStartup, passedVariables } from '../../../host/startup/startup.ts';
 import { mentions, settingsOfHost } from '../../../host/startup/startup-settings.ts';
-import { hasPlainUnitPaths, unitName, unitText } from '../../../remote/unit.ts';
+import { hasPlainUnitPaths, needsOfNewUnit, unitName, unitText } from '../../../remote/unit.ts';
 import {
   type Check,
   type CheckContext,
@@ -23,6 +24,7 @@ import {
   inconclusive,
   mergeIssues,
   predictable,
+  readsOn,
   warn,
   withReads,
 } from '../check.ts';
@@ -37,6 +39,7 @@ import {
   unreadableHostIssue,
 } from '../host-lookup.ts';
 import { checkUnitFacts, maskedUnitMessage, unitCheck } from '../service/service.ts';
+import { obstaclesToIssues } from '../service/start.ts';
 import { type ConfigCopy, hostSpecificTestFor, membersExcept } from './config-copy.ts';
 import { unitReadsPeerList } from './startup.ts';
 
@@ -154,6 +157,38 @@ export const newUnitWorks = (host: HostConfig): Check =>
     // The guide's unit is generated with this file in it, so the fault is in the config's `siteUnit`.
     return `${host.siteUnit?.path} doesn't name ${host.environmentFile}: weave would start without PEERS.`;
   });
+
+/** Returns what a host lacks for the unit that it will get, if it has no unit yet. */
+const newUnitObstacle = (host: HostConfig, { unit, setup }: HostFacts): Obstacle | null => {
+  const lacks = needsOfNewUnit(host).filter((name) => setup?.has.get(name) === false);
+  if (lacks.length === 0 || !unit.known || unit.value.load !== 'not-found') return null;
+  return fatalObstacle(
+    (on) => msg`The new unit can't start on ${on} without ${lacks.join(' and ')}.`,
+    host.siteUnit
+      ? 'Install that first.'
+      : 'Install Docker from a package that has both, which the snap does not. Or set unitFile in the config to a unit that suits this Docker.',
+  );
+};
+
+/** Checks that these hosts have the programs and units that a standard or configured unit needs. */
+export const newUnitsCanStart = (hosts: readonly HostConfig[]): Check =>
+  checkOn(
+    readsOn(
+      hosts.map(({ address }) => address),
+      'starts',
+    ),
+    'unit-needs',
+    'The hosts have all that the unit runs',
+    (context) =>
+      mergeIssues(
+        obstaclesToIssues(
+          hosts.map((host) => {
+            const { facts } = lookUpHost(context, host.address);
+            return [host.address, facts && newUnitObstacle(host, facts)];
+          }),
+        ),
+      ),
+  );
 
 /** Checks that the unit that each new host has, or will get, reads the environment file. */
 export const unitsReadEnvironmentFile = (hosts: readonly HostConfig[]): Check =>

@@ -3,7 +3,7 @@ import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { hasJoined } from '../../../cluster/members/joining.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { NEWEST_VERSION } from '../../../host/release.ts';
+import { NEWER_API_SINCE, NEWEST_VERSION } from '../../../host/release.ts';
 import {
   configuredPeerName,
   hostSpecificSettings,
@@ -218,6 +218,8 @@ export const warnIfSingleHost = (ids: readonly HostAddress[]): Check =>
     );
   });
 
+const CREATE_WITH_NEWER_WEAVE = msg`Create the cluster with weave ${NEWER_API_SINCE} or later: ${consoleCommand('create', '--download', NEWEST_VERSION)}.`;
+
 /**
  * Returns the checks that the new `hosts` are ready for their first start of weave. `members` already run weave,
  * `copySource` returns the host whose files are copied, and `entries` says how PEERS will name each host.
@@ -240,7 +242,7 @@ export const readyForWeave = (
   },
   noLeftovers(hosts, members),
   hasUniqueIdentity(hosts, members),
-  ...willStartWithCopy(hosts, copySource),
+  ...willStartWithCopy(hosts, copySource, members.length > 0 ? undefined : CREATE_WITH_NEWER_WEAVE),
   peerEntriesResolve(hosts, members, entries),
   clocksInSync([...members, ...hosts]),
   connectionLimitAllows(hosts, members, copySource),

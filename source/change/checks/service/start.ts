@@ -8,7 +8,7 @@ import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts
 import type { HostAddress } from '../../../host/inventory.ts';
 import { roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
-import { copiedApiObstacle, dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
+import { dockerObstacle, releaseObstacle } from '../../../host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../host/startup/docker-update.ts';
 import { fileObstacle } from '../../../host/startup/file-obstacles.ts';
 import { imageObstacle, scriptObstacle } from '../../../host/startup/install-obstacles.ts';
@@ -90,7 +90,7 @@ const obstacleCheck =
   (
     id: string,
     title: string,
-    findObstacle: (facts: HostFacts, context: CheckContext, source?: HostFacts) => Obstacle | null,
+    findObstacle: (facts: HostFacts, context: CheckContext) => Obstacle | null,
     describeMissing?: DescribeMissingFact,
   ) =>
   (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
@@ -101,10 +101,8 @@ const obstacleCheck =
       const hosts = toCheck.map((host) => lookUpHost(context, host));
       const sourceId = copySource?.(context);
       const source = sourceId ? lookUpHost(context, sourceId).facts : null;
-      const obstacleOn = (facts: HostFacts) => {
-        if (source === null) return findObstacle(facts, context);
-        return findObstacle(withCopiedFiles(facts, source), context, source);
-      };
+      const obstacleOn = (facts: HostFacts) =>
+        findObstacle(source ? withCopiedFiles(facts, source) : facts, context);
       return checkObstacles(hosts, obstacleOn, describeMissing);
     });
 
@@ -113,12 +111,10 @@ const FILE_READ_CHECK = ['file-read', 'systemd reads all of the environment file
 
 /** The id and title of the iptables check, which first starts and upgrades share. */
 export const IPTABLES_CHECK = ['iptables', 'Weave will use the iptables of its host'] as const;
-/** The id and title that the checks of Docker before a start and before a sync share. */
+/** The id and title that the checks of Docker before a first and a later start share. */
 const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
 
-const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, (facts, _, source) =>
-  dockerObstacle(facts, source),
-);
+const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, dockerObstacle);
 const acceptsSettings = obstacleCheck('settings-valid', 'Weave takes its options and variables', (facts) =>
   launchObstacle(facts),
 );
@@ -238,26 +234,16 @@ export const systemdReadsCopiedFile = (ids: readonly HostAddress[], copySource: 
     return mergeIssues(obstaclesToIssues([[sourceId, firstObstacle]]));
   });
 
-/** Checks that each host's Docker accepts the API version in the files that a sync copies. It skips unread hosts. */
-export const copyFitsDocker = (ids: readonly HostAddress[], from: HostAddress): Check =>
-  checkOn(readsOn(ids, 'starts'), ...DOCKER_FITS_CHECK, (context) => {
-    const source = lookUpHost(context, from).facts;
-    const obstacleByHost = ids.map((id) => {
-      const { facts } = lookUpHost(context, id);
-      const obstacle = facts && source ? copiedApiObstacle(facts, source) : null;
-      if (obstacle === null) return [id, null] as const;
-      const because = (on: Message) => msg`After the sync: ${obstacle.because(on)}`;
-      return [id, { ...obstacle, because }] as const;
-    });
-    return mergeIssues(obstaclesToIssues(obstacleByHost));
-  });
-
-/** Checks that weave will start on new hosts with the copied files. Script and images have steps of their own. */
+/**
+ * Checks that weave will start on new hosts with the copied files. Script and images have steps of their own, and the
+ * copy gets the API version that Docker needs. `newerWeave` is the advice if no version helps.
+ */
 export const willStartWithCopy = (
   ids: readonly HostAddress[],
   copySource: CopySourceLookup,
+  newerWeave?: Message,
 ): readonly Check[] => [
-  dockerFitsWeave(ids, copySource),
+  obstacleCheck(...DOCKER_FITS_CHECK, (facts) => releaseObstacle(facts, newerWeave))(ids, copySource),
   usesHostIptables(ids, copySource),
   portsFree(ids, copySource),
   hasDiskSpace(ids),

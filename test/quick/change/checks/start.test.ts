@@ -5,8 +5,7 @@ import { planPage } from '../../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { commandOf, stepDiff } from '../../../../source/change/steps/step.ts';
 import type { FileFlaw, StartFacts } from '../../../../source/host/host-facts.ts';
-import { withCopiedFiles } from '../../../../source/host/startup/copied-files.ts';
-import { dockerObstacle, dockerSpecificVariables } from '../../../../source/host/startup/docker-obstacles.ts';
+import { dockerObstacle } from '../../../../source/host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../../source/host/startup/docker-update.ts';
 import { iptablesObstacle } from '../../../../source/host/startup/network-obstacles.ts';
 import { containerFacts, known, startFacts } from '../../../support/cluster/host-facts.ts';
@@ -294,45 +293,16 @@ describe('DOCKER_API_VERSION', () => {
     );
   });
 
-  it.each([
-    ['brings it to an older Docker', on(29, '1.44'), on(20), 'block docker-fits'],
-    ['takes it from a Docker that needs it', on(28), on(29, '1.44'), 'block docker-fits'],
-    ['brings it to a Docker that takes it', on(29, '1.44'), on(28), ''],
-    ['removes a value that is too new', on(20), on(20, '1.44'), ''],
-    ['changes nothing about it', on(28), on(29), ''],
-  ])('a sync that %s', (_, h1, other, expected) => {
-    expect(issues(changeOf('align', five, 'h1'), 'preflight', world({ ...each(other), h1 }))).toBe(expected);
-  });
-
-  it.each([
-    [
-      'no value suits both',
-      on(20),
-      on(29),
-      'The files are copied from h1, and no API version suits both Dockers. Update the older Docker first.',
-    ],
-    [
-      'one value suits both',
-      on(28),
-      on(29),
-      'Set DOCKER_API_VERSION=1.44 and WEAVE_DOCKER_ARGS="-e DOCKER_API_VERSION=1.44" in /etc/sysconfig/weave on h1, which is copied.',
-    ],
-    [
-      'neither needs it',
-      on(28, '1.44'),
-      on(20),
-      'Remove DOCKER_API_VERSION, also from WEAVE_DOCKER_ARGS, in /etc/sysconfig/weave on h1, which is copied.',
-    ],
-  ])('the advice for a copy if %s', (_, from, to, remedy) => {
-    const source = facts('h1', from);
-    expect(textOf(dockerObstacle(withCopiedFiles(facts('h2', to), source), source)?.remedy)).toBe(remedy);
-  });
-
-  it.each([
-    ['one Docker needs it', on(29, '1.44'), ['DOCKER_API_VERSION', 'WEAVE_DOCKER_ARGS']],
-    ['no Docker needs it', on(28, '1.44'), []],
-  ])('may differ between hosts only for a reason: %s', (_, h1, expected) => {
-    expect(dockerSpecificVariables([facts('h1', h1), facts('h2', on(20))])).toEqual(expected);
+  it('is not needed for the router without its proxy', () => {
+    const unpassed = { ...on(29, '1.44'), ...start({ docker: dockers[29], isApiPassed: false }) };
+    const withoutProxy = {
+      ...unpassed,
+      file: fileOf([peersLine(...five).replace('"', '"--proxy=false '), 'DOCKER_API_VERSION=1.44']),
+    };
+    expect([unpassed, withoutProxy].map((given) => dockerObstacle(facts('h2', given))?.weight)).toEqual([
+      'fatal',
+      undefined,
+    ]);
   });
 
   it('is not advised before an update if the present Docker refuses it', () => {
