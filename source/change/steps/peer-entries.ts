@@ -6,6 +6,7 @@ import {
   type ClusterAddress,
   findAddressIn,
   findClusterAddress,
+  type JoinFacts,
   ownAddressesOf,
 } from '../../cluster/members/cluster-address.ts';
 import {
@@ -18,7 +19,6 @@ import {
 } from '../../cluster/members/list-entries.ts';
 import { findWeavePort, portAfterCopy } from '../../cluster/weave-port.ts';
 import { isLoginAddress } from '../../host/address.ts';
-import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { factsOfHosts, lookUpHost } from '../checks/host-lookup.ts';
@@ -46,9 +46,9 @@ const findNewHostAddress = (
   view: ClusterView,
   host: HostConfig,
   network: AddressChoice['network'],
-  members?: readonly HostFacts[],
+  read?: JoinFacts,
 ): ClusterAddress =>
-  network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, members);
+  network ? findAddressIn(network, view, host.address) : findClusterAddress(view, host, read);
 
 /** The hosts that join a cluster, its present members, and the values of `--address` and `--network`. */
 type Joining = AddressChoice & {
@@ -105,7 +105,7 @@ const newHostEntry = (joining: Joining, context: CheckContext, host: HostConfig)
   if (given) return withListPort(view, given);
   const members = factsOfHosts(context, joining.memberIds);
   const hostFacts = lookUpHost(context, host.address).facts;
-  const address = findNewHostAddress(view, host, joining.network, members);
+  const address = findNewHostAddress(view, host, joining.network, { members, own: hostFacts });
   return chooseNewEntry(view, host, hostFacts, members, address);
 };
 
@@ -115,7 +115,10 @@ const newHostIssue = (joining: Joining, context: CheckContext, id: HostAddress) 
   if (given) return givenAddressIssue(context, id, given);
   const host = requireHost(joining.newHosts, id);
   const members = factsOfHosts(context, joining.memberIds);
-  const address = findNewHostAddress(context.view, host, joining.network, members);
+  const address = findNewHostAddress(context.view, host, joining.network, {
+    members,
+    own: lookUpHost(context, id).facts,
+  });
   const advice = 'start this change from the command line with --address IP';
   return unclearAddressIssue(context, id, address, advice);
 };

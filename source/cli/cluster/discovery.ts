@@ -6,7 +6,7 @@ import {
   ownClusterAddresses,
 } from '../../cluster/members/listed-peers.ts';
 import { type HostEntry, isAddress, jumpSchema } from '../../disk/config-schema.ts';
-import { isIp, rangesOverlap, shortName } from '../../host/address.ts';
+import { isIp, shortName } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { formatHostPort, type Route } from '../../host/inventory.ts';
 import type { SshConfig, SshTarget } from '../../ssh/ssh-config.ts';
@@ -176,10 +176,7 @@ export const planLogins = async (
     newHost: async (address) => {
       await ssh.learn([address]);
       const entry = { address, ...(!ssh.hasSpecificSettings(address) && inherited) };
-      const isInSameSubnet = named.lastReading?.facts.addresses?.some(({ subnet }) =>
-        rangesOverlap(subnet, address),
-      );
-      if (!isInSameSubnet || ssh.hasEntry(address)) return { entry };
+      if (ssh.hasEntry(address)) return { entry };
       return { entry, routes: [{ kind: 'direct', entry }, ...jumpRoutes(address)] };
     },
   };

@@ -3,7 +3,7 @@ import type { HostFacts } from '../../host/host-facts.ts';
 import { type HostAddress, type HostConfig, loginName } from '../../host/inventory.ts';
 import { addressesWithin, type OwnAddress } from '../../host/own-addresses.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
-import { addressesOnPeerNetwork, findPeerNetwork, type PeerNetwork } from './peer-network.ts';
+import { addressesOnPeerNetwork, findPeerNetwork, type PeerNetwork, scopeOf } from './peer-network.ts';
 
 // A host has an address to log in to, and an address in the cluster, which goes into PEERS. This file finds the second.
 
@@ -16,6 +16,8 @@ export type ClusterAddress =
   | { readonly kind: 'unknown' }
   /** The host has no address in any of these networks. */
   | { readonly kind: 'none'; readonly networks: readonly string[] }
+  /** PEERS has addresses that a NAT forwards to the peers, and `ip` is only the inner address of the host. */
+  | { readonly kind: 'behind-nat'; readonly ip: string }
   /** More than one address of the host would fit. */
   | { readonly kind: 'several'; readonly ips: readonly string[] };
 
@@ -57,32 +59,58 @@ const hasSeparateSshNetwork = (view: ClusterView, network: PeerNetwork): boolean
     isIpv4(peer.host) ? !network.listed.includes(peer.host) : network.otherSubnets.length > 0,
   );
 
+/** What was read for the change: the facts of the members and of the new host. */
+export type JoinFacts = { readonly members: readonly HostFacts[]; readonly own: HostFacts | null };
+
+/** Finds the address of a new host if no peer has its listed address on an interface. No host knows its outer address. */
+const findAddressBehindNat = (
+  view: ClusterView,
+  host: HostConfig,
+  { members }: JoinFacts,
+): ClusterAddress => {
+  const network = findPeerNetwork(view);
+  const resolved = members.map(({ file }) => file.resolved[host.address]);
+  const ip = [hostPart(host.address), ...resolved, host.host].find((word) => isIpv4(word ?? ''));
+  const isOwn = ownAddressesOf(view, host.address)?.some((address) => address.ip === ip);
+  const arePeersKnown = network.otherSubnets.length > 0;
+  if (ip === undefined || !isOwn || !arePeersKnown || scopeOf(ip) === 'public') return { kind: 'as-named' };
+  const isBesidePeers = network.otherSubnets.some((subnet) => rangesOverlap(subnet, ip));
+  return isBesidePeers || hasSeparateSshNetwork(view, network)
+    ? { kind: 'behind-nat', ip }
+    : { kind: 'as-named' };
+};
+
+/** Returns the addresses from which a host sends to the peers. */
+const sourcesTowards = ({ listed }: PeerNetwork, facts: HostFacts | null): readonly string[] =>
+  [...(facts?.routeSources ?? [])]
+    .filter(([entry]) => listed.includes(hostPart(facts?.file.resolved[entry] ?? entry)))
+    .map(([, ip]) => ip);
+
 /**
  * Finds the address of a new host on the peers' network.
- * If the user gave a host name, the facts of `members` may have the IP address that it resolves to.
+ * If the user gave a host name, the facts of the members may have the IP address that it resolves to.
  */
 export const findClusterAddress = (
   view: ClusterView,
   host: HostConfig,
-  members: readonly HostFacts[] = [],
+  read: JoinFacts = { members: [], own: null },
 ): ClusterAddress => {
   const network = findPeerNetwork(view);
   const hasExplicitClusterIp = isIp(host.address) && loginName(host) !== host.address;
   const isReinstalled = view.peers.some(({ id }) => id === host.address);
   if (hasExplicitClusterIp || isReinstalled) return { kind: 'as-named' };
   if (network.listed.length === 0) return findAddressWithoutList(view, host.address);
-  // No peer has a listed address on an interface, as behind a NAT, so there is no subnet to search.
-  if (network.subnets.length === 0) return { kind: 'as-named' };
+  if (network.subnets.length === 0) return findAddressBehindNat(view, host, read);
 
   const usesSeparateSshNetwork = hasSeparateSshNetwork(view, network);
   const hostAddresses = ownAddressesOf(view, host.address);
   if (hostAddresses === undefined) return { kind: usesSeparateSshNetwork ? 'unknown' : 'as-named' };
 
   // Of the host's suitable addresses, prefer the one that the user gave, unless it may be meant only for SSH.
-  const ips = addressesOnPeerNetwork(network, hostAddresses);
+  const ips = addressesOnPeerNetwork(network, hostAddresses, sourcesTowards(network, read.own));
   const givenAddresses = [host.address, host.host].flatMap((word) => [
     hostPart(word),
-    ...members.map(({ file }) => file.resolved[word]),
+    ...read.members.map(({ file }) => file.resolved[word]),
   ]);
   const isInPeerSubnet = (ip: string) => network.subnets.some((subnet) => rangesOverlap(subnet, ip));
   const preferred = ips.find(

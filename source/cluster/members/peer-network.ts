@@ -36,7 +36,7 @@ const SHARED_RANGE = '100.64.0.0/10';
 const isWithin = (ranges: readonly string[], ip: string): boolean =>
   ranges.some((range) => rangesOverlap(range, ip));
 
-const scopeOf = (ip: string): 'private' | 'shared' | 'public' => {
+export const scopeOf = (ip: string): 'private' | 'shared' | 'public' => {
   if (isWithin(PRIVATE_RANGES, ip)) return 'private';
   return rangesOverlap(SHARED_RANGE, ip) ? 'shared' : 'public';
 };
@@ -44,15 +44,19 @@ const scopeOf = (ip: string): 'private' | 'shared' | 'public' => {
 /**
  * Returns the addresses of a host that can be on the peers' network: those in a subnet with a peer.
  * In a routed network there are none, so every address counts that is as private or public as those of the peers,
- * and is in none of their other subnets.
+ * and is in none of their other subnets. `routeSources` narrows the choice: the addresses from which the host sends
+ * to the peers, if they are known.
  */
 export const addressesOnPeerNetwork = (
   { listed, subnets, otherSubnets }: PeerNetwork,
   hostAddresses: readonly OwnAddress[],
+  routeSources: readonly string[] = [],
 ): readonly string[] => {
   const ips = [...new Set(hostAddresses.map(({ ip }) => ip))];
   const adjacent = ips.filter((ip) => isWithin(subnets, ip));
+  // The routes don't choose between a host's own and a floating address in one subnet.
   if (adjacent.length > 0) return adjacent;
+  const isRouted = (ip: string) => routeSources.length === 0 || routeSources.includes(ip);
   const scopes = new Set(listed.map(scopeOf));
-  return ips.filter((ip) => scopes.has(scopeOf(ip)) && !isWithin(otherSubnets, ip));
+  return ips.filter((ip) => scopes.has(scopeOf(ip)) && !isWithin(otherSubnets, ip) && isRouted(ip));
 };

@@ -90,6 +90,8 @@ export const ip: StandIn = ({ host, proc }, args) => {
       `${host.address.replace(/\.\d+$/, '.0/24')} dev eth0 proto kernel scope link src ${host.address} \n` +
         '172.17.0.0/16 dev docker0 proto kernel scope link src 172.17.0.1 linkdown \n',
     );
+  if (call.startsWith('route get '))
+    return result(0, `${args[2]} dev eth0 src ${host.address} uid 0 \n    cache \n`);
   if (call === '-o -4 addr show') return result(0, lines(listAddresses(host.address)));
   if (call === '-o link show') {
     proc.update(host);

@@ -34,6 +34,12 @@ export const unclearAddressIssue = (
         msg`${hostRef(id)} has no address on the peers' network (${listNames(address.networks)}). It has ${listOwnAddresses(context, id)}. ${advice}`,
       );
     }
+    case 'behind-nat': {
+      const advice = msg`To give the address that the NAT forwards to it, ${howToChoose}.`;
+      return block(
+        msg`The peers are behind a NAT: none has its address in PEERS on an interface. The public address of ${hostRef(id)} is not known, since ${address.ip} is only its inner one. ${advice}`,
+      );
+    }
     case 'several': {
       const advice = msg`To choose one, ${howToChoose}.`;
       return block(

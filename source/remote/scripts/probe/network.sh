@@ -119,7 +119,8 @@ port_state() {
   echo unknown
 }
 
-# emit_reach ENTRY HOST PORT: prints whether HOST ($2) resolves, and whether PORT ($3) can be reached there.
+# emit_reach ENTRY HOST PORT: prints whether HOST ($2) resolves, from which address this host would send to it, and
+# whether PORT ($3) can be reached there.
 # Each result is labelled with ENTRY ($1), as in `reaches open h2`. With `-` as PORT, only the name is looked up.
 emit_reach() {
   case $2 in
@@ -128,8 +129,12 @@ emit_reach() {
     resolve "$2"
     case $? in 0) emit resolves "yes $1" ;; 2) emit resolves "no $1" ;; esac
     [ -z "$address" ] || emit resolved "$1 $address" ;;
-  *) emit resolves "yes $1" ;;
+  *) emit resolves "yes $1"; address=$2 ;;
   esac
+  if [ -n "$address" ]; then
+    route=$(ip route get "$address")
+    case $route in *' src '*) route=${route#* src }; emit route-source "${route%%[!0-9.]*} $1" ;; esac
+  fi
   [ "$3" != - ] || return 0
   reach=$(port_state "$2" "$3")
   emit reaches "$reach $1"

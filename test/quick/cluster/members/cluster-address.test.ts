@@ -117,6 +117,33 @@ describe('the address of a new host in the cluster', () => {
     expect(findClusterAddress(view, peer)).toEqual({ kind: 'as-named' });
   });
 
+  it.each([
+    ['the one from which it sends to the peers', '10.9.0.9', { kind: 'found', ip: '10.9.0.9' }],
+    ['none if it would send to them from its public address', '203.0.113.9', { kind: 'none' }],
+  ])('with /32 addresses is %s', (_, source, expected) => {
+    const { view, peer } = withNewHost(
+      'single addresses',
+      '203.0.113.9',
+      '203.0.113.9/32 10.8.0.9/32 10.9.0.9/32',
+    );
+    const own = hostFacts({ routeSources: new Map([['10.0.0.1', source]]) });
+    expect(findClusterAddress(view, peer, { members: [], own })).toMatchObject(expected);
+  });
+
+  it.each([
+    [
+      'must be given if the host was named by its inner address',
+      '192.168.0.9',
+      '192.168.0.9/24',
+      'behind-nat',
+    ],
+    ['is the outer address by which it was named', '10.0.0.9', '192.168.0.9/24', 'as-named'],
+    ['is a public address of its own', '198.51.100.9', '198.51.100.9/24', 'as-named'],
+  ])('behind a NAT %s', (_, named, own, kind) => {
+    const { view, peer } = withNewHost('PEERS behind a NAT', named, own);
+    expect(findClusterAddress(view, peer).kind).toBe(kind);
+  });
+
   it('is the one in the network that a person names', () => {
     const { view } = withNewHost('two networks', 'new', '192.168.5.9/24 10.0.5.9/24');
     expect(findAddressIn('10.0.0.0/16', view, 'new')).toEqual({ kind: 'found', ip: '10.0.5.9' });
@@ -129,7 +156,9 @@ describe('the address of a new host in the cluster', () => {
   ])('%s', (_, resolvedTo, entry) => {
     const { view, peer } = withNewHost('two networks', 'new', '192.168.0.9/24 10.0.0.9/24');
     const members = [hostFacts({ file: file(all(3), { resolved: { new: resolvedTo } }) })];
-    expect(chooseNewEntry(view, peer, null, members, findClusterAddress(view, peer, members))).toBe(entry);
+    expect(
+      chooseNewEntry(view, peer, null, members, findClusterAddress(view, peer, { members, own: null })),
+    ).toBe(entry);
   });
 });
 
