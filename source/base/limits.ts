@@ -4,8 +4,8 @@ const KIB = 1024;
 
 /** The size limit of a report. A full one also lists the links between other peers, so this fits about 150 peers. */
 export const MAX_REPORT_BYTES = 2048 * KIB;
-/** The size limit of the output of the host probe. */
-export const MAX_HOST_BYTES = 1024 * KIB;
+/** The size limit of the output of the host probe. It may list 20,000 added names twice: as they are, and as they were saved. */
+export const MAX_HOST_BYTES = 8192 * KIB;
 /** The size limit of a log that is read from a host. */
 export const MAX_LOG_BYTES = 1024 * KIB;
 /** The size limit of the output of any other command. */

@@ -4,7 +4,8 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { describeRestores } from './additions/describe-restores.ts';
+import { findAtRisk } from './additions/at-risk.ts';
+import { describeAtRisk } from './additions/describe.ts';
 import { withRestoreSteps } from './additions/restore-steps.ts';
 import { readsOn } from './checks/check.ts';
 import { savingAbsentPeers } from './engine/absence.ts';
@@ -193,7 +194,7 @@ export const buildProcedure = (
     ...checklist,
     aboutHosts: (context) => [
       ...(checklist.aboutHosts?.(context) ?? []),
-      ...describeRestores(steps(initialState), context),
+      ...describeAtRisk(findAtRisk(steps(initialState), context)),
     ],
     kind,
     ...(newIds.length > 0 && { newHosts: newIds }),

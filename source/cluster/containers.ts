@@ -136,12 +136,20 @@ const describeAttachment = ({ method, isCutOff, unstarted }: ListedContainer): s
   return isCutOff ? `${method}, cut off` : method;
 };
 
+const MAX_NAMES_IN_ROW = 20;
+
+/** Joins the DNS names of a container, and only counts those that would flood a table. */
+export const foldNames = (names: readonly string[], separator = ','): string => {
+  const rest = names.length - MAX_NAMES_IN_ROW;
+  return names.slice(0, MAX_NAMES_IN_ROW).join(separator) + (rest > 0 ? ` and ${rest} more` : '');
+};
+
 /** Returns the texts of a container's row in a table. */
 export const describeContainerRow = (container: ListedContainer) => ({
   name: container.name,
   addresses: container.addresses.join(',') || '-',
   attached: describeAttachment(container),
-  dnsNames: container.dnsNames === null ? '?' : container.dnsNames.join(',') || '-',
+  dnsNames: container.dnsNames === null ? '?' : foldNames(container.dnsNames) || '-',
 });
 
 /** Normalises a query: Docker prints a name as `/db`, and DNS ends one with a dot. */
@@ -187,6 +195,8 @@ const matchAmong = (containers: readonly ListedContainer[], word: string) => {
 const matchOnHost = memoize((containers: HostContainers, word: string) => {
   const { exact, partial } = matchAmong(listContainers(containers), word);
   if (containers.unlisted) return { exact, partial, because: 'the host has too many to list them all' };
+  if (!isIpv4(word) && containers.hasUnlistedNames)
+    return { exact, partial, because: 'not all of their DNS names could be listed' };
   const lacksNames = !isIpv4(word) && containers.attached.some(({ dnsNames }) => dnsNames === null);
   return { exact, partial, because: lacksNames ? 'weave does not tell their DNS names' : null };
 });

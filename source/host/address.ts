@@ -47,8 +47,11 @@ export const isHostIp = (word: string): boolean => {
   return isUnicast && rest.every((octet) => octet < 256) && !isLoopback(word);
 };
 
-/** Splits `[USER@]HOST` at its last `@`, as ssh does. */
-export const parseDestination = (word: string): { readonly user?: string; readonly host: string } => {
+/** Splits `[USER@]HOST` at its last `@`, as ssh does, also behind `ssh://`. A URL with another port than 22 stays whole, and is no valid host. */
+export const parseDestination = (given: string): { readonly user?: string; readonly host: string } => {
+  const [, inUrl] = /^ssh:\/\/((?:[^:/]+@)?(?:[^@:/]+|\[[\da-f:]+\]))(?::22)?\/?$/i.exec(given) ?? [];
+  if (inUrl === undefined && given.includes('://')) return { host: given };
+  const word = inUrl ?? given;
   const [, user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
   return user === undefined ? { host } : { user, host };
 };

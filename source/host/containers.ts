@@ -1,5 +1,5 @@
 import { clean } from '../base/text/clean.ts';
-import { decodeSocketAddress, isIpv4 } from './address.ts';
+import { decodeSocketAddress, isIpv4, isIpv4Range } from './address.ts';
 import { readDeviceAddresses } from './own-addresses.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 import {
@@ -77,6 +77,8 @@ export type HostContainers = {
   readonly attached: readonly Container[];
   /** How many more are attached than the host has listed. */
   readonly unlisted?: number;
+  /** Set if the `dnsNames` of some containers are not all that they have. */
+  readonly hasUnlistedNames?: true;
   /** Running containers that have lost their link, although weave still has an address for them. */
   readonly detached: readonly Pick<Container, 'id' | 'name' | 'addresses'>[];
   /** The ids of all running containers that are not on the weave network. */
@@ -88,6 +90,10 @@ export type HostContainers = {
   readonly foreignNames?: readonly ForeignName[];
   /** All names that this peer has in weaveDNS. They are read only for a change. */
   readonly dnsEntries?: readonly DnsEntry[];
+  /** Set if weaveDNS also has names that `dnsEntries` can't hold, such as one with a blank. */
+  readonly hasOddNames?: true;
+  /** The subnets for which weave masquerades. It is read with `dnsEntries`, if the host has an exposed address. */
+  readonly masqueraded?: readonly string[];
   /** The addresses that weave keeps for the host itself, after `weave expose`, and their names. */
   readonly exposed?: readonly string[];
   readonly exposedNames?: readonly string[];
@@ -102,10 +108,11 @@ export type HostContainers = {
 
 // In the probe's lines, `-` stands for an empty list, and `?` for a value that is not known.
 
-const splitList = (list: string): readonly string[] => (list === '-' ? [] : list.split(',', 50));
+const splitList = (list: string, most = 50): readonly string[] => (list === '-' ? [] : list.split(',', most));
 const readAddresses = (list: string): readonly string[] =>
   splitList(list).filter((cidr) => /^\d{1,3}(?:\.\d{1,3}){3}\/\d{1,2}$/.test(cidr));
-const readNames = (list: string): readonly string[] => splitList(list).map((name) => clean(name, 253));
+const readNames = (list: string): readonly string[] =>
+  splitList(list, 100_000).map((name) => clean(name, 253));
 
 /**
  * Parses the line of one container, such as `0123456789ab web proxy down:vethwepl42 always 10.32.0.7/12 web.local -`.
@@ -167,10 +174,10 @@ const readAttached = (fields: ProbeFields): readonly Container[] => {
     }));
 };
 
-/** Parses `OWNER ADDRESS NAME`. It takes only words that are safe in a command. */
+/** Parses `OWNER ADDRESS NAME`. Owner and address go into a URL. Weave takes any name, which must be quoted. */
 export const parseDnsEntry = (line: string): DnsEntry | readonly [] => {
-  const [, owner, address = '', name] = /^(\w[\w:.-]{0,79}) (\S+) ([\w*][\w*.-]{0,252})$/.exec(line) ?? [];
-  return owner && name && isIpv4(address) ? { owner, address, name } : [];
+  const [, owner, address = '', name] = /^(\w[\w:.-]{0,79}) (\S+) (\S{1,253})$/.exec(line) ?? [];
+  return owner && name && clean(name, 253) === name && isIpv4(address) ? { owner, address, name } : [];
 };
 
 /** Reads this peer's names in weaveDNS; undefined unless there are as many as the probe has counted. */
@@ -237,6 +244,10 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
   const exposed = fields.first('exposed');
   const exposedNames = fields.first('exposed-names');
   const unattached = readUnattached(fields);
+  const dnsEntries = readDnsEntries(fields);
+  const hasOddNames =
+    dnsEntries !== undefined &&
+    (fields.all('odd-dns-entry').length > 0 || dnsEntries.length < fields.all('dns-entry').length);
   return knownFact({
     attached: readAttached(fields),
     unlisted: parseInteger(fields.first('unlisted-containers')) ?? undefined,
@@ -251,7 +262,10 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
       device === 'weave' ? cidr : [],
     ),
     ...(unattached.length > 0 && { unattached }),
-    dnsEntries: readDnsEntries(fields),
+    dnsEntries,
+    ...(fields.first('unlisted-names') && { hasUnlistedNames: true }),
+    ...(hasOddNames && { hasOddNames }),
+    ...(fields.first('masquerades-known') && { masqueraded: fields.all('masquerades').filter(isIpv4Range) }),
     dns: readDns(fields),
     dockerFaults: readDockerFaults(fields),
   });

@@ -236,6 +236,8 @@ export type HostFacts = {
   readonly setup?: Setup;
   /** Which of the programs that this console needs are installed. */
   readonly tools: readonly string[];
+  /** The lines in which a change has saved added names and addresses here. Read with the names; missing if there are none. */
+  readonly keptAdditions?: Known<readonly string[]>;
   /** The tombstones on this host: the peers that were removed as dead. */
   readonly reclaimed: Known<readonly Tombstone[]>;
   /** Destinations of all routes except those of weave. */
@@ -262,6 +264,8 @@ export type HostFacts = {
   readonly unitFile: UnitFile;
   /** Whether each name that the change asked for resolves on this host; null if not known. */
   readonly resolves: ReadonlyMap<string, boolean | null>;
+  /** The own address from which this host sends to each address, by its routes. */
+  readonly routeSources?: ReadonlyMap<string, string>;
   /** Whether this host reaches the weave port of each address. */
   readonly reaches: ReadonlyMap<string, PortReachability>;
   /** Whether the UDP port of fast datapath was seen to be open, for the addresses that refuse weave's port. */

@@ -191,6 +191,8 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     ...(setup && { setup }),
     tools: fields.all('tool').map((tool) => clean(tool, 40)),
     reclaimed: readTombstones(fields),
+    ...(fields.why('kept') && { keptAdditions: fields.unknown('kept') }),
+    ...(fields.first('kept') && { keptAdditions: knownFact(fields.all('kept')) }),
     leftovers: {
       container: parseYesNo(fields.first('left-container')),
       volume: parseYesNo(fields.first('left-volume')),
@@ -203,6 +205,9 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     start: readStartFacts(fields),
     unitFile: readUnitFile(fields),
     resolves: byAddress(fields.all('resolves'), parseYesNo),
+    ...(fields.first('route-source') && {
+      routeSources: byAddress(fields.all('route-source'), (ip) => clean(ip, 15)),
+    }),
     udpReaches: byAddress(fields.all('reaches-udp'), (value) => value === 'yes'),
     reaches: byAddress(
       fields.all('reaches'),

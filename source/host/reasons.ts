@@ -71,6 +71,7 @@ export const REASONS = {
     'no-unit-folder':
       'systemd does not list /etc/systemd/system in its UnitPath, so no unit was written. Install the unit by hand.',
     'packaged-unit': 'The unit is unchanged, because %s is not in /etc/systemd/system. Copy it there.',
+    'added-unwritten': "The added names can't be saved in %s, so weave was not stopped. Check its disk.",
     'marks-unwritten': "The list of removed peers, %s, can't be written and is unchanged. Check its disk.",
     'mark-missing':
       'This change has not marked %s as removed on this host, so rmpeer did not run. Start the removal again.',

@@ -7,6 +7,7 @@ import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
 import fileWrite from './scripts/files/write.sh' with { type: 'text' };
 import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
+import libAdded from './scripts/lib/added.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
@@ -75,6 +76,7 @@ import scriptPlace from './scripts/upgrade/script-place.sh' with { type: 'text' 
 import scriptPreview from './scripts/upgrade/script-preview.sh' with { type: 'text' };
 import scriptSwap from './scripts/upgrade/script-swap.sh' with { type: 'text' };
 import bridgeMtu from './scripts/weave/bridge-mtu.sh' with { type: 'text' };
+import weaveKeepAdded from './scripts/weave/keep-added.sh' with { type: 'text' };
 import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
 import weaveReset from './scripts/weave/reset.sh' with { type: 'text' };
 import weaveRestart from './scripts/weave/restart.sh' with { type: 'text' };
@@ -88,6 +90,7 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 /** The files that scripts include, by their path in `scripts/`. */
 const includes = {
   'connection/inside.sh': connectionInside,
+  'lib/added.sh': libAdded,
   'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
   'lib/export-settings.sh': libExportSettings,
@@ -175,6 +178,7 @@ export const scripts = {
   traffic: assemble(traffic),
   unitTakeOver: assemble(unitTakeOver),
   unitWrite: assemble(unitWrite),
+  weaveKeepAdded: assemble(weaveKeepAdded),
   weavePrime: assemble(weavePrime),
   weaveReset: assemble(weaveReset),
   weaveRestart: assemble(weaveRestart),

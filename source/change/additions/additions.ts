@@ -31,6 +31,13 @@ export const NO_ADDITIONS: Additions = { names: [], exposed: [] };
 /** Returns the number of names and addresses. */
 export const countAdditions = ({ names, exposed }: Additions): number => names.length + exposed.length;
 
+/** Returns all of these additions, each once. */
+export const mergeAdditions = (...all: readonly Additions[]): Additions => {
+  const names = all.flatMap((some) => some.names);
+  const byKey = new Map(names.map((entry) => [`${entry.owner} ${entry.address} ${entry.name}`, entry]));
+  return { names: [...byKey.values()], exposed: [...new Set(all.flatMap(({ exposed }) => exposed))] };
+};
+
 /** Returns the containers of a host as they were read for the change, if they are known. */
 export const containersOn = (context: CheckContext, id: HostAddress): HostContainers | undefined => {
   const containers = lookUpHost(context, id).facts?.containers;

@@ -2,7 +2,8 @@ import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { unitResetsWeave } from '../checks/network/containers.ts';
 import { commandOf, type Step, stepHosts } from '../steps/step.ts';
-import { type Additions, countAdditions, findAdditions } from './additions.ts';
+import { type Additions, countAdditions, findAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
+import { keptOnHost } from './saved-additions.ts';
 
 // Finds which additions (DNS names of `weave dns-add`, addresses of `weave expose`) the steps of a change would lose.
 // A restart of weave loses the names, and a reboot or reset the addresses, too.
@@ -42,7 +43,11 @@ export const findAtRisk = (
   for (const id of restartedHosts(steps)) {
     const { names, exposed } = findAdditions(context, id);
     const losesBridge = stepsLoseBridge || unitResetsWeave(context, id);
-    const additions = { names, exposed: losesBridge ? exposed : [] };
+    // What an earlier change has left on the host counts, too.
+    const additions = mergeAdditions(
+      { names, exposed: losesBridge ? exposed : [] },
+      keptOnHost(context, id) ?? NO_ADDITIONS,
+    );
     if (countAdditions(additions) > 0) atRisk.set(id, additions);
   }
   return atRisk;

@@ -1,15 +1,29 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { isContainerId } from '../../host/unattached-containers.ts';
+import { EXIT_NOT_KEPT, keepingAdditions } from '../../remote/restore.ts';
 import { type Check, type CheckContext, check, inconclusive, readsOn } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import type { SavedState } from '../saved-state.ts';
-import { commandOf, type Step } from '../steps/step.ts';
-import { containersOn, countAdditions, findAdditions } from './additions.ts';
-import { additionsState, NOT_CAPTURED_YET, saveAdditions, savedAdditions } from './saved-additions.ts';
-
-// Saves a host's additions (DNS names of `weave dns-add`, addresses of `weave expose`) before weave stops. They go
-// into the record of the cluster's maintenance lock, so that another console can resume the change.
+import type { CommandAction } from '../steps/action.ts';
+import { commandOf, hostAddresses, type Step } from '../steps/step.ts';
+import {
+  type Additions,
+  containersOn,
+  countAdditions,
+  findAdditions,
+  mergeAdditions,
+  NO_ADDITIONS,
+} from './additions.ts';
+import {
+  additionsInState,
+  additionsState,
+  formatKept,
+  keptOnHost,
+  NOT_CAPTURED_YET,
+  saveAdditions,
+} from './saved-additions.ts';
 
 /** Merges the state that `save` returns for each host. */
 export const saveEach = (ids: readonly HostAddress[], save: (id: HostAddress) => SavedState): SavedState =>
@@ -21,23 +35,36 @@ export const withNameReads = (step: Step, ids: readonly HostAddress[]): Step => 
   reads: [...(step.reads ?? []), ...readsOn(ids, 'names')],
 });
 
+/** Returns the names in a host's file that can still come back. Those of a deleted container would stay for ever. */
+const stillWanted = (context: CheckContext, id: HostAddress, { names, exposed }: Additions): Additions => {
+  const { attached, otherIds = [], stoppedIds = [] } = containersOn(context, id) ?? {};
+  const existing = new Set([
+    ...(attached ?? []).map((container) => container.id),
+    ...otherIds,
+    ...stoppedIds,
+  ]);
+  return {
+    names: names.filter(({ owner }) => !attached || !isContainerId(owner) || existing.has(owner)),
+    exposed,
+  };
+};
+
 /**
- * Returns a host's additions as state to save, merged with those saved before: an earlier attempt to stop weave may
- * have lost some already. An empty result leaves the saved state as it is.
+ * Returns what to save before weave stops on a host; null if what is saved stays as it is. That includes what was saved
+ * before: an earlier stop may have lost some additions already.
  */
-const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
-  const before = savedAdditions(context.saved, id);
+const additionsToSave = (context: CheckContext, id: HostAddress): Additions | null => {
   const now = findAdditions(context, id);
-  if (countAdditions(now) === 0) return {};
-  // `dropped` counts the additions that the lock record had no room for. Saving again would lose that count.
-  if (before.dropped > 0) return {};
-  const uniqueNames = new Map(
-    [...before.names, ...now.names].map((entry) => [`${entry.owner} ${entry.address} ${entry.name}`, entry]),
-  );
-  return saveAdditions(
-    { names: [...uniqueNames.values()], exposed: [...new Set([...before.exposed, ...now.exposed])] },
-    id,
-  );
+  if (countAdditions(now) === 0) return null;
+  const onHost = stillWanted(context, id, keptOnHost(context, id) ?? NO_ADDITIONS);
+  return mergeAdditions(additionsInState(context.saved, id), onHost, now);
+};
+
+const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
+  const additions = additionsToSave(context, id);
+  return additions
+    ? { ...saveAdditions(additions, id), ...additionsState.write({ isOnHost: true }, id) }
+    : {};
 };
 
 /** Checks that the names of these hosts can be saved. A weave that doesn't answer has none to save. */
@@ -50,15 +77,26 @@ const namesAreKnown = (ids: readonly HostAddress[]): Check =>
     return inconclusive(msg`The names on ${listHosts(unreadable)} can't be read now, and would be lost.`);
   });
 
-/** Makes a step save the additions of these hosts before it stops weave, so that the lock record has them by then. */
-export const withCapture = (stop: Step, ids: readonly HostAddress[], saved: SavedState): Step => {
+/** Makes a step save the additions of these hosts before it stops weave. */
+export const withCapture = (stop: Step, hosts: readonly HostConfig[], saved: SavedState): Step => {
   const action = commandOf(stop);
-  if (!action || ids.length === 0) return stop;
+  if (!action || hosts.length === 0) return stop;
+  const ids = hostAddresses(hosts);
   const saveBefore = (context: CheckContext): SavedState => ({
     ...action.saveBefore?.(context),
     ...saveEach(ids, (id) => captureAdditions(context, id)),
   });
+  const saveOnHost: CommandAction['saveOnHost'] = ({ on, command }, context) => {
+    const host = hosts.find(({ address }) => address === on);
+    const additions = host && additionsToSave(context, on);
+    return host && additions ? keepingAdditions(host, formatKept(additions), command) : command;
+  };
+  const unchanged = [...(action.unchanged ?? []), EXIT_NOT_KEPT];
   const unsaved = ids.filter((id) => additionsState.read(saved, id).count === NOT_CAPTURED_YET);
   const preconditions = [...stop.preconditions, ...(unsaved.length > 0 ? [namesAreKnown(unsaved)] : [])];
-  return { ...withNameReads(stop, ids), preconditions, action: { ...action, saveBefore } };
+  return {
+    ...withNameReads(stop, ids),
+    preconditions,
+    action: { ...action, saveBefore, saveOnHost, unchanged },
+  };
 };

@@ -1,5 +1,5 @@
 import { listHosts, plural } from '../../base/text/formatting.ts';
-import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isContainerId } from '../../host/unattached-containers.ts';
 import { quote } from '../../remote/quote.ts';
@@ -11,17 +11,17 @@ import {
   containersOn,
   countAdditions,
   findMissingAdditions,
+  NO_ADDITIONS,
 } from './additions.ts';
-import { savedAdditions } from './saved-additions.ts';
-
-// "Additions" are the DNS names from `weave dns-add` and the host addresses from `weave expose`. A restart can lose
-// them, so a change saves and restores them. This file words what is at risk, and what is still missing afterwards.
+import { additionsState, keptOnHost, savedAdditions } from './saved-additions.ts';
 
 /** Whether a DNS name was registered for the same container (`owner`) that had its address (`holder`). */
 const pointsToItsOwner = ({ owner, holder }: AddedName): boolean => owner === holder;
 
+const MAX_COMMANDS = 20;
+
 /** Lists the first `most` of the distinct items, and counts the rest. */
-const listSome = (items: readonly string[], most: number, separator = ' '): string => {
+export const listSome = (items: readonly string[], most: number, separator = ' '): string => {
   const all = [...new Set(items)];
   const rest = all.length > most ? [`and ${all.length - most} more`] : [];
   return [...all.slice(0, most), ...rest].join(separator);
@@ -73,16 +73,23 @@ export const describeAtRisk = (byHost: ReadonlyMap<HostAddress, Additions>): rea
  * them back.
  */
 export const describeLostAdditions = (context: CheckContext, id: HostAddress): readonly Message[] => {
-  const before = savedAdditions(context.saved, id);
+  const before = savedAdditions(context, id);
   const host = hostRef(id);
   const lines: Message[] = [];
-  // Additions are saved in the record of the cluster's lock, whose size is limited.
+  const dropped = plural(before.dropped, 'added name');
   if (before.dropped > 0)
     lines.push(
-      msg`The lock had no room for ${plural(before.dropped, 'added name')} of ${host}. Check weave status dns, and add what is missing.`,
+      additionsState.read(context.saved, id).isOnHost
+        ? msg`${host} has saved ${dropped}, and can't be read now. Once it is back, ${consoleCommand('restart', host)} restores what is missing.`
+        : msg`The lock had no room for ${dropped} of ${host}. Add them again with weave dns-add.`,
     );
   if (countAdditions(before) === 0) return lines;
-  const commands = (some: Additions) => commandLines(commandsFor(context, id, some));
+  const commands = (some: Additions) => {
+    const all = commandsFor(context, id, some);
+    const isOnHost = countAdditions(keptOnHost(context, id) ?? NO_ADDITIONS) > 0;
+    if (all.length <= MAX_COMMANDS || !isOnHost) return commandLines(all);
+    return msg`${commandLines(all.slice(0, MAX_COMMANDS))}${all.length - MAX_COMMANDS} more are saved on the host, and ${consoleCommand('restart', host)} restores them all.`;
+  };
   const missing = findMissingAdditions(context, id, before);
   if (missing === null)
     return [

@@ -6,6 +6,7 @@ import { findAtRisk, restartedHosts, startsWeave, stopsWeave } from './at-risk.t
 import { saveEach, withCapture, withNameReads } from './capture.ts';
 import { restoreStep, stateAfterRestore } from './restore.ts';
 import { additionsState, NOT_CAPTURED_YET, restoresAdditions } from './saved-additions.ts';
+import { warnOfUnrestorable } from './unrestorable.ts';
 
 // "Additions" are the DNS names of `weave dns-add` and the addresses of `weave expose`. A restart of weave loses
 // the names, and a reboot or reset the addresses, too. `withRestoreSteps` makes a change save and restore them.
@@ -43,11 +44,19 @@ export const withRestoreSteps = (
   const stoppedBefore = new Set<HostAddress>();
   return steps.flatMap((original, index) => {
     const isPreCheck = index === 0;
-    if (isPreCheck) return [alsoSaving(original, (context) => noteHostsToRestore(steps, context))];
+    if (isPreCheck) {
+      const preconditions = [...original.preconditions, warnOfUnrestorable(steps)];
+      return [alsoSaving({ ...original, preconditions }, (context) => noteHostsToRestore(steps, context))];
+    }
     if (original.id === FINAL_CHECK_ID)
       return [...lateRestoreSteps, withNameReads(original, hostAddresses(hostsToRestore))];
     if (!stopsWeave(original)) return withRestoreAfterStart(original);
-    const stop = withCapture(original, hostsToCapture(original, stoppedBefore, saved), saved);
+    const toCapture = hostsToCapture(original, stoppedBefore, saved);
+    const stop = withCapture(
+      original,
+      hosts.filter(({ address }) => toCapture.includes(address)),
+      saved,
+    );
     for (const id of stepHosts(original)) stoppedBefore.add(id);
     return withRestoreAfterStart(stop);
   });

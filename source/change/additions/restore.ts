@@ -24,15 +24,26 @@ import {
   NO_ADDITIONS,
 } from './additions.ts';
 import { listAdditions, summarizeCommands } from './describe.ts';
-import { additionsState, crowdsLockRecord, saveAdditions, savedAdditions } from './saved-additions.ts';
-
-// The step that puts a host's additions (DNS names of `weave dns-add`, addresses of `weave expose`) back after weave
-// has lost them. They were saved in the record of the maintenance lock. A missing addition is `restorable` now,
-// `waiting` for its container to come back, or `taken`: somebody else has its address.
+import {
+  additionsInState,
+  additionsState,
+  crowdsLockRecord,
+  formatKept,
+  keptOnHost,
+  saveAdditions,
+  savedAdditions,
+} from './saved-additions.ts';
 
 /** Returns the saved additions that a host lacks now, or null if that could not be read. */
 const missingOn = (context: CheckContext, id: HostAddress) =>
-  findMissingAdditions(context, id, savedAdditions(context.saved, id));
+  findMissingAdditions(context, id, savedAdditions(context, id));
+
+/** Whether a host's file still has additions that are back, or can never be. A later change would restore them. */
+const hasOutdatedFile = (context: CheckContext, id: HostAddress): boolean => {
+  const onHost = keptOnHost(context, id) ?? NO_ADDITIONS;
+  const missing = findMissingAdditions(context, id, onHost);
+  return missing !== null && countAdditions(onHost) > missing.waiting.length;
+};
 
 /** Checks that these hosts lack nothing that could be restored. */
 const additionsAreBack = (ids: readonly HostAddress[]): Check =>
@@ -44,10 +55,13 @@ const additionsAreBack = (ids: readonly HostAddress[]): Check =>
       mergeIssues(
         ids.map((id) => {
           const missing = missingOn(context, id);
-          if (missing === null)
+          if (missing === null || keptOnHost(context, id) === null)
             return inconclusive(msg`Which names and addresses ${hostRef(id)} has is not known.`);
-          if (countAdditions(missing.restorable) === 0) return null;
-          return msg`${hostRef(id)} lacks ${listAdditions(missing.restorable)}.`;
+          if (countAdditions(missing.restorable) > 0)
+            return msg`${hostRef(id)} lacks ${listAdditions(missing.restorable)}.`;
+          return hasOutdatedFile(context, id)
+            ? msg`${hostRef(id)} still has its saved copy of the names.`
+            : null;
         }),
       ),
   );
@@ -63,7 +77,7 @@ export const stateAfterRestore = (context: CheckContext, id: HostAddress): Saved
   const waitingFlag = waiting.length > 0 ? additionsState.write({ isWaiting: true }, id) : {};
   if (!crowdsLockRecord(context.saved)) return waitingFlag;
   // `dropped` counts the additions that never fitted into the record. Saving again would lose that count.
-  if (savedAdditions(context.saved, id).dropped > 0) return waitingFlag;
+  if (savedAdditions(context, id).dropped > 0) return waitingFlag;
   const stillMissing: Additions = {
     names: [...restorable.names, ...waiting, ...taken.names],
     exposed: [...restorable.exposed, ...taken.exposed],
@@ -91,13 +105,29 @@ export const restoreStep = (
   const ids = hostAddresses(hosts);
   const singleHost = hosts.length === 1 ? hosts[0] : undefined;
   const command = (host: HostConfig, context: CheckContext) => {
-    const toRestore = missingOn(context, host.address)?.restorable ?? NO_ADDITIONS;
+    const missing = missingOn(context, host.address);
+    // The command replaces the host's file, so what is still needed must be known.
+    const onHost = keptOnHost(context, host.address) ?? NO_ADDITIONS;
+    const toKeep = missing ? { names: missing.waiting, exposed: [] } : onHost;
+    const toRestore = missing?.restorable ?? NO_ADDITIONS;
     // A person confirms this step before weave stops, when nothing is missing yet. So show what will be lost.
     const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);
     const summary = singleHost ? summarizeCommands(context, host.address, shown) : null;
-    return restoreAdditions(host, toRestore.exposed, toRestore.names, summary || GENERIC_SUMMARY);
+    return restoreAdditions(
+      host,
+      toRestore.exposed,
+      toRestore.names,
+      formatKept(toKeep),
+      summary || GENERIC_SUMMARY,
+    );
   };
-  const hasFixedAddresses = ids.some((id) => hasFixedAddress(savedAdditions(saved, id)));
+  const hasFixedAddresses = ids.some((id) => {
+    const inState = additionsInState(saved, id);
+    // What only the host's file has may be of any kind.
+    const isWhole =
+      countAdditions(inState) > 0 && countAdditions(inState) === additionsState.read(saved, id).count;
+    return !isWhole || hasFixedAddress(inState);
+  });
   return step({
     id: stepId,
     title: msg`Restore names and addresses on ${listHosts(ids)}`,

@@ -1,12 +1,17 @@
+import { memoize } from '../../base/memoize.ts';
 import { isIpv4Range } from '../../host/address.ts';
 import { parseDnsEntry } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { splitFirstWord } from '../../host/probe-fields.ts';
 import { NOTES_LIMIT } from '../../lock/record.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
-import { type AddedName, type Additions, countAdditions } from './additions.ts';
+import { type AddedName, type Additions, countAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
 
 // A host's "additions" are its names from `weave dns-add` and its addresses from `weave expose`. A restart can lose
-// them, so a change saves them first. Saved state is kept in the record of the cluster's lock, which has little room.
+// them, so a change saves them first: all in a file on the host, and as many as fit in the record of the cluster's lock.
+// Earlier releases know only the record, which also serves while the host is away.
 
 /** What a change saves about the additions of each host. */
 export const additionsState = defineState({
@@ -21,6 +26,8 @@ export const additionsState = defineState({
    */
   names: listField('added-names'),
   exposed: listField('exposed'),
+  /** Set if the stop also wrote them to the host's own file. */
+  isOnHost: flagField('added-on-host'),
   /** Set if some names had to wait for their containers. */
   isWaiting: flagField('added-waiting'),
 });
@@ -45,13 +52,13 @@ const formatNames = (names: readonly AddedName[]): readonly string[] => {
       const last = lines.at(-1);
       if (last !== undefined && last.length + name.length < MAX_LINE)
         lines[lines.length - 1] = `${last} ${name}`;
-      else lines.push(`${prefix} ${name}`);
+      else if (prefix.length + name.length < MAX_LINE) lines.push(`${prefix} ${name}`);
     }
     return lines;
   });
 };
 
-/** Parses a line of `formatNames`. A lock record is remote text, so what is malformed is dropped. */
+/** Parses a line of `formatNames`. It is remote text, so what is malformed is dropped. */
 const parseNames = (line: string): readonly AddedName[] => {
   const [holder = NOBODY, owner, address, ...names] = line.split(' ');
   return names
@@ -66,14 +73,44 @@ export const saveAdditions = (additions: Additions, id: HostAddress): SavedState
     id,
   );
 
-/** Returns the additions that were saved for a host, and how many more the lock record had no room for. */
+/** Returns the lines of a host's own file. */
+export const formatKept = ({ names, exposed }: Additions): readonly string[] => [
+  ...exposed.map((cidr) => `expose ${cidr}`),
+  ...names.map(({ holder, owner, address, name }) => `name ${holder ?? NOBODY} ${owner} ${address} ${name}`),
+];
+
+const parseKept = memoize((lines: readonly string[]): Additions => {
+  const valuesOf = (kind: string) =>
+    lines.map(splitFirstWord).flatMap(([word, rest]) => (word === kind ? rest : []));
+  return { names: valuesOf('name').flatMap(parseNames), exposed: valuesOf('expose').filter(isIpv4Range) };
+});
+
+/** Returns the additions in a host's own file, whichever change has written it. Null if that was not read. */
+export const keptOnHost = (context: CheckContext, id: HostAddress): Additions | null => {
+  const { facts } = lookUpHost(context, id);
+  if (!facts?.keptAdditions) return facts && NO_ADDITIONS;
+  return facts.keptAdditions.known ? parseKept(facts.keptAdditions.value) : null;
+};
+
+/** Returns the additions of a host that the state of a change has. */
+export const additionsInState = (saved: SavedState, id: HostAddress): Additions => {
+  const { names = [], exposed = [] } = additionsState.read(saved, id);
+  return { names: names.flatMap(parseNames), exposed: exposed.filter(isIpv4Range) };
+};
+
+/**
+ * Returns all additions that were saved for a host. `dropped` counts those that are out of reach: the lock record had no
+ * room for them, and the host's file is not known, or an earlier release wrote none.
+ */
 export const savedAdditions = (
-  saved: SavedState,
+  context: CheckContext,
   id: HostAddress,
 ): Additions & { readonly dropped: number } => {
-  const { count = 0, names = [], exposed = [] } = additionsState.read(saved, id);
-  const additions = { names: names.flatMap(parseNames), exposed: exposed.filter(isIpv4Range) };
-  return { ...additions, dropped: Math.max(0, count - countAdditions(additions)) };
+  const { count, isOnHost } = additionsState.read(context.saved, id);
+  const onHost = count === undefined ? null : keptOnHost(context, id);
+  const additions = mergeAdditions(additionsInState(context.saved, id), onHost ?? NO_ADDITIONS);
+  const isWhole = isOnHost && onHost !== null;
+  return { ...additions, dropped: isWhole ? 0 : Math.max(0, (count ?? 0) - countAdditions(additions)) };
 };
 
 /** Whether the change has a step that restores the additions of this host. */

@@ -6,6 +6,7 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { type Command, isSameCommand } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
+import type { HostCommand } from '../steps/action.ts';
 import {
   commandOf,
   isAlreadyDone,
@@ -175,10 +176,21 @@ export const executeStep = (
   const steps = allSteps(run);
   const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
   // `alongside` has this step's commands for further hosts, and `batch` those of later steps.
-  const otherCommands = { ...(alongside && { alongside }), ...(batch.length > 0 && { batch }) };
+  const toSend = (sent: HostCommand) =>
+    (run.context && commandOf(step)?.saveOnHost?.(sent, run.context)) ?? sent.command;
+  const others = alongside?.map((other) => ({ ...other, command: toSend(other) }));
+  const otherCommands = { ...(others && { alongside: others }), ...(batch.length > 0 && { batch }) };
   return withEffects(
     { ...run, saved, phases, lastNumber: attempt },
-    { kind: 'run', step: step.id, on, attempt, command, ...otherCommands, confirmed },
+    {
+      kind: 'run',
+      step: step.id,
+      on,
+      attempt,
+      command: toSend({ on, command }),
+      ...otherCommands,
+      confirmed,
+    },
   );
 };
 

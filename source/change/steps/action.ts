@@ -60,6 +60,11 @@ export type CommandAction = {
   readonly retryChecks?: readonly Check[];
   /** Returns what to add to the saved state just before the command is sent: what the postconditions compare with. */
   readonly saveBefore?: (context: CheckContext) => SavedState;
+  /**
+   * Wraps the command for a host as it is sent, to save something there first. Like the lock's fence, that is not part
+   * of what a person confirms, since it depends on the last moment.
+   */
+  readonly saveOnHost?: (sent: HostCommand, context: CheckContext) => Command<'changes'>;
   readonly file?: ChangedFile;
   /**
    * Returns the facts of the host after the command, on which the plan tries the later steps. Null if they can't

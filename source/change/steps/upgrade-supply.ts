@@ -91,15 +91,16 @@ export const scriptFromDonor = (
 };
 
 /**
- * Returns the step that puts the new script on a peer as `weave.new`: by download, from this console, or from
- * a donor.
+ * Returns the step that puts the new script on a peer as `weave.new`: from this console, from a donor, or by
+ * download.
  */
 const placeScriptStep = (peer: HostConfig, { upgrade, target, donors }: Supply): Step => {
   const command = (context: CheckContext) => {
-    if (upgrade.source === 'download')
-      return placeScript(peer, target.digest, { address: downloadUrl(target.version) });
-    if (upgrade.text) return placeScript(peer, target.digest, { input: upgrade.text });
-    const source = scriptFromDonor(context, donors, target);
+    // Not every peer may reach the internet, so a download is the last choice, for a console that lacks the text.
+    const download = upgrade.source === 'download' ? { address: downloadUrl(target.version) } : undefined;
+    const source = upgrade.text
+      ? { input: upgrade.text }
+      : (scriptFromDonor(context, donors, target) ?? download);
     return source ? placeScript(peer, target.digest, source) : null;
   };
   return step({

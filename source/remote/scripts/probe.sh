@@ -8,7 +8,7 @@
 #            A ninth argument also reads what a change needs: the files as they are, and leftovers. It is `-`, or a list
 #            of:
 #              attached  the restart policies of the containers, and what `weave ps` sees
-#              names     all names that this peer has in weaveDNS, and the host names of the containers
+#              names     all names that this peer has in weaveDNS or has saved, and the host names of the containers
 #              starts    the images, the disk and the ports in use
 #              trial     whether the weave script works, by running it
 #              launch    the arguments of the running weave, with their secrets, and the ports in use

@@ -6,6 +6,7 @@ import {
   currentContainers,
   describeContainerRow,
   describeUnstarted,
+  foldNames,
   type ListedContainer,
   listContainers,
   listUnstarted,
@@ -52,7 +53,7 @@ const containerTable = memoize((containers: HostContainers, columns: number): re
   const rowLines = (row: Row): readonly Line[] => {
     const whole = drawRow(row);
     if (lineWidth(whole) <= columns) return [whole];
-    const names = row.container.dnsNames?.join(' ') || row.dnsNames;
+    const names = foldNames(row.container.dnsNames ?? [], ' ') || row.dnsNames;
     return [drawRow({ ...row, dnsNames: '' }), ...wrapWithLabel('     ', names, columns)];
   };
   return [header, ...rows.flatMap(rowLines)];

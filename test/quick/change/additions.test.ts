@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findAdditions } from '../../../source/change/additions/additions.ts';
+import { findAtRisk } from '../../../source/change/additions/at-risk.ts';
 import { describeLostAdditions } from '../../../source/change/additions/describe.ts';
-import { describeRestores } from '../../../source/change/additions/describe-restores.ts';
 import { saveAdditions, savedAdditions } from '../../../source/change/additions/saved-additions.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
@@ -10,8 +10,9 @@ import { planDifferences } from '../../../source/change/review/plan-differences.
 import { commandOf } from '../../../source/change/steps/step.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
 import { boundedNotes } from '../../../source/lock/record.ts';
+import { unitStop } from '../../../source/remote/unit.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
-import { host, stepOf } from '../../support/cluster/world.ts';
+import { host, peer, stepOf } from '../../support/cluster/world.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { changeOf, five, issues, maintenanceOf, worldAt } from '../../support/plans/steps.ts';
 import { recordedWorld } from '../../support/setups/recordings.ts';
@@ -32,13 +33,19 @@ const toDb = entry('weave:extern', '10.40.0.1', 'sql');
 const exposed = { bridgeAddresses: ['10.32.0.9/12'], dnsEntries: [entry('weave:expose', '10.32.0.9', 'gw')] };
 
 /** What h2 has besides the container shop, and the containers of h3. */
-type State = Partial<HostContainers> & { readonly onH3?: readonly Container[] };
+type State = Partial<HostContainers> & {
+  readonly onH3?: readonly Container[];
+  readonly file?: readonly string[];
+};
 
 const healthy = worldAt('18-golden-add/0-before');
-const contextOf = ({ onH3 = [db], ...own }: State) =>
+const contextOf = ({ onH3 = [db], file, ...own }: State) =>
   healthy({
     hosts: {
-      h2: { containers: containersOf([shop], { dnsEntries: [], bridgeAddresses: [], ...own }) },
+      h2: {
+        containers: containersOf([shop], { dnsEntries: [], bridgeAddresses: [], ...own }),
+        keptAdditions: file && { known: true, value: file },
+      },
       h3: { containers: containersOf(onH3) },
     },
   });
@@ -66,7 +73,18 @@ it.each<[string, State, State, string]>([
     { attached: [at('wiki', '10.32.0.7/12'), at('shop', '10.2.0.1/24', '10.32.0.8/12')] },
     `name 10.32.0.8 ${shop.id} orders.weave.local\n`,
   ],
-  ['no name of a container that is not back', names(alias), { attached: [] }, ''],
+  [
+    'a name with other than ASCII letters',
+    names(entry(shop.id, '10.32.0.7', 'bücher@v2')),
+    {},
+    `name 10.32.0.7 ${shop.id} bücher@v2.weave.local\n`,
+  ],
+  [
+    'no name of a container that is not back, which stays on the host',
+    names(alias),
+    { attached: [] },
+    `keep name ${shop.id} ${shop.id} 10.32.0.7 orders.weave.local\n`,
+  ],
   [
     'no name whose address another container has',
     names(alias),
@@ -80,7 +98,12 @@ it.each<[string, State, State, string]>([
     'name 10.40.0.1 weave:extern sql.weave.local\n',
   ],
   ['no such name if another has that address now', names(toDb), { onH3: [at('wiki', '10.40.0.1/12')] }, ''],
-  ['no such name if nobody has that address now', names(toDb), { onH3: [] }, ''],
+  [
+    'no such name if nobody has that address now',
+    names(toDb),
+    { onH3: [] },
+    `keep name ${db.id} weave:extern 10.40.0.1 sql.weave.local\n`,
+  ],
   [
     'a name for an address outside weave',
     names(entry('weave:extern', '192.0.2.1', 'mail')),
@@ -149,7 +172,8 @@ describe('a lock record', () => {
       contextOf(names(...Array.from({ length }, (_, n) => entry(shop.id, '10.32.0.7', `n${n}`)))),
       h2,
     );
-  const stored = (length: number) => savedAdditions(boundedNotes(saveAdditions(many(length), h2)), h2);
+  const stored = (length: number) =>
+    savedAdditions({ ...contextOf({}), saved: boundedNotes(saveAdditions(many(length), h2)) }, h2);
 
   it('holds 500 names', () => expect(stored(500)).toEqual({ ...many(500), dropped: 0 }));
   it('tells if it had no room', () => expect(stored(2_000)).toMatchObject({ names: [], dropped: 2_000 }));
@@ -158,11 +182,11 @@ describe('a lock record', () => {
       [`added-names:${h2}`]: [
         '- ../ip 10.32.0.1 a',
         '- weave:extern --help a',
-        '- weave:extern 10.32.0.1 $(a)',
+        '- weave:extern 10.32.0.1 a\u001b[2J',
       ],
       [`exposed:${h2}`]: ['net:default'],
     };
-    expect(savedAdditions(saved, h2)).toMatchObject({ names: [], exposed: [] });
+    expect(savedAdditions({ ...contextOf({}), saved }, h2)).toMatchObject({ names: [], exposed: [] });
   });
 });
 
@@ -172,6 +196,87 @@ it('lists an exposed address in the plan of a plain restart if the unit resets w
     hosts: { h2: { ...resetting?.facts, containers: containersOf([shop], exposed) } },
   });
   const steps = changeOf('restart-peer', five, 'h2').steps({});
-  expect(describeRestores(steps, context).map(textOf).join()).toContain('10.32.0.9');
-  expect(describeRestores(steps, contextOf(exposed)).map(textOf).join()).not.toContain('10.32.0.9/12');
+  expect(findAtRisk(steps, context).get(h2)?.exposed).toEqual(['10.32.0.9/12']);
+  expect(findAtRisk(steps, contextOf(exposed)).get(h2)?.exposed).toEqual([]);
+});
+
+describe("the host's own file", () => {
+  const many = names(...Array.from({ length: 2_000 }, (_, n) => entry(shop.id, '10.32.0.7', `n${n}`)));
+  const fileAfterStop = (state: State) => {
+    const context = contextOf(state);
+    const action = commandOf(stepOf(restart, 'stop'));
+    const sent = action?.saveOnHost?.({ on: h2, command: unitStop(peer('h2')) }, context);
+    return sent?.input?.reveal().trimEnd().split('\n');
+  };
+  const restored = (context: ReturnType<typeof contextOf>) =>
+    commandOf(stepOf(restart, 'names-after-start', context.saved))
+      ?.command(context)
+      ?.input?.reveal()
+      .trimEnd()
+      .split('\n');
+  const withoutLock = (state: State) => ({
+    ...contextOf(state),
+    saved: plannedState(restart, contextOf(state)),
+  });
+
+  it('is not written if nothing was added', () => expect(fileAfterStop(names(ownName))).toBeUndefined());
+
+  it('gives a resumed change more names than the lock holds', () => {
+    const context = resumed(many, { file: fileAfterStop(many) });
+    expect(restored(context)).toHaveLength(2_000);
+    expect(savedAdditions(context, h2).dropped).toBe(0);
+  });
+
+  it('gives the names to the next restart after a force unlock', () => {
+    expect(restored(withoutLock({ file: fileAfterStop(names(alias)) }))).toEqual([
+      `name 10.32.0.7 ${shop.id} orders.weave.local`,
+    ]);
+  });
+
+  it('keeps what an earlier stop has lost, but not the names of a deleted container', () => {
+    const file = [...(fileAfterStop(names(toDb)) ?? []), 'name - 0123456789ab 10.32.0.8 gone.weave.local'];
+    expect(fileAfterStop({ ...names(alias), file })?.map((line) => line.split(' ').at(-1))).toEqual([
+      'sql.weave.local',
+      'orders.weave.local',
+    ]);
+  });
+
+  it('must be gone once the names are back, or a later restart would bring back one that was removed since', () => {
+    const step = (after: State) => {
+      const context = resumed(names(alias), after);
+      return stepOf(restart, 'names-after-start', context.saved).postconditions.map(
+        (check) => check.run(context).level,
+      );
+    };
+    expect(step({ ...names(alias), file: fileAfterStop(names(alias)) })).toEqual(['block']);
+    expect(step(names(alias))).toEqual(['pass']);
+  });
+
+  it('is named as the way back if the host is away at the end', () => {
+    const { saved } = resumed(many, {});
+    const context = { ...contextOf({}), saved, readings: new Map() };
+    expect(describeLostAdditions(context, h2).map(textOf).join()).toMatch(
+      /has saved 2,000 added names.*restart/,
+    );
+  });
+});
+
+const dns = {
+  listenAddress: '172.17.0.1:53',
+  domain: 'weave.local',
+  isGivenByProxy: true,
+  localAddresses: [],
+  listeners: [],
+};
+it.each<[string, State, string]>([
+  ['nothing if all comes back as it is', { dns, ...names(ownName, alias) }, ''],
+  ['a container that was drained by removing its name', { dns, ...names(alias) }, 'warn names-kept'],
+  ['nothing for a container in another domain', { dns: { ...dns, domain: 'example.org' } }, ''],
+  ['names that weave does not list', { dns, dnsEntries: undefined }, 'warn names-kept'],
+  ['a name with a blank', { dns, ...names(ownName), hasOddNames: true }, 'warn names-kept'],
+  ['an address that is exposed without masquerading', { ...exposed, masqueraded: [] }, 'warn names-kept'],
+  ['nothing for one with masquerading', { ...exposed, masqueraded: ['10.32.0.0/12'] }, ''],
+])('the plan of a restart warns of %s', (_, state, expected) => {
+  const found = issues(restart, 'preflight', contextOf(state));
+  expect(/\w+ names-kept/.exec(found)?.[0] ?? '').toBe(expected);
 });

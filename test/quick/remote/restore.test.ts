@@ -1,5 +1,7 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { restoreAdditions } from '../../../source/remote/restore.ts';
+import { keepingAdditions, restoreAdditions } from '../../../source/remote/restore.ts';
+import { unitStop } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
 
@@ -13,7 +15,7 @@ const docker = `case $1 in inspect) echo ${id}ffff 77 ;; *) echo "docker $*" ;; 
 const restore = (stubs: Record<string, string>) => {
   const host = stubHost({ weave: 'cat; echo "weave $*"', ...stubs });
   onTestFinished(host.remove);
-  return host.run(restoreAdditions(inventoryPeer({ weave: 'weave' }), ['10.32.0.9/12'], names, ''));
+  return host.run(restoreAdditions(inventoryPeer({ weave: 'weave' }), ['10.32.0.9/12'], names, [], ''));
 };
 
 it.each([
@@ -36,4 +38,47 @@ it('goes on after a failure, and reports it', () => {
     status: 1,
     stdout: 'name 192.0.2.1 weave:extern mail.weave.local\n',
   });
+});
+
+const keepingHost = () => {
+  const host = stubHost({
+    systemctl: 'echo "systemctl $*"',
+    weave: '',
+    curl: '',
+    docker,
+    sync: '',
+    mv: 'exec /bin/mv "$@"',
+  });
+  onTestFinished(host.remove);
+  return {
+    ...host,
+    file: `${host.folder}/added`,
+    peer: inventoryPeer({ weave: 'weave', stateDir: host.folder }),
+  };
+};
+const lines = ['expose 10.32.0.9/12', "name - weave:extern 192.0.2.1 $(it's).weave.local"];
+
+it('saves the names on the host before weave stops', () => {
+  const { run, file, peer } = keepingHost();
+  expect(run(keepingAdditions(peer, lines, unitStop(peer)))).toEqual({
+    status: 0,
+    stdout: 'systemctl stop -- weave.service\n',
+  });
+  expect(readFileSync(file, 'utf8')).toBe(`${lines.join('\n')}\n`);
+});
+
+it("leaves weave running if they can't be saved", () => {
+  const { run, peer } = keepingHost();
+  expect(run(keepingAdditions({ ...peer, stateDir: '/nowhere' }, lines, unitStop(peer)))).toEqual({
+    status: 78,
+    stdout: '',
+  });
+});
+
+it('keeps only the names that still wait after a restore, and then no file', () => {
+  const { run, file, peer } = keepingHost();
+  run(restoreAdditions(peer, [], names, lines, ''));
+  expect(readFileSync(file, 'utf8')).toBe(`${lines.join('\n')}\n`);
+  run(restoreAdditions(peer, [], names, [], ''));
+  expect(existsSync(file)).toBe(false);
 });

@@ -317,6 +317,17 @@ describe('the firewall', () => {
     ],
     ['what nft fails to list', { stubs: { nft: 'exit 1' } }, [{ kind: 'unread', program: 'nft' }]],
     ['no table that only accepts', nft('inet filter', 'forward', 'accept'), []],
+    ["no table of Docker's backend nftables", nft('ip docker-bridges', 'filter-FORWARD', 'drop'), []],
+    [
+      "no rule for a container on a bridge with a site's name",
+      { rules: [WEAVE, '*raw', '-A PREROUTING -d 172.20.0.2/32 ! -i bridge1 -j DROP'] },
+      [],
+    ],
+    [
+      'such a rule for an address of weave',
+      { rules: [WEAVE, '*raw', '-A PREROUTING -d 10.32.0.2/32 ! -i bridge1 -j DROP'] },
+      [{ kind: 'iptables' }],
+    ],
     ['no chain of iptables itself', nft('ip filter', 'FORWARD', 'drop'), []],
     ['iptables-legacy', legacy(':FORWARD DROP [0:0]'), [{ kind: 'iptables-legacy' }]],
     [
@@ -465,6 +476,24 @@ describe('the containers', () => {
       attached: [{ restartPolicy: 'always' }],
       stoppedIds: [short('b')],
     });
+  });
+
+  it.each([
+    ['all of 500 names', 500, undefined],
+    ['a mark if not all names fit', 5_000, true],
+  ])('have %s', (_, length, hasUnlistedNames) => {
+    const names = Array.from(
+      { length },
+      (_, n) => `${short('a')} 0 customer-${n}.shop.weave.local. 10.32.0.1`,
+    );
+    const given = { links, files, running: [web] };
+    const { list } = read({
+      ...given,
+      files: { ...given.files, names: names.join('\n') },
+      stubs: { curl: `case $* in */ip) echo '{ }' ;; *) cat {}/names ;; esac` },
+    });
+    expect(list?.hasUnlistedNames).toBe(hasUnlistedNames);
+    expect(list?.attached[0]?.dnsNames?.length === length).toBe(!hasUnlistedNames);
   });
 
   it('come with the names for addresses that are not on this host', () => {

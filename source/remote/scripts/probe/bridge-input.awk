@@ -34,6 +34,16 @@ function add_to_list(list, item) {
   return list "," item
 }
 
+# Adds a name to those of a container, or notes that the list is not whole. A list can't hold a name with a comma.
+function add_name(id, name) {
+  if ((id, name) in is_listed) return
+  is_listed[id, name] = 1
+  # Each container keeps its first name, however many the others have.
+  if (name ~ /,/ || (id in names) && (name_bytes += length(name)) > MAX_NAME_BYTES) has_unlisted_names = 1
+  else if (id in names) names[id] = names[id] "," name
+  else names[id] = name
+}
+
 function short_id(id) { return substr(id, 1, 12) }
 function or_else(text, instead) { return text == "" ? instead : text }
 
@@ -112,12 +122,14 @@ $1 == "@" {
 section == "links" { read_link() }
 
 # A name in weaveDNS: `OWNER TOMBSTONE NAME ADDRESS`. TOMBSTONE is 0 unless the name was removed.
-section == "names" && NF == 4 && $3 ~ /^[^,]+\.$/ {
+section == "names" && NF == 4 && $3 ~ /.\.$/ {
   id = short_id($1)
   sub(/\.$/, "", $3)
-  if ($2 == 0) { names[id] = add_to_list(names[id], $3); entries[$1 " " $4 " " $3] = $4 }
-  else removed_names[id] = add_to_list(removed_names[id], $3)
+  if ($2 == 0) { add_name(id, $3); entries[$1 " " $4 " " $3] = $4 }
+  else if ($3 !~ /,/) removed_names[id] = add_to_list(removed_names[id], $3)
 }
+# A name with a blank.
+section == "names" && NF > 4 && $2 == 0 { has_odd_name = 1 }
 
 # A line of weave's log: `TIME ... ->[PEER(NICKNAME)] using sleeve|fastdp`. The last one about a peer counts.
 # The section `recent-transports` repeats the lines of the last few seconds.
@@ -130,7 +142,7 @@ section ~ /transports$/ && match($0, /->\[[^(]+/) {
 
 # Details of containers and networks. A line is `CONTAINER HOST-NAME` in host-names, `CONTAINER LINK MAC ...` in macs,
 # `ID MAC ADDRESS...` in weave-ps, and `CONTAINER POLICY` in policies.
-section == "host-names" && NF == 2 && (short_id($1) in names) { print "= host-name", short_id($1), $2 }
+section == "host-names" && NF == 2 && ((short_id($1) in names) || $2 ~ /\../) { print "= host-name", short_id($1), $2 }
 section == "macs" && NF >= 3 { macs[short_id($1)] = add_to_list(macs[short_id($1)], $3) }
 section == "allocated" { read_allocations() }
 section == "networks" { plugin_networks[$1] = 1 }

@@ -30,6 +30,7 @@
 #              dns-entry OWNER ADDRESS NAME              for a change: every name of this peer, and `host-name ID NAME`
 #              exposed ADDRESS,...                       the host's own addresses, by `weave expose`
 #              exposed-names NAME,...
+#              unlisted-names yes, odd-dns-entry yes     some name is in no NAME,... list, or in no dns-entry
 #              new-containers ID...                      the attached ones that have started within a minute
 #              unallocated-containers ID...              those of them with an address that weave has not allocated for
 #                                                        them
@@ -41,7 +42,8 @@
 # A bridge has at most 1024 ports. The limits keep the output small enough, whatever a host says.
 BEGIN {
   MAX_PORTS = 1024
-  MAX_DNS_ENTRIES = 4 * MAX_PORTS
+  MAX_DNS_ENTRIES = 20 * MAX_PORTS
+  MAX_NAME_BYTES = 100000
   MAX_IDS = 10 * MAX_PORTS
 }
 
@@ -85,6 +87,7 @@ function print_dns_entries(  entry, word, count, owner) {
     print "= dns-entry", owner, word[2], word[3]
   }
   print "= dns-entries", count + 0
+  if (has_odd_name) print "= odd-dns-entry yes"
 }
 
 # --- Printing the report ---
@@ -169,6 +172,7 @@ END {
   if (attached > MAX_PORTS) print "= unlisted-containers", attached - MAX_PORTS
   if (others != "") print "= other-containers" others
   if (stopped != "") print "= stopped-containers" stopped
+  if (has_unlisted_names) print "= unlisted-names yes"
   if ("weave:expose" in names) print "= exposed-names", names["weave:expose"]
   if (new_ids != "") print "= new-containers" new_ids
   if (unallocated != "") print "= unallocated-containers" unallocated

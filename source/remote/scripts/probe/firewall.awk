@@ -25,6 +25,11 @@
 # without_texts with lib/rules.awk.
 
 function drops_all(verdict) { return verdict ~ /^(rule|policy)/ }
+# A site may name Docker's bridges freely. So a link counts unless it, or the address on it, is known to be something else.
+function may_be_docker_bridge(link_name, address) {
+  if (link_name ~ /^(eth|en|wl|bond|team|vlan|wg|tun|tailscale|weave)/) return 0
+  return address_share(address, range == "" ? "10.32.0.0/12" : range) == NONE
+}
 function report_drop(what, verdict) { if (drops_all(verdict)) print "= firewall-drops-" what, verdict }
 
 # Each line of the input passes through five stages, and END then runs the simulation.
@@ -49,7 +54,8 @@ $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
 /^\*/ { table = substr($1, 2) }
 
 /^-A .* -j DOCKER/ { has_docker_rules[table] = 1 }
-filter ~ / docker-bridges$/ { has_docker_rules["filter"] = has_docker_rules["nat"] = 1 }
+# With its backend nftables, Docker has a table of its own. That concerns only Docker's bridges.
+filter ~ / docker-bridges$/ { has_docker_rules["filter"] = has_docker_rules["nat"] = 1; next }
 
 # Stage 2: skip lines that change in normal operation, to keep the checksum stable. These are comments, and what Docker
 # edits when a container starts: NAT, its own chains, and its PREROUTING rule for the container's address.
@@ -57,6 +63,7 @@ filter ~ / docker-bridges$/ { has_docker_rules["filter"] = has_docker_rules["nat
 table == "nat" && filter ~ /^ip/ { next }
 /^(:|-A )DOCKER/ && !/^(:|-A )DOCKER-USER / { next }
 /^-A PREROUTING -d [0-9.]*\/32 ! -i (lo|docker|br-)/ { next }
+table == "raw" && /^-A PREROUTING -d [0-9.]*\/32 ! -i [^ ]* -j DROP$/ && may_be_docker_bridge($7, $4) { next }
 # Also skip the rules by which an encrypting weave drops its unencrypted packets. They change with each new link.
 /^(:|-A )WEAVE-IPSEC-/ { next }
 /^-A OUTPUT ! -p (esp|50) -m policy --dir out --pol none -m mark --mark 0x20000\/0x20000 -j DROP$/ { next }

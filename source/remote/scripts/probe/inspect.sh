@@ -82,12 +82,29 @@ emit_ssh_connection() {
   if [ -n "$ends" ]; then emit ssh-connection "$ends"; fi
 }
 
+# Prints what weave/keep-added.sh has saved, and the subnets for which the running weave masquerades.
+emit_added() {
+  file=$state_dir/added
+  path_exists "$file"
+  case $? in
+  1) ;;
+  0) if text=$($sudo head -c 4194304 -- "$file"); then emit kept "$text"; else emit_unknown kept unreadable "$file"; fi ;;
+  *) emit_unknown kept unreadable "$state_dir" ;;
+  esac
+  is_running && contains "$(ip -o -4 addr show)" ': weave ' || return 0
+  # Weave's own iptables has the right backend.
+  rules=$($docker exec "$container" iptables -w -t nat -S WEAVE) || return 0
+  emit masquerades-known yes
+  printf '%s\n' "$rules" | awk '$NF == "MASQUERADE" && $3 == "-s" { print "= masquerades", $4 }'
+}
+
 # inspect [ENTRY HOST PORT]...: prints the facts for a change. `wants NAME` is true if the console asked for that
 # optional group of facts. The emit_ functions for images and iptables are in start.sh.
 inspect() {
   emit_fence_state
   emit_unit_files
   if wants launch; then emit_launch; fi
+  if wants names; then emit_added; fi
   if wants ssh; then emit_ssh_connection; fi
   if [ -n "$will_start" ]; then emit_images & fi
   if wants trial; then emit_weave_trial & fi

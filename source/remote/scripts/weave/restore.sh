@@ -1,14 +1,18 @@
 # Gives the host its exposed addresses again, and weaveDNS its names. It can be repeated safely.
 #
-# Arguments: those of lib/weave-setup.sh, then the format by which Docker prints the id and the process of a container.
+# Arguments: those of lib/weave-setup.sh, then the format by which Docker prints the id and the process of a container,
+#            and the state folder.
 # Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or, say, `weave:extern`.
+#            `keep LINE` is what stays in the file of keep-added.sh once all others have worked.
 # Output:    the lines that were carried out.
 # Exit code: 1 if one has failed. The others are still tried.
 
 # Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
 
-process_format=$1
+. ./lib/added.sh
+
+process_format=$1 state=$2
 
 # put CURL-ARGUMENT...: sends a PUT request to weave. `weave dns-add` would start a container for each name, which
 # takes a second.
@@ -37,8 +41,11 @@ restore() {
   if [ "$kind" = expose ]; then "$weave" expose "$address"; else add_name; fi
 }
 
-code=0 id=
+code=0 id= kept=
 while read -r kind address owner name; do
-  if restore </dev/null; then echo "$kind $address${name:+ $owner $name}"; else code=1; fi
+  if [ "$kind" = keep ]; then kept="${kept:+$kept
+}$address $owner${name:+ $name}"
+  elif restore </dev/null; then echo "$kind $address${name:+ $owner $name}"
+  else code=1; fi
 done
-exit $code
+[ $code = 0 ] && save_added "$kept"
