@@ -54,6 +54,8 @@ export class Host {
   /** The address to log in to. */
   readonly address: string;
   readonly disk: string;
+  /** More variables for the scripts that run on it, as `NAME=VALUE`. */
+  variables: readonly string[] = [];
   readonly #spec: HostSpec;
   readonly #lab: string;
   readonly #namespace: string;
@@ -121,7 +123,7 @@ export class Host {
     if (!this.isUp) throw new Error(`${this.name} is off, and can't run: ${script}`);
     const enter = ['nsenter', `--target=${this.#init}`, '--mount', '--uts', '--ipc', '--net', '--pid'];
     return attempt(
-      [...enter, '/usr/bin/env', '-i', `PATH=${path}`, 'HOME=/root', 'sh', '-ec', script],
+      [...enter, '/usr/bin/env', '-i', `PATH=${path}`, 'HOME=/root', ...this.variables, 'sh', '-ec', script],
       options,
     );
   }

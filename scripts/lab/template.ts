@@ -21,7 +21,7 @@ const installDebian = async (version: Version, root: string): Promise<void> => {
 /** The image of test containers: this machine's busybox as a web server, which answers `/hostname` with its own. */
 export const webImage = 'web';
 
-const importWebImage = async (host: Host): Promise<void> => {
+export const importWebImage = async (host: Host): Promise<void> => {
   const archive = `${host.disk}/web.tar`;
   const pack = 'program=$(command -v busybox); tar -chf "$0" "$program" $(ldd "$program" | grep -o "/[^ ]*")';
   await run(['sh', '-c', pack, archive]);

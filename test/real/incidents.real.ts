@@ -2,6 +2,7 @@ import { it } from 'vitest';
 import { busyCluster } from './incidents/busy-cluster.ts';
 import { cannotStart } from './incidents/cannot-start.ts';
 import { connectionLimit } from './incidents/connection-limit.ts';
+import { addOnDocker29, createOnDocker29 } from './incidents/docker-29.ts';
 import { dockerPrune } from './incidents/docker-prune.ts';
 import { duplicateAddress } from './incidents/duplicate-address.ts';
 import { failedStart } from './incidents/failed-start.ts';
@@ -9,6 +10,7 @@ import { fullSubnet } from './incidents/full-subnet.ts';
 import { liveRestore } from './incidents/live-restore.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
 import { lostNames } from './incidents/lost-names.ts';
+import { manyNames } from './incidents/many-names.ts';
 import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
 import { takenPort } from './incidents/taken-port.ts';
@@ -33,6 +35,9 @@ const incidents = {
   'cannot-start': cannotStart,
   'failed-start': failedStart,
   'unfit-host': unfitHost,
+  'many-names': manyNames,
+  'add-on-docker-29': addOnDocker29,
+  'create-on-docker-29': createOnDocker29,
 };
 
 for (const [name, { play, otherRelease, ...layout }] of Object.entries(incidents))

@@ -41,6 +41,8 @@ export type Layout = {
   /** Whether the cluster is in the console's config. Otherwise each command names one host. */
   readonly hasConfig: boolean;
   readonly startup: Startup;
+  /** Further lines of the environment file. */
+  readonly moreVariables: readonly string[];
   /** The password in the environment file. */
   readonly password: string | null;
   /** Whether the way to start weave decides on the password, so that the environment file can't. */
@@ -68,6 +70,7 @@ export const usualLayout: Layout = {
   user: 'root',
   hasConfig: false,
   startup: usualStartup,
+  moreVariables: [],
   password: null,
   hasFixedPassword: false,
   hasDns: true,

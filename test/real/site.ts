@@ -118,10 +118,10 @@ export class Site {
   }
 
   async #startWeave(host: Host): Promise<void> {
-    const { startup, password, listsNames } = this.layout;
+    const { startup, password, listsNames, moreVariables } = this.layout;
     const entry = (peer: Host) => (listsNames ? peer.name : this.peerAddress(peer));
     const listing = { host, self: entry(host), all: this.peers.map(entry) };
-    const variables = [...startup.variables(listing), ...labVariables];
+    const variables = [...startup.variables(listing), ...labVariables, ...moreVariables];
     if (password) variables.push(`WEAVE_PASSWORD="${password}"`);
     if (startup.environmentFile)
       await host.write(startup.environmentFile, fileOf(variables), password ? '600' : '644');

@@ -3,6 +3,7 @@ import { account } from './account.ts';
 import { change } from './change.ts';
 import { config } from './config.ts';
 import { containers } from './containers.ts';
+import { docker } from './docker.ts';
 import { extras } from './extras.ts';
 import { fault, faultAtStep, faultDuring } from './fault.ts';
 import { firewall } from './firewall.ts';
@@ -28,6 +29,7 @@ export const traits: Readonly<Record<string, Trait>> = {
   account,
   config,
   startup,
+  docker,
   password,
   firewall,
   'new-host': newHost,

@@ -1,0 +1,46 @@
+import { expect } from 'vitest';
+import { followScreens } from '../../support/change/follow-screens.ts';
+import { runChange } from '../confirm-steps.ts';
+import { inWeaveDns } from '../containers.ts';
+import { ask, expectMentions, type Incident, startOn, waitUntilReachesName } from '../incident.ts';
+
+const COUNT = 600;
+
+/** A console dies while weave is stopped, and its lock is removed. More names than a lock holds must still come back. */
+export const manyNames: Incident = {
+  peers: 3,
+  play: async (site) => {
+    const { operator } = site;
+    const h2 = site.host(2);
+    const c1 = await startOn(site, 1);
+    await startOn(site, 2);
+    await h2.run(`
+      id=$(docker inspect -f '{{.Id}}' c2) address=$(weave ps c2 | sed 's/.* //; s,/.*,,')
+      for name in $(seq -f customer-%04g.shop.staging ${COUNT}) bücher; do
+        curl -fsS -X PUT --data-urlencode "fqdn=$name.weave.local" "127.0.0.1:6784/name/$id/$address"
+      done`);
+    const listNames = () => h2.run('weave status dns | sort');
+    const before = await listNames();
+    await ask(site, `find ${inWeaveDns(`customer-0${COUNT}.shop.staging`)}`, 0);
+
+    const screen = operator.open(['restart', 'h2', '--maintenance']);
+    await followScreens(screen, { isOver: (text) => text.includes('Reboot h2 now') }).finally(() =>
+      screen.kill('SIGKILL'),
+    );
+    for (const peer of site.peers) await peer.run('rm /var/lib/weave-console/lock.json');
+    operator.startOver(site.firstPeer.address);
+    await runChange(operator, ['restart', 'h2']);
+    await waitUntilReachesName(c1, `customer-0${COUNT}.shop.staging`);
+    expect(await listNames()).toBe(before);
+    expect(await h2.succeeds('test -e /var/lib/weave-console/added'), 'the saved names').toBe(false);
+
+    await site.host(1).run('weave dns-remove c1; weave expose --without-masquerade');
+    expectMentions(
+      await ask(site, 'plan restart h1', 0),
+      'registers removed names again',
+      'without masquerading',
+    );
+    await site.host(3).run('weave expose');
+    expect(await ask(site, 'plan restart h3', 0)).not.toContain('masquerading');
+  },
+};
