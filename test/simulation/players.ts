@@ -6,7 +6,6 @@ import { Worker } from 'node:worker_threads';
 import { bundle } from '../../source/bundle/bundle.ts';
 import { type Plant, planting } from './plants.ts';
 import type { Player } from './search.ts';
-import { rememberingResults } from './speed/pure-functions.ts';
 
 /** Bundles the simulation with the product, and lends `count` threads that run it. */
 export const withPlayers = async <T>(
@@ -21,7 +20,7 @@ export const withPlayers = async <T>(
       outExtension: { '.js': '.mjs' },
       // It would name each closure at run time.
       keepNames: false,
-      plugins: [...(plant ? planting(plant) : []), rememberingResults],
+      plugins: plant ? planting(plant) : [],
     });
     while (workers.length < count)
       workers.push(

@@ -1,8 +1,6 @@
 import { parentPort } from 'node:worker_threads';
 import { playSchedule } from './play.ts';
-import { runIsOver } from './speed/remember.ts';
 
 parentPort?.on('message', async (schedule) => {
   parentPort?.postMessage(await playSchedule(schedule));
-  runIsOver();
 });

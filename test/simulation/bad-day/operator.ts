@@ -57,6 +57,7 @@ export class LiteralOperator {
   readonly #console: Console;
   readonly #site: Site;
   readonly #truth: Truth;
+  #waived: readonly string[] = [];
   readonly #onTurn: (turn: Turn) => void;
   /** The changes that were tried, each with the state of the hosts at that time. */
   readonly #tried = new Set<string>();
@@ -110,10 +111,12 @@ export class LiteralOperator {
 
   /** Starts a change. If only dead hosts keep the living majority from its lock, the console offers to go on without them. */
   async #withConsent(start: (consent?: TypedConsent) => Promise<StartResult>): Promise<StartResult> {
+    this.#waived = [];
     const first = await start();
     const seen = first.ok || first.shortage?.whyNot ? undefined : first.shortage?.seen;
     if (!seen || ![...seen.missing.keys()].every(this.#truth.staysOff) || !this.#truth.hasMajority())
       return first;
+    this.#waived = [...seen.missing.keys()];
     return start({ seen, typed: this.#console.session.snapshot().view.cluster });
   }
 
@@ -133,6 +136,7 @@ export class LiteralOperator {
       session: lockSession(),
       permits: [],
       objections: [],
+      waived: this.#waived,
     };
     this.#onTurn(turn);
     history.opened(wish, hosts);

@@ -16,6 +16,8 @@ export type Turn = {
   permits: readonly Permit[];
   /** The checks of the running step that had neither passed nor been accepted when it started. */
   objections: readonly string[];
+  /** The hosts without which the person has agreed to take the lock. */
+  readonly waived?: readonly string[];
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
   /** The person has gone on without a host, which may end the change. */
@@ -63,7 +65,8 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
       (one) =>
         isOwn(one) && lockFileOn(one)?.step?.sent === 'this' && now - (one.lock.file?.at ?? now) <= LEASE,
     );
-    if (!history.isMajority(locked))
+    const waived = hosts.filter((one) => turn.waived?.includes(one.address) && !locked.includes(one));
+    if (!history.isMajority([...locked, ...waived]))
       log.violate('locked', `${what} was sent with the lock on ${named(locked)} only.`);
     let isFirst = false;
 
