@@ -6,7 +6,7 @@ import { connectionDocument } from '../findings/json/connection-document.ts';
 import { findingGivenLock } from '../session/change/lock-view.ts';
 import { testConnection } from '../session/traffic/test-connection.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
-import { connect, withPoll } from './cluster/connect.ts';
+import { connectForTest, withPoll } from './cluster/connect.ts';
 import { print, wrapForTerminal } from './console/terminal.ts';
 import { exitCode } from './exit-code.ts';
 import { readLock } from './lock.ts';
@@ -33,7 +33,7 @@ export const runConnectionTest = async (options: Options): Promise<number> => {
     throw new UsageProblem(
       `${inventory.cluster} is read-only here, and this test sends packets from a container and traces them. Nothing was tested.`,
     );
-  const connections = await connect(inventory);
+  const connections = await connectForTest(inventory);
   const io = { ...connections, clock: connections.parts.clock };
   return withPoll(connections, async (polled, read) => {
     const view = options.json ? polled : withLabels(polled);

@@ -16,7 +16,7 @@ import { trafficDocument, trafficFindings } from '../findings/json/traffic-docum
 import { findingGivenLock, type LockView } from '../session/change/lock-view.ts';
 import { loadCluster, withClusterArgument } from './cluster/choose-cluster.ts';
 import { isClusterName } from './cluster/cluster-argument.ts';
-import { connect } from './cluster/connect.ts';
+import { connectForTest } from './cluster/connect.ts';
 import { runConnectionTest } from './connection.ts';
 import { openCluster } from './console/default-command.ts';
 import { print } from './console/terminal.ts';
@@ -85,7 +85,7 @@ const runTraffic = async (given: Options): Promise<number> => {
   if (meansClusterNamedTraffic) return openCluster({ ...options, cluster: 'traffic' });
   const { inventory } = await loadCluster(options);
   refuseTestIfReadOnly(inventory);
-  const { view, lock } = await readStatus(await connect(inventory), { allPairs: options.allPairs });
+  const { view, lock } = await readStatus(await connectForTest(inventory), { allPairs: options.allPairs });
   const test = view.traffic as TrafficTest;
   if (options.json) print(JSON.stringify(trafficDocument(view, test, findingGivenLock(lock)), null, 2));
   else print(...trafficPage(withLabels(view), test, lock));

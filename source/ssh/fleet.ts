@@ -25,6 +25,8 @@ const msBetweenReadGroups = 8;
  * agent.
  */
 export type FleetParts = Pick<ConnectionParts, 'clock' | 'questions' | 'onSlow'> & {
+  /** Asks for sudo's password where nobody is asked about logins. */
+  readonly sudoQuestions?: ConnectionParts['questions'];
   /** The socket of an SSH agent. */
   readonly agent?: string;
   /** Checks that one of a host's `routes` (other ways to log in) leads to it. Without this, routes are ignored. */
@@ -50,7 +52,7 @@ export interface Fleet {
 /** Creates the connections to the hosts of an inventory. They share passwords, keys and jump hosts. */
 export const createFleet = (
   inventory: Inventory,
-  { clock, agent, questions, onSlow, verify }: FleetParts,
+  { clock, agent, questions, sudoQuestions = questions, onSlow, verify }: FleetParts,
 ): Fleet => {
   const parts = {
     clock,
@@ -82,7 +84,7 @@ export const createFleet = (
     // A second connection, for a host that limits its sessions (MaxSessions). It never prompts the user.
     const spare = createConnection(peer, { ...parts, jump });
     const limits = createTimeLimits(peer, clock);
-    const exec = createExec(connection, peer, { ...parts, questions, spare, limits });
+    const exec = createExec(connection, peer, { ...parts, questions: sudoQuestions, spare, limits });
     const read: Exec = (...args) => readQueue(() => exec(...args));
     return {
       where: peer.unresolved ? null : connection.where,

@@ -8,6 +8,7 @@ import { createHostPoller } from '../../session/polling/host-poller.ts';
 import { pollOnce, verifyPeer } from '../../session/polling/poll-once.ts';
 import type { SessionParts } from '../../session/session.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
+import { sudoQuestionsInTerminal } from '../console/ask-sudo.ts';
 
 /**
  * The connections to the hosts of a cluster: the parts for polling, and separate shells for reading and for
@@ -29,9 +30,14 @@ export const printWaitNotice = (text: string): void => {
 
 /**
  * Creates the SSH connections to the hosts of an inventory. Each logs in when it is first used, and the caller must end
- * them with `parts.close`. `questions` asks a person for passwords and host keys; without it nobody is asked.
+ * them with `parts.close`. `questions` asks a person for passwords and host keys; without it nobody is asked, except by
+ * `sudoQuestions` for sudo's password.
  */
-export const connect = async (inventory: Inventory, questions?: Questions): Promise<Connections> => {
+export const connect = async (
+  inventory: Inventory,
+  questions?: Questions,
+  sudoQuestions?: Questions,
+): Promise<Connections> => {
   // Loaded late, because `--help` needs no ssh2.
   const { createFleet } = await import('../../ssh/fleet.ts');
   const agent = process.env.SSH_AUTH_SOCK;
@@ -39,6 +45,7 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     clock: systemClock,
     agent,
     questions,
+    sudoQuestions,
     verify: (link, login, expected) =>
       verifyPeer(login, createHostPoller(link, { ...login, sudo: 'never' }, systemClock), expected),
     onSlow: questions ? undefined : ({ text }) => printWaitNotice(text),
@@ -60,6 +67,10 @@ export const connect = async (inventory: Inventory, questions?: Questions): Prom
     change: fleet.changing,
   };
 };
+
+/** Connects for a test that needs root. In a terminal, it asks for sudo's password where that is needed. */
+export const connectForTest = (inventory: Inventory): Promise<Connections> =>
+  connect(inventory, undefined, sudoQuestionsInTerminal(inventory.hosts.length));
 
 /**
  * Returns a function that makes a host outside the inventory known to the connections, so that it can be

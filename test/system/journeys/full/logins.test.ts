@@ -50,3 +50,17 @@ it.each([
   await answerForAll(screen);
   expect(await screen.until(end)).not.toContain(password);
 });
+
+it("traffic asks for sudo's password in a terminal", async () => {
+  const demo = await startDemo({ scenario: 'healthy', seed: 1, user: 'ops', peers: 3 });
+  onTestFinished(demo.stop);
+  await passwordForSudo(demo);
+  const screen = openScreen(['traffic', '--config', demo.configFile], { columns: 100, rows: 40 });
+  onTestFinished(() => screen.kill());
+  await screen.until(/Password for sudo on ops@/);
+  screen.type(`${password}\r`);
+  await screen.until(/for all hosts/);
+  screen.type('y\r');
+  expect(await screen.ended).toBe(0);
+  expect(screen.text()).not.toContain(password);
+});
