@@ -244,13 +244,18 @@ prepare_dns() {
     dns_result=off
     return
   fi
-  dns_result='' dns_server=${1%:*} dns_port=${1##*:} domain=$2 dns_name=$3
+  dns_result='' dns_server=${1%:*} dns_port=${1##*:} domain=$2
+  shift 2
 
   # Expect an address for a name that weaveDNS has. Without one, ask for a made-up name and expect NXDOMAIN.
-  case $dns_name in
-  [A-Za-z0-9]*."$domain") dns_expected=Name: ;;
-  *) dns_name=weave-console-test.$domain dns_expected=NXDOMAIN ;;
-  esac
+  # Weave also takes names that no resolver can ask for, such as one with an umlaut.
+  dns_name=weave-console-test.$domain dns_expected=NXDOMAIN
+  for listed_name; do
+    case $listed_name in
+    *[!A-Za-z0-9._-]*) ;;
+    [A-Za-z0-9]*."$domain") dns_name=$listed_name dns_expected=Name:; break ;;
+    esac
+  done
 
   # If weaveDNS listens on all addresses, ask at that of Docker's bridge, or else on loopback.
   find_gateway
