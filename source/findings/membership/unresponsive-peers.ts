@@ -10,7 +10,7 @@ import type { ConnectionProblemKind } from '../../host/connection-problem.ts';
 import { describeUnitFailure, isDockerDown, START_DOCKER } from '../../host/host-facts.ts';
 import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isHalfStarted, isInstalled, isRunning } from '../../host/peer-state.ts';
+import { isBeingChecked, isHalfStarted, isInstalled, isRunning } from '../../host/peer-state.ts';
 import { hasRouterDied } from '../../host/startup/port-obstacles.ts';
 import {
   adviceWithCommands,
@@ -150,14 +150,22 @@ const reportHalfStartedPeers = (context: FindingContext) => {
   });
 };
 
+function adviseOnMissingInstallation(context: FindingContext, id: Member['id'] | undefined): Message {
+  const host = hostRef(id);
+  if (findMember(context, id)?.ipam.owned)
+    return msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', host)}, then add it.`;
+  // Nothing can be added before the first prime, which may be waiting for this very host.
+  const isUnprimed = context.reports.length > 0 && context.space.rings.length === 0;
+  if (isUnprimed)
+    return msg`Give it the files of the other hosts by ${consoleCommand('sync')}, and then start it.`;
+  return msg`Take it out of the config here, or add it: ${consoleCommand('add', host)}.`;
+}
+
 /** Reports peers on which Docker is stopped, or weave has failed, was stopped, or is not installed. */
 export const reportStoppedPeers = (context: FindingContext) => {
   // Only the first reading of the host tells whether weave failed, was stopped or is not installed.
   const isStoppedWithoutFailure = (peer: Member) =>
-    peer.state === 'stopped' &&
-    peer.host.reading !== null &&
-    peer.unit?.active !== 'failed' &&
-    !lacksDocker(peer);
+    peer.state === 'stopped' && !isBeingChecked(peer) && peer.unit?.active !== 'failed' && !lacksDocker(peer);
   const stopped = membersWhere(
     context,
     (peer) =>
@@ -184,9 +192,7 @@ export const reportStoppedPeers = (context: FindingContext) => {
       subject: ['not-installed', ...notInstalled],
       title: msg`Weave is not installed on ${listHosts(notInstalled)}`,
       because: 'There is neither a weave unit nor a container.',
-      remedy: findMember(context, notInstalled[0])?.ipam.owned
-        ? msg`Its old name still owns addresses. If it was reinstalled: ${consoleCommand('remove-dead', hostRef(notInstalled[0]))}, then add it.`
-        : msg`Take it out of the config here, or add it: ${consoleCommand('add', hostRef(notInstalled[0]))}.`,
+      remedy: adviseOnMissingInstallation(context, notInstalled[0]),
     }),
   ];
 };
