@@ -107,11 +107,12 @@ export const statusPage = (
   const view = withLabels(withFullNames);
   const wrapped = (...texts: readonly Message[]) =>
     texts.flatMap((text) => wrapMessage(text, viewNames(view), columns));
+  const { text: quorumLine, meaning } = describeQuorum(view);
   const timeoutNote = 'timedOut' in lock ? '; reading the lock ran out of time' : '';
   return [
     ...wrapped(
       `${view.cluster}: ${headline(view, lock)}${timeoutNote}`,
-      describeQuorum(view).text,
+      quorumLine,
       lockLine(lock, viewNames(view)),
     ),
     ...(lock.kind === 'left-behind' ? wrapped(firstStepAdvice(lock, lockCommands)) : []),
@@ -119,6 +120,7 @@ export const statusPage = (
     ...formatWideTable(peerRows(columns ? view : withFullNames), columns),
     '',
     ...wrapped(
+      ...(meaning ? [meaning] : []),
       ...describeAddressUse(view),
       `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
       ...describeStaleness(view),

@@ -5,7 +5,7 @@ import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
-import { shownMajority } from '../ipam/quorum.ts';
+import { leavingPeer, shownMajority } from '../ipam/quorum.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
@@ -92,6 +92,7 @@ export type PeerStatus =
   | 'logging-in'
   | 'down'
   | 'slow'
+  | 'leaving'
   | 'not-installed';
 
 const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
@@ -110,6 +111,7 @@ const stateWords: Readonly<Record<PeerStatus, StyledText>> = {
   'logging-in': { tone: 'plain', text: 'logging in' },
   down: { tone: 'critical', text: 'down' },
   slow: { tone: 'warning', text: 'slow' },
+  leaving: { tone: 'info', text: 'leaving' },
   'not-installed': { tone: 'plain', text: 'not installed' },
 };
 
@@ -122,6 +124,7 @@ export const peerStatus = (peer: PeerView, view: ClusterView): PeerStatus => {
   if (loginWaitsFor(poll) === 'host') return 'logging-in';
   if (appearsDown(peer, view)) return 'down';
   if (isOnlySlow(peer)) return 'slow';
+  if (peer.state === 'stopped' && leavingPeer(view)?.id === peer.id) return 'leaving';
   return peer.state === 'stopped' && isInstalled(peer.host) === false ? 'not-installed' : peer.state;
 };
 
@@ -185,8 +188,11 @@ const stoppedByChange = ({ change, peers, labels, quorum }: ClusterView): string
   return isDueToChange ? displayName({ peers, labels }, missing.id) : null;
 };
 
-/** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. */
-type QuorumText = StatusText & { readonly shortest?: string };
+/** The line about the quorum. Its `shortest` form doesn't say how many peers are needed. `meaning` explains a loss. */
+type QuorumText = StatusText & { readonly shortest?: string; readonly meaning?: string };
+
+const WITHOUT_QUORUM =
+  'Without a quorum, linked peers still carry traffic and give out their own addresses, but changes wait for a majority.';
 
 /** Returns the line that says whether the cluster has a quorum, or how far `weave prime` is in gathering one. */
 export const describeQuorum = (view: ClusterView): QuorumText => {
@@ -217,7 +223,7 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   });
   if (majorityState === 'held') return withVerdict(connected < configured ? 'warning' : 'good', 'quorum ok');
   const stopped = stoppedByChange(view);
-  if (stopped === null) return withVerdict('critical', 'QUORUM LOST');
+  if (stopped === null) return { ...withVerdict('critical', 'QUORUM LOST'), meaning: WITHOUT_QUORUM };
   const cause = `a change stopped ${stopped}`;
   const short = `${count}: ${cause}`;
   return { tone: 'warning', text: `${count} peers linked: ${cause}`, short, shortest: short };

@@ -1,7 +1,13 @@
 import { majorityOf } from '../../base/majority.ts';
 import { currentReport } from '../../host/host-state.ts';
 import { linkedPeerNames } from '../../weave/peer-report.ts';
-import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from '../cluster-view.ts';
+import {
+  addedHosts,
+  type ClusterView,
+  type IpamConsensus,
+  type MeshMajority,
+  type PeerView,
+} from '../cluster-view.ts';
 import { findPrimingPeer } from './election.ts';
 import type { AddressSpace } from './ring.ts';
 import { isProvenConflict } from './ring-conflicts.ts';
@@ -53,12 +59,37 @@ export const describeAddressConflict = (view: ClusterView): string | null => {
   return view.conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
+/** Returns the peer that a running change removes, once its weave has stopped and it owns no addresses. */
+export const leavingPeer = ({ peers, change, relistedHosts = [] }: ClusterView): PeerView | undefined => {
+  const removed =
+    change?.effect === 'removes'
+      ? [change.target]
+      : relistedHosts.filter((id) => !addedHosts(change).includes(id));
+  return peers.find(({ id, state, ipam }) => removed.includes(id) && state === 'stopped' && !ipam.owned);
+};
+
 /**
- * Returns the majority for display. It equals `quorum.mesh`, which checks use, except while a peer is replaced: the new
- * host is not a member yet, but is counted once it is linked. A cluster of three then shows 4 of 4 connected, and
- * 3 of 3 when the old peer has left.
+ * Returns the majority for display. Unlike `quorum.mesh`, which checks and the lock use, it leaves out a peer that has
+ * left, and counts the one that replaces it.
  */
-export function shownMajority({
+export function shownMajority(view: ClusterView): MeshMajority {
+  const { peers, quorum } = view;
+  const withNewHost = majorityWithNewHost(view);
+  const leaving = leavingPeer(view);
+  if (withNewHost !== quorum.mesh || leaving === undefined || peers.length === 1) return withNewHost;
+  const { cliques, configured } = quorum.mesh;
+  return meshMajority(
+    peers.filter((peer) => peer !== leaving),
+    cliques,
+    configured - peers.length,
+  );
+}
+
+/**
+ * The new host of a replacement is not a member yet, but is counted once it is linked. A cluster of three then shows
+ * 4 of 4 connected, and 3 of 3 when the old peer has left.
+ */
+function majorityWithNewHost({
   quorum: { mesh },
   change,
   outside: hostsOutsideCluster,

@@ -6,12 +6,16 @@ import { addedHosts, allHosts, type ClusterView } from '../cluster-view.ts';
 import { hostDisplayName, nameWithAddress } from '../describe/peer-status.ts';
 import { currentReports, groupByOwnership } from '../ipam/owners.ts';
 
+/** Returns the hosts that a running change adds, and that don't count as members yet. */
+export const joiningHosts = ({ outside, change }: ClusterView) =>
+  outside.filter(({ peer }) => addedHosts(change).includes(peer.address));
+
 /**
- * Returns a line about the hosts that a running change adds and that don't count as members yet, such as
+ * Returns a line about the joining hosts, such as
  * `joining: h6 (10.0.0.16), linked with 5 of 5 peers`; null if there are none.
  */
 export const describeJoining = (view: ClusterView): string | null => {
-  const hosts = view.outside.filter(({ peer }) => addedHosts(view.change).includes(peer.address));
+  const hosts = joiningHosts(view);
   if (hosts.length === 0) return null;
   const names = hosts.map(({ peer }) =>
     hosts.length === 1 ? nameWithAddress(view, peer.address) : hostDisplayName(view, peer.address),

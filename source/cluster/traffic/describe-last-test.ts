@@ -1,11 +1,9 @@
 import { formatTimeAgo, listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
+import { loginWaitsFor } from '../../host/host-state.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { changedSinceTest } from './path-faults.ts';
 import { type TrafficTest, trafficVerdict } from './traffic-test.ts';
-
-// Describes the last traffic test, which sent packets between the hosts as containers do. A test that passed is
-// stale once a host's firewall rules have changed, or the host shows a new fault.
 
 /** Returns the time since a test ended. `now` is wall-clock time. */
 export const testAge = (test: TrafficTest, now: number): number => {
@@ -13,14 +11,21 @@ export const testAge = (test: TrafficTest, now: number): number => {
   return now - startedAt - test.tookMs;
 };
 
+/** Returns the peers that passed the last test, and whose weave doesn't answer now. */
+const silentSinceTest = ({ peers, traffic }: Pick<ClusterView, 'peers' | 'traffic'>) =>
+  peers.filter(({ id, host: { poll } }) => {
+    const isSilent = poll !== null && poll.kind !== 'report' && loginWaitsFor(poll) === undefined;
+    return isSilent && traffic?.hosts.some((host) => host.id === id && host.notTested === null);
+  });
+
 /** Returns when traffic was last proved, or what the last test found instead. `now` is wall-clock time. */
 export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, now: number) => {
   const { traffic: test } = view;
   const verdict = test && trafficVerdict(test);
-  const isStale = verdict === 'ok' && changedSinceTest(view).length > 0;
+  const isStale = verdict === 'ok' && changedSinceTest(view).length + silentSinceTest(view).length > 0;
   const ago = test && formatTimeAgo(testAge(test, now));
   const words = {
-    ok: isStale ? `tested ${ago}, hosts changed since` : `proved ${ago}`,
+    ok: isStale ? `tested ${ago}, now outdated` : `proved ${ago}`,
     failed: `failed ${ago}`,
     unknown: `test incomplete, ${ago}`,
   };
@@ -32,9 +37,15 @@ export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, n
 
 /** Says why a test that has passed no longer proves anything; nothing if it does. */
 export const describeStaleness = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] => {
-  const changed = view.traffic && trafficVerdict(view.traffic) === 'ok' ? changedSinceTest(view) : [];
-  if (changed.length === 0) return [];
-  return [
-    msg`Since the last test, the rules on ${listHosts(changed)} have changed, or a new fault has appeared there. To test again: ${consoleCommand('traffic')}`,
-  ];
+  if (!view.traffic || trafficVerdict(view.traffic) !== 'ok') return [];
+  const changed = changedSinceTest(view);
+  const silent = silentSinceTest(view);
+  const reasons: Message[] = [];
+  if (silent.length > 0)
+    reasons.push(msg`Since the last test, weave on ${listHosts(silent)} has stopped answering.`);
+  if (changed.length > 0)
+    reasons.push(
+      msg`Since the last test, the rules on ${listHosts(changed)} have changed, or a new fault has appeared there. To test again: ${consoleCommand('traffic')}`,
+    );
+  return reasons;
 };

@@ -69,7 +69,7 @@ const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly E
     const hasEvent = seen.some(
       (event) => event.findingKey === key || (event.wall >= wall - NOTICE_TIME && sharesPeer(event)),
     );
-    return hasEvent ? [] : { wall, severity, text: `${title} (start not known)` };
+    return hasEvent ? [] : { wall, severity, text: `Noticed: ${title}` };
   });
 
 /**

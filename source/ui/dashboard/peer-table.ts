@@ -2,7 +2,7 @@ import { plural } from '../../base/text/formatting.ts';
 import { width } from '../../base/text/width.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { formatHosts } from '../../cluster/describe/names.ts';
-import { describePeer, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { describePeer, describeQuorum, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
 import type { PeerTableContent } from '../body.ts';
@@ -58,6 +58,8 @@ function noteLines(context: ScreenContext, { peers, search }: PeerList, room: nu
   const lines: Line[] = [];
   if (peers.length === 0) lines.push(...paragraph(describeEmptyList(filter, search), room));
   if (joining !== null) lines.push(line(`  ${severityGlyph.info} ${joining}`, 'info'));
+  const { meaning } = describeQuorum(context.model.view);
+  if (meaning && search === null) lines.push(...paragraph(meaning, room));
   if (search === null) lines.push(...uncheckedLines(context, room).slice(0, 2));
   return lines;
 }

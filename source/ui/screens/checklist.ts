@@ -11,7 +11,8 @@ import {
   stagesToConfirm,
 } from '../../change/engine/stages.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { describePeer, displayName } from '../../cluster/describe/peer-status.ts';
+import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { joiningHosts } from '../../cluster/members/joining.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { troubleFirst } from '../dashboard/peer-list.ts';
@@ -32,9 +33,6 @@ import type { Tone } from '../text/palette.ts';
 import { type Line, line, lineWidth, type Span, span, withRight, wrapWithLabel } from '../text/spans.ts';
 import { drawRows } from '../text/table.ts';
 import { windowTop } from '../ui-state.ts';
-
-// Draws the progress of a change as a checklist of stages. A stage is one step, or several that the operator sees as
-// one, such as the same work on each host.
 
 const phaseSigns: Readonly<Record<Stage['phase'], Span>> = {
   waiting: span('· ', 'dim'),
@@ -123,7 +121,8 @@ function checklistPane(
  */
 function peersPane(view: ClusterView, width: number, height: number): PaneContent {
   const room = height - frameHeight;
-  const hasLinePerPeer = view.peers.length <= room;
+  const joining = joiningHosts(view).map(({ peer }) => peer.address);
+  const hasLinePerPeer = view.peers.length + joining.length <= room;
   const groups = hasLinePerPeer
     ? groupsBy(view.peers, ({ id }) => id)
     : groupsBy(troubleFirst(view), (peer) => describePeer(peer, view).text);
@@ -132,8 +131,18 @@ function peersPane(view: ClusterView, width: number, height: number): PaneConten
     const who = peers.length === 1 ? displayName(view, peers[0].id) : plural(peers.length, 'peer');
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
-  const lines = drawRows([{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }], rows);
-  const hiddenPeerCount = groups.slice(room).flat().length;
+  const joiningState = span(`${severityGlyph.info} joining`, 'info');
+  const joiningRows = (
+    hasLinePerPeer || joining.length < 2
+      ? joining.map((id) => hostDisplayName(view, id))
+      : [plural(joining.length, 'host')]
+  ).map((who) => ({ who, state: joiningState }));
+  const allRows = hasLinePerPeer ? [...rows, ...joiningRows] : [...joiningRows, ...rows];
+  const lines = drawRows(
+    [{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }],
+    allRows,
+  );
+  const hiddenPeerCount = groups.slice(Math.max(0, room - joiningRows.length)).flat().length;
   return {
     ...thinPane('peers', width, lines.slice(0, room)),
     footer: hiddenPeerCount === 0 ? [] : line(` and ${hiddenPeerCount} more `, 'dim'),

@@ -153,7 +153,7 @@ it.each(batches)('takes no host for another, and sends rmpeer for no other peer:
         const { rmpeer, issue } = await planRemoval(view, id);
         if (rmpeer === name) counts.removals++;
         else if (rmpeer)
-          expect([isHidden, issue], id).toEqual([true, expect.stringMatching(/^warn: .* Accept if/)]);
+          expect([isHidden, issue], id).toEqual([true, expect.stringMatching(/^warn: .* Accept only if/)]);
         if (issue.includes('Choose it')) counts.choices++;
       }
     }),
