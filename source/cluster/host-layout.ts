@@ -3,8 +3,9 @@ import { memoize } from '../base/memoize.ts';
 import { type Directive, parseCommands, parseDirectives } from '../host/files/unit-directives.ts';
 import type { FileState, HostFacts } from '../host/host-facts.ts';
 import type { HostConfig, HostLayout, StartSetting } from '../host/inventory.ts';
+import { API_VARIABLE, apiFor } from '../host/startup/docker-api.ts';
 import { environmentFiles } from '../host/startup/effective-unit.ts';
-import { analyzeStartup } from '../host/startup/startup.ts';
+import { analyzeStartup, launchVariable } from '../host/startup/startup.ts';
 import { allHosts, type ClusterView } from './cluster-view.ts';
 
 // Works out which files a host has for weave, and where a copy of them goes on another host.
@@ -46,6 +47,15 @@ const requiredPaths = (directives: readonly Directive[]): readonly string[] =>
     .flat()
     .flatMap(({ text }) => ABSOLUTE_PATH.exec(text)?.[1] ?? []);
 
+const CALL_VARIABLES = ['DOCKER_HOST', 'WEAVE_CONTAINER_NAME', 'WEAVE_HTTP_ADDR', 'WEAVE_VERSION'];
+
+const callVariables = (facts: HostFacts): Readonly<Record<string, string>> => {
+  const values = CALL_VARIABLES.map((name) => [name, launchVariable(facts, name)]);
+  return Object.fromEntries(
+    [...values, [API_VARIABLE, apiFor(facts)]].filter(([, value]) => value && SAFE_NAME.test(value)),
+  );
+};
+
 /** Returns the programs and units without which a unit of this text can't start. */
 export const needsOfUnit = (text: string): readonly string[] => {
   const directives = parseDirectives(text, '');
@@ -76,6 +86,8 @@ const detectLayout = memoize((facts: HostFacts): HostLayout => {
       ...(facts.setup?.dropIns ?? []),
       ...bootTargets(facts).map((name) => `${ADMIN_UNIT_DIR}/${name}`),
     ]).filter((path) => path.startsWith(`${ADMIN_UNIT_DIR}/`)),
+    callVariables: callVariables(facts),
+    isRestarted: (directives.findLast(({ key }) => key === 'Restart')?.value || 'no') !== 'no',
     needs: safePaths([...programs, ...referencedUnits(directives, REQUIRES)]),
   };
 });
@@ -154,6 +166,7 @@ export const withLayoutOf = (peer: HostConfig, source: HostConfig | undefined): 
   if (!source || !sourceLayout || !peerLayout) return peer;
   const withUnit = withDetected(peer, { unit: peerLayout.hasUnit ? null : source.unit });
   const moved = (path: string) => correspondingPath(path, source, withUnit);
+  const { [API_VARIABLE]: _, ...sharedVariables } = sourceLayout.callVariables ?? {};
   return {
     ...withDetected(withUnit, {
       weave: peerLayout.root + pathOnHost(source.weave, sourceLayout.root),
@@ -163,6 +176,7 @@ export const withLayoutOf = (peer: HostConfig, source: HostConfig | undefined): 
       ...peerLayout,
       environmentFiles: sourceLayout.environmentFiles.map(moved),
       unitFiles: sourceLayout.unitFiles.map(moved),
+      callVariables: { ...sharedVariables, ...peerLayout.callVariables },
       needs: sourceLayout.needs,
     },
   };

@@ -81,6 +81,10 @@ export type HostLayout = {
   readonly environmentFiles: readonly string[];
   /** The drop-ins of the unit, and the site's own targets that start it at boot. */
   readonly unitFiles: readonly string[];
+  /** The variables of the unit without which a call of weave or Docker by hand would fail, or mean another weave. */
+  readonly callVariables?: Readonly<Record<string, string>>;
+  /** Whether systemd starts the unit again when weave ends. */
+  readonly isRestarted?: boolean;
   /** Programs, files and units without which the unit fails. */
   readonly needs: readonly string[];
 };

@@ -16,7 +16,6 @@ export const EXIT_MTU_UNCHANGED = 69;
 /** Builds the command that gives weave's bridge, its links and its containers this MTU. It can be repeated safely. */
 export const setBridgeMtu = (peer: HostConfig, mtu: Mtu): Command<'changes'> => {
   const args = [...weaveSetupArguments(peer), `${mtu}`, CONTAINER_QUERIES.PROCESS_FORMAT];
-  const shownMtu = mtu === 'default' ? 'DEFAULT' : mtu;
-  const says = `ip link set dev LINK mtu ${shownMtu}   # the bridge, and each container`;
-  return changes('bridge-mtu', scripts.bridgeMtu, args, 180_000, { says });
+  const does = `Weave's bridge, its links and each container on it get ${mtu === 'default' ? "weave's default MTU" : `the MTU ${mtu}`}, by ip link set.`;
+  return changes('bridge-mtu', scripts.bridgeMtu, args, 180_000, { does });
 };

@@ -1,3 +1,4 @@
+import type { Message } from '../base/text/message.ts';
 import type { Secret } from '../base/text/secret.ts';
 import type { Millis } from '../base/time.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
@@ -7,8 +8,10 @@ import { quote } from './quote.ts';
 export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = {
   /** Names the command in the log, and in `ps` on the host. */
   readonly name: string;
-  /** The command as people type it: `weave reset`. */
+  /** A line that root can paste on the host to do the same: `weave reset`. */
   readonly says?: string;
+  /** A sentence about what it does that no such line can. */
+  readonly does?: Message;
   /** The script, in POSIX sh. `args` are its positional parameters. */
   readonly script: string;
   readonly args: readonly string[];

@@ -5,6 +5,7 @@ import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
+import { typedPath } from './typed-line.ts';
 import { unitName } from './unit.ts';
 import { requireChangeId } from './weave.ts';
 
@@ -51,14 +52,18 @@ export const writeEnvironmentFile = (
   );
 
 /** Builds the command that renames the environment file of a removed host, so that weave doesn't start with it. */
-export const retireEnvironmentFile = (file: WithFile, base: string, id: string): Command<'changes'> => ({
+export const retireEnvironmentFile = (
+  file: WithFile & Pick<HostConfig, 'layout'>,
+  base: string,
+  id: string,
+): Command<'changes'> => ({
   ...editCommand(
     'retire-environment',
     scripts.fileRetire,
     [file.environmentFile, requireChangeId(id), ...backupArguments(file)],
     base,
   ),
-  says: `mv ${file.environmentFile} ${backupPath(file.environmentFile, 'ID', file.hidesBackup)}`,
+  says: `mv ${typedPath(file, file.environmentFile)} ${typedPath(file, backupPath(file.environmentFile, id, file.hidesBackup))}`,
 });
 
 /**

@@ -18,7 +18,7 @@ export const restoreAdditions = (
   exposed: readonly string[],
   names: readonly DnsEntry[],
   linesToKeep: readonly string[],
-  says: string,
+  shown: Pick<Command, 'says' | 'does'>,
 ): Command<'changes'> => {
   const lines = [
     ...exposed.map((cidr) => `expose ${cidr}\n`),
@@ -27,7 +27,7 @@ export const restoreAdditions = (
   ];
   const args = [...weaveSetupArguments(peer), CONTAINER_QUERIES.PROCESS_FORMAT, peer.stateDir];
   return changes('weave-restore', scripts.weaveRestore, args, 60_000 + 1_000 * lines.length, {
-    says,
+    ...shown,
     input: new Secret(lines.join('')),
   });
 };

@@ -1,6 +1,8 @@
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
+import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
+import { containerName } from './typed-line.ts';
 import { unitName } from './unit.ts';
 import { weaveSetupArguments } from './weave.ts';
 
@@ -21,11 +23,17 @@ export const unitTakeOver = (
   { endsDockerRestarts, start }: TakeOverOptions,
 ): Command<'changes'> => {
   const unit = unitName(peer.unit);
-  const shownCommands = [`systemctl enable ${unit}`];
-  if (endsDockerRestarts) shownCommands.push('docker update --restart=no weave');
-  if (start !== null) shownCommands.push(`systemctl start ${unit} (without weave launch)`);
+  const shownCommands = [`systemctl enable ${quote(unit)}`];
+  if (endsDockerRestarts) shownCommands.push(`docker update --restart=no ${containerName(peer)}`);
+  const does =
+    start === null
+      ? undefined
+      : 'Then the unit is started without its weave launch, since weave runs already.';
 
   const restartPolicy = endsDockerRestarts ? 'no' : 'keep';
   const args = [...weaveSetupArguments(peer), start ?? '-', restartPolicy];
-  return changes('unit-take-over', scripts.unitTakeOver, args, 120_000, { says: shownCommands.join('; ') });
+  return changes('unit-take-over', scripts.unitTakeOver, args, 120_000, {
+    says: shownCommands.join('; '),
+    does,
+  });
 };

@@ -3,6 +3,7 @@ import type { Tombstone } from '../host/tombstone.ts';
 import { type Command, changes } from './command.ts';
 import { EXIT_FENCED } from './lock/files.ts';
 import { scripts } from './scripts.ts';
+import { typedPath, typedWeave } from './typed-line.ts';
 import { requireChangeId, requirePeerName, requireWeaveAddress, weaveSetupArguments } from './weave.ts';
 
 // `weave rmpeer` takes over the addresses of a dead peer, and must run on one peer only. So a change first writes a
@@ -16,6 +17,8 @@ export const tombstonesUnchangedCodes: readonly number[] = [78];
  * Unusual characters in `nickname` are dropped.
  */
 type NewTombstone = Pick<Tombstone, 'name' | 'address' | 'nickname' | 'run'> & { readonly executor: string };
+
+const marksFile = (peer: HostConfig): string => typedPath(peer, `${peer.stateDir}/reclaimed`);
 
 const checkedNames = (names: readonly string[]): readonly string[] => {
   if (names.length === 0) throw new RangeError('a mark is of a peer name');
@@ -36,7 +39,9 @@ export const addTombstone = (peer: HostConfig, given: NewTombstone): Command<'ch
     requireChangeId(run),
     requireWeaveAddress(executor),
   ];
-  return changes('mark-reclaimed', scripts.tombstoneAdd, [peer.stateDir, ...fields], 20_000);
+  return changes('mark-reclaimed', scripts.tombstoneAdd, [peer.stateDir, ...fields], 20_000, {
+    does: `A line about the peer ${name} is added to ${marksFile(peer)}.`,
+  });
 };
 
 /**
@@ -44,7 +49,9 @@ export const addTombstone = (peer: HostConfig, given: NewTombstone): Command<'ch
  * join again.
  */
 export const removeTombstones = (peer: HostConfig, names: readonly string[]): Command<'changes'> =>
-  changes('unmark-reclaimed', scripts.tombstoneRemove, [peer.stateDir, ...checkedNames(names)], 20_000);
+  changes('unmark-reclaimed', scripts.tombstoneRemove, [peer.stateDir, ...checkedNames(names)], 20_000, {
+    does: `The lines about ${names.join(' and ')} are deleted from ${marksFile(peer)}.`,
+  });
 
 /** Extends a command that edits a file: if the edit succeeds, it also removes the tombstones of these peer names. */
 export const thenRemoveTombstones = (
@@ -76,5 +83,7 @@ export const weaveRmpeer = (
     requireChangeId(run),
     requireWeaveAddress(peer.address),
   ];
-  return changes('weave-rmpeer', scripts.weaveRmpeer, args, 90_000, { says: `weave rmpeer ${name}` });
+  return changes('weave-rmpeer', scripts.weaveRmpeer, args, 90_000, {
+    says: typedWeave(peer, 'rmpeer', name),
+  });
 };

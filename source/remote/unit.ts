@@ -2,6 +2,7 @@ import type { Millis } from '../base/time.ts';
 import { needsOfUnit, pathOnHost } from '../cluster/host-layout.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
+import { quote } from './quote.ts';
 
 /** Returns the full name of a unit: `weave` becomes `weave.service`. */
 export const unitName = (unit: string): string =>
@@ -12,7 +13,7 @@ const systemctl =
   (name: string, words: readonly string[], timeout: Millis) =>
   ({ unit }: HostConfig, more: readonly string[] = []): Command<'changes'> =>
     changes(name, 'exec systemctl "$@" </dev/null', [...words, '--', ...more, unitName(unit)], timeout, {
-      says: ['systemctl', ...words, ...more, unitName(unit)].join(' '),
+      says: ['systemctl', ...words, ...more, unitName(unit)].map(quote).join(' '),
     });
 
 /**

@@ -1,12 +1,12 @@
+import { hostRef, msg } from '../base/text/message.ts';
 import type { Secret } from '../base/text/secret.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { ScriptPlace } from '../host/upgrade-facts.ts';
 import { BYTES_FOLLOW, type Command, changes, type Feed, reads } from './command.ts';
+import { quote } from './quote.ts';
 import { scripts } from './scripts.ts';
+import { containerName, typedPath } from './typed-line.ts';
 import { weaveSetupArguments } from './weave.ts';
-
-// The commands that bring a release of weave, its script and its images, to a host. A `Feed` pipes the output of a
-// command on another host into one of them. `says` is the short form of a command that is shown to people.
 
 /** Exit code: the command failed, and the host is as it was. */
 export const EXIT_HOST_UNCHANGED = 78;
@@ -46,6 +46,18 @@ export const sendImages = (peer: HostConfig, images: readonly string[]): Command
 /** Where a host gets a script: from the URL `address`, from `input`, or from another host by `feed`. */
 export type ScriptSource = { readonly address?: string; readonly input?: Secret; readonly feed?: Feed };
 
+/** Says how a script gets to `path`. Only a download is something that a person could paste there. */
+const describePlacing = (
+  peer: HostConfig,
+  path: string,
+  { address, feed }: ScriptSource,
+): Partial<Command> => {
+  const file = typedPath(peer, path);
+  if (address) return { says: `curl -fsSL -o ${file} ${quote(address)} && chmod 755 ${file}` };
+  const origin = feed ? msg`the weave script of ${hostRef(feed.from)}` : 'the weave script that it has';
+  return { does: msg`The console copies ${origin} to ${file}, with mode 755.` };
+};
+
 /** Builds the command that writes `weave.new`: whole and with this sha256, or not at all. */
 export const placeScript = (
   peer: HostConfig,
@@ -53,7 +65,7 @@ export const placeScript = (
   { address = '', ...bytes }: ScriptSource,
 ): Command<'changes'> =>
   changes('script-place', scripts.scriptPlace, [scriptPath(peer, 'new'), digest, address], 90_000, {
-    says: address === '' ? 'cat >weave.new' : `curl ${address} >weave.new`,
+    ...describePlacing(peer, scriptPath(peer, 'new'), { address, ...bytes }),
     ...bytes,
   });
 
@@ -62,16 +74,15 @@ export const placeScript = (
  * A file that is there is kept as a backup of the change `run`.
  */
 export const installScript = (
+  peer: HostConfig,
   path: string,
   digest: string,
   run: string,
   { address = '', ...bytes }: ScriptSource,
 ): Command<'changes'> => {
-  const sender = bytes.feed ? `ssh ${bytes.feed.from} cat weave` : 'cat';
-  const says = address === '' ? `${sender} >weave` : `curl ${address} >weave`;
   const backup = `${path}.weave-console-${run}`;
   return changes('script-place', scripts.scriptPlace, [path, digest, address, backup], 90_000, {
-    says,
+    ...describePlacing(peer, path, { address, ...bytes }),
     ...bytes,
   });
 };
@@ -79,14 +90,14 @@ export const installScript = (
 /** Builds the command that pulls images by `docker pull`. */
 export const pullImages = (peer: HostConfig, images: readonly string[]): Command<'changes'> =>
   changes('images-pull', scripts.imagesPull, [...weaveSetupArguments(peer), ...images], IMAGE_TIMEOUT, {
-    says: images.map((image) => `docker pull ${image}`).join('; '),
+    says: images.map((image) => `docker pull ${quote(image)}`).join('; ') || undefined,
     showsOutput: true,
   });
 
 /** Builds the command that loads into Docker the images that `feed` brings from another host. */
-export const loadImages = (peer: HostConfig, feed: Feed): Command<'changes'> =>
+export const loadImages = (peer: HostConfig, feed: Feed, images: readonly string[]): Command<'changes'> =>
   changes('images-load', scripts.imagesLoad, weaveSetupArguments(peer), IMAGE_TIMEOUT, {
-    says: `ssh ${feed.from} docker save | docker load`,
+    does: msg`The console pipes docker save on ${hostRef(feed.from)} into docker load, for ${images.join(' ')}.`,
     feed,
   });
 
@@ -97,7 +108,10 @@ export const loadImages = (peer: HostConfig, feed: Feed): Command<'changes'> =>
  */
 export const swapScript = (peer: HostConfig, from: 'new' | 'old', digest: string): Command<'changes'> => {
   const kept = from === 'new' ? 'old' : 'new';
-  const says = `docker rm weave; ln weave weave.${kept}; mv weave.${from} weave`;
+  const [installed, next, backup] = (['installed', from, kept] as const).map((place) =>
+    typedPath(peer, scriptPath(peer, place)),
+  );
+  const says = `docker rm ${containerName(peer)}; ln -f ${installed} ${backup} && mv ${next} ${installed}`;
   const args = [...weaveSetupArguments(peer), scriptPath(peer, from), scriptPath(peer, kept), digest];
   return changes('script-swap', scripts.scriptSwap, args, 30_000, { says });
 };

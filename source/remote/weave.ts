@@ -3,10 +3,8 @@ import { formatHostPort, type HostConfig } from '../host/inventory.ts';
 import { type Command, changes } from './command.ts';
 import { requireMatch } from './quote.ts';
 import { scripts } from './scripts.ts';
+import { typedWeave } from './typed-line.ts';
 import { unitName, unitStart, unitStop } from './unit.ts';
-
-// Builds the commands that run the weave script on a host. `changes(name, script, arguments, timeout)` builds a command
-// that modifies the host, and `says` is the command as a person would type it.
 
 /**
  * A host name or an address, with or without a port.
@@ -51,8 +49,15 @@ const weaveCommand = (
   timeout: Millis,
 ) =>
   changes(name, script, [...weaveSetupArguments(peer), ...words], timeout, {
-    says: ['weave', ...words].join(' '),
+    says: typedWeave(peer, ...words),
   });
+
+const resetCommand = (peer: HostConfig, name: string, script: string, words: readonly string[]) => ({
+  ...weaveCommand(peer, name, script, words, 120_000),
+  ...(peer.layout?.isRestarted && {
+    does: "Meanwhile the unit's Restart= is turned off, or systemd would launch weave again.",
+  }),
+});
 
 /** The exit code of a reset script if systemd would start weave again, so nothing was reset. */
 export const EXIT_WOULD_RESTART = 75;
@@ -60,7 +65,7 @@ export const EXIT_WOULD_RESTART = 75;
 /** Builds the command that stops the unit and then weave, for a unit whose stop leaves weave running. */
 export const unitAndWeaveStop = (peer: HostConfig): Command<'changes'> =>
   changes('weave-stop', scripts.weaveStop, weaveSetupArguments(peer), 180_000, {
-    says: `${unitStop(peer).says}; weave stop`,
+    says: `${unitStop(peer).says}; ${typedWeave(peer, 'stop')}`,
   });
 
 /**
@@ -79,7 +84,7 @@ export const unitAndWeaveRestart = (peer: HostConfig): Command<'changes'> =>
  * Exit 0 doesn't mean that the others got the addresses: weave ignores these errors.
  */
 export const weaveReset = (peer: HostConfig): Command<'changes'> =>
-  weaveCommand(peer, 'weave-reset', scripts.weaveReset, ['reset'], 120_000);
+  resetCommand(peer, 'weave-reset', scripts.weaveReset, ['reset']);
 
 /** The exit code of `weaveWipe` if weave runs on the host, or docker doesn't answer, so nothing was reset. */
 export const EXIT_WEAVE_MAY_RUN = 76;
@@ -90,7 +95,7 @@ export const EXIT_WEAVE_MAY_RUN = 76;
  * It refuses if weave runs, because a running weave would still give away its old addresses.
  */
 export const weaveWipe = (peer: HostConfig): Command<'changes'> =>
-  weaveCommand(peer, 'weave-wipe', scripts.weaveWipe, ['reset', '--force'], 120_000);
+  resetCommand(peer, 'weave-wipe', scripts.weaveWipe, ['reset', '--force']);
 
 /**
  * The exit codes of `weavePrime` that mean that priming didn't start. 7 comes from the weave script, 70 means that no
@@ -103,7 +108,9 @@ export const primeNotStartedCodes: readonly number[] = [7, 70, 125, 126, 127];
  * It ends with weave's result, or with 0 after 5 s while weave keeps waiting on the host. It can be repeated safely.
  */
 export const weavePrime = (peer: HostConfig): Command<'changes'> =>
-  changes('weave-prime', scripts.weavePrime, weaveSetupArguments(peer), 60_000, { says: 'weave prime' });
+  changes('weave-prime', scripts.weavePrime, weaveSetupArguments(peer), 60_000, {
+    says: typedWeave(peer, 'prime'),
+  });
 
 /** Builds `weave connect`, which adds the addresses to weave's targets until the next launch. */
 export const weaveConnect = (peer: HostConfig, ...addresses: readonly string[]): Command<'changes'> =>

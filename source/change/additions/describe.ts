@@ -1,9 +1,12 @@
 import { listHosts, plural } from '../../base/text/formatting.ts';
 import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import { withDetectedSetup } from '../../cluster/host-layout.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isContainerId } from '../../host/unattached-containers.ts';
-import { quote } from '../../remote/quote.ts';
+import type { Command } from '../../remote/command.ts';
+import { typedWeave } from '../../remote/typed-line.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import { expectsContainers } from '../checks/network/lost-containers.ts';
 import {
   type AddedName,
@@ -34,23 +37,32 @@ export const listAdditions = ({ names, exposed }: Additions): string =>
 /** Returns the commands by which a person would make these additions on a host. */
 const commandsFor = (
   context: CheckContext,
-  id: HostAddress,
+  host: HostConfig,
   { names, exposed }: Additions,
 ): readonly string[] => {
-  const attached = containersOn(context, id)?.attached ?? [];
-  const dnsAddArguments = (entry: AddedName): string => {
+  const attached = containersOn(context, host.address)?.attached ?? [];
+  const dnsAddArguments = (entry: AddedName): readonly string[] => {
     const { owner, address } = entry;
-    if (!isContainerId(owner)) return address;
+    if (!isContainerId(owner)) return [address];
     const container = attached.find((container) => container.id === owner)?.name ?? owner;
-    return pointsToItsOwner(entry) ? container : `${address} ${container}`;
+    return pointsToItsOwner(entry) ? [container] : [address, container];
   };
-  const forNames = names.map((entry) => `weave dns-add ${dnsAddArguments(entry)} -h ${quote(entry.name)}`);
-  return [...exposed.map((cidr) => `weave expose ${cidr}`), ...new Set(forNames)];
+  const forNames = names.map((entry) =>
+    typedWeave(host, 'dns-add', ...dnsAddArguments(entry), '-h', entry.name),
+  );
+  return [...exposed.map((cidr) => typedWeave(host, 'expose', cidr)), ...new Set(forNames)];
 };
 
-/** Returns the first few commands of `commandsFor` as one line. */
-export const summarizeCommands = (...given: Parameters<typeof commandsFor>): string =>
-  listSome(commandsFor(...given), 4, '; ');
+/** Returns what a restore shows: its commands if they are few, or else a sentence. */
+export const summarizeCommands = (
+  context: CheckContext,
+  host: HostConfig,
+  additions: Additions,
+): Pick<Command, 'says' | 'does'> => {
+  const commands = commandsFor(context, host, additions);
+  if (commands.length > 0 && commands.length <= 4) return { says: commands.join('; ') };
+  return { does: 'The saved names and addresses are added again, as by weave dns-add and weave expose.' };
+};
 
 /** Returns the lines of a plan that list what won't come back by itself. */
 export const describeAtRisk = (byHost: ReadonlyMap<HostAddress, Additions>): readonly Message[] => {
@@ -85,7 +97,10 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
     );
   if (countAdditions(before) === 0) return lines;
   const commands = (some: Additions) => {
-    const all = commandsFor(context, id, some);
+    const { state, lastFacts } = lookUpHost(context, id);
+    const all = state
+      ? commandsFor(context, lastFacts ? withDetectedSetup(state.peer, lastFacts) : state.peer, some)
+      : [];
     const isOnHost = countAdditions(keptOnHost(context, id) ?? NO_ADDITIONS) > 0;
     if (all.length <= MAX_COMMANDS || !isOnHost) return commandLines(all);
     return msg`${commandLines(all.slice(0, MAX_COMMANDS))}${all.length - MAX_COMMANDS} more are saved on the host, and ${consoleCommand('restart', host)} restores them all.`;

@@ -92,9 +92,6 @@ const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner ===
 const hasFixedAddress = ({ names, exposed }: Additions): boolean =>
   exposed.length > 0 || !names.every(followsItsContainer);
 
-/** What a restore step shows in place of its commands if it has several hosts, or nothing to list. */
-const GENERIC_SUMMARY = 'weave dns-add, weave expose';
-
 /** Returns the step that restores the additions of `hosts`, all at once. `peers` may have taken their addresses. */
 export const restoreStep = (
   stepId: string,
@@ -112,14 +109,8 @@ export const restoreStep = (
     const toRestore = missing?.restorable ?? NO_ADDITIONS;
     // A person confirms this step before weave stops, when nothing is missing yet. So show what will be lost.
     const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);
-    const summary = singleHost ? summarizeCommands(context, host.address, shown) : null;
-    return restoreAdditions(
-      host,
-      toRestore.exposed,
-      toRestore.names,
-      formatKept(toKeep),
-      summary || GENERIC_SUMMARY,
-    );
+    const summary = summarizeCommands(context, host, singleHost ? shown : NO_ADDITIONS);
+    return restoreAdditions(host, toRestore.exposed, toRestore.names, formatKept(toKeep), summary);
   };
   const hasFixedAddresses = ids.some((id) => {
     const inState = additionsInState(saved, id);

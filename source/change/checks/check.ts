@@ -61,6 +61,8 @@ type CheckResult = {
   readonly level: CheckLevel;
   /** The explanation for the user, which names the hosts. */
   readonly because: Message;
+  /** The condition on which a person may accept the warning, and the explanation without it. */
+  readonly proviso?: { readonly facts: Message; readonly condition: string };
   /** What is shown under the explanation, such as commands that can be pasted. */
   readonly details?: readonly Message[];
   /** The bytes that a warning is about. Accepting the warning accepts exactly these bytes, on every host. */
@@ -135,6 +137,20 @@ export type CheckIssue = CheckResult | Message | null;
 export const pass = (because: Message): CheckResult => ({ level: 'pass', because });
 /** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
+/** Returns a warning that a person may accept only if they know that the condition holds. */
+export const warnUnless = (condition: string, facts: Message): CheckResult => ({
+  ...warn(msg`${facts} Accept only if ${condition}.`),
+  proviso: { facts, condition },
+});
+/** Returns what the log says of a warning that was accepted. */
+export const acceptedText = (warning: CheckResult): Message => {
+  const parts = partsOfResult(warning);
+  if (!parts.some(({ proviso }) => proviso)) return warning.because;
+  const sentences = parts.map(({ because, proviso }) =>
+    proviso ? msg`${proviso.facts} Accepted on the condition that ${proviso.condition}.` : because,
+  );
+  return joinMessages(uniqueMessages(sentences));
+};
 /**
  * Returns the warning that a host is away. It stays accepted when its text changes: a host that is off fails
  * sometimes with a timeout, and sometimes with no route.

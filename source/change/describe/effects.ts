@@ -1,6 +1,6 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
 import { endSentence } from '../../base/text/formatting.ts';
-import { allHostRefs, type Message, pathRef } from '../../base/text/message.ts';
+import { allHostRefs, type Message, messageKey, msg, pathRef } from '../../base/text/message.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
@@ -9,9 +9,6 @@ import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts
 import { diffLine, diffLines } from './diff-lines.ts';
 import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';
 import { renderForRun } from './titles.ts';
-
-// Shows what steps will do before the operator confirms them: a file's diff, a command, or an instruction for manual
-// work. Diffs and commands depend on what was read from the hosts, so they are unknown while `run.context` is null.
 
 /** Builds the panel lines for the details of a check's result. */
 export const detailLines = (details: readonly Message[] = []): readonly DraftLine[] =>
@@ -48,18 +45,21 @@ const wellKnownFileName = ({ context }: Run, step: Step): string | null => {
 };
 
 /** Describes what a step does: a manual instruction, the changed lines of a file, or a command as people type it. */
-const stepEffectLines = (run: Run, step: Step): readonly DraftLine[] => {
+const stepEffectLines = (run: Run, step: Step, isInFull = false): readonly DraftLine[] => {
   if (step.action.kind === 'human') return [indentedLine(endSentence(step.action.instruction))];
   const diff = run.context && stepDiff(step, run.context);
-  if (diff && isCollapsedFile(run, step, diff.lines))
+  if (diff && !isInFull && isCollapsedFile(run, step, diff.lines))
     return [diffLine(`+ ${wellKnownFileName(run, step)}: ${diff.lines.length} lines`)];
   if (diff && diff.lines.length > 0) return diffLines(diff);
   const commands = run.context === null ? [] : stepCommands(step, run.context);
-  const groups = groupsBy(commands, ({ command }) => command.says);
+  const groups = groupsBy(commands, ({ command }) => `${command.says} ${messageKey(command.does ?? '')}`);
   return groups.flatMap((group) => {
-    const { says } = group[0].command;
-    const where = groups.length > 1 ? `   # ${formatStepHosts(run, group)}` : '';
-    return says === undefined ? [] : verbatimLine(`$ ${says}${where}`);
+    const { says, does } = group[0].command;
+    const hosts = groups.length > 1 ? formatStepHosts(run, group) : '';
+    return [
+      ...(says === undefined ? [] : [verbatimLine(`$ ${says}${hosts && `   # ${hosts}`}`)]),
+      ...(does === undefined ? [] : [indentedLine(hosts ? msg`On ${hosts}: ${does}` : does)]),
+    ];
   });
 };
 
@@ -98,11 +98,11 @@ function effectHeading(run: Run, group: Group<Step>, all: readonly Step[]): read
   return [indentedLine(`on ${hosts}${together}:`)];
 }
 
-/** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. */
-export const effectLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
+/** Describes what `steps` do, as diffs and commands. The same effect on several hosts is shown once. `isInFull` collapses no file. */
+export const effectLines = (run: Run, steps: readonly Step[], isInFull = false): readonly DraftLine[] =>
   groupByEffect(run, steps).flatMap((same) => {
     const [first] = same;
-    const effect = stepEffectLines(run, first);
+    const effect = stepEffectLines(run, first, isInFull);
     const heading = effectHeading(run, same, steps);
     if (heading.length === 0) return effect.length === 0 ? [] : [...effect, line('')];
     // A heading with nothing below it is shown only while the command isn't known, so that its hosts are still named.

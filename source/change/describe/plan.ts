@@ -13,7 +13,7 @@ import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine
 import type { Procedure } from '../procedure.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
-import { effectLines, hasKnownEffect, shownPath } from './effects.ts';
+import { effectLines, formatStepHosts, hasKnownEffect, shownPath } from './effects.ts';
 import { cancelAction, choiceAction, type DraftPanel, line, panel, panelAction } from './panel.ts';
 import { distinctReasons } from './reasons.ts';
 import { describeOutage, isIrreversible } from './risks.ts';
@@ -223,11 +223,17 @@ function stageLines(run: Run, stages: readonly Stage[], stage: Stage, toLines: P
   const note = stage.note === '' ? '' : ` (${stage.note})`;
   const lines = [...toLines(msg`${number}  ${stage.title}${note}`)];
   const knownSteps = stage.steps.filter((step) => hasKnownEffect(run, step));
-  for (const { text, keep: isVerbatim } of effectLines(run, knownSteps)) {
+  for (const { text, keep: isVerbatim } of effectLines(run, knownSteps, true)) {
     if (text === '') continue;
     if (isVerbatim) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
     else lines.push(...toLines(text, '     '));
   }
+  const { context } = run;
+  const isUnknown = (step: Step) =>
+    step.action.kind === 'command' && (!context || stepCommands(step, context).length === 0);
+  const unknown = stage.steps.filter(isUnknown);
+  if (unknown.length > 0)
+    lines.push(...toLines(`What runs on ${formatStepHosts(run, unknown)} can't be worked out yet.`, '     '));
   for (const text of riskLines(run, stage)) lines.push(...toLines(text, '     '));
   return lines;
 }

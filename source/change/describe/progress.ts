@@ -152,7 +152,8 @@ function helpLine(help: NonNullable<Progress['help']>, canStartByKey: boolean): 
 /** Says what is being waited for. It names the command that has ended, unless the step reports its own progress. */
 function verifyingHeadline(run: Run, step: Step, hasProgress: boolean): Message {
   const isManual = step.action.kind === 'human';
-  const commandText = run.context === null || hasProgress ? undefined : stepCommand(step, run.context)?.says;
+  const command = run.context === null || hasProgress ? null : stepCommand(step, run.context);
+  const commandText = command?.does === undefined ? command?.says : undefined;
   const doing = isManual ? 'Waiting until this is done' : 'Checking the result';
   if (commandText) return `${commandText} ended${onHost(run, step)}. ${doing}.`;
   return msg`${doing}: ${lowerFirst(step.title)}.`;

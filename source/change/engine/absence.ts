@@ -53,7 +53,7 @@ export const isLeftOut = (step: Step, context: CheckContext): boolean => {
 /** Returns what an absent host still needs if it misses this step. Null if its next start of weave makes up for it. */
 export const remainingWork = (step: Step): Message | null => {
   if (step.needsWeave || step.action.kind !== 'command' || step.on === null) return null;
-  return step.ifLeftOut ?? msg`${hostRef(step.on)} is away, and missed this: ${step.title}`;
+  return step.ifLeftOut ?? msg`${hostRef(step.on)} missed this: ${step.title}`;
 };
 
 /** Whether SSH doesn't reach a host. The poll shows that before the change has read the host again. */

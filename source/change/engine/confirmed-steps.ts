@@ -71,7 +71,8 @@ export const isSameShown = (a: Fingerprints, b: Fingerprints): boolean =>
 /** Returns what a person reads of a step: the changed lines of its file, or its command. */
 const visibleEffect = (step: Step, context: CheckContext): string =>
   JSON.stringify(
-    stepDiff(step, context)?.lines ?? stepCommands(step, context).map(({ command }) => command.says),
+    stepDiff(step, context)?.lines ??
+      stepCommands(step, context).map(({ command }) => [command.says, command.does]),
   );
 
 /**

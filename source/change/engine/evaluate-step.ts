@@ -275,7 +275,7 @@ export const skipStep = (
 
 /** Passes over the step of a peer that was accepted as absent, and logs that. */
 export const leaveOutStep = (run: Run, step: Step, context: CheckContext): RunUpdate => {
-  const away = step.on === null ? 'its host is away' : msg`${hostRef(step.on)} is away`;
+  const away = step.on === null ? "its host doesn't answer" : msg`${hostRef(step.on)} doesn't answer`;
   const reason = run.sent.has(step.id) ? msg`${away}, and the result of its command is not known` : away;
   const entry = { ...skipEntry(step, context, reason), leftOut: true };
   return completeStep(run, step, context, { phase: 'skipped', isLeftOut: true }, entry);

@@ -4,6 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { LockRecord, LockStep } from '../../lock/record.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { acceptedText } from '../checks/check.ts';
 import { UNKNOWN_HOST } from '../checks/host-lookup.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -70,7 +71,7 @@ export const openRun = (
   };
   return withEffects(
     run,
-    ...[...run.acknowledged].map(([key, { because }]) => logDecision('acknowledged', key, because)),
+    ...[...run.acknowledged].map(([key, warning]) => logDecision('acknowledged', key, acceptedText(warning))),
     ...[...run.overridden].map(([key, { reason }]) => logDecision('override', key, reason)),
     ...effects,
   );

@@ -6,6 +6,7 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { acceptedText } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
@@ -118,13 +119,13 @@ const onAcknowledged = (run: Run, step: Step, check: string, now: Millis): RunUp
   const checks = phase?.phase === 'blocked' || phase?.phase === 'ready' ? phase.checks : [];
   const warning = checks.find((result) => result.check === check && result.level === 'warn');
   if (warning === undefined || run.context === null) return ignoreEvent(run);
-  const reason = render(warning.because);
+  const reason = render(acceptedText(warning));
   // A warning about a file's content is also stored by that content, so that it is accepted for all hosts that get it.
   const { about: fileContent } = warning;
   const acknowledged = new Map(run.acknowledged).set(stepCheckKey(step, check), warning);
   const accepted = fileContent === undefined ? run.accepted : [...run.accepted, fileContent];
   const decided = { ...run, acknowledged, accepted };
-  const parts = entryParts({ reason: warning.because });
+  const parts = entryParts({ reason: acceptedText(warning) });
   return logAndRecheck(decided, step, { kind: 'acknowledged', step: step.id, check, reason, parts }, now);
 };
 

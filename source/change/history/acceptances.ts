@@ -1,5 +1,4 @@
 import { createLogReader } from './log-reader.ts';
-import { rewordAsAccepted } from './logged-text.ts';
 import { foreignHandovers, type Log } from './sessions.ts';
 
 /** Returns the accepted warnings and overridden checks of a change as sentences, including those from handovers. */
@@ -7,7 +6,7 @@ export const loggedAcceptances = (log: Log): readonly string[] => {
   const { host: hostName, text } = createLogReader(log);
   const inThisLog: string[] = [];
   for (const entry of log) {
-    if (entry.kind === 'acknowledged') inThisLog.push(rewordAsAccepted(text(entry, 'reason')));
+    if (entry.kind === 'acknowledged') inThisLog.push(text(entry, 'reason'));
     if (entry.kind === 'override') {
       const problem = entry.problem === undefined ? '' : ` (The check said: ${text(entry, 'problem')})`;
       // `CHECK:ADDRESS` becomes `CHECK:NAME`.

@@ -94,13 +94,6 @@ export const withClusterOptions = (text: string, options?: string): string =>
   text.replaceAll(` ${ANY_CLUSTER_OPTIONS}`, () => (options ? ` ${options}` : ''));
 
 /**
- * Rewords an accepted warning: `Accept only if it is stopped` becomes
- * `Accepted on the condition that it is stopped`.
- */
-export const rewordAsAccepted = (warning: string): string =>
-  warning.replace(/\bAccept(?: only)? if /, 'Accepted on the condition that ');
-
-/**
  * Captures NAME and ADDRESS in the title of a change, which has one of these forms:
  * - `Replace h5 (10.0.0.15) with NAME (ADDRESS)`
  * - `VERB NAME (ADDRESS)`

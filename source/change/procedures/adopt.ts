@@ -52,7 +52,7 @@ type AdoptedHost = {
 
 /** Returns the fields that skip the steps of an absent host even if it returns, since the plan has not seen it. */
 const skippedIfAway = (id: HostAddress) => {
-  const away = msg`${hostRef(id)} is away: adopt again when it is back`;
+  const away = msg`When ${hostRef(id)} is back, adopt again`;
   return {
     autoSkipReason: (saved: SavedState) => (changeState.read(saved).absentPeers?.includes(id) ? away : null),
     ifLeftOut: away,
@@ -145,11 +145,15 @@ const connectToAllStep = (adopted: AdoptedHost): Step => {
     ...adoptStepFields('connect', adopted, (who) => msg`Connect ${who} to all peers`, 'connect'),
     why: 'The running weave gets the complete list, too. Its links stay.',
     optional: 'harmless, the next restart does the same',
-    action: commandAction((context) => {
-      const missing = missingTargets(context, id);
-      if (missing.length > 0 && missing.every(isWeaveAddress)) return weaveConnect(adopted.host, ...missing);
-      return null;
-    }),
+    action: commandAction(
+      (context) => {
+        const missing = missingTargets(context, id);
+        if (missing.length > 0 && missing.every(isWeaveAddress))
+          return weaveConnect(adopted.host, ...missing);
+        return null;
+      },
+      { isRare: true },
+    ),
     postconditions: [
       check(`targets:${id}`, msg`${hostRef(id)} connects to all peers`, (context) => {
         if (missingTargets(context, id).length === 0) return null;

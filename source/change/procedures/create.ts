@@ -218,7 +218,7 @@ const firstPrimeStep = (host: HostConfig, ids: readonly HostAddress[]): Step =>
 
 /** Returns the field that says what a host needs that is away while the others get their files. */
 const ifLeftOut = (id: HostAddress) => ({
-  ifLeftOut: msg`${hostRef(id)} is away. When it is back, give it the same files by ${consoleCommand('sync')}, and start it`,
+  ifLeftOut: msg`When ${hostRef(id)} is back, give it the same files by ${consoleCommand('sync')}, and start it`,
 });
 
 /** Returns the step that enables and starts weave on a host of the new cluster. */

@@ -179,7 +179,7 @@ const buildChecklist = (input: TargetedInput): Checklist => {
 /** Returns the fields that say what it means if a host doesn't get a step. */
 const ifMissed = ({ address: id }: HostConfig) => ({
   optional: msg`${hostRef(id)} stays as it is`,
-  ifLeftOut: msg`${hostRef(id)} is away. When it is back, give it the same files: ${consoleCommand('sync')}`,
+  ifLeftOut: msg`When ${hostRef(id)} is back, give it the same files: ${consoleCommand('sync')}`,
 });
 
 /** Returns the step that enables weave at boot on a host, without starting it. */

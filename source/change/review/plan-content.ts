@@ -75,6 +75,7 @@ function stepContent(
     commands: stepCommands(step, context).map(({ on, command }) => ({
       host: on,
       says: command.says ?? null,
+      ...(command.does && { does: portableText(run, command.does) }),
       script: command.name,
       arguments: [...command.args],
       inputFrom: command.feed?.from ?? null,

@@ -108,13 +108,15 @@ const hostDifferences = (on: string, before?: Host, now?: Host): readonly Differ
   return differences;
 };
 
+const isOfThisRelease = ({ version = packageJson.version }: Reviewed): boolean =>
+  version === packageJson.version;
+
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): readonly Difference[] => {
-  const { checks: before, version = packageJson.version } = reviewed;
-  const isSameRelease = version === packageJson.version;
-  const warningKey = createWarningKey(reviewed, isSameRelease);
+  const { checks: before } = reviewed;
+  const warningKey = createWarningKey(reviewed, isOfThisRelease(reviewed));
   const keyOf = (check: Check) =>
     `${check.id} ${check.level} ${check.level === 'warn' ? warningKey(check) : ''}`;
   const onlyIn = (some: readonly Check[], others: readonly Check[], what: string) => {
@@ -148,13 +150,25 @@ function effectOf({ commands, diff, file, instruction, hosts }: Step, detail: De
     const text = commandText(command, detail);
     const hostNote = commands.length > 1 ? `   # ${command.host}` : '';
     if (text !== null) lines.push(`$ ${text}${hostNote}`);
+    if (command.does !== undefined && detail === 'shown') lines.push(command.does);
   }
   if (detail === 'shown') return lines;
   if (file !== null) lines.push(`file ${file}`);
   return [...lines, ...hosts.map((host) => `on ${host}`)];
 }
 
-const stepDifferences = (before?: Step, now?: Step): readonly Difference[] => {
+/** The scripts that plans up to 0.4.0 showed with a line that was no real command, or with none. */
+const RESTATED_SCRIPTS =
+  /^(?:script-(?:place|swap)|images-load|retire-environment|unit-take-over|bridge-mtu|(?:un)?mark-reclaimed)$/;
+
+/** Whether a step differs from that of an earlier release only in how its commands are written for people. */
+const isRestated = (before: Step, now: Step): boolean =>
+  now.commands.every(({ script, says }, at) => {
+    const withoutPlace = says?.replaceAll(/(?:[A-Z_]+=\S+ )*(?:\/\S+\/)?weave /g, 'weave ');
+    return RESTATED_SCRIPTS.test(script) || withoutPlace === before.commands[at]?.says;
+  });
+
+const stepDifferences = (isSameRelease: boolean, before?: Step, now?: Step): readonly Difference[] => {
   // The current step decides, so that an edited plan file can't exempt a step from the comparison.
   if ((now ?? before)?.varies) return [];
   if (!before || !now) {
@@ -166,7 +180,7 @@ const stepDifferences = (before?: Step, now?: Step): readonly Difference[] => {
   const compare = (detail: Detail) =>
     compareLines({ what: 'Step differs', on: now.title }, effectOf(before, detail), effectOf(now, detail));
   // Report the difference as the reviewer saw the step. Only if that is equal, look at the exact commands.
-  const shown = compare('shown');
+  const shown = !isSameRelease && isRestated(before, now) ? [] : compare('shown');
   return shown.length > 0 ? shown : compare('exact');
 };
 
@@ -185,7 +199,7 @@ export const planDifferences = (before: Reviewed, now: PlanContent): readonly st
     ...compareLines({ what: 'The kind of change differs' }, [before.procedure], [now.procedure]),
     ...hosts.flatMap(({ key, planned, current }) => hostDifferences(key, planned, current)),
     ...checkDifferences(before, now),
-    ...steps.flatMap(({ planned, current }) => stepDifferences(planned, current)),
+    ...steps.flatMap(({ planned, current }) => stepDifferences(isOfThisRelease(before), planned, current)),
   ];
   // Equal differences share one heading, which lists their hosts or steps.
   const shown = groupsBy(all, ({ what, lines }) => JSON.stringify([what, lines])).flatMap((same) => {

@@ -45,7 +45,10 @@ const check = z.object({
 
 const command = z.object({
   host: text,
-  says: text.nullable().describe('The command as people type it; null for the edit of a file'),
+  says: text
+    .nullable()
+    .describe('The command as people type it; null if they could not, as for the edit of a file'),
+  does: text.optional().describe('A sentence about what it does besides that'),
   script: text.describe('The name of the script that is sent. `plan --commands` prints its text'),
   arguments: texts.describe('The word "plan" stands for the id of the change, as in the names of backups'),
   inputFrom: text.nullable().describe('The host from which it copies a script or images'),

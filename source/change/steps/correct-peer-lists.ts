@@ -22,7 +22,7 @@ type Correction = (context: CheckContext, list: readonly string[]) => readonly s
 const skipIfAbsent =
   (on: HostAddress) =>
   (saved: SavedState): Message | null =>
-    changeState.read(saved).absentPeers?.includes(on) ? msg`${hostRef(on)} is away` : null;
+    changeState.read(saved).absentPeers?.includes(on) ? msg`${hostRef(on)} doesn't answer` : null;
 
 /** Returns the step that corrects PEERS on one peer. It has nothing to do if the list is correct. */
 const correctPeerListStep = (
@@ -95,6 +95,6 @@ export const replaceInPeerListStep = (runId: string, peer: HostConfig, { from, t
     return [...new Set(replaced)];
   };
   return correctPeerListStep(runId, peer, replace, {
-    ifLeftOut: msg`${hostRef(peer.address)} is away. When it is back, correct PEERS there: ${consoleCommand('move', from, to)}`,
+    ifLeftOut: msg`When ${hostRef(peer.address)} is back, correct PEERS there: ${consoleCommand('move', from, to)}`,
   });
 };

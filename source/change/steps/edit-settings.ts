@@ -77,7 +77,7 @@ export const editSettingsSteps = (
       id: index === 0 ? `${name}:${id}` : `${name}-${index + 1}:${id}`,
       why: 'Weave reads the file at its next start.',
       on: id,
-      ifLeftOut: msg`${hostRef(id)} is away and keeps its old settings, which may cut it off. When it is back, give it the same files by ${consoleCommand('sync')}, and restart it`,
+      ifLeftOut: msg`${hostRef(id)} keeps its old settings, which may cut it off. When it is back, give it the same files by ${consoleCommand('sync')}, and restart it`,
       undo,
       preconditions: [...canRunAsRoot(id), isEditable, ...preconditions],
       action,
@@ -103,7 +103,7 @@ export const restoreSettingsSteps = (
         label: 'restore old file',
         edit: () => restoreBackup(runId),
         editReads: readsOn([peer.address], 'backups'),
-        ifLeftOut: msg`${hostRef(peer.address)} is away; before weave starts there, copy back its files that end in .weave-console-${runId}`,
+        ifLeftOut: msg`Before weave starts on ${hostRef(peer.address)}, copy back its files that end in .weave-console-${runId}`,
         ...overrides,
       }),
     )

@@ -302,7 +302,11 @@ export const retireEnvironmentFileStep = ({ target, id: runId }: TargetedInput):
       command: (context) => {
         const file = currentFile(context);
         if (!file?.digest) return null;
-        const location = { environmentFile: file.name, hidesBackup: hidesBackup(context) };
+        const location = {
+          environmentFile: file.name,
+          hidesBackup: hidesBackup(context),
+          layout: target.layout,
+        };
         return retireEnvironmentFile(location, file.digest, runId);
       },
       unchanged: fileUnchangedCodes,

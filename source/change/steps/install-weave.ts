@@ -169,7 +169,9 @@ const installScriptStep = (host: HostConfig, release: Release, options: InstallO
   const command = (context: CheckContext) => {
     const { facts } = lookUpHost(context, id);
     const from = source(context);
-    return facts && from ? installScript(scriptDestination(host, facts), release.digest, run, from) : null;
+    return facts && from
+      ? installScript(host, scriptDestination(host, facts), release.digest, run, from)
+      : null;
   };
   return step({
     id: `script:${id}`,

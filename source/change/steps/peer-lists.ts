@@ -85,7 +85,7 @@ const updatePeerListStep = (
     const list = hostPeerList(context, on) ?? [];
     return plannedList ?? applyListChange(list, listChange(context, list));
   };
-  const awayReason = msg`${hostRef(on)} is away. When it is back, ${lowerFirst(describeListUpdate({ add, remove }))} there: ${consoleCommand('sync')}`;
+  const awayReason = msg`When ${hostRef(on)} is back, ${lowerFirst(describeListUpdate({ add, remove }))} there: ${consoleCommand('sync')}`;
   // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.
   const manualEditReason = (context: CheckContext) => {
     const { facts } = lookUpHost(context, on);

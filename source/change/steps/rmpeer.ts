@@ -129,7 +129,7 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig): Step => {
   return step({
     ...perPeerFields('mark', on, title, label),
     why: 'The mark stops a second removal, and shows if the peer comes back.',
-    ifLeftOut: msg`${hostRef(on)} is away and gets no mark. The marks on the other peers are enough`,
+    ifLeftOut: msg`${hostRef(on)} gets no mark. The marks on the other peers are enough`,
     preconditions: canRunAsRoot(on),
     action: commandAction(
       (context) => {

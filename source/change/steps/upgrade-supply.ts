@@ -154,7 +154,7 @@ export const copyImagesStep = (peer: HostConfig, { images, donors }: ImageSupply
     const names = images.names(upgradeFacts);
     const from =
       upgradeFacts && findImageHolder(context, reachableFirst(context, donors), upgradeFacts, names);
-    return from ? loadImages(peer, { from: from.address, command: sendImages(from, names) }) : null;
+    return from ? loadImages(peer, { from: from.address, command: sendImages(from, names) }, names) : null;
   };
   return step({
     ...supplyStepFields('copy', 'Copy missing images to', 'copy images', peer),

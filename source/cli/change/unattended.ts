@@ -52,7 +52,7 @@ const moveWhenBlocked = (
   if (blockedFor < graceTime) return null;
 
   const advice = areAllAbsences
-    ? ['If you know that they are away, name them:', `  ${formatCommand([...absent, ...otherAbsentPeers])}`]
+    ? ['If you know that they are down, name them:', `  ${formatCommand([...absent, ...otherAbsentPeers])}`]
     : ['This needs your decision. Run the same command in a terminal.'];
   const reasons = checks.flatMap(({ because, details = [] }) => [because, ...details]);
   const reasonLines = reasons.flatMap((text) => renderLines(text, runNames(run)).map(formatLine));

@@ -43,7 +43,7 @@ export const resolveHost = (word: string, inventory: Inventory, view: ClusterVie
     .some(({ name, nickname }) => [name, nickname].includes(word));
   if (namesOwner && nameless.length > 0)
     throw new UsageProblem(
-      `${quoted} is unreachable, and nothing on record says which host it is. It may be any of ${nameless.join(', ')}. Use the address.`,
+      `${quoted} is unreachable, and nothing on record says which host it is. It may be ${nameless.join(' or ')}. Use the address.`,
     );
   if (needsLogin(view))
     throw new UsageProblem(

@@ -50,6 +50,8 @@ export type FileDiff = {
   readonly whole: Secret;
   /** The names of the added settings that `lines` doesn't show in full. */
   readonly hidden: readonly string[];
+  /** The same settings, as the diff shows them. */
+  readonly hiddenLines: readonly string[];
   /** The names of the added settings that can run other code than the usual commands of weave and docker. */
   readonly runs: readonly string[];
   /** The unredacted text of the settings in `hidden` and `runs`. */
@@ -155,6 +157,7 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
     managedBy: detectManagingTool(before),
     hidden: names(hidden),
+    hiddenLines: hidden.map(({ shown }) => clean(shown.trim().replaceAll(REDACTED, '(hidden)'), 120)),
     runs: names(runs),
     named: new Secret(JSON.stringify([...hidden, ...runs].map(({ text }) => text))),
   };

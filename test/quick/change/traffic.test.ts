@@ -161,7 +161,7 @@ describe('containers', () => {
       'a removal',
       'remove-peer',
       'h2',
-      "4 containers on h2 will lose the weave network: c n m p. Start them on another host first. Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: c n.",
+      "4 containers on h2 will lose the weave network: c n m p. Start them on another host first. A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: c n.",
     ],
   ])('get one warning before %s', (_, kind, target, expected) => {
     const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
@@ -173,7 +173,7 @@ describe('containers', () => {
     const [resetting] = recordedWorld('reset-at-each-start').readings.values();
     const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
     expect(said('preflight', 'containers', context)).toBe(
-      "warn: 1 container on h2 will lose the weave network: c. Those on h2 won't get it back, so start them on another host first.",
+      'warn: 1 container on h2 will lose the weave network: c. No container on h2 gets it back, so start each on another host first.',
     );
   });
 

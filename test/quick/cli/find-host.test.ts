@@ -33,7 +33,7 @@ it.each(['h5', peerName, h5])('finds a dead host by what the other peers know: %
 });
 
 it.each([
-  ['h5', ['h1', 'h2', 'h5', 'h6'], false, 'It may be any of 10.77.0.15, 10.77.0.16. Use the address.'],
+  ['h5', ['h1', 'h2', 'h5', 'h6'], false, 'It may be 10.77.0.15 or 10.77.0.16. Use the address.'],
   [
     'h5',
     ['h1', 'h2', 'h5'],

@@ -80,7 +80,7 @@ it('prints who made a change, when and why, and each step with its result', () =
       '  Who           ops1@bastion',
       '  When          2026-11-23, 03:02:00 to 03:02:12 UTC',
       '  Reason        CHG-77',
-      '  Warnings      h6 refuses SSH. Accepted on the condition that it is off.',
+      '  Warnings      h6 refuses SSH. Accept only if it is off.',
       '',
       '03:02:03  Pre-check: done',
       '03:02:11  Connect 2 peers to h6: done',

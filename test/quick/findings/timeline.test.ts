@@ -332,7 +332,7 @@ describe('a peer that was down before the console connected', () => {
   });
 
   it('is listed without a date if they logged nothing', () => {
-    expect(linesOf(hosts, { firstSeen })).toEqual(['0 warning c is down (start not known)']);
+    expect(linesOf(hosts, { firstSeen })).toEqual(['0 warning Noticed: c is down']);
     expect(onsetOf(hosts, NOON)).toEqual([]);
   });
 

@@ -52,7 +52,7 @@ it('includes each file of lib/ and probe/ in some script, since ShellCheck sees 
 
 describe('TypeScript and the scripts agree', () => {
   const download = previewDownload('');
-  const copySeconds = loadImages(inventoryPeer(), { from: '', command: download }).timeout / 1000;
+  const copySeconds = loadImages(inventoryPeer(), { from: '', command: download }, []).timeout / 1000;
 
   it.each<[keyof typeof scripts, string]>([
     ['probe', `'${HOST_BEGIN}' "$output" '${HOST_END}'`],

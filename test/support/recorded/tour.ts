@@ -123,7 +123,7 @@ export const tour = async (hosts: Hosts): Promise<Answers> => {
   await ask('upgrade', a, upgrade.placeScript(a, sha256(next), { input: new Secret(next) }));
   await ask('no registry', a, upgrade.pullImages(a, ['127.0.0.1:1/site/weave:2.9.0']));
   await ask('copy breaks', a, absent, {
-    ...upgrade.loadImages(a, { from: b.address, command: absent }),
+    ...upgrade.loadImages(a, { from: b.address, command: absent }, []),
     input: new Secret('cut off'),
   });
   await ask('upgrade', a, upgrade.swapScript(a, 'new', sha256(next)), scripts);

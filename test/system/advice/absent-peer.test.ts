@@ -40,7 +40,7 @@ describe('while h4 is off', () => {
       expect(warnings.filter((text) => text.includes('h4'))).toHaveLength(1);
       expect(record?.result).toBe('done');
       expect(record?.steps.filter(({ wasSkipped }) => wasSkipped)).toEqual([]);
-      expect(record?.remaining).toEqual([`h4 is away. When it is back, ${needs} there: weave-console sync`]);
+      expect(record?.remaining).toEqual([`When h4 is back, ${needs} there: weave-console sync`]);
 
       for (const host of thenOff) site.stage.world.powerOff(host);
       site.stage.machine('h4').reboot();

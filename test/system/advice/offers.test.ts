@@ -52,7 +52,7 @@ it.each([
     const plan = (await site.complete(openPlan(site, changeByCommand(site, 'sync h1')))) as Plan;
     expect(plan.lines.filter((line) => line.startsWith('▲'))).toEqual([
       expect.stringContaining(warning),
-      '▲ Copied from h1 and not shown: WEAVE_PASSWORD.',
+      `▲ The copy of h1's files has WEAVE_PASSWORD="(hidden)". What may be a secret is never shown, so read it on h1, and check that it suits every host.`,
     ]);
     expect(await site.complete(carryOut(site, plan))).toEqual([]);
     expect(peers.map(({ files }) => modeOf(files, hostPaths.environmentFile))).toEqual(['600', '600', '600']);

@@ -65,7 +65,7 @@ const upgradeTour = (peer: HostConfig): readonly Command[] => {
   const script = standInScript('weave', '2.9.0');
   const [digest, old] = [sha256(script), sha256(standInScript('weave', '2.8.1'))];
   const [first = '', second = ''] = releaseImages('2.9.0');
-  const load = upgrade.loadImages(peer, { from: peer.address, command: upgrade.sendImages(peer, []) });
+  const load = upgrade.loadImages(peer, { from: peer.address, command: upgrade.sendImages(peer, []) }, []);
   return [
     upgrade.swapScript(peer, 'new', digest),
     upgrade.placeScript(peer, digest, { input: new Secret(script.slice(0, -9)) }),

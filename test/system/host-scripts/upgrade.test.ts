@@ -152,7 +152,7 @@ it('knows the images that Red Hat’s Docker lists with docker.io/ in front', ()
 
 it('keeps the script that an installation replaces, also if it is sent twice', () => {
   const { peer, send, files } = openHost();
-  const install = installScript(peer.weave, digestOf(script), 'r1', { input: new Secret(script) });
+  const install = installScript(peer, peer.weave, digestOf(script), 'r1', { input: new Secret(script) });
   expect([send(install).status, send(install).status]).toEqual([0, 0]);
   expect(files()).toEqual({ weave: script, 'weave.weave-console-r1': 'old' });
 });
@@ -160,14 +160,16 @@ it('keeps the script that an installation replaces, also if it is sent twice', (
 it('installs nothing of a script that is cut off', () => {
   const { peer, send, files } = openHost();
   const input = new Secret(script.slice(0, 300));
-  expect(send(installScript(peer.weave, digestOf(script), 'r1', { input })).status).toBe(EXIT_HOST_UNCHANGED);
+  expect(send(installScript(peer, peer.weave, digestOf(script), 'r1', { input })).status).toBe(
+    EXIT_HOST_UNCHANGED,
+  );
   expect(files()).toEqual({ weave: 'old' });
 });
 
 it('makes the folder of the script, so that every account can run it', () => {
-  const { folder, send } = openHost();
+  const { peer, folder, send } = openHost();
   const path = `${folder}/opt/bin/weave`;
-  send(installScript(path, digestOf(script), 'r1', { input: new Secret(script) }), 'umask 077; ');
+  send(installScript(peer, path, digestOf(script), 'r1', { input: new Secret(script) }), 'umask 077; ');
   expect([path, dirname(path)].map((one) => statSync(one).mode & 0o777)).toEqual([0o755, 0o755]);
 });
 

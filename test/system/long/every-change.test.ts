@@ -1,14 +1,24 @@
+import { spawnSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import type { CheckContext } from '../../../source/change/checks/check.ts';
+import { planPage } from '../../../source/change/describe/plan.ts';
+import { withPlannedState } from '../../../source/change/engine/open-run.ts';
+import type { Run } from '../../../source/change/engine/run.ts';
+import { buildStages, stagesToConfirm } from '../../../source/change/engine/stages.ts';
 import { type ChangeKind, changeKinds } from '../../../source/change/procedures/index.ts';
 import { hostWords, parseChange } from '../../../source/cli/change/arguments.ts';
 import { resolveHosts } from '../../../source/cli/find/find-host.ts';
 import { parseArgv } from '../../../source/cli/program.ts';
+import { parseJournal } from '../../../source/journal/entry.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import type { TestConsole } from '../../support/change/change-console.ts';
+import { drive } from '../../support/change/change-driver.ts';
 import { changeExamples } from '../../support/change/change-examples.ts';
 import { statusAfter, wholeRange } from '../../support/change/change-journey.ts';
+import type { Site } from '../../support/change/change-site.ts';
 import { expectNoLock } from '../../support/change/change-state.ts';
-import { changeTest, run } from '../../support/change/change-test.ts';
+import { begin, changeTest } from '../../support/change/change-test.ts';
 
 // Every kind of change runs once over SSH, with the real scripts, even in a sample. The special cases are in ../full/.
 
@@ -32,6 +42,20 @@ const requestOf = async (
   return { kind, ...hosts, args: typed.args, reason: '' };
 };
 
+const countSteps = (run: Run) => stagesToConfirm(buildStages(run)).length;
+
+const readJournal = ({ folder }: Site) =>
+  globSync(`${folder}/anna/*.jsonl`).flatMap((file) => parseJournal(readFileSync(file, 'utf8')).entries);
+
+/** A line with `$` parses as shell, and runs only programs that a host has, with no placeholder or relative file. */
+const expectRealCommand = (line: string): void => {
+  expect(spawnSync('sh', ['-n', '-c', line]).status, line).toBe(0);
+  for (const command of line.replace(/ +#.*/, '').split(/; | && /))
+    expect(command).toMatch(
+      /^(?:(?:weave|systemctl|docker)(?: [a-z\d-][^ A-Z]*)+|(?:mv|ln -f)(?: \/\S+){2})$/,
+    );
+};
+
 it.each(changeKinds)('%s runs to its end, and leaves a healthy cluster', async (kind) => {
   const { words, demo, prepare, peersAfter, leaves } = changeExamples[kind];
   const site = await openSite({ peers: 2, ...demo });
@@ -39,7 +63,20 @@ it.each(changeKinds)('%s runs to its end, and leaves a healthy cluster', async (
   const anna = openConsole();
   const request = await requestOf(kind, words, anna);
 
-  expect(await run(anna, request, { expects: ['*'] })).toMatchObject({ how: 'finished' });
+  const change = await begin(anna, request);
+  let planned: Run | undefined;
+  const onReady = () => {
+    planned ??= withPlannedState(change.snapshot().run);
+  };
+  const { how, last } = await drive(change, { expects: ['*'], onReady });
+  expect(how).toBe('finished');
+  expect(countSteps(last.run), 'the steps that were asked, beside those announced').toBe(
+    countSteps(planned as Run),
+  );
+  const plan = planPage(last.run.procedure, planned?.context as CheckContext).map((line) => line.trim());
+  const sent = readJournal(site).flatMap((entry) => (entry.kind === 'intent' && entry.says) || []);
+  for (const line of [...sent, ...plan.flatMap((text) => /^\$ (.*)/.exec(text)?.[1] ?? [])])
+    expectRealCommand(line);
   await closeConsole(anna);
 
   const running = site.demo.stage.world.weavers().map(({ host }) => host.name);

@@ -27,11 +27,6 @@ import {
 } from '../host-lookup.ts';
 import { whyNotEditable } from '../membership/peer-lists.ts';
 
-// Checks for copying an environment file from one host (the source, `from`) to another (the target, `id`).
-// `facts.file` is a host's environment file with the list of peers (PEERS).
-// A check returns null to pass, or a message to block. A plan can run a `predictable` check in advance, on the
-// predicted result of earlier steps.
-
 /** A function that returns the file as a step writes it, or null if that is not known. */
 export type WrittenFileLookup = (context: CheckContext) => WrittenFile | null;
 
@@ -119,11 +114,17 @@ export const warnOfHiddenContent = (
 ): Check =>
   predictable(
     check('hidden', msg`All that comes from ${hostRef(from)} is shown`, (context) => {
-      const { hidden = [], runs: programSettings = [], named: unredactedText } = diff(context) ?? {};
+      const {
+        hiddenLines: hidden = [],
+        runs: programSettings = [],
+        named: unredactedText,
+      } = diff(context) ?? {};
       if (hidden.length + programSettings.length === 0) return null;
       const sentences: Message[] = [];
       if (hidden.length > 0)
-        sentences.push(msg`Copied from ${hostRef(from)} and not shown: ${hidden.join(', ')}.`);
+        sentences.push(
+          msg`The copy of ${hostRef(from)}'s files has ${hidden.join(' and ')}. What may be a secret is never shown, so read it on ${hostRef(from)}, and check that it suits every host.`,
+        );
       if (programSettings.length > 0)
         sentences.push(
           msg`These settings decide which programs run as root. Copied from ${hostRef(from)}: ${programSettings.join(', ')}.`,

@@ -21,6 +21,7 @@ import {
   mandatoryCheckOn,
   unreadResult,
   warn,
+  warnUnless,
   wrongChange,
 } from '../check.ts';
 import { acceptedAbsentPeers, lookUpHost, weavePeerName, withoutLeftOutHosts } from '../host-lookup.ts';
@@ -89,14 +90,15 @@ const hostShowsNoLife = (id: HostAddress): Check =>
 export const refusesSsh = (context: CheckContext, id: HostAddress): boolean =>
   lookUpHost(context, id).problem?.kind === 'refused';
 
-const onlyIfStopped = 'Accept only if you switched it off, or saw on its own screen that weave is stopped.';
+const SEEN_STOPPED = 'you switched it off, or saw on its own screen that weave is stopped';
 
 /** Checks that the supposedly dead host does not refuse SSH, which would suggest that it is switched on. */
 export const warnIfSshRefused = (id: HostAddress): Check =>
   checkOn([id], 'refused', msg`${hostRef(id)} does not refuse SSH`, (context) => {
     if (!refusesSsh(context, id)) return null;
-    return warn(
-      msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it. ${onlyIfStopped}`,
+    return warnUnless(
+      SEEN_STOPPED,
+      msg`${hostRef(id)} refuses SSH: the host is on, or a firewall refuses for it.`,
     );
   });
 
@@ -107,7 +109,10 @@ export const warnIfSshRefused = (id: HostAddress): Check =>
 export const warnIfTurnedOn = (id: HostAddress): Check =>
   checkOn([id], 'turned-on', msg`${hostRef(id)} was not turned on since the first check`, (context) => {
     if (refusesSsh(context, id) && !removalState.read(context.saved).refusedSsh?.includes(id))
-      return warn(msg`${hostRef(id)} refuses SSH now, so the host may have been turned on. ${onlyIfStopped}`);
+      return warnUnless(
+        SEEN_STOPPED,
+        msg`${hostRef(id)} refuses SSH now, so the host may have been turned on.`,
+      );
     return null;
   });
 
@@ -170,7 +175,7 @@ const othersAnswerOrAreDead = (id: HostAddress, others: readonly HostAddress[]):
       // To go on without a host in the middle of a change doesn't declare it dead.
       if (withoutLeftOutHosts(context, acceptedAbsentPeers(context)).includes(other)) return null;
       const risk = msg`If it is alive and cut off together with ${hostRef(id)}, both hand out the same addresses.`;
-      return warn(msg`${hostRef(other)} doesn't answer either. ${risk} Accept only if it is stopped.`);
+      return warnUnless('it is stopped', msg`${hostRef(other)} doesn't answer either. ${risk}`);
     }),
   );
 
@@ -185,9 +190,9 @@ export const noOtherOwnerMissing = (id: HostAddress, others: readonly HostAddres
     const dead = nameToRemove(context, id);
     const missing = findUnidentifiedOwners(context, others, id).filter(({ name }) => name !== dead);
     if (missing.length === 0) return null;
-    const advice = 'Accept only if weave is stopped there.';
-    return warn(
-      `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either. ${advice}`,
+    return warnUnless(
+      'weave is stopped there',
+      `${namesWithVerb(missing.map(formatPeerRef), 'owns', 'own')} addresses and can't be reached either.`,
     );
   });
 

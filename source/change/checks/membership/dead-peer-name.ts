@@ -21,6 +21,7 @@ import {
   onlyInPlan,
   unreadResult,
   warn,
+  warnUnless,
 } from '../check.ts';
 import { identitiesOf, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports } from '../reports.ts';
@@ -152,7 +153,7 @@ function warnOfWeakEvidence(context: CheckContext, id: HostAddress, found: DeadP
     evidence.source === 'nickname'
       ? 'no other machine of this cluster has had that name'
       : 'the host was not reinstalled or replaced since';
-  return warn(msg`${describeDeadPeerName(id, found) ?? ''} Accept if ${condition}.`);
+  return warnUnless(condition, describeDeadPeerName(id, found) ?? '');
 }
 
 /** Returns the warning for a choice that a record contradicts, which may be a slip of the finger; otherwise null. */
@@ -166,9 +167,7 @@ function warnOfOverruledRecord(context: CheckContext, id: HostAddress, found: De
     if (peer === null || peer.evidence.source === 'guess') continue;
     if (host === id && peer.name === found.ref.name) return null;
     const record = describeDeadPeerName(host, { kind: 'known', ref: peer, evidence: peer.evidence }) ?? '';
-    return warn(
-      msg`You chose ${formatPeerRef(found.ref)}, but ${record} Accept only if that is no longer true.`,
-    );
+    return warnUnless('that is no longer true', msg`You chose ${formatPeerRef(found.ref)}, but ${record}`);
   }
   return null;
 }

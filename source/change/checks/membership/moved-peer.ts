@@ -20,6 +20,7 @@ import {
   inconclusive,
   mandatory,
   warn,
+  warnUnless,
 } from '../check.ts';
 import { acceptedAbsentPeers, lookUpHost } from '../host-lookup.ts';
 import { hostsReachable } from '../hosts.ts';
@@ -82,10 +83,14 @@ const unknownNameIssue = (
   const { state } = lookUpHost(context, host);
   if (state && selfConnectionAddresses(state).map(hostPart).includes(from)) return null;
   const unreachableOwners = findUnreachableOwners(reports).filter(({ size }) => size > 0);
-  return warn(
-    unreachableOwners.length > 0
-      ? `The old address ${from} may belong to ${listNames(unreachableOwners.map(peerLabel))}, which can't be reached. Accept only if it was that of ${peerLabel(movedReport)}.`
-      : `No peer remembers who had the old address ${from}. Accept only if it was ${peerLabel(movedReport)}.`,
+  if (unreachableOwners.length === 0)
+    return warnUnless(
+      `it was ${peerLabel(movedReport)}`,
+      `No peer remembers who had the old address ${from}.`,
+    );
+  return warnUnless(
+    `it was that of ${peerLabel(movedReport)}`,
+    `The old address ${from} may belong to ${listNames(unreachableOwners.map(peerLabel))}, which can't be reached.`,
   );
 };
 

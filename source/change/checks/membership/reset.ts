@@ -18,6 +18,7 @@ import {
   inconclusive,
   mandatoryCheck,
   warn,
+  warnUnless,
   wrongChange,
 } from '../check.ts';
 import { isAddressOfHost, lookUpHost, weavePeerName } from '../host-lookup.ts';
@@ -192,7 +193,7 @@ const possibleOwnerIssue = (context: CheckContext, { id, others, member }: Reset
   const owners = findUnidentifiedOwners(context, others, id).map(peerLabel);
   const words = msg`${hostRef(id)} may be ${owners.join(' or ')}, which owns addresses.`;
   if (member) return inconclusive(msg`${words} Start weave there, and check again.`);
-  return warn(msg`${words} Accept only if it is not.`);
+  return warnUnless('it is not', words);
 };
 
 const warnOfRepairByReset = (id: HostAddress, facts: HostFacts): CheckIssue => {

@@ -15,7 +15,7 @@ import {
   mandatoryCheckOn,
   mergeIssues,
   unreadResult,
-  warn,
+  warnUnless,
 } from '../check.ts';
 import { checkHostFacts, lookUpHost, UNKNOWN_HOST } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
@@ -143,8 +143,9 @@ function earlierRmpeerIssue(
   const executor = mark.executor === null ? 'some peer' : hostRef(mark.executor);
   const problem = msg`${hostRef(id)} is marked as removed, and ${executor} may have run rmpeer for it`;
   if (isExecutorGone(context, others, mark))
-    return warn(
-      msg`${problem}. No other peer has heard of that, and ${executor} was removed as dead. Accept only if it stays off until it is reset.`,
+    return warnUnless(
+      'it stays off until it is reset',
+      msg`${problem}. No other peer has heard of that, and ${executor} was removed as dead.`,
     );
   const isExecutorDown = mark.executor !== null && lookUpHost(context, mark.executor).report === null;
   const advice = isExecutorDown

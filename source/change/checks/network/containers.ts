@@ -137,7 +137,7 @@ export const warnOfContainerOutage = (
       const { occupied } = describeContainers(context, ids);
       const resetHosts = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
       if (resetHosts.length > 0)
-        return msg`${loss}: ${names}. Those on ${listHosts(resetHosts)} won't get it back, so start them on another host first.`;
+        return msg`${loss}: ${names}. No container on ${listHosts(resetHosts)} gets it back, so start each on another host first.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const estimate = mayReboot ? 'at least' : 'about';
       const perHost = hostCount > 1 ? ' on each host' : '';
@@ -161,8 +161,8 @@ export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =
       const proxied = containers.filter(({ method }) => method === 'proxy').map(({ name }) => name);
       const proxyNote =
         proxied.length > 0
-          ? ` Containers of weave's proxy can't start again afterwards, even if you stop them now, and must be recreated: ${listSome(proxied)}.`
+          ? ` A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: ${listSome(proxied)}.`
           : '';
-      return msg`${loss}: ${names}. Start them on another host first.${proxyNote}`;
+      return msg`${loss}: ${names}. Start ${containers.length === 1 ? 'it' : 'them'} on another host first.${proxyNote}`;
     },
   );

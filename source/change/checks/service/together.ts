@@ -51,7 +51,7 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
           : msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
         const because =
           describeMove(context, id) ??
-          msg`${hostRef(id)} is away: ${whyNotRead(host)} ${consequence} ${advice}`;
+          msg`${hostRef(id)} doesn't answer: ${whyNotRead(host)} ${consequence} ${advice}`;
         return missingHosts([id], block(because));
       }),
     ]);

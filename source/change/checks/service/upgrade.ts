@@ -268,7 +268,7 @@ function versionStepObstacle(
   if (place === 'new' && isOlderVersion(version, running))
     return possibleObstacle(
       (on) => msg`Weave ${version} is older than ${running} on ${on}.`,
-      'Accept only if you want a downgrade.',
+      'That is a downgrade.',
     );
   return null;
 }

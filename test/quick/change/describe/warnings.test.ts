@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { hostRef, type Message, msg } from '../../../../source/base/text/message.ts';
 import type { CheckRecord } from '../../../../source/change/checks/check.ts';
+import { acceptedText, mergeIssues, warn, warnUnless } from '../../../../source/change/checks/check.ts';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { groupWarnings } from '../../../../source/change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../../../source/change/engine/evaluate-step.ts';
@@ -28,6 +29,8 @@ const accept = (change: PlayedChange, height?: number) => {
   for (const { check } of panelOf(change, height).accepts ?? []) change.send({ kind: 'acknowledged', check });
 };
 
+const HIDDEN = `The copy of h1's files has WEAVE_PASSWORD="(hidden)". What may be a secret is never shown, so read it on h1, and check that it suits every host.`;
+
 const planWithPassword = () => {
   const plan = playChange(sync, { stage: giveSource(addStage(), 'WEAVE_PASSWORD=one'), plan: true });
   plan.toQuestion();
@@ -49,10 +52,7 @@ describe('the plan of a sync that copies a password', () => {
     const plan = planWithPassword();
     const warnings = panelOf(plan).lines.filter(({ text }) => text.startsWith('▲'));
     expect(warnings.map(({ text }) => text)).toEqual(
-      expect.arrayContaining([
-        expect.stringContaining('The running peers do not encrypt'),
-        '▲ Copied from h1 and not shown: WEAVE_PASSWORD.',
-      ]),
+      expect.arrayContaining([expect.stringContaining('The running peers do not encrypt'), `▲ ${HIDDEN}`]),
     );
     accept(plan);
     expect(panelOf(plan).kind).toBe('plan');
@@ -62,17 +62,13 @@ describe('the plan of a sync that copies a password', () => {
     const plan = planWithPassword();
     expect(panelOf(plan, 12).title).toMatch(/^1 of \d warnings$/);
     accept(plan, 12);
-    expect(panelOf(plan).lines.map(({ text }) => text)).toContain(
-      '▲ Copied from h1 and not shown: WEAVE_PASSWORD.',
-    );
+    expect(panelOf(plan).lines.map(({ text }) => text)).toContain(`▲ ${HIDDEN}`);
   });
 
   it('leaves no warning to the steps, so that one answer covers all hosts, and all is on record', () => {
     const change = startedFrom(planWithPassword());
     expect(panelOf(change).lines[0]?.text).toBe('Copy the config file to 4 hosts?');
-    expect(loggedAcceptances(change.snapshot().log)).toContain(
-      'Copied from h1 and not shown: WEAVE_PASSWORD.',
-    );
+    expect(loggedAcceptances(change.snapshot().log)).toContain(HIDDEN);
   });
 
   it('warns again in the step if the hidden bytes have changed since', () => {
@@ -116,4 +112,12 @@ describe('results are one warning', () => {
     expect(groups.map(({ alsoOf }) => alsoOf)).toEqual(others);
     expect(groups.flatMap(({ results }) => results)).toHaveLength(sentences.length);
   });
+});
+
+it('logs the condition on which a warning was accepted, also beside another warning', () => {
+  const warning = mergeIssues([warnUnless('it is off', 'h6 refuses SSH.'), warn('h5 is slow.')]);
+  expect(warning?.because).toBe('h6 refuses SSH. Accept only if it is off. h5 is slow.');
+  expect(warning && acceptedText(warning)).toBe(
+    'h6 refuses SSH. Accepted on the condition that it is off. h5 is slow.',
+  );
 });

@@ -66,7 +66,7 @@ describe('a host that dies during a change', () => {
     expect(recordOf(change)).toMatchObject({
       result: 'done',
       accepted: ['h2 does not answer. A person decided to go on without it.'],
-      remaining: [expect.stringMatching(/^h2 is away\. When it is back, remove h3 from PEERS there/)],
+      remaining: [expect.stringMatching(/^When h2 is back, remove h3 from PEERS there/)],
     });
     expect(nextOf(change)).toBe("h2 doesn't answer. If h2 is dead for good: weave-console remove-dead h2.");
   });

@@ -546,6 +546,7 @@ describe('the confirmation of a group', () => {
       lines: [text()[0] ?? ''],
       whole: new Secret(text()[1] ?? ''),
       hidden: [],
+      hiddenLines: [],
       runs: [],
       peerLists: [],
       managedBy: null,

@@ -12,6 +12,7 @@ import { knownFact } from '../../../../source/host/probe-fields.ts';
 import type { UpgradeFacts } from '../../../../source/host/upgrade-facts.ts';
 import { startFacts } from '../../../support/cluster/host-facts.ts';
 import { host, notInspected, spareOf } from '../../../support/cluster/world.ts';
+import { textOf } from '../../../support/plans/messages.ts';
 import { changeOf, five, issues, worldAt } from '../../../support/plans/steps.ts';
 
 const release = (version: string, digit: string) => ({
@@ -59,8 +60,10 @@ const contextOf = ({ h6, start, h1 }: Site) => {
   });
 };
 
-const script = (from: string) => `ssh ${host(from)} cat weave >weave`;
-const copy = (from: string) => `ssh ${host(from)} docker save | docker load`;
+const script = (from: string) =>
+  expect.stringMatching(`^The console copies the weave script of ${host(from)} to /`);
+const copy = (from: string) =>
+  expect.stringMatching(`^The console pipes docker save on ${host(from)} into docker load, for weaveworks/`);
 const pull = (owner = 'weaveworks') =>
   `docker pull ${owner}/weave:2.8.1; docker pull ${owner}/weaveexec:2.8.1; docker pull ${owner}/weavedb:latest`;
 
@@ -96,9 +99,11 @@ it.each<[string, Site, readonly string[]]>([
 ])('installs what is missing: %s', (_, site, expected) => {
   const context = contextOf(site);
   const steps = add.steps(plannedState(add, context)).filter(({ group }) => group?.id === 'install');
-  expect(steps.flatMap((one) => stepCommands(one, context)).map(({ command }) => command.says)).toEqual(
-    expected,
-  );
+  expect(
+    steps
+      .flatMap((one) => stepCommands(one, context))
+      .map(({ command }) => command.says ?? textOf(command.does)),
+  ).toEqual(expected);
 });
 
 const disk = { folder: '/var/lib/docker', freeKib: 100_000 };
