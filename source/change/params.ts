@@ -9,7 +9,7 @@ import type { Command } from '../remote/command.ts';
 import type { ProbeOptions } from '../remote/read-host.ts';
 import type { SavedState } from './saved-state.ts';
 
-// How a maintenance procedure declares the parameters of its changes. They pass through three forms:
+// How a procedure declares the parameters of its changes. They pass through three forms:
 //
 //   Arguments (as typed) --resolve--> StoredParams --restore--> Params (the procedure's own type)
 //

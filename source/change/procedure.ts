@@ -9,8 +9,9 @@ import type { ArgumentSpec, Arguments, ParamsSpec, Prompt } from './params.ts';
 import type { SavedState } from './saved-state.ts';
 import type { Step } from './steps/step.ts';
 
-// A procedure is one kind of change to a cluster, such as adding a peer. A `ProcedureSpec` declares it. Its `build`
-// turns hosts and parameters into a `Checklist` of steps, which `buildProcedure` completes to a `Procedure`.
+// A `ProcedureSpec` declares a kind of change. Its `build` turns hosts and parameters into a `Checklist` of steps,
+// which
+// `buildProcedure` completes to a `Procedure`.
 
 /** The hosts, parameters and run id from which a procedure builds its steps. */
 export type ProcedureInput<Params = unknown> = {

@@ -71,7 +71,7 @@ export function buildView(
   const groups = findConnectedGroups(directory.ids, linksOfPeers, stoppedHosts(members));
   const faults = ownLinkFaults(linksOfPeers, classified);
 
-  // The container addresses: whether the peers agree on the ring, weave's table of which peer owns which addresses.
+  // The container addresses: whether the peers agree on the ring.
   const space = readAddressSpace(reports);
   const clusters = separateClusters(space.rings, groups, faults);
   const isSplit = isSeededApart(clusters, faults);

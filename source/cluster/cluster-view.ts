@@ -18,7 +18,7 @@ import type { UnconfiguredPeers } from './rules/peer-list-rules.ts';
 import type { RuleResult } from './rules/rule.ts';
 import type { TrafficTest } from './traffic/traffic-test.ts';
 
-/** A maintenance procedure in progress, such as adding a peer, whether this console runs it or another one. */
+/** A change in progress, whether this console runs it or another one. */
 export type RunningChange = {
   /** The id of its procedure, such as `add-peer`. */
   readonly kind: string;
@@ -147,7 +147,7 @@ export type ClusterView = {
   /** The reports of the members that answer. */
   readonly reports: readonly HostReport[];
   readonly quorum: { readonly ipam: IpamConsensus; readonly mesh: MeshMajority };
-  /** The IP range, and the peers' versions of the ring: weave's table of which peer owns which addresses. */
+  /** The IP range, and the peers' versions of the ring. */
   readonly space: AddressSpace;
   /** The versions of the ring, grouped so that those that can never merge are apart. Normally there is one group. */
   readonly clusters: readonly (readonly RingVersion[])[];
@@ -162,7 +162,7 @@ export type ClusterView = {
   readonly isFresh: boolean;
   /** Groups of hosts in the config that lead to the same machine. */
   readonly duplicates: readonly (readonly HostAddress[])[];
-  /** The peers that PEERS (each host's list of peers) names, but the config of this console lacks. */
+  /** The peers that PEERS names, but the config of this console lacks. */
   readonly missingInConfig: UnconfiguredPeers;
   /** Hosts of the config that are not members. */
   readonly outside: readonly HostState[];

@@ -81,8 +81,8 @@ function countLinks(
 }
 
 /**
- * Returns the ring (weave's table of which peer owns which addresses) that most peers hold.
- * If the peers form separate clusters, it returns the ring of the peer's own cluster.
+ * Returns the ring that most peers hold. If the peers form separate clusters, it returns the ring of the peer's own
+ * cluster.
  */
 function ringForPeer(
   id: HostAddress,

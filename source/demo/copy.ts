@@ -61,7 +61,7 @@ const addCopy = (stage: Stage, original: HostBlueprint, searchPath: string): Mac
 export const addCopies = (stage: Stage, blueprint: Blueprint, searchPath: string): Copies =>
   new Map(blueprint.map((original) => [addCopy(stage, original, searchPath), original]));
 
-/** Builds the simulated ring, weave's table of who owns which addresses, from the one that a real peer reported. */
+/** Builds the simulated ring from the one that a real peer reported. */
 const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
   const nicknames = new Map(ring.map(({ owner, nickname }) => [owner, nickname]));
   return {

@@ -84,7 +84,7 @@ export class Stage {
     return [ids.slice(0, first), ids.slice(first)];
   }
 
-  /** Writes PEERS, the peers that weave is launched with, to the environment file. */
+  /** Writes PEERS to the environment file. */
   writeList(machine: Machine, addresses: readonly string[] = this.addresses): void {
     machine.files.write(hostPaths.environmentFile, `PEERS="${addresses.join(' ')}"\nCHECKPOINT_DISABLE=1\n`);
   }

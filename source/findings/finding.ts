@@ -38,9 +38,8 @@ import { currentHost, type Host, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { unitName } from '../remote/unit.ts';
 
-// A finding is a problem that the console reports. A change is a maintenance procedure, such as restarting a peer.
-// This file has the types and helpers that the `report…` functions share. These read a view: all that is known
-// of the cluster at one moment. For each host it has weave's own status report, and a reading of the host's facts.
+// This file has the types and helpers that the `report…` functions share. These read a view: all that is known of the
+// cluster at one moment. For each host it has weave's own status report, and a reading of the host's facts.
 
 /** The changes that can fix a finding, as `status --json` calls them. */
 export const fixKinds = [
@@ -109,8 +108,8 @@ export type RawFinding<Id extends string = string> = {
 export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
 /**
- * Whether weave on this host made a cluster of its own. Its ring, weave's table of who owns which addresses, then has
- * no owner in common with the `rings` of the members.
+ * Whether weave on this host made a cluster of its own. Its ring then has no owner in common with the `rings` of the
+ * members.
  */
 const hasSeparateRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
   if (poll?.kind !== 'report') return false;

@@ -43,8 +43,8 @@ import {
   traitsOf,
 } from './table.ts';
 
-// Collects the findings of a view (all that is known of a cluster at one moment), and sums them up in a headline.
-// A finder is a function that looks for one kind of problem. A change is a maintenance procedure, such as a restart.
+// Collects the findings of a view (all that is known of a cluster at one moment), and sums them up in a headline. A
+// finder is a function that looks for one kind of problem.
 
 /** A problem of the cluster as the user sees it: what is wrong, why, and what to do. */
 export type Finding = Omit<RawFinding<FindingId>, 'subject' | 'culprits' | 'title' | 'because'> & {

@@ -22,7 +22,7 @@ import { describeMissingLinks } from './network/broken-links.ts';
 import { type FindingId, traitsOf } from './table.ts';
 
 // Other files report problems (findings) whose cause is known. This one makes sure that no peer that isn't ready goes
-// unmentioned. `context.changing` has the hosts on which a change, a maintenance procedure, is running.
+// unmentioned. `context.changing` has the hosts on which a change is running.
 
 type Found = RawFinding<FindingId>;
 

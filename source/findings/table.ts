@@ -52,7 +52,7 @@ export type Suppressor =
   | 'critical'
   /** Its peers are unreachable. */
   | 'down'
-  /** A running change (a maintenance procedure) works on its peers. */
+  /** A running change works on its peers. */
   | 'change'
   /** A running change adds, removes or resets its peers. */
   | 'member-change'

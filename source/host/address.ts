@@ -1,7 +1,5 @@
 import { formatHostPort, type HostConfig, type HostPort } from './inventory.ts';
 
-// Parses and compares addresses. PEERS is weave's list of peers: each entry is a name or an IP, with an optional port.
-
 /** The port on which weave peers connect to each other, unless another is set. */
 export const DEFAULT_PORT = 6783;
 

@@ -2,9 +2,8 @@ import { clean } from '../base/text/clean.ts';
 import { isIpv4 } from './address.ts';
 import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
-// Parses what the probe, a shell script run on each host, prints about the path of the containers' packets. They go
-// over a bridge to weave's router, which sends them on in the kernel (fast datapath), or falls back to doing it in its
-// own process (sleeve). A snapshot is saved output of the probe, possibly of an earlier release.
+// Parses what the probe prints about the path of the containers' packets. They go over a bridge to weave's router,
+// which sends them on in the kernel (fast datapath), or falls back to doing it in its own process (sleeve).
 
 /** The Linux bridge `weave`, to which the containers of a host are linked. */
 type Bridge = { readonly state: 'up' | 'down'; readonly mtu: number } | { readonly state: 'missing' };

@@ -9,8 +9,8 @@ import {
   type UnattachedContainer,
 } from './unattached-containers.ts';
 
-// Parses what the probe, a shell script run on each host, prints about containers. It reads more for a change (a
-// maintenance procedure) than for monitoring. A container's link is the veth pair that joins it to weave's bridge.
+// Parses what the probe prints about containers. It reads more for a change than for monitoring. A container's link is
+// the veth pair that joins it to weave's bridge.
 
 /** The ways onto the weave network: weave's Docker API proxy, `weave attach`, or weave's Docker network plugin. */
 export const attachMethods = ['proxy', 'attach', 'plugin'] as const;

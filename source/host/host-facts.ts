@@ -8,8 +8,7 @@ import type { Known } from './probe-fields.ts';
 import type { Tombstone } from './tombstone.ts';
 import type { UpgradeFacts } from './upgrade-facts.ts';
 
-// The types of what the probe, a shell script run over SSH, reports about a host. It reads more for a "change" (a
-// maintenance procedure, such as adding a peer) than for monitoring. A snapshot is a saved reading of a cluster.
+// The types of what the probe reports about a host. It reads more for a change than for monitoring.
 
 /** The state of weave's systemd unit, from `systemctl show`. */
 export type UnitFacts = {

@@ -7,7 +7,7 @@ import type { HostAddress, HostConfig, Route } from './inventory.ts';
 import type { Slowness } from './slowness.ts';
 
 // The console learns about a host in two ways, both over SSH. A poll asks weave for its status report. A reading runs
-// the probe, a shell script that collects facts about the host. A snapshot is a saved copy of both for a cluster.
+// the probe.
 
 /**
  * How a report was read: from weave's status port through the SSH connection, or by `curl` on the host. `weave-report`

@@ -2,7 +2,7 @@ import type { Millis } from '../base/time.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
 
 // The config of a cluster as this program uses it: the hosts, how SSH reaches them, and where weave's files are.
-// PEERS is the list of peers in those files. A host of the config that PEERS doesn't list is a spare.
+// A host of the config that PEERS doesn't list is a spare.
 
 /**
  * Identifies a host: its `address` in the config, or the word that named it. `listEntryFor` finds its entry in PEERS.

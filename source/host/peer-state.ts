@@ -8,7 +8,7 @@ import type { HostAddress } from './inventory.ts';
 import { pendingSettings } from './startup/pending-settings.ts';
 
 // Derives the state of a peer from two sources, which are fetched over SSH at different times. A poll asks weave's
-// status port for its report. A reading runs the probe, a script that looks at weave's systemd unit and container.
+// status port for its report. A reading runs the probe.
 
 /** The states of a peer, as `status --json` prints them. `describePeer` has the words for the screen. */
 export const peerStates = [

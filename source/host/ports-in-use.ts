@@ -3,7 +3,7 @@ import { readDeviceAddresses } from './own-addresses.ts';
 import type { ProbeFields } from './probe-fields.ts';
 
 // Parses which ports and network interfaces (links) a host uses, so that a conflict is seen before weave starts. The
-// probe, a shell script run on the host, prints sockets in the hex notation of /proc/net/tcp:
+// probe prints sockets in the hex notation of /proc/net/tcp:
 //
 //   = port-in-use tcp 1A7F 00000000      6783/tcp on all addresses
 //   = single-stack 6783/tcp              the IPv6 socket of this port takes no IPv4

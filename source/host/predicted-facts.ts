@@ -9,8 +9,8 @@ import { environmentFiles } from './startup/effective-unit.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
 import { launchVariable } from './startup/startup.ts';
 
-// Predicts what a host's facts (its systemd unit, environment files and so on) will be after a maintenance procedure,
-// so that the procedure's checks can judge the result before anything is written.
+// Predicts what a host's facts will be after a change, so that its checks can judge the result before anything is
+// written.
 // The input must have the `content` of the files, which is read only for a procedure, not by routine monitoring.
 // The results have secrets in plain text, so only checks may read them.
 

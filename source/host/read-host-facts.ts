@@ -28,9 +28,8 @@ import type { Tombstone } from './tombstone.ts';
 import { readTombstone } from './tombstone.ts';
 import { readUpgradeFacts } from './upgrade-facts.ts';
 
-// Parses the output of the probe, a shell script that runs on each host and prints `= FIELD VALUE` lines.
-// `clean(text, n)` makes a text from the host safe to print, and cuts it to n characters.
-// A snapshot is saved output of the probe, which may be from an earlier release of this program.
+// Parses the output of the probe, which prints `= FIELD VALUE` lines. `clean(text, n)` makes a text from the host safe
+// to print, and cuts it to n characters.
 
 /** The facts of a host, or why the output has none. `began` is true if the probe ran, but its output was cut off. */
 export type ReadHostFacts =

@@ -2,7 +2,7 @@ import type { Millis } from '../base/time.ts';
 import type { HostConfig } from './inventory.ts';
 
 // An overloaded host needs longer time limits, or it would seem broken. This file measures by which factor, from the
-// first output of the probe, the shell script that collects a host's facts.
+// first output of the probe.
 
 /** How slow a host was seen to be. A host that is quick has no such value. */
 export type Slowness = {

@@ -2,7 +2,7 @@ import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import type { ProbeFields } from './probe-fields.ts';
 
-// Parses what the probe, a shell script run on each host, prints about containers that are not on the weave network:
+// Parses what the probe prints about containers that are not on the weave network:
 //
 //   = unattached-container 0123456789ab db created        id, name, state
 //   = failed-container 0123456789ab always "no network"   id, restart policy, and maybe Docker's error as JSON

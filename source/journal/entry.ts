@@ -3,7 +3,7 @@ import { tryParseJson } from '../base/text/json.ts';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
 
-// The format of the journal: the log that this machine keeps of a change (a maintenance procedure), with one JSON entry
+// The format of the journal: the log that this machine keeps of a change, with one JSON entry
 // on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
 
 /** The id of a step. */

@@ -22,8 +22,6 @@ import {
 } from './state.ts';
 import { areEnoughVoters, countShortage, decideLock } from './votes.ts';
 
-// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
-// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
 //
 // This file moves an attempt to take the lock through its phases (start at `advance`, at the end):
 //   asking   read the lock on every peer, and decide whether it may be taken and how many voters we `need`

@@ -8,8 +8,7 @@ import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
 import { explainShellError } from '../remote/shell-errors.ts';
 import { type LockRecord, type ParsedRecord, parseLockRecord } from './record.ts';
 
-// Parses the output of the shell scripts that keep the cluster's lock on a peer. There the lock has two parts: a lease,
-// which lasts only while a console sends heartbeats, and a record, a file that describes the change in progress.
+// Parses the output of the shell scripts that keep the cluster's lock on a peer.
 
 /**
  * The lease of a peer. `beatAge`: seconds since the last heartbeat of any session, by the peer's own clock; null if

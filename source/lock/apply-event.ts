@@ -13,10 +13,9 @@ import {
 } from './state.ts';
 import { findUnfinishedChange } from './unfinished.ts';
 
-// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
-// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
-// This file notes each answer of a peer in our state of that voter. A record is written by compare-and-swap, and the
-// voter's `expected` is what the swap must find. Setting it to null makes a holder read the peer before it writes.
+// This file notes each answer of a peer in our state
+// of that voter. A record is written by compare-and-swap, and the voter's `expected` is what the swap must find.
+// Setting it to null makes a holder read the peer before it writes.
 
 /** Returns what our next compare-and-swap must find on this peer; null if we must not write there. */
 const expectedRecord = (state: LockState, seen: PeerLock): ExpectedRecord | null => {

@@ -17,10 +17,9 @@ import {
 } from './state.ts';
 import { mergeVoters } from './votes.ts';
 
-// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
-// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
-// This file is the entry to the state machine that takes and holds the lock (start at `lockTransition`, at the end). It
-// does no I/O: each function returns the next state and the effects to run, so `[state, []]` means nothing to do.
+// This file is the entry to the state machine that
+// takes and holds the lock (start at `lockTransition`, at the end). It does no I/O: each function returns the next
+// state and the effects to run, so `[state, []]` means nothing to do.
 
 const NEW_VOTER: Voter = {
   peerLock: null,

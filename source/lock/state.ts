@@ -5,10 +5,9 @@ import type { LeaseLine, PeerLock, SwapResult } from './answers.ts';
 import { type LockRecord, type LockStep, leaseToken } from './record.ts';
 import type { DecisionOptions, LockDecision, PeerLocks } from './votes.ts';
 
-// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
-// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
-// This file has the types of the state machine that takes and holds the lock, and its elementary updates.
-// Each lease has its own channel to a script on the peer, which answers the numbered heartbeats (`beat`).
+// This file has the types of the state machine that
+// takes and holds the lock, and its elementary updates. Each lease has its own channel to a script on the peer, which
+// answers the numbered heartbeats (`beat`).
 
 /** The timeouts and intervals of the lock. */
 export type LockTiming = {

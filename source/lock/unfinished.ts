@@ -4,9 +4,9 @@ import { formatStepPosition, type LockRecord, stepPosition } from './record.ts';
 import { isOwnRecord, type LockState } from './state.ts';
 import { isConsented, isObsolete, type PeerLocks } from './votes.ts';
 
-// The cluster lock is normally taken on a majority of the peers. Each keeps a lease, which is busy while a console
-// holds it, and a record of the change. If the operator agreed to go on without a majority (`options.survivors`), a
-// peer that was down may come back with the record of a change that somebody else left unfinished.
+// The cluster lock is normally taken on a majority of the peers. If the operator agreed to go on without a majority
+// (`options.survivors`), a peer that was down may come back with the record of a change that somebody else left
+// unfinished.
 
 /** Returns the last known lock of each peer, with our own record where we wrote it since. */
 const currentPeerLocks = ({ voters, record }: LockState): PeerLocks => {

@@ -5,9 +5,8 @@ import type { ExpectedRecord } from '../remote/lock/swap.ts';
 import type { PeerLock, RecordSeen } from './answers.ts';
 import { type LockRecord, type LockStep, mayHaveChanged } from './record.ts';
 
-// The cluster's lock is held on a majority of its peers, the voters. On each it has two parts: a lease, which lasts
-// only while a console sends heartbeats, and a record, a file that describes the change and outlives the console.
-// A record without a lease is left behind. Taking it over needs a person's consent, and raises the record's epoch.
+// A record without a lease is left behind. Taking it
+// over needs a person's consent, and raises the record's epoch.
 //
 // `decideLock` tells from the voters' answers whether we may take the lock. The `members` are the voters that are in
 // the cluster already, so not a host that is being added. If no majority is alive, a person may consent to go on with

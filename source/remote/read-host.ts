@@ -25,8 +25,8 @@ import { scripts } from './scripts.ts';
 import { needsOfNewUnit } from './unit.ts';
 import { isWeaveAddress } from './weave.ts';
 
-// Builds the command for the probe, `scripts/probe.sh`. Monitoring runs it all the time. A change (a maintenance
-// procedure, such as adding a peer) runs it with `ProbeOptions`, to read more.
+// Builds the command for the probe, `scripts/probe.sh`. Monitoring runs it all the time. A change runs it with
+// `ProbeOptions`, to read more.
 
 /** The extra facts that a change wants of a host, beyond those that polling reads. */
 export type ProbeOptions = {

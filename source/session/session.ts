@@ -21,7 +21,6 @@ import { startViewTimer } from './view/view-timer.ts';
 
 // Answers flow one way: `polling` fetches them, `hosts` keeps the latest of each host, `timer` decides when to
 // `rebuild` the view of the cluster from them, and `store` publishes it to the screens.
-// A poll fetches weave's report, and a reading collects a host's facts by script. A change is a maintenance procedure.
 
 /** The dependencies of a session: the hosts, a way to poll each of them, and a clock. */
 export type SessionParts = PollingParts & {

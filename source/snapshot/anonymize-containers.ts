@@ -3,8 +3,8 @@ import { NOT_TESTED, type TrafficTest } from '../cluster/traffic/traffic-test.ts
 import { rangesOverlap } from '../host/address.ts';
 import type { Alias } from './pseudonyms.ts';
 
-// Anonymises the container, firewall and traffic data of a snapshot. Most of it is from the probe, the script that
-// reads a host, whose lines have a field name and words. An `Alias` maps a word to its replacement.
+// Anonymises the container, firewall and traffic data of a snapshot. Most of it is from the probe, whose lines have a
+// field name and words. An `Alias` maps a word to its replacement.
 
 /** The chains of iptables, Docker and weave, which say nothing about a site. */
 const USUAL_CHAIN =

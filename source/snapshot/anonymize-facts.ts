@@ -4,8 +4,8 @@ import { mayHoldPassword, parseLaunchArguments } from '../weave/launch-arguments
 import type { createContainerAnonymizer } from './anonymize-containers.ts';
 import type { Alias } from './pseudonyms.ts';
 
-// Anonymises the output of the probe, the script that reads a host. Each of its lines has a field and a text.
-// `ranges` are weave's own address ranges, which stay. `alias` returns the stable pseudonym of a word.
+// Anonymises the output of the probe. Each of its lines has a field and a text. `ranges` are weave's own address
+// ranges, which stay. `alias` returns the stable pseudonym of a word.
 
 /**
  * The fields of the probe that identify nobody, and are kept as they are.

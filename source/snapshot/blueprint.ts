@@ -36,7 +36,7 @@ export type HostBlueprint = {
   readonly docker: Docker | null;
   readonly startup: StartupBlueprint;
   readonly unit: { readonly isEnabled: boolean; readonly isActive: boolean } | null;
-  /** The text of its file of tombstones, which record the peers that were removed as dead. */
+  /** The text of its file of tombstones. */
   readonly marks: string;
   /** The weave that runs or ran there. The files may have changed since its start. */
   readonly weave: {
@@ -68,7 +68,7 @@ export type HostBlueprint = {
 /** The description from which a copy of a cluster is simulated for a rehearsal. */
 export type Blueprint = readonly HostBlueprint[];
 
-/** Formats a tombstone, the record of a peer that was removed as dead, as a line of its file. */
+/** Formats a tombstone as a line of its file. */
 const tombstoneLine = ({ name, address, nickname, at, run, executor, begun }: Tombstone): string => {
   const words = [name, address, nickname, String((at ?? 0) / 1000), run];
   if (executor !== null) words.push(executor, begun ? 'begun' : 'marked');

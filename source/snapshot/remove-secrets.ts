@@ -9,7 +9,7 @@ import { rewriteFacts } from './answers.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
 
 // A snapshot is a file with the saved answers of a cluster's hosts, made to be opened elsewhere. This file removes the
-// secrets from it. A host's `facts` are the output of the probe, the script that reads the host: lines `= FIELD TEXT`.
+// secrets from it. A host's `facts` are the output of the probe: lines `= FIELD TEXT`.
 
 const DIGEST = /\b[0-9a-f]{64}\b/g;
 /** Matches the checksum in `HIDDEN_NAME_123`, which a host sends in place of a name that may be secret. */

@@ -10,7 +10,7 @@ export type TimeLimits = ReturnType<typeof createTimeLimits>;
 
 /**
  * Creates the time limits of a host. A slow host gets a `factor` by which its timeouts are multiplied. Each run of the
- * probe, the script that reads a host, measures the factor. Until the first run, the login decides: 4 s gives 4.
+ * probe measures the factor. Until the first run, the login decides: 4 s gives 4.
  */
 export const createTimeLimits = (peer: HostConfig, clock: Clock) => {
   let measured: { readonly at: Millis; readonly slowness: Slowness | undefined } | null = null;

@@ -109,7 +109,7 @@ export type KnownPeer = PeerRef & {
   readonly links: readonly GossipLink[] | null;
 };
 
-/** An entry of the ring, weave's table of address ownership: a range of addresses and the peer that owns it. */
+/** An entry of the ring: a range of addresses and the peer that owns it. */
 export type RingEntry = {
   /** The first address of the range. */
   readonly token: string;
@@ -234,10 +234,7 @@ export const countOwnedAddresses = (report: PeerReport, name?: PeerName): number
     .filter(({ owner }) => name === undefined || owner === name)
     .reduce((sum, { size }) => sum + size, 0);
 
-/**
- * Whether the reporting peer has a ring, weave's table of address ownership.
- * A peer gets one by prime, or when it joins.
- */
+/** Whether the reporting peer has a ring. A peer gets one by prime, or when it joins. */
 export const hasRing = (report: PeerReport): boolean => ringEntries(report).length > 0;
 
 // These two are cached, because checks use them for every pair of peers.

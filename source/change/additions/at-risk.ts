@@ -5,8 +5,8 @@ import { commandOf, type Step, stepHosts } from '../steps/step.ts';
 import { type Additions, countAdditions, findAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
 import { keptOnHost } from './saved-additions.ts';
 
-// Finds which additions (DNS names of `weave dns-add`, addresses of `weave expose`) the steps of a change would lose.
-// A restart of weave loses the names, and a reboot or reset the addresses, too.
+// Finds which additions the steps of a change would lose. A restart of weave loses the names, and a reboot or reset the
+// addresses, too.
 
 /** Whether the step stops or restarts weave. */
 export function stopsWeave(step: Step): boolean {

@@ -9,9 +9,8 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
 import { type AddedName, type Additions, countAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
 
-// A host's "additions" are its names from `weave dns-add` and its addresses from `weave expose`. A restart can lose
-// them, so a change saves them first: all in a file on the host, and as many as fit in the record of the cluster's lock.
-// Earlier releases know only the record, which also serves while the host is away.
+// A change saves a host's additions before weave stops: all in a file on the host, and as many as fit in the record of
+// the cluster's lock. Earlier releases know only the record, which also serves while the host is away.
 
 /** What a change saves about the additions of each host. */
 export const additionsState = defineState({

@@ -26,9 +26,7 @@ import {
   unreadResult,
 } from './check.ts';
 
-// Checks know a host from two sources. Its "report" is the status that weave itself gives, which is polled all the
-// time. Its "facts" (files, unit, container) come from a "reading" of the host over SSH.
-// PEERS is the list of hosts that weave is started with. An entry is a name or an IP address, and may have a port.
+// Checks know a host from two sources: its facts, and weave's report.
 
 /** Stands for a host that is not chosen or not known. `lookUpHost` finds neither a report nor facts for it. */
 export const UNKNOWN_HOST: HostAddress = '';

@@ -17,9 +17,6 @@ import {
 } from './check.ts';
 import { findSilentPeers, lookUpHost, presentPeers, readableHosts, toRuleContext } from './host-lookup.ts';
 
-// Helpers for checks of "reports". A report is the status that weave on a host gives of itself, and is polled all the
-// time. A peer "answers" if there is a recent one.
-
 /**
  * Returns an issue if weave doesn't answer on the host. `toResult` decides how severe it is, and `suffix` ends its
  * text. The result is null if weave answers, and unknown if it was not polled recently.

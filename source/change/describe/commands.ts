@@ -20,7 +20,7 @@ import {
 
 // Builds the page on which the operator sees exactly what a change sends to the hosts. A command is a shell script
 // (SCRIPT) with arguments. `fence` wraps it in a second script (LOCK_CHECK), which runs it only while we hold the
-// cluster's lock. A "stage" is the steps that are confirmed as one, and `run.at` is the index of the current step.
+// cluster's lock. `run.at` is the index of the current step.
 
 /** A part of the page that shows what is sent. */
 type Section<Line = DraftLine> = { readonly title: string; readonly lines: readonly Line[] };

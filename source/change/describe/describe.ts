@@ -19,7 +19,7 @@ import { questionPanel } from './question.ts';
 import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
-// of its current step, and a "stage" is one or more steps that the operator confirms as one.
+// of its current step.
 
 /** Says what is being checked before a step. */
 function checkingText(run: Run, step: Step) {

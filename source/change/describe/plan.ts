@@ -20,8 +20,7 @@ import { describeOutage, isIrreversible } from './risks.ts';
 import { fullTitle, renderForRun, runNames } from './titles.ts';
 import { groupWarnings } from './warnings.ts';
 
-// Shows the plan of a change, as a panel on the screen or as the output of `plan`. A "stage" is one or more steps
-// that the operator sees and confirms as one. A "turn" is the stage of one peer in a change that goes peer by peer.
+// Shows the plan of a change, as a panel on the screen or as the output of `plan`.
 
 /** The room for a title and its summary together, in a terminal of 80 columns. */
 const MAX_ROW_TEXT_WIDTH = 64;

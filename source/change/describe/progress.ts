@@ -28,8 +28,7 @@ import {
 import { hostName } from './titles.ts';
 
 // The panels of a step that has begun: its command is running, its result is being verified, its result is unknown, or
-// it has failed. A "stage" is the steps that the operator confirmed as one. `run.at` is the index of the current step,
-// and `step.on` is its host, or null if it has no single one.
+// it has failed. `run.at` is the index of the current step, and `step.on` is its host, or null if it has no single one.
 
 const onHost = (run: Run, { on }: Step): string => (on === null ? '' : ` on ${hostName(run, on)}`);
 

@@ -13,8 +13,8 @@ import { currentStep } from '../engine/run-update.ts';
 import { buildStages, currentStage } from '../engine/stages.ts';
 import { changeState, removalState } from '../saved-state.ts';
 
-// Builds the titles and host names in the texts about a change, a maintenance procedure such as adding a peer.
-// A `Run` is the state of one change. Screens show a host by its label, a shortened form of its full name.
+// Builds the titles and host names in the texts about a change. A `Run` is the state of one change. Screens show a host
+// by its label, a shortened form of its full name.
 
 /**
  * Returns the full name of a host of a change, or its address if no name is known. A host that is not a peer yet

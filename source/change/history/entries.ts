@@ -62,10 +62,7 @@ const remainingProblems = (run: Run) => {
   return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
 };
 
-/**
- * Returns what a person must restore by hand, because the change is given up while weave is stopped on a host.
- * Additions are what a running weave was told and forgets when it stops, such as DNS names and exposed addresses.
- */
+/** Returns what a person must restore by hand, because the change is given up while weave is stopped on a host. */
 const unrestoredAdditions = (run: Run): Message | undefined => {
   const host = currentStep(run)?.on;
   const lines = run.isGivenUp && run.context && host ? describeLostAdditions(run.context, host) : [];

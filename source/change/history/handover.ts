@@ -12,8 +12,7 @@ import { loggedAcceptances } from './acceptances.ts';
 import { loggedOperators } from './sessions.ts';
 
 // A change can be interrupted and then resumed by another operator, on another machine. The "handover" is the summary
-// that the cluster's lock record keeps for them: what is done, what may have run, and what is left. A stage is one or
-// more steps that the operator sees as one.
+// that the cluster's lock record keeps for them: what is done, what may have run, and what is left.
 
 type Progress = Pick<Handover, 'done' | 'skipped' | 'mayHaveRun' | 'notDone'>;
 

@@ -67,9 +67,6 @@ import { installUnitStep } from '../steps/unit.ts';
 import { networkParts } from './create-network.ts';
 import { type CreateChoice, choosesNetwork, createParams } from './params/create.ts';
 
-// PEERS is the list of peers in each host's environment file. `weave prime` makes a quorum of these peers agree on
-// the "ring", weave's table of who owns which container addresses.
-
 /** Returns the hosts' weave scripts if all have the same version. Otherwise none: a person must choose one. */
 const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
   const scripts = factsOfHosts(context, ids).map(({ upgrade }) => upgrade?.scripts.installed);

@@ -27,8 +27,8 @@ import { finalCheck, hostAddresses, preCheck, requireHost, type Step, step } fro
 import { undoByHand } from '../steps/undo.ts';
 import { type MoveParams, moveParams } from './params/move.ts';
 
-// The `move` command, for a peer whose IP address has changed. The old address is replaced in PEERS, the list of hosts
-// that weave starts with, and among the addresses that each running weave dials. Nothing restarts.
+// The `move` command, for a peer whose IP address has changed. The old address is replaced in PEERS and among the
+// addresses that each running weave dials. Nothing restarts.
 
 /**
  * Returns the steps that make a running weave dial the new address instead of the old one. All are confirmed

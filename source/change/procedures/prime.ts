@@ -20,8 +20,8 @@ import { defineProcedure } from '../procedure.ts';
 import { addressesAllocated, primeStep } from '../steps/prime.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 
-// `weave prime` makes the peers of a new cluster agree on the "ring", which divides the IP range among them. Weave
-// derives the quorum for this from PEERS, its list of peers, so a wrong list can lead to two separate rings.
+// `weave prime` makes the peers of a new cluster agree on the ring, which divides the IP range among them. Weave
+// derives the quorum for this from PEERS, so a wrong list can lead to two separate rings.
 
 /** Builds the steps of `prime`: check that it can't form a second cluster, run it, and verify the addresses. */
 const buildChecklist = ({ members, target, others }: TargetedInput): Checklist => {

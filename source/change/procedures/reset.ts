@@ -61,9 +61,9 @@ import { finalCheck, hostAddresses, perPeerFields, preCheck, type Step, step } f
 import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
-// `reset` is for a host whose weave has stale address data, as when a peer that was removed as dead comes back. A
-// "tombstone" is the mark of that removal on the other peers. The host is a "member" if they still list it in PEERS.
-// A member joins again after its reset, and any other host stays out.
+// `reset` is for a host whose weave has stale address data, as when a peer that was removed as dead comes back. The
+// host is a "member" if they still list it in PEERS. A member joins again after its reset, and any other host stays
+// out.
 
 /** Returns the checks that the other peers form one healthy cluster, so that the target is the one to reset. */
 const otherPeersChecks = (resetTarget: ResetTarget) => [

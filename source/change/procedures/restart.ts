@@ -57,7 +57,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
     }, original);
   const notPartitioned = unlessOnlyPeer(others, noPartition(all));
   const allLinkedDirectly = unlessOnlyPeer(others, fullMesh(all));
-  // The ring is weave's table of who owns which addresses. A cluster that has none yet passes, too.
+  // A cluster that has no ring yet passes, too.
   const ringsAgree = sameRing(all, { orNone: true });
   const steps = (saved: SavedState) => [
     preCheck({

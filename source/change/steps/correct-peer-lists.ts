@@ -12,8 +12,7 @@ import { changeState, type SavedState } from '../saved-state.ts';
 import { environmentFileEdit } from './files.ts';
 import { perPeerFields, type Step, step } from './step.ts';
 
-// Steps that repair PEERS, the list of hosts in a peer's environment file that weave connects to when it starts. `heal`
-// adds the members that a list lacks, and `move` replaces the old address of a host.
+// Steps that repair PEERS. `heal` adds the members that a list lacks, and `move` replaces the old address of a host.
 
 /** Returns the entries that a list should have. A list that is correct must come back unchanged. */
 type Correction = (context: CheckContext, list: readonly string[]) => readonly string[];

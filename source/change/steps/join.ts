@@ -39,7 +39,7 @@ import { connectStep, savedEntry } from './peer-lists.ts';
 import { asBatch, hostAddresses, requireHost, type Step } from './step.ts';
 
 // New hosts join a cluster by getting weave and a copy of one member's unit and environment files, and then starting.
-// PEERS, the list of peers in those files, has an "entry" for each host, which may differ from its SSH address.
+// PEERS has an "entry" for each host, which may differ from its SSH address.
 
 /** The input of `joinCluster`: which hosts join which cluster. */
 type JoinRequest = {

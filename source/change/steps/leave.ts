@@ -29,8 +29,8 @@ import { disableUnitStep } from './unit.ts';
 const MAX_SAVED_CONTAINERS = 50;
 
 /**
- * How often weave sends other peers its ring, the table of who owns which addresses. A handover is watched this long,
- * so that even a peer that the console can't ask has been heard.
+ * How often weave sends other peers its ring. A handover is watched this long, so that even a peer that the console
+ * can't ask has been heard.
  */
 const gossipInterval: Millis = 30_000;
 

@@ -18,8 +18,8 @@ import type { SavedState } from '../saved-state.ts';
 import { commandOf, isAlreadyDone, type Step } from './step.ts';
 
 // Tries a change on predicted facts before its first command, so that a foreseeable failure doesn't stop it halfway.
-// A change is a list of steps. The first one, the pre-check, only runs checks and saves the state from which the later
-// steps are built. Facts are what was read from a host, such as its files. A command may `predict` its effect on them.
+// The pre-check only runs checks and saves the state from which the later steps are built. A command may `predict` its
+// effect on a host's facts.
 
 /** Returns the context with the facts of some hosts replaced by predicted ones. */
 export const withPredictedFacts = (

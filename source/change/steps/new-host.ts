@@ -50,7 +50,7 @@ function unitSteps(runId: string, newHost: NewHost, group: Step['group']): reado
 
 /**
  * Returns the steps that give a new host the environment files and the systemd unit of its source. `list` returns the
- * entries for its PEERS, the variable with the hosts that weave connects to.
+ * entries for its PEERS.
  */
 export const configureNewHostSteps = (
   runId: string,

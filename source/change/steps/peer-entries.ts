@@ -27,10 +27,10 @@ import type { PeerEntries } from '../checks/network/network.ts';
 import type { AddressChoice } from '../procedures/params/cluster-address.ts';
 import { hostAddresses, requireHost } from './step.ts';
 
-// Chooses the "entry" of a host: its name or address in PEERS, the list of hosts that weave connects to. The entry may
-// differ from the SSH address, as when we log in to `web3` but the peers reach it at 10.0.1.13. There are two stages:
-// 1. `candidates` lists the possible entries, which the hosts then try to resolve and connect to.
-// 2. `chosen` picks one entry for each host from the results, and `issue` reports any problem with it.
+// Chooses the "entry" of a host: its name or address in PEERS. The entry may differ from the SSH address, as when we
+// log in to `web3` but the peers reach it at 10.0.1.13. `candidates` lists the possible
+// entries, which the hosts then try to resolve and connect to. `chosen` picks one entry for each host from the
+// results, and `issue` reports any problem with it.
 
 /** How PEERS will name each host of a change (its "entry"), with the lines that the plan shows about that. */
 type DescribedEntries = PeerEntries & { readonly describe: (context: CheckContext) => readonly string[] };

@@ -26,9 +26,8 @@ import { environmentFileEdit } from './files.ts';
 import { asBatch, hostAddresses, perPeerFields, type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
-// A peer knows the others in two ways. PEERS, in its environment file, counts at the next start of weave. The
-// "targets" of the running weave are changed by `weave connect` and `weave forget`. A "tombstone" is the mark that a
-// peer was removed as dead.
+// A peer knows the others in two ways. PEERS, in its environment file, counts at the next start of weave. The "targets"
+// of the running weave are changed by `weave connect` and `weave forget`.
 
 /** The hosts that a change adds to PEERS, and the one that it removes. */
 type MemberChange = { readonly add?: readonly HostAddress[]; readonly remove?: HostAddress };

@@ -15,8 +15,7 @@ import { commandAction } from './action.ts';
 import { type Progress, type Step, step, waitUpTo } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-// `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves. The
-// addresses are then "allocated", and the table of who owns which is the "ring".
+// `weave prime` starts the election in which a quorum of peers first divides the IP range among themselves.
 
 /** Returns the check that the addresses are allocated, and that all peers that answer agree on them. */
 export const addressesAllocated = (ids: readonly HostAddress[]): Check =>

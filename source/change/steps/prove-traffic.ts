@@ -152,7 +152,6 @@ function captureRemainingProblems(
   }
   const lostContainers = toLines([
     ...hostsAwaitingContainers.flatMap(lostOn),
-    // Additions are the DNS names and exposed addresses that were added to the running weave.
     ...after.flatMap((id) => describeLostAdditions(context, id)),
   ]);
   return endState.write({ trafficFaults, untested, lostContainers });

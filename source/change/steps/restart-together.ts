@@ -47,7 +47,7 @@ import { nothingToUndo } from './undo.ts';
 /** The line of a plan that names the outage. */
 export const OUTAGE = `All containers lose the weave network at the same time, for about ${RESTART_SECONDS.together} s.`;
 
-/** Checks that the peers agree on the ring, weave's table of who owns which addresses, or that none has one yet. */
+/** Checks that the peers agree on the ring or that none has one yet. */
 const ringsAgree = (ids: readonly HostAddress[]) => sameRing(ids, { orNone: true });
 
 /** Checks that weave runs on a host now, whether or not it starts at boot. */

@@ -63,7 +63,7 @@ export type Restart = {
   readonly peer: HostConfig;
   /** The other peers that are expected to run. */
   readonly others: readonly HostAddress[];
-  /** Further peers, which are down: PEERS (the hosts that weave connects to) must still name them. */
+  /** Further peers, which are down: PEERS must still name them. */
   readonly absent?: readonly HostAddress[];
   /** Set if several peers restart in turn. The step ids then name the peer: `stop:ADDRESS` instead of `stop`. */
   readonly isTurn?: true;
@@ -71,7 +71,7 @@ export type Restart = {
   readonly mustReboot?: boolean;
 };
 
-/** Checks that these peers agree on the ring, weave's table of who owns which addresses, or have no ring yet. */
+/** Checks that these peers agree on the ring or have no ring yet. */
 const sameRingIfAny = (ids: readonly HostAddress[]): Check => sameRing(ids, { orNone: true });
 
 /** Returns the id of a restart's step, with the peer's address if the change restarts several peers. */

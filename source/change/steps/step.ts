@@ -8,8 +8,7 @@ import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
 
 // Defines `Step`, with the helpers that build and query steps. A change to the cluster, such as adding a peer, is a
 // list of steps that a "procedure" builds and `engine/` runs. The first is the pre-check, and the last the final check.
-// A `context` is the latest known state of the hosts. The "saved state" is what earlier steps have stored for later
-// ones.
+// A `context` is the latest known state of the hosts.
 
 /** The state of work that goes on by itself on a host, for as long as it takes. */
 export type Progress = {

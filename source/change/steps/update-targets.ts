@@ -16,9 +16,9 @@ import { connectStep } from './peer-lists.ts';
 import { type Step, step } from './step.ts';
 import { undoByCommands } from './undo.ts';
 
-// Steps that bring a running weave in line with an edited PEERS, the list of hosts that it reads only at its start.
-// The hosts that it dials are its "targets": `weave connect` adds one, and `weave forget` removes one. A peer has
-// outdated targets if it was unreachable while others were added or removed.
+// Steps that bring a running weave in line with an edited PEERS. The hosts that it dials are its "targets": `weave
+// connect` adds one, and `weave forget` removes one. A peer has outdated targets if it was unreachable while others
+// were added or removed.
 
 /** The connection targets that a running weave lacks, and those that it should forget. */
 const state = defineState({ missing: listField('missing-targets'), stale: listField('stale-targets') });

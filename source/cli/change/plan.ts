@@ -35,9 +35,9 @@ import {
 } from './arguments.ts';
 import { type PlanWithLock, withPlan } from './prepare-plan.ts';
 
-// The `plan` command shows what a change (a maintenance procedure, such as `restart h2`) would do.
-// `runPlanCommand` parses the command line, `withPlan` reads the cluster and builds the plan, and `outputPlan` prints
-// and saves it. A `TypedChange` is a change as the user typed it: its kind, hosts and arguments.
+// The `plan` command shows what a change would do. `runPlanCommand` parses the command line, `withPlan` reads the
+// cluster and builds the plan, and `outputPlan` prints and saves it. A `TypedChange` is a change as the user typed it:
+// its kind, hosts and arguments.
 
 const changeCommandNames = commandKinds.map((kind) => procedures[kind].command);
 

@@ -21,8 +21,8 @@ import { readLock, refuseNewerLock } from '../lock.ts';
 import { hostWords, type TypedChange, typedWords } from './arguments.ts';
 import { resolveParams } from './resolve-params.ts';
 
-// Reads the cluster and builds the plan of a change (a maintenance procedure, such as `restart h2`), for the commands
-// `plan` and `apply`. A `TypedChange` is a change as the user typed it: its kind, hosts and arguments.
+// Reads the cluster and builds the plan of a change, for the commands `plan` and `apply`. A `TypedChange` is a change
+// as the user typed it: its kind, hosts and arguments.
 
 /** A planned change: its steps, and the state of the hosts against which its checks run. */
 type Plan = { readonly procedure: Procedure; readonly context: CheckContext };

@@ -3,8 +3,8 @@ import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 
-// A host may have one IP address for SSH, which the config has, and another in PEERS, weave's list of peers. A host
-// that has never answered can't say which entry of PEERS is its own, so this file guesses that if no record tells.
+// A host may have one IP address for SSH, which the config has, and another in PEERS. A host that has never answered
+// can't say which entry of PEERS is its own, so this file guesses that if no record tells.
 
 const toNumber = (ip: string): number => ipv4Range(ip)?.[0] ?? 0;
 

@@ -17,10 +17,10 @@ import {
   TAKEOVER_VERSION_STEP,
 } from './ring.ts';
 
-// Finds the ranges on whose owner the peers disagree, which can give two containers the same address. The difficulty
-// is that copies also differ briefly after every update, until gossip has spread it.
-// A ring is weave's table of address ranges. Each entry has a token (its first address), an owner and a version, and
-// the highest version wins when peers gossip. A `RingCopy` is one copy of the table; its `observers` report it.
+// Finds the ranges on whose owner the peers disagree, which can give two containers the same address. The difficulty is
+// that copies also differ briefly after every update, until gossip has spread it. Each entry has a token (its first
+// address), an owner and a version, and the highest version wins when peers gossip. A `RingCopy` is one copy of the
+// table; its `observers` report it.
 
 /** A range of addresses on whose owner the peers disagree. */
 export type RingConflict = {

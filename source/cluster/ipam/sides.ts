@@ -7,8 +7,8 @@ import { type PeerName, ringEntries } from '../../weave/peer-report.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { groupByOwnership, type HostReport } from './owners.ts';
 
-// New peers hold an election to create the ring, weave's table of who owns which addresses. Peers that held separate
-// elections are "seeded apart": they form separate clusters. This file finds which peer is on which side of the split.
+// New peers hold an election to create the ring. Peers that held separate elections are "seeded apart": they form
+// separate clusters. This file finds which peer is on which side of the split.
 
 /** The peers on one side of a split, in the order of the config. */
 export type Side = readonly HostAddress[];

@@ -4,9 +4,6 @@ import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
 import { withMeshPeers } from './mesh-peers.ts';
 
-// Selects the hosts for a change: a maintenance procedure, such as adding a peer. The members of the cluster are the
-// hosts in PEERS, the list of peers with which each host launches weave.
-
 /**
  * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
  * `linked`: the members, plus the hosts that their reports list as links, as peers or as owners of addresses.

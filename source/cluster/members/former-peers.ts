@@ -7,8 +7,8 @@ import { launchPeers } from '../../host/startup/startup.ts';
 import { ringEntries } from '../../weave/peer-report.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
 
-// A host normally counts as a member if it is in PEERS, the list of peers with which each host launches weave. But a
-// peer that was down during a removal still lists the removed host. This file recognises such leftover entries.
+// A host normally counts as a member if it is in PEERS. But a peer that was down during a removal still lists the
+// removed host. This file recognises such leftover entries.
 
 /** Whether addresses are allocated, and every peer that the reports know of is one of these hosts. */
 const areAllKnownPeersAmong = (hosts: readonly HostState[]): boolean => {

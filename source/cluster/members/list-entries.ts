@@ -16,11 +16,10 @@ import type { ClusterView } from '../cluster-view.ts';
 import { type ClusterAddress, possibleIps } from './cluster-address.ts';
 import { findPeerNetwork } from './peer-network.ts';
 
-// Decides how a host is written in PEERS, the list of peers with which each host launches weave.
-// An entry is a host name or an IP address, perhaps with a port. For a member, `listEntryFor` finds the entry in use.
-// For a new host, `possibleEntries` lists the candidates, the hosts try to resolve them, `chooseNewEntry` picks one,
-// and `matchListStyle` may turn it into an IP address.
-// In a `HostConfig`, `address` is the name or IP address that identifies the host, and `host` is what SSH connects to.
+// Decides how a host is written in PEERS. An entry is a host name or an IP address, perhaps with a port. For a member,
+// `listEntryFor` finds the entry in use. For a new host, `possibleEntries` lists the candidates, the hosts try to
+// resolve them, `chooseNewEntry` picks one, and `matchListStyle` may turn it into an IP address. In a `HostConfig`,
+// `address` is the name or IP address that identifies the host, and `host` is what SSH connects to.
 
 /** Returns the entry that PEERS has for each host. The key null has the first entry that matches no host. */
 const entriesByHost = memoize(

@@ -8,8 +8,8 @@ import { unreadLinkedHosts, withMeshPeers } from './mesh-peers.ts';
 import { collectLists, haveUniformLists, hostsNamedBy, peerListOf } from './peer-lists.ts';
 import type { RemovedPeer } from './removed-peers.ts';
 
-// Decides which hosts of the config are members of the cluster. The main evidence is PEERS, the list of peers with
-// which each host launches weave. `hostOf` maps an entry of such a list to a host of the config, or to null.
+// Decides which hosts of the config are members of the cluster. The main evidence is PEERS. `hostOf` maps an entry of
+// such a list to a host of the config, or to null.
 
 /**
  * Finds the members of the cluster: the hosts that the files of the peers list.

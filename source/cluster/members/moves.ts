@@ -18,7 +18,7 @@ import type { HostReport } from '../ipam/owners.ts';
 // Detects hosts whose IP address has changed. The other peers dial the old address in vain, while the host itself
 // dials them from its new one. So this file pairs the addresses at which nothing answers with linked peers.
 
-/** A peer whose IP address has changed, while PEERS, the list of peers that weave is launched with, has the old one. */
+/** A peer whose IP address has changed, while PEERS has the old one. */
 export type Move = {
   readonly name: PeerName;
   /** Its host in the config. */

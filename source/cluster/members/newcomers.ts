@@ -6,7 +6,7 @@ import type { HostReport } from '../ipam/owners.ts';
 import { hostsInState, okResult, problemResult, type RuleResult } from '../rules/rule.ts';
 
 // The consistency rules mostly take the majority's settings to be right. But several new hosts with a wrong setting can
-// outnumber the cluster that they try to join. They are recognised by having no ring, weave's table of addresses.
+// outnumber the cluster that they try to join. They are recognised by having no ring.
 
 /** Returns the peers that run without address data although others have it: they have not joined the cluster yet. */
 export const findNewcomers = (reports: readonly HostReport[]): readonly HostAddress[] => {

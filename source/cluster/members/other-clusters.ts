@@ -7,8 +7,8 @@ import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
 
-// The config may by mistake include hosts of a second weave cluster, which must not be treated as broken members.
-// This file tells them apart by PEERS (each host's list of peers), and by the peers that their weave knows.
+// The config may by mistake include hosts of a second weave cluster, which must not be treated as broken members. This
+// file tells them apart by PEERS, and by the peers that their weave knows.
 
 /** The hosts of the config that belong to another cluster, each with its peers there. */
 export type ForeignHosts = ReadonlyMap<HostAddress, readonly string[]>;
@@ -71,7 +71,7 @@ export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResol
   );
   const mainHosts = hosts.filter(({ peer }) => main.has(peer.address));
   const mainNames = new Set(mainHosts.flatMap(({ lastReport }) => lastReport?.report.name || []));
-  // The ring is weave's table of who owns which addresses. A host that has none is still trying to join a cluster.
+  // A host without a ring is still trying to join a cluster.
   const mainHostsWithRing = mainHosts.filter(
     ({ lastReport }) => lastReport !== null && hasRing(lastReport.report),
   );

@@ -8,8 +8,7 @@ import { launchPeers } from '../../host/startup/startup.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
 import { findFormerPeers } from './former-peers.ts';
 
-// Reads which hosts are named in PEERS, the list of peers with which each host launches weave.
-// `hostOf` maps an entry of such a list to a host of the config, or to null.
+// Reads which hosts are named in PEERS. `hostOf` maps an entry of such a list to a host of the config, or to null.
 
 /** Returns the addresses that the running weave of a host dials. */
 const targetsOf = (host: HostState): readonly string[] | null => currentReport(host)?.targets ?? null;

@@ -9,7 +9,7 @@ import type { EntryResolver } from '../identity/locate-hosts.ts';
 /** The input of rules: the hosts that they compare. */
 export type RuleContext = {
   readonly hosts: ReadonlyMap<HostAddress, Host>;
-  /** Finds the host that an entry of PEERS, the list of peers that weave is launched with, means. */
+  /** Finds the host that an entry of PEERS means. */
   readonly hostOf: EntryResolver;
   /** The hosts that a running change adds or removes. Some lists have them, some don't. */
   readonly changing: readonly HostAddress[];

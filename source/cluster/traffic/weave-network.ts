@@ -8,8 +8,8 @@ import { findWeavePort } from '../weave-port.ts';
 import type { WeaveNetwork } from './exceptions.ts';
 
 // Looks up the addresses and ports that a host's firewall must allow for weave. Each host (a "peer") runs a weave
-// router, which connects to the routers of the other peers and carries the containers' traffic.
-// A "report" is the status that a router gives about itself. A host whose router is down has none.
+// router, which connects to the routers of the other peers and carries the containers' traffic. A host whose router is
+// down has no report.
 
 /** The IPv4 addresses of the other peers, as one host sees them, and weave's port. */
 export type Routers = { readonly peers: readonly string[]; readonly port: number };

@@ -23,7 +23,7 @@ const addressLines = (cidr: string): string => {
 const processText = ({ id, link, addresses }: Container): string =>
   `0::/system.slice/docker-${id}.scope\n${link === null ? '' : addresses.map(addressLines).join('')}`;
 
-/** Fakes `/proc` on a simulated host for the probe, the script that inspects hosts. Writes only what has changed. */
+/** Fakes `/proc` on a simulated host for the probe. Writes only what has changed. */
 export class ProcFiles {
   readonly #files: HostFiles;
   readonly #writtenValues = new Map<string, string>();

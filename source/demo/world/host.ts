@@ -7,7 +7,7 @@ import type { Random } from './random.ts';
 import type { Ring } from './ring.ts';
 
 // The state of the demo's simulated hosts, and of weave's router (`Weaver`) on each. Routers carry packets by fast
-// datapath in the kernel, or by the slower sleeve. The ring is their shared table of who owns which addresses.
+// datapath in the kernel, or by the slower sleeve.
 
 /** The id of a simulated host, such as `h1`. It names the host's folder, and is usually its host name. */
 export type HostId = string;

@@ -25,9 +25,9 @@ import {
   transfer,
 } from './ring.ts';
 
-// Simulates weave's IP address allocation (IPAM). A weaver is the weave router of a host. Each has a copy of the ring,
-// the table of which peer owns which addresses. The first ring is made by an election, and changes spread by gossip.
-// A token is one entry of the ring. A `LinkEnd` is a connection as its `owner` sees it, with `peer` at the other side.
+// Simulates weave's IP address allocation (IPAM). A weaver is the weave router of a host. The first ring is made by an
+// election, and changes spread by gossip. A token is one entry of the ring. A `LinkEnd` is a connection as its `owner`
+// sees it, with `peer` at the other side.
 
 /** The delay before a weaver announces that it has given addresses away. */
 const GIVE_AWAY_DELAY: Millis = 60;

@@ -23,8 +23,8 @@ import { setUpPath } from './path.ts';
 import { emptyRing, parseRange } from './ring.ts';
 import { topologyChanged } from './topology.ts';
 
-// A weaver is one run of weave's router. It saves its peer name and its ring, the table of who owns which addresses, in
-// the host's `volume`. `host.bridge` is the MAC address of weave's bridge, which is also the peer name.
+// A weaver is one run of weave's router. It saves its peer name and its ring in the host's `volume`. `host.bridge` is
+// the MAC address of weave's bridge, which is also the peer name.
 
 /** Called when weave starts, stops, hangs or continues on a host, and when the host goes down or boots. */
 type HostListener = (host: Host) => void;

@@ -15,8 +15,8 @@ import {
   suggestRestart,
 } from '../finding.ts';
 
-// Each peer has a copy of the ring, weave's table of who owns which range of addresses, and gossip keeps the copies
-// alike. A `RingConflict` is a range, named by its first address (`token`), on which they differ in one of three ways:
+// Each peer has a copy of the ring, and gossip keeps the copies alike. A `RingConflict` is a range, named by its first
+// address (`token`), on which they differ in one of three ways:
 // - `two-owners`: they name different owners, and neither entry is newer.
 // - `claimed`: the old owner still uses a range that others say it has lost. It is the first of the conflict's `peers`.
 // - `stuck`: gossip fails to update the copies of the conflict's `peers`.

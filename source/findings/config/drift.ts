@@ -48,8 +48,8 @@ import { adviseOnLockedOutPeers } from './password-advice.ts';
 import { adviseEditByHand, isMendedByChange, onlyFollowsFiles } from './peer-list-advice.ts';
 
 // Turns failed consistency rules into findings. Two rules are about the list of peers: `peerListRule` checks PEERS in
-// the hosts' files, and `activePeerListRule` the list that each running weave uses.
-// The usual fix is a sync, the maintenance procedure ("change") that copies the majority's files to the other hosts.
+// the hosts' files, and `activePeerListRule` the list that each running weave uses. The usual fix is a sync, which
+// copies the majority's files to the other hosts.
 
 /** Describes the finding that is made if a rule fails. */
 type Alarm = {

@@ -30,8 +30,8 @@ import {
   unitOn,
 } from '../finding.ts';
 
-// Findings about the way in which the peers start weave. To "adopt" a cluster is to move each host's list of peers
-// into an environment file, where the console's changes (maintenance procedures) can edit it.
+// Findings about the way in which the peers start weave. To "adopt" a cluster is to move each host's list of peers into
+// an environment file, where the console's changes can edit it.
 
 const unsupportedPlatformOf = ({ facts }: Member) => facts?.setup?.platform;
 

@@ -8,8 +8,8 @@ import { createRuleContext, failedResults, type Rule } from '../../cluster/rules
 import type { HostAddress } from '../../host/inventory.ts';
 import type { FindingContext } from '../finding.ts';
 
-// Helpers for the findings about a wrong PEERS, the list of peers in each host's environment file. They decide what
-// to advise, and whether a finding is redundant. The usual repair is `sync`, which copies the file of another host.
+// Helpers for the findings about a wrong PEERS. They decide what to advise, and whether a finding is redundant. The
+// usual repair is `sync`, which copies the file of another host.
 
 /**
  * Returns the advice to correct PEERS on these hosts by hand if wrong entries make `sync` impossible, or else null.

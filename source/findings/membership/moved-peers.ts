@@ -2,8 +2,8 @@ import { movePeer } from '../../change/procedures/move.ts';
 import { findMoves, type Move } from '../../cluster/members/moves.ts';
 import type { FindingContext } from '../finding.ts';
 
-// Reports a peer that has a new IP address, `to`, while PEERS (each host's list of peers) still has the old one,
-// `from`. A spare is a host of the config that is no member. If the pairing is only a guess, `isSure` is false.
+// Reports a peer that has a new IP address, `to`, while PEERS still has the old one, `from`. A spare is a host of the
+// config that is no member. If the pairing is only a guess, `isSure` is false.
 
 /** Returns the finding for one move: a wrong PEERS if the host answers or is a spare, or else its new address. */
 const reportMove = (context: FindingContext, { host, nickname, name, from, to, isSure }: Move) => {

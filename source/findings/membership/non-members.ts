@@ -177,7 +177,7 @@ const findUnexplainedPeers = (context: FindingContext) => {
   return findUnknownPeers(reports, expectedNames).filter((unknown) => !isExplained(unknown));
 };
 
-/** Whether each of `found` is in the PEERS of a member that has joined, and so has a ring (weave's address table). */
+/** Whether each of `found` is in the PEERS of a member that has joined, and so has a ring. */
 const areListedByJoinedPeers = ({ peers }: FindingContext, found: readonly UnknownPeer[]): boolean => {
   const entries = new Set(
     peers.flatMap(({ facts, report }) => {

@@ -13,7 +13,7 @@ import { quote } from '../../remote/quote.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
 
 // Findings about single containers. Each has a link (a veth pair) to its host's bridge "weave", an address, and maybe
-// names in weaveDNS, weave's name server.
+// names in weaveDNS.
 
 type Host = Pick<TrafficPath, 'id' | 'bridge'>;
 

@@ -14,9 +14,9 @@ import { FORCE_UNLOCK, type LockNote, noteOfRecord, parseAuditLog, parseLockNote
 import { formatStepPosition, stepPosition } from '../../lock/record.ts';
 import type { Entry } from './entry.ts';
 
-// Makes a timeline entry of each change (a maintenance procedure). A change holds a cluster-wide lock, and a `LockNote`
-// records that somebody took or released it. The `epoch` of the lock rises when it is taken over.
-// A forced unlock is noted like a takeover, with `FORCE_UNLOCK` as its procedure.
+// Makes a timeline entry of each change. A change holds a cluster-wide lock, and a `LockNote` records that somebody
+// took or released it. The `epoch` of the lock rises when it is taken over. A forced unlock is noted like a takeover,
+// with `FORCE_UNLOCK` as its procedure.
 
 /** The sources of information about changes. The audit logs of the peers are in the view. */
 export type ChangeSources = {

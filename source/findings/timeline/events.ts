@@ -25,7 +25,7 @@ import {
 
 // Compares two successive views of the cluster, and makes an event (a `ViewChange`) of each difference.
 // The entry point is `viewChanges`, at the end.
-// `view.change` is something else: the maintenance procedure that is running.
+// `view.change` is something else: the change that is running.
 
 const toPeerEvent = (view: ClusterView, id: HostAddress, { tone, text }: StyledText): ViewChange => ({
   ...toViewChange(id, { tone, text: `${displayName(view, id)}: ${text}` }),
@@ -205,7 +205,7 @@ function settledProblemEvents(previous: ClusterView, next: ClusterView): readonl
 }
 
 /**
- * Returns the events between two views. While a maintenance procedure runs, the events that it may have caused are
+ * Returns the events between two views. While a change runs, the events that it may have caused are
  * suppressed. When it ends, the new view is compared with the view from before its start, to report lasting effects.
  */
 export function viewChanges(previous: ClusterView, next: ClusterView): readonly ViewChange[] {

@@ -5,7 +5,7 @@ import { currentReading, type HostState } from '../../host/host-state.ts';
 import { namePeers } from './entry.ts';
 
 // The timeline of events is built from the hosts' own logs. This file writes the notes that say where it may be
-// incomplete, such as `Still reading h3.` The audit log records changes: maintenance procedures run by any console.
+// incomplete, such as `Still reading h3.`
 
 /** A clock that is off by more than this is mentioned. */
 const WRONG_CLOCK = 60_000;

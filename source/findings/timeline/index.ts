@@ -56,8 +56,8 @@ function leadsToDown(event: Seen, seen: readonly Seen[]): boolean {
 }
 
 /**
- * Returns entries for the current findings (diagnosed problems) whose start is unknown: the console saw no event for
- * them, and no host's history dates them. Each is placed at the time when the console first saw it.
+ * Returns entries for the current findings whose start is unknown: the console saw no event for them, and no host's
+ * history dates them. Each is placed at the time when the console first saw it.
  */
 const undatedFindings = ({ view, seen, firstSeen }: TimelineSources): readonly Entry[] =>
   collectFindings(view.memory.beforeChange ?? view).flatMap((finding): Entry | [] => {

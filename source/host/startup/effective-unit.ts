@@ -4,7 +4,7 @@ import type { FileState, HostFacts } from '../host-facts.ts';
 import { DEFAULT_VARIABLE, type Startup } from './startup-model.ts';
 
 // Works out which directives and environment files of weave's systemd unit are in effect on a host. The facts come from
-// the probe, a script run there, or from a snapshot: its saved output. "Weave's guide" is its documentation on systemd.
+// the probe, or from a snapshot: its saved output. "Weave's guide" is its documentation on systemd.
 
 /** Returns all environment files that the probe looked for on a host, including missing and unreadable ones. */
 export const environmentFiles = ({ file, setup }: HostFacts): readonly FileState[] => [

@@ -16,9 +16,9 @@ import { environmentFiles } from './effective-unit.ts';
 import { analyzeStartup } from './startup.ts';
 import { DEFAULT_VARIABLE } from './startup-model.ts';
 
-// Parses what the probe, a shell script run on a host, reports about weave's systemd unit and its files.
-// `startup.ts` interprets the result. The probe prints lines of `= FIELD VALUE`, with digests in place of secrets.
-// For a change (a maintenance procedure, not monitoring) it also prints the exact content of each file.
+// Parses what the probe reports about weave's systemd unit and its files. `startup.ts` interprets the result. The probe
+// prints lines of `= FIELD VALUE`, with digests in place of secrets. For a change it also prints the exact content of
+// each file.
 
 /** The most characters that the probe reads of a file. */
 const MOST_CHARACTERS = 65_536;

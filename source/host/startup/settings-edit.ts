@@ -15,9 +15,8 @@ import {
 } from './docker-api.ts';
 import { analyzeStartup } from './startup.ts';
 
-// Computes new texts for the environment files of weave's systemd unit. Nothing here writes to a host.
-// The edits need each file's `content`, which is read only for a change (a maintenance procedure, not monitoring).
-// The texts are not redacted, so they may contain the password.
+// Computes new texts for the environment files of weave's systemd unit. Nothing here writes to a host. The edits need
+// each file's `content`, which is read only for a change. The texts are not redacted, so they may contain the password.
 
 /** A function that returns the new text of one environment file, or null if it can't be made. It is idempotent. */
 export type SettingsEdit = (facts: HostFacts, file: FileState) => string | null;

@@ -13,8 +13,8 @@ import { findListSource, peersInFile, whyUnclear } from './list-source.ts';
 import { type Argument, DEFAULT_VARIABLE, type ListSource, type Startup } from './startup-model.ts';
 import { detectUnitMode, stopsWeave } from './unit-lifecycle.ts';
 
-// Works out how a host starts weave, from its systemd unit and environment files. The facts come from the probe, a
-// script run on the host. It replaces each secret by `(removed)`, and reports a digest of it in `hidden`.
+// Works out how a host starts weave, from its systemd unit and environment files. The facts come from the probe. It
+// replaces each secret by `(removed)`, and reports a digest of it in `hidden`.
 
 /** The part of `Startup` that is read from the unit even if its launch of weave is not understood. */
 type UnitAnalysis = Omit<Startup, 'list' | 'peers' | 'password'>;

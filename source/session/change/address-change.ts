@@ -13,7 +13,7 @@ import { waitForCondition } from '../emitter.ts';
 import { untilLoggedIn } from '../logins.ts';
 import type { ChangeServiceParts } from './model.ts';
 
-// A move is the maintenance procedure for a host that has got a new address. Its checks must reach the host there, so
+// The checks of a move must reach the host at its new address, so
 // the session switches to that address as soon as the move is planned, and back if the plan is dropped.
 
 /** Returns the change of address that a change with these parameters makes in the config, if it makes one. */

@@ -12,8 +12,7 @@ import { groupTime, isPolledSince, type PolledSession, startChangePolls } from '
 import { createHostReadings } from './host-readings.ts';
 import { createStepTraffic } from './step-traffic.ts';
 
-// A change is a maintenance procedure, and a plan runs only its checks. A poll fetches weave's status report from a
-// host, and a reading runs a script that collects the host's facts.
+// A plan runs only the checks of a change.
 
 /** The ways in which a change learns about its hosts. */
 export type InspectorParts = {

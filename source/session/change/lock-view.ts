@@ -24,7 +24,7 @@ import type { Session } from '../model.ts';
 import { whyNotResumable } from './resumable.ts';
 
 // Presents the cluster's lock to people: as a `LockView`, a line of text or JSON, and in the advice for findings (the
-// problems that the console has diagnosed). The lock's record names the change, or maintenance procedure, that took it.
+// problems that the console has diagnosed). The lock's record names the change that took it.
 
 /** Who holds a lock: this console, another console of the same user on this machine, or somebody else. */
 type LockOwner = 'this-console' | 'you' | 'other';

@@ -17,7 +17,7 @@ import type { LockPorts } from '../lock/lock-effects.ts';
 import type { Session } from '../model.ts';
 import type { LockView } from './lock-view.ts';
 
-// The types through which screens and commands run a change: a maintenance procedure, such as adding a peer. A change
+// The types through which screens and commands run a change. A change
 // holds the cluster's lock, which needs a majority of the peers. A plan is the preview of a change: it runs the checks,
 // but locks and changes nothing.
 

@@ -21,8 +21,7 @@ import { differencesFromReview, STALE_PLAN } from './reviewed-plan.ts';
 import { startLockedChange, startPlan } from './start.ts';
 import { lockChangedMessage } from './take-lock.ts';
 
-// A change is a maintenance procedure, such as adding a peer, that runs under the cluster's lock. Its plan only runs
-// its checks, without the lock.
+// The plan of a change only runs its checks, without the lock.
 
 type ServiceContext = { readonly parts: ChangeServiceParts; readonly clusterLock: ClusterLock };
 

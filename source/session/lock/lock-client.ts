@@ -14,8 +14,7 @@ import {
 import { type HeldLock, startLock } from './held-lock.ts';
 import { type LockPorts, notInConfig, readPeerLock } from './lock-effects.ts';
 
-// The cluster's lock is held on a majority of its peers. Each has a lease, which lasts only while a console sends
-// heartbeats, and a record of the change, which outlives the console. A takeover replaces records without a lease.
+// A takeover replaces records without a lease.
 
 /** The lock as the peers show it: whether it could be taken, and what each peer shows. */
 export type LockStatus = {

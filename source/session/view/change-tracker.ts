@@ -3,9 +3,6 @@ import { type ClusterView, changedHosts, type RunningChange } from '../../cluste
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostStates } from './host-states.ts';
 
-// A change is a maintenance procedure, such as removing a peer. A finding is a problem that the console diagnoses from
-// its view of the cluster. PEERS is the list of members in each host's environment file.
-
 /** How long to wait for the PEERS files after a change. */
 const maxFilesWait: Millis = 20_000;
 

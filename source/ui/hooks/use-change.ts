@@ -22,9 +22,9 @@ import type { Session } from '../../session/model.ts';
 import type { Questions } from '../../ssh/login/questions.ts';
 import { useLatest } from './use-latest.ts';
 
-// The UI's state for changes, which are maintenance operations such as a restart. The user first sees a plan: a
-// preview that only runs checks. Starting it takes the cluster's lock and replaces the plan with the real change.
-// Both are an `ActiveChange`, and either is ended by sending it the event `pause`.
+// The UI's state for changes. The user first sees a plan: a preview that only runs checks. Starting it takes the
+// cluster's lock and replaces the plan with the real change. Both are an `ActiveChange`, and either is ended by sending
+// it the event `pause`.
 
 /**
  * An operation that takes the lock: to start or resume a change, or to force unlock. `consent` is the user's typed

@@ -7,7 +7,7 @@ import type { ScreenContext } from '../screen-context.ts';
 import { isChangeOpen } from '../screen-context.ts';
 import { goBack, type Screen, toTop } from '../ui-state.ts';
 
-// A change is a maintenance procedure, and a plan is its preview, which holds no lock. `at` is the screen that is open.
+// `at` is the screen that is open.
 
 /**
  * Keeps the screen in step with the change. It closes a plan when somebody else has the lock and opens it again

@@ -58,8 +58,9 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
 };
 
 /**
- * Draws the screen that shows which peer owns how many addresses. Each peer has a copy of this table, the "ring". If
- * the copies differ, each version is drawn below the names of the peers that report it.
+ * Draws the screen that shows which peer owns how many addresses. If the peers' rings differ, each version is drawn
+ * below the
+ * names of the peers that report it.
  */
 export function addressesScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;

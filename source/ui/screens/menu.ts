@@ -40,7 +40,7 @@ const joinDistinct = (...parts: readonly string[]): string => [...new Set(parts)
  * are silent or were removed as dead come last, so that a quick Enter never picks one.
  */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
-  // `outside` has the known hosts that are no peers. A tombstone is the record that a peer was removed as dead.
+  // `outside` has the known hosts that are no peers.
   const candidates = view.outside.map(({ peer }) => peer.address);
   const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
   const wasRemovedAsDead = (id: HostAddress) => tombstone(id) !== undefined;

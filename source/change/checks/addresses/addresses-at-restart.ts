@@ -19,9 +19,8 @@ import { hostCheck, identitiesOf, isWeaveStopped, lookUpHost, weavePeerName } fr
 import { unitResetsWeave } from '../network/containers.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue } from '../reports.ts';
 
-// Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. Each peer has a copy of
-// the "ring", weave's table of address ranges and their owners. It knows an owner by its peer name, not by its host.
-// A check returns null to pass, and a plain message to block.
+// Checks that a restart keeps the IP addresses that a peer owns, and hands out to containers. It knows an owner by its
+// peer name, not by its host.
 
 /**
  * Checks that a peer other than `id` owns addresses, so that containers can still get one while `id` is stopped. It

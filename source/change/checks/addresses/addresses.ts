@@ -32,8 +32,8 @@ import { noPendingAllocations, peerNamesUnique, sameNetworkSettings } from '../m
 import { fullMesh, noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, peerLabel, reportsCheck } from '../reports.ts';
 
-// Checks of the "ring", weave's table of which peer owns which IP addresses. Each peer reports its own copy. An entry
-// is a range of addresses, identified by the first of them, its "token".
+// Checks of the ring. Each peer reports its own copy. An entry is a range of addresses, identified by the first of
+// them, its "token".
 
 /** Describes the first range on whose owner two peers disagree, as a sentence without a full stop. */
 export const describeRingDisagreement = (a: HostReport, b: HostReport): Message => {

@@ -11,9 +11,8 @@ import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../hos
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
 import { sameRing, unownedAddressesIssue } from './addresses.ts';
 
-// Checks for `weave prime`, in which a quorum of peers agrees on the first ring: weave's table of who owns which
-// IP addresses. Two groups that each reach a quorum become two clusters, which can't be merged.
-// PEERS is the list of hosts that weave is started with. A peer's report shows that list as `targets`.
+// Checks for `weave prime`, in which a quorum of peers agrees on the first ring. Two groups that each reach a quorum
+// become two clusters, which can't be merged. A peer's report shows its PEERS as `targets`.
 
 /**
  * Checks that every peer was started with the complete PEERS. Weave computes the quorum from the list that it was
@@ -98,8 +97,8 @@ export const everyAddressOwned = (ids: readonly HostAddress[]): Check =>
   reportsCheck(ids, 'whole-range', 'Every address has an owner', unownedAddressesIssue);
 
 /**
- * Checks that all peers that have a ring (weave's table of who owns which addresses) have the same one, and that none
- * meets a peer of another cluster. A prime is harmless with one ring, but would hide the damage of two.
+ * Checks that all peers that have a ring have the same one, and that none meets a peer of another cluster. A prime is
+ * harmless with one ring, but would hide the damage of two.
  */
 export const atMostOneRing = (ids: readonly HostAddress[]): Check =>
   mandatoryCheck('at-most-one-ring', 'There is one cluster', (context) =>

@@ -30,9 +30,9 @@ import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, checkAllReports, checkAvailableReports } from '../reports.ts';
 import { describeRingDisagreement, incompleteHandoverIssue, sameRing } from './addresses.ts';
 
-// `weave rmpeer` makes the peer that runs it, the "executor", take over the addresses of a dead peer. Ownership is
-// kept in the "ring", whose entries are ranges with a first address ("token"), a size, an owner and a version.
-// In this file, `id` is the dead host, and `others` are the peers that remain.
+// `weave rmpeer` makes the peer that runs it, the "executor", take over the addresses of a dead peer. Ownership is kept
+// in the ring, whose entries are ranges with a first address ("token"), a size, an owner and a version. In this file,
+// `id` is the dead host, and `others` are the peers that remain.
 
 /** Returns the ranges that a peer owns, sorted, in the form that is saved and compared: `10.38.0.0 131072 v2`. */
 export const formatOwnedRanges = (report: PeerReport, name: PeerName): readonly string[] =>

@@ -20,9 +20,9 @@ import { weaveFullyRemoved } from '../hosts.ts';
 import { answeringPeerReports } from '../reports.ts';
 import { weaveStopped } from '../service/service.ts';
 
-// Checks for healing a split cluster. Its groups of peers, the "sides", were seeded apart: each created its own ring,
-// weave's table of who owns which addresses. Rings can't be merged, so one side is kept. The peers of the other sides
-// are stopped and reset, which deletes their ring, and then join the kept side.
+// Checks for healing a split cluster. Its groups of peers, the "sides", were seeded apart: each created its own ring.
+// Rings can't be merged, so one side is kept. The peers of the other sides are stopped and reset, which deletes their
+// ring, and then join the kept side.
 
 /** The members of a split cluster: those that are left alone, and those that are reset. */
 export type Split = { readonly kept: readonly HostAddress[]; readonly reset: readonly HostAddress[] };

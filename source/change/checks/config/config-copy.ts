@@ -19,8 +19,8 @@ import { inferHostSpecificTest } from '../../../host/startup/startup-settings.ts
 import type { CheckContext } from '../check.ts';
 import { lookUpHost, resolvePeerList } from '../host-lookup.ts';
 
-// Computes the files that a host gets as copies from another host. Steps write them, and checks verify them.
-// A unit may read several environment files. `facts.file` is the one with the list of peers (PEERS).
+// Computes the files that a host gets as copies from another host. Steps write them, and checks verify them. A unit may
+// read several environment files.
 
 /**
  * Returns a host's facts with secrets revealed, and the names and address that its files may use. Null if it was not

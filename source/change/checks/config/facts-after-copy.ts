@@ -4,7 +4,7 @@ import { withEnvironmentFile, withSystemdFile, withUnitFile } from '../../../hos
 import { type ConfigCopy, copiedEnvironmentText, copiedUnitFileText } from './config-copy.ts';
 
 // Predicts how a target host will look once it has got weave's config files from a source host, so that checks can
-// examine the result before anything is written. A host's "facts" are what was read from it, including these files.
+// examine the result before anything is written.
 
 /**
  * The target's unit is only replaced if it differs from the source's. This says which settings are compared:

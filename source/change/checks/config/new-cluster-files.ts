@@ -11,8 +11,7 @@ import { type Check, type CheckContext, check, checkOn, mergeIssues, predictable
 import { checkFactsOfEach, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { whyNotEditable } from '../membership/peer-lists.ts';
 
-// Checks for a new cluster, whose hosts all get a copy of one host's environment file. That is `facts.file`, the file
-// with the list of peers (PEERS). A check returns null to pass, or a message to block.
+// Checks for a new cluster, whose hosts all get a copy of one host's environment file.
 
 /** Returns the settings in a host's environment file that should be the same on all hosts, by name. */
 const sharedFileSettings = (context: CheckContext, id: HostAddress): ReadonlyMap<string, string> =>

@@ -38,7 +38,7 @@ import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } fro
 import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks of the way in which a host's systemd unit starts weave. They rest on `analyzeStartup`, whose `list` says where
-// the list of peers (PEERS) comes from. Changes can edit it only in an environment file, `facts.file`.
+// PEERS comes from. Changes can edit it only in an environment file, `facts.file`.
 
 /** Returns the address and the facts of each of these hosts that counts as present and was read. */
 const factsOfReadableHosts = (context: CheckContext, ids: readonly HostAddress[]) =>

@@ -45,8 +45,7 @@ import { unitReadsPeerList } from './startup.ts';
 
 // Checks of weave's systemd unit on a host that joins the cluster or has its config synced. The host either keeps its
 // unit, gets a copy of a member's, or gets the standard unit: the config's `siteUnit`, or the one in weave's guide.
-// A check returns null to pass, and a plain message to block. `predictable` marks one that a plan can run in advance,
-// on the files as earlier steps will leave them.
+// `predictable` marks one that a plan can run in advance, on the files as earlier steps will leave them.
 
 /** Whether a new host's unit will be replaced by a member's, because their settings for `weave launch` differ. */
 function willUnitBeReplaced(context: CheckContext, id: HostAddress): boolean {

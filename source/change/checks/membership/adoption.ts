@@ -26,8 +26,8 @@ import { type Check, type CheckContext, check, mergeIssues, readsOn, withReads }
 import { hostCheck, lookUpHost, readableHosts, resolvePeerList } from '../host-lookup.ts';
 import { answeringPeerReports } from '../reports.ts';
 
-// The `adopt` command makes a systemd unit launch weave on every host, with the complete list of peers (PEERS) from an
-// environment file. This file chooses that list, plans each host's new files, and checks the hosts before and after.
+// The `adopt` command makes a systemd unit launch weave on every host, with PEERS from an environment file. This file
+// chooses that list, plans each host's new files, and checks the hosts before and after.
 
 // Choosing the list of peers
 

@@ -30,8 +30,8 @@ import { findDeadPeerName, findUnidentifiedOwners, nameToRemove, peerNameUnused 
 
 // Checks that the host `id` is really dead before one of the remaining peers (`others`) takes over its addresses with
 // `weave rmpeer`. Weave also runs that for a living peer, whose addresses then have two owners for good. So nearly all
-// of these checks are mandatory: nobody can override a failure, though a person can accept a mere `warn`.
-// A check returns null to pass, and a message to fail. Instead of a host, `id` can be a peer name that no host has.
+// of these checks are mandatory: nobody can override a failure, though a person can accept a mere `warn`. Instead of a
+// host, `id` can be a peer name that no host has.
 
 /** Returns null if the host is dead, the sentence `ifAlive` if it lives, and an unknown result otherwise. */
 const livenessIssue = (id: HostAddress, life: Liveness, ifAlive: Message): CheckIssue => {

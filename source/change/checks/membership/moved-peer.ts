@@ -34,7 +34,7 @@ import {
 import { hostPeerList } from './peer-lists.ts';
 
 // Checks for `move`, which tells the cluster that a peer's IP address has changed. The new address must replace the old
-// one in PEERS, the list that weave starts with, and in the "targets" that each running weave dials.
+// one in PEERS and in the "targets" that each running weave dials.
 
 /** A peer whose IP address has changed from `from` to `to`. */
 export type MovedPeer = AddressChange & {

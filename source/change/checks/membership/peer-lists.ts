@@ -48,8 +48,7 @@ import {
 } from '../host-lookup.ts';
 import { whyNotRoot } from '../hosts.ts';
 
-// Checks of PEERS, the list in each host's environment file of the peers that weave connects to when it starts.
-// A check returns null if it passes. A plan can run a `predictable` check on the predicted result of earlier steps.
+// Checks of PEERS. A plan can run a `predictable` check on the predicted result of earlier steps.
 
 /**
  * Returns the list of peers that a host launches weave with. It is empty if there is none, and null if it is

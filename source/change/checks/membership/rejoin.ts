@@ -12,8 +12,8 @@ import { factsOfHosts, hostCheck } from '../host-lookup.ts';
 // Checks that a starting peer will join the running ones: it needs the same port and no conflicting seed.
 
 /**
- * Checks that the host `id` will dial the port on which the `others` run. Weave dials each entry of PEERS (its list of
- * peers) on the port that it listens on itself, unless the entry has a port, as in `10.0.0.2:7000`.
+ * Checks that the host `id` will dial the port on which the `others` run. Weave dials each entry of PEERS on the port
+ * that it listens on itself, unless the entry has a port, as in `10.0.0.2:7000`.
  */
 export const dialsPortOfOthers = (id: HostAddress, others: readonly HostAddress[]): Check =>
   predictable(

@@ -28,8 +28,8 @@ import { startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';
 
-// Checks for `reset`, which deletes weave's data on one host. That data is its copy of the "ring", the table of
-// which peer owns which addresses. It may be deleted only if the other peers have a better copy.
+// Checks for `reset`, which deletes weave's data on one host. That data is its copy of the ring. It may be deleted only
+// if the other peers have a better copy.
 
 /** The host whose stale weave data is to be reset. */
 export type ResetTarget = {
@@ -180,7 +180,7 @@ const addressCountByOthers = (
   { id, others }: ResetTarget,
   { report }: HostReport,
 ): number | null => {
-  // If the host was removed as dead, the others still have its name in a tombstone, the note of that removal.
+  // If the host was removed as dead, the others still have its name in a tombstone.
   const name = weavePeerName(context, id) ?? others.flatMap((on) => tombstonedNames(context, on, id))[0];
   if (name !== undefined) return countOwnedAddresses(report, name);
   const ownedCount = maxReportedAddressCount(context, id, others);

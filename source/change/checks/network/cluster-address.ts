@@ -5,8 +5,8 @@ import { findPeerNetwork } from '../../../cluster/members/peer-network.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { block, type CheckContext, type CheckIssue, inconclusive, warn } from '../check.ts';
 
-// A new host may have several IP addresses, and one must go into PEERS, the list of hosts that weave connects to. These
-// functions say what is wrong if none can be chosen, or if the host doesn't have the one given with --address.
+// A new host may have several IP addresses, and one must go into PEERS. These functions say what is wrong if none can
+// be chosen, or if the host doesn't have the one given with --address.
 
 const listOwnAddresses = ({ view }: CheckContext, id: HostAddress): string =>
   listNames(ownAddressesOf(view, id)?.map(({ ip }) => ip) ?? []) || 'no IPv4 address';

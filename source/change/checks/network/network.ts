@@ -23,9 +23,8 @@ import { lookUpHost, readableHosts } from '../host-lookup.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 import { adviseToAdmit } from './admit-hosts.ts';
 
-// Checks that new `hosts` and the present `members` can reach each other. An "entry" is the name or address of a host
-// in PEERS, the list that weave starts with. While a host is read, it resolves the entries and tries to connect to
-// them. The checks judge the outcomes, in `facts.resolves` and `facts.reaches`.
+// Checks that new `hosts` and the present `members` can reach each other. While a host is read, it resolves the entries
+// and tries to connect to them. The checks judge the outcomes, in `facts.resolves` and `facts.reaches`.
 
 /** The entries by which PEERS will name the hosts of a change. */
 export type PeerEntries = {

@@ -28,9 +28,8 @@ import {
 import { checkHostFacts, isWeaveStopped, lookUpHost, withoutLeftOutHosts } from '../host-lookup.ts';
 
 // Checks around a stop, start or reboot. Weave runs in a Docker container that a systemd unit launches, and either can
-// be up without the other. A unit's `load`, `active` and `enabled` are systemd's own words for its state.
-// A check returns null to pass, or a message to block. A plan can run a `predictable` check in advance, on the
-// predicted result of earlier steps.
+// be up without the other. A unit's `load`, `active` and `enabled` are systemd's own words for its state. A plan can
+// run a `predictable` check in advance, on the predicted result of earlier steps.
 
 /** Runs `run` on what systemd reports about a host's weave unit. Returns an unknown result if that is not known. */
 export const checkUnitFacts = (

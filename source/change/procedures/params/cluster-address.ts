@@ -4,8 +4,8 @@ import { isHostIp, isIpv4Range } from '../../../host/address.ts';
 import type { ArgumentSpec, Arguments, ParamsSpec } from '../../params.ts';
 import { defineState, listField, type SavedState, textField } from '../../saved-state.ts';
 
-// A new host may have several IP addresses. The options `--address` and `--network` choose which one goes into PEERS,
-// the list of hosts that weave connects to. The choice is saved with the change, so that it can be resumed.
+// A new host may have several IP addresses. The options `--address` and `--network` choose which one goes into PEERS.
+// The choice is saved with the change, so that it can be resumed.
 
 /** The values of `--address` and `--network`. If neither is given, the network of the existing peers is used. */
 export type AddressChoice = {

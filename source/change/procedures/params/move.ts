@@ -16,7 +16,7 @@ import { defineState, textField } from '../../saved-state.ts';
 import { networkOption, parseNetwork } from './cluster-address.ts';
 
 // Turns `move HOST ADDRESS` into the old and the new address of a peer. The old one is what the other hosts have in
-// PEERS, their list of peers. The console's own config may know the host by that address, or by a name.
+// PEERS. The console's own config may know the host by that address, or by a name.
 
 /** A peer's change of address. */
 export type MoveParams = AddressChange & {

@@ -4,8 +4,8 @@ import { defineState, textField } from '../../saved-state.ts';
 import { chosenPassword, passwordQuestion } from './password-input.ts';
 
 /**
- * The new weave password that a change (a maintenance procedure) writes to the hosts. The password is never saved, so
- * a change that is interrupted and later resumed no longer knows it.
+ * The new weave password that a change writes to the hosts. The password is never saved, so a change that is
+ * interrupted and later resumed no longer knows it.
  */
 export type NewPassword = {
   /** Whether a person chose it, or else the console generated it. */

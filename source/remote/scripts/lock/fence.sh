@@ -1,6 +1,5 @@
 # Runs another script only while this peer's lease and lock record are ours, so that a console that has lost the
-# cluster's lock changes nothing. The lease is a file that a connected console keeps flocked, with that console's token
-# as its first line. The record says which change holds the lock.
+# cluster's lock changes nothing. The record says which change holds the lock.
 #
 # Arguments:  runtime folder, state folder; then name, text and arguments of the other script.
 # Input:      one line each: our token, the start of our record. The rest is for the other script.

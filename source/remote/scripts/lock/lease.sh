@@ -1,8 +1,8 @@
 # Holds the lease of a peer while heartbeats arrive. lock/lease-launch.sh starts it in a shell that has `read -t`.
 # It ends at the end of input, when no heartbeat comes in time, or when the lease file was replaced.
 #
-# The lease is a file that stays flocked while one console is connected, and so keeps other consoles out. Its first line
-# is the token that identifies that console. Other releases of the console use other paths, so those are held too.
+# The first line of the lease is the token of its console. Other releases of the console use other paths, so those are
+# held too.
 #
 # Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.
 # Input:      our token on one line, then a number on a line for each heartbeat.

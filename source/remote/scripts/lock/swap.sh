@@ -1,5 +1,5 @@
 # Replaces the lock record, if it is the expected one and we hold the lease. The record says which change holds the
-# cluster's lock. The lease is a file that a connected console keeps flocked, with its token as the first line.
+# cluster's lock.
 #
 # Arguments: runtime folder, state folder, kind of the expected record:
 #              absent  there is none

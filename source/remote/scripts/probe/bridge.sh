@@ -10,9 +10,8 @@
 #   $settings               weave's environment variables, as arguments for `env`
 #   $listed                 not empty if `docker ps` has answered
 #
-# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
-# $extras names the optional facts that the console asks for, and $slowness multiplies the time limits.
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
+# empty, and $root is empty except in the demo.
 
 bridge_proc_awk=$(cat ./probe/bridge-proc.awk)
 bridge_input_awk=$(cat ./probe/bridge-input.awk)

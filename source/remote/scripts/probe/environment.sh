@@ -8,8 +8,8 @@
 #   $unit_state            the output of `systemctl show` for the unit (unit.sh)
 #   $list_vars, $value_vars, $used_vars  the variables that the unit passes to weave (unit.sh)
 #
-# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
+# empty, and $root is empty except in the demo.
 
 environment_awk=$(cat ./probe/environment.awk)
 # The content of the files whose settings count for Docker and weave.

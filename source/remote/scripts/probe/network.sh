@@ -2,8 +2,8 @@
 #
 # Uses the helpers and variables of common.sh, and $VALUE_OPTIONS: the options of `weave launch` that take a value.
 #
-# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and a change is a maintenance operation, as opposed to polling. $slowness multiplies the time limits.
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
+# empty. $slowness multiplies the time limits.
 
 # Prints the IPv4 addresses of the host, without their lifetimes, which differ at every reading.
 emit_addresses() {

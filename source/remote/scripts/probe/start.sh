@@ -5,8 +5,8 @@
 #   $settings            the unit's variables for Docker and weave, as NAME=VALUE words (container.sh)
 #   $release             the SCRIPT_VERSION of the weave script, perhaps in quotes (probe.sh)
 #
-# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may
-# be empty, and $root is empty except in the demo. A change is a maintenance operation, as opposed to polling.
+# `emit FIELD TEXT` prints a fact for the console. $nl is a newline, $sudo and $timeout are command prefixes that may be
+# empty, and $root is empty except in the demo.
 
 # Prints the version of Docker and of its API, and whether it really is Podman.
 emit_docker_version() {

@@ -7,7 +7,7 @@
 # From common.sh and probe.sh:
 #   emit FIELD TEXT        prints a fact for the console
 #   timed NAME COMMAND...  runs COMMAND, and reports a timeout under NAME
-#   is_for_change          whether the probe runs for a maintenance operation (a change), and not for polling
+#   is_for_change          whether the probe runs for a change, and not for polling
 #   $sudo, $timeout        command prefixes, which may be empty
 #   $redact_awk, $salt     awk functions that remove secrets, and the salt for digests of what was removed
 #   $nl                    a newline. `IFS=$nl` before a `for` makes it loop over lines. The list is split only once,
