@@ -90,6 +90,26 @@ export class LiteralOperator {
     return Math.min(waited, this.#truth.calmFor()) > PATIENCE;
   }
 
+  /** Answers the question which peer a dead host is, as somebody does who knows the host's name. */
+  #choosePeer(plan: ActiveChange): Offer | null {
+    const { procedure, context } = plan.snapshot().run;
+    const choice = context && procedure.choice?.(context);
+    const host = this.#site.hosts.find(({ address }) => address === procedure.target);
+    if (!context || !choice || !('prompt' in choice) || !host) return null;
+    const line = choice.prompt
+      .about(context.view)
+      .find((text) => [...host.peerNames].some((name) => text.includes(name)));
+    const { kind, target, newHosts } = procedure;
+    const offer = {
+      hasOption: true,
+      kind: kind as Offer['kind'],
+      target,
+      newHosts,
+      args: choice.prompt.toArguments(line?.split(' ')[0] ?? 'none'),
+    };
+    return this.#tried.has(this.#attemptOf(offer)) ? null : offer;
+  }
+
   /** Reads a plan until it passes. Resolves with null then, and otherwise with the changes that it advises instead. */
   async #readPlan(plan: ActiveChange): Promise<readonly Offer[] | null> {
     const { process } = this.#console;
@@ -99,6 +119,8 @@ export class LiteralOperator {
       const panel = panelOf(plan);
       this.#look(panelText(panel));
       if (offers(panel, 'yes')) return null;
+      const chosen = panel.kind === 'bad' ? this.#choosePeer(plan) : null;
+      if (chosen) return [chosen];
       const warnings = panel.accepts?.filter((warning) => !this.#isUntrue(warning)) ?? [];
       for (const { check } of warnings) plan.send({ kind: 'acknowledged', check });
       const advised = currentUnresolvedChecks(plan.snapshot().run).flatMap(resultTexts).flatMap(offersIn);
