@@ -42,6 +42,10 @@ export const peerFiles: readonly Definition[] = [
     `${hostDefaults.stateDir}/lock.log`,
     'The audit log, with a line for each time that the lock was taken or released.',
   ],
+  [
+    `${hostDefaults.stateDir}/added`,
+    'The added names and exposed addresses that weave has yet to get back after a stop.',
+  ],
   [`${hostDefaults.stateDir}/reclaimed`, 'The marks of peers that were removed as dead.'],
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
   [
