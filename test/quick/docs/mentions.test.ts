@@ -28,8 +28,11 @@ const FOREIGN_OPTIONS = [
   '--net',
   '--nickname',
   '--no-discovery',
+  '--prefix',
+  '--proxy',
   '--restart',
   '--trusted-subnets',
+  '--without-masquerade',
 ];
 
 /** Returns the words before a command's own, such as `history` for `show`. */

@@ -101,7 +101,7 @@ export class LiteralOperator {
       .find((text) => [...host.peerNames].some((name) => text.includes(name)));
     const { kind, target, newHosts } = procedure;
     const offer = {
-      hasOption: true,
+      hasOption: true as const,
       kind: kind as Offer['kind'],
       target,
       newHosts,

@@ -68,6 +68,7 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     const waived = hosts.filter((one) => turn.waived?.includes(one.address) && !locked.includes(one));
     if (!history.isMajority([...locked, ...waived]))
       log.violate('locked', `${what} was sent with the lock on ${named(locked)} only.`);
+    if (waived.length > 0) history.waived.set(change.id, waived);
     let isFirst = false;
 
     return {

@@ -44,7 +44,8 @@ export const peersKept = (hosts: readonly Host[], { members, removed, inFlight }
 
 /**
  * Whichever majority the next console reaches, it finds the change that is in flight. Two majorities may share just one peer,
- * so this can't hold if the change needs a peer for its majority that lies about its lock.
+ * so this can't hold if the change needs a peer for its majority that lies about its lock,
+ * or if a person agreed to go on without a majority.
  */
 export const onRecord = (hosts: readonly Host[], history: History, log: Log) => {
   const hidden = new Set<string>();
@@ -55,6 +56,7 @@ export const onRecord = (hosts: readonly Host[], history: History, log: Log) => 
       if (files.some((host) => lockFileOn(host)?.procedure === 'break-lock')) history.end(id);
       else if (history.isMajority(telling.filter(({ hidesLock }) => !hidesLock))) continue;
       else if (history.isMajority(telling)) hidden.add(id);
+      else if (history.isMajority([...telling, ...(history.waived.get(id) ?? [])])) continue;
       else if (hidden.has(id)) {
         log.count('limits met', 'change hidden by a lying peer');
         history.end(id);

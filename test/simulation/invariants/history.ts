@@ -46,6 +46,8 @@ export class History {
   readonly gone = new Set<string>();
   /** Hosts whose addresses `weave rmpeer` has taken. */
   readonly reclaimed = new Set<string>();
+  /** By change: the hosts without which a person agreed to take the lock. */
+  readonly waived = new Map<string, readonly Host[]>();
   /** The hosts on which a change stopped weave, with that weave. */
   readonly stopped = new Map<Host, Weaver | null>();
 

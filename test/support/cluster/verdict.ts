@@ -2,6 +2,7 @@ import { statusExitCode } from '../../../source/cli/exit-code.ts';
 import { type ClusterView, changedHosts } from '../../../source/cluster/cluster-view.ts';
 import { describePeer } from '../../../source/cluster/describe/peer-status.ts';
 import { collectFindings, describeHealth } from '../../../source/findings/index.ts';
+import { isBeingChecked } from '../../../source/host/peer-state.ts';
 
 /** How header, rows, findings and exit code of a view contradict each other; null if they agree. */
 export const contradictionIn = (view: ClusterView): string | null => {
@@ -13,11 +14,10 @@ export const contradictionIn = (view: ClusterView): string | null => {
   const unready = peers.filter(({ state }) => state !== 'ready');
   // Until a host was polled and read, its row is a first guess.
   const unnamed = unready.filter(
-    ({ id, state, host }) =>
-      state !== 'unseen' &&
-      !(state === 'stopped' && host.reading === null) &&
-      !(changedHosts(change).includes(id) ? findings : problems).some((finding) =>
-        finding.peers.includes(id),
+    (peer) =>
+      !isBeingChecked(peer) &&
+      !(changedHosts(change).includes(peer.id) ? findings : problems).some((finding) =>
+        finding.peers.includes(peer.id),
       ),
   );
   const isUnlinked = (id: string, other: (typeof peers)[number]) =>
