@@ -6,6 +6,7 @@ import { configSchema } from '../../../source/disk/config-schema.ts';
 import { buildInventory, readInventory, sshTargets } from '../../../source/disk/inventory.ts';
 import { createSshConfig } from '../../../source/ssh/ssh-config.ts';
 import { createSshQuery, createSshRunner, SlowSshConfig } from '../../../source/ssh/ssh-query.ts';
+import { needs } from '../../support/runner/requirements.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
 const folder = temporaryFolder();
@@ -22,7 +23,7 @@ const inventory = async (text: string, host: string, settings: object = {}) => {
 };
 const peer = async (...of: Parameters<typeof inventory>) => (await inventory(...of)).hosts[0];
 
-describe('ssh_config', () => {
+describe('ssh_config', needs('ssh'), () => {
   const me = userInfo().username;
 
   it.each([
