@@ -2,6 +2,7 @@ import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { runMain } from '../../support/program/run-main.ts';
+import { needs } from '../../support/runner/requirements.ts';
 import { makeKey, temporaryFolder } from '../../support/ssh/keys.ts';
 import { sshHome } from '../../support/ssh/ssh-home.ts';
 import { type Ssh2Server, startSsh2Server } from '../../support/ssh/ssh2-server.ts';
@@ -141,7 +142,7 @@ describe('a config with', () => {
   ])('%s', async (_, text, why) => expect(await refused(text)).toContain(why));
 });
 
-describe('an ssh_config with', () => {
+describe('an ssh_config with', needs('ssh'), () => {
   it.each([
     ['a wrong word', 'Host *\n Prot 22\n', 'line 2: Bad configuration option: prot'],
     ['a wrong port', 'Port x\n', "line 1: Bad port 'x'"],
