@@ -18,6 +18,8 @@ export type LockEvidence = {
   readonly problem: string | null;
   /** Set if its lock is unread for another cause than silence, as when the config lacks the peer. */
   readonly mayBeAlive?: true;
+  /** Set if the host was asked only because a change names it. */
+  readonly isOutsider?: true;
   readonly lease: LeaseSeen | null;
   readonly record: 'none' | 'broken' | LockRecord | null;
   /** The age of its lock file in seconds, by the peer's own clock. */
@@ -51,21 +53,22 @@ export const collectEvidence = (peers: readonly HostAddress[], peerLocks: PeerLo
   });
 
 /**
- * Returns a warning if a majority of the peers were read and don't have this lock record, because a single faulty or
- * compromised peer may have made it up. Otherwise null.
+ * Returns a warning if a majority of the members were read and don't have this lock record, because a single faulty or
+ * compromised peer may have made it up. Otherwise null. Other hosts don't count here, as they can't outvote a record
+ * either: it would block the lock, and could not be resumed.
  */
 export const minorityRecordWarning = (
   record: LockRecord,
   evidence: readonly LockEvidence[],
 ): string | null => {
-  const readPeers = evidence.filter((shown) => shown.record !== null);
-  const confirming = readPeers.filter(({ record: theirs }) => {
+  const members = evidence.filter(({ isOutsider }) => !isOutsider);
+  const confirming = evidence.filter(({ record: theirs }) => {
     if (theirs === 'none' || theirs === 'broken' || theirs?.id !== record.id) return false;
     // If the record says that the change runs without a majority, the peer's copy must say so, too.
     return record.survivors === null || theirs.survivors !== null;
   });
-  const lackingCount = readPeers.length - confirming.length;
-  if (lackingCount < majorityOf(evidence.length)) return null;
+  const lackingCount = members.filter((shown) => shown.record !== null && !confirming.includes(shown)).length;
+  if (lackingCount < majorityOf(members.length)) return null;
   const peers = confirming.map(({ peer }) => peer).join(', ');
   return `Only ${peers} ${confirming.length === 1 ? 'has' : 'have'} this lock file. ${lackingCount} other peers don't.`;
 };

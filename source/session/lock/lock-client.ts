@@ -115,7 +115,9 @@ export const readLockStatus = async (
   });
   return {
     decision,
-    evidence: collectEvidence(asked, peerLocks),
+    evidence: collectEvidence(asked, peerLocks).map((shown) =>
+      members.includes(shown.peer) ? shown : { ...shown, isOutsider: true },
+    ),
     takeover: takeoverOffer(decision, peerLocks),
   };
 };

@@ -3,10 +3,12 @@ import type { PeerLock } from '../../../source/lock/answers.ts';
 import {
   collectEvidence,
   consentToSurvivors,
+  minorityRecordWarning,
   takeoverOffer,
   validateTakeover,
 } from '../../../source/lock/consent.ts';
 import { areEnoughVoters, decideLock, mergeVoters, requiredVoterCount } from '../../../source/lock/votes.ts';
+import { readLockStatus } from '../../../source/session/lock/lock-client.ts';
 import { aRecord, shows } from '../../support/lock/lock-record.ts';
 
 type Consent = Parameters<typeof decideLock>[2];
@@ -226,6 +228,13 @@ describe('continuing without a majority', () => {
     ['there is a majority', [free]],
     ['there is an unfinished change', [left(begun)]],
   ])('is refused if %s', (_, peerLocks) => expect(agree(peerLocks)).toBeTypeOf('string'));
+});
+
+it('lets the record be resumed that one of two peers has kept from the removal of a third', async () => {
+  const peerLocks = named([free, left(begun), free]);
+  const status = await readLockStatus(peersOf(3), peersOf(2), (peer) => peerLocks.get(peer) ?? gone);
+  expect(status.decision.kind).toBe('left-behind');
+  expect(minorityRecordWarning(begun, status.evidence)).toBeNull();
 });
 
 it('shows lease, record, age and running command of each peer as evidence', () => {
