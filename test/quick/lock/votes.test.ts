@@ -231,7 +231,7 @@ describe('continuing without a majority', () => {
 });
 
 it('lets the record be resumed that one of two peers has kept from the removal of a third', async () => {
-  const peerLocks = named([free, left(begun), free]);
+  const peerLocks: ReadonlyMap<string, PeerLock> = named([free, left(begun), free]);
   const status = await readLockStatus(peersOf(3), peersOf(2), (peer) => peerLocks.get(peer) ?? gone);
   expect(status.decision.kind).toBe('left-behind');
   expect(minorityRecordWarning(begun, status.evidence)).toBeNull();
