@@ -78,11 +78,14 @@ export const openTerminal = (
     terminal.write(data, wake);
   });
   const ended = new Promise<number>((resolve) =>
-    pty.onExit(({ exitCode, signal }) => {
-      over = true;
-      resolve(signal ? 128 + signal : exitCode);
-      terminal.write('', wake);
-    }),
+    pty.onExit(({ exitCode, signal }) =>
+      // The terminal may still have the last output to draw.
+      terminal.write('', () => {
+        over = true;
+        resolve(signal ? 128 + signal : exitCode);
+        wake();
+      }),
+    ),
   );
   const lines = () => {
     const { active } = terminal.buffer;

@@ -7,6 +7,7 @@ import { withPlannedState } from '../../../source/change/engine/open-run.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
 import { buildStages, stagesToConfirm } from '../../../source/change/engine/stages.ts';
 import { type ChangeKind, changeKinds } from '../../../source/change/procedures/index.ts';
+import { commandOf } from '../../../source/change/steps/step.ts';
 import { hostWords, parseChange } from '../../../source/cli/change/arguments.ts';
 import { resolveHosts } from '../../../source/cli/find/find-host.ts';
 import { parseArgv } from '../../../source/cli/program.ts';
@@ -42,7 +43,10 @@ const requestOf = async (
   return { kind, ...hosts, args: typed.args, reason: '' };
 };
 
-const countSteps = (run: Run) => stagesToConfirm(buildStages(run)).length;
+/** Without rare steps, which only the result of an earlier step can call for. */
+const countSteps = (run: Run) =>
+  stagesToConfirm(buildStages(run)).filter(({ steps }) => !steps.every((step) => commandOf(step)?.isRare))
+    .length;
 
 const readJournal = ({ folder }: Site) =>
   globSync(`${folder}/anna/*.jsonl`).flatMap((file) => parseJournal(readFileSync(file, 'utf8')).entries);
