@@ -9,7 +9,7 @@ import { type Check, type CheckContext, passesIf } from '../checks/check.ts';
 import { confirmationName, lookUpHost } from '../checks/host-lookup.ts';
 import { canRunAsRoot, weaveFullyRemoved } from '../checks/hosts.ts';
 import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
-import { noPendingAllocations, notLastPeer } from '../checks/membership/peers.ts';
+import { allPeersAnswer, noPendingAllocations, notLastPeer } from '../checks/membership/peers.ts';
 import { attachedContainers, warnOfContainersAtReset } from '../checks/network/containers.ts';
 import { canHandOverAddresses, goneFromMesh, noPartition, runsForHandover } from '../checks/network/links.ts';
 import { answeringPeerReports } from '../checks/reports.ts';
@@ -106,6 +106,8 @@ export const leaveCluster = (peer: HostConfig, others: readonly HostAddress[]) =
         result: { what: msg`the addresses of ${hostRef(id)}`, on: others },
         preconditions: [
           ...handoverChecks,
+          // Weave may choose a peer that has just died as the heir of the addresses.
+          allPeersAnswer(others),
           noPartition(all),
           sameRing(all),
           noPendingAllocations(all),
