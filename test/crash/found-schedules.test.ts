@@ -5,6 +5,16 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'a replacement that was given up is finished after a sync has put its new host into PEERS',
+    'seed 417 peers 5 literal; 70s replace anna h2,h6; sent:weave-reset#1 reboot h2 180s; ran:weave-reset#1+2s split receiver 90s',
+    'anna sends weave-rmpeer',
+  ],
+  [
+    'a reset waits for a peer that has died since the pre-check',
+    'seed 1 peers 5 literal; 70s remove anna h5; ran:unit-disable#1 die h3',
+    'anna reads: [blocked',
+  ],
+  [
     'the host that is being added does not make a majority of half of the peers',
     'seed 299 peers 4; 70s add anna h5; ran:lock-record#7 cut anna h4,h1 40s',
     'no majority of the current peers holds it',

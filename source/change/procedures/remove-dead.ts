@@ -87,7 +87,7 @@ const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): 
       }),
       confirmDeadStep(removal, saved),
       ...members.map((peer) => addTombstoneStep(removal, peer)),
-      rmpeerStep(removal, saved),
+      rmpeerStep(removal, saved, [peerListsComplete(ids)]),
       finalCheck({
         preconditions: [addressesTakenOver(name, ids), noPeerSeesDeadHost(name, ids), ...clusterSettled(ids)],
       }),

@@ -29,9 +29,14 @@ const whenToSkipDisabling = 'only if the host will be deleted or reinstalled';
  * remaining peers take over its container addresses with `weave rmpeer`.
  * `isReinstalled`: a new installation now runs at the dead host's address.
  */
-export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isReinstalled = false) => {
+export const reclaimDeadPeer = (
+  { id: run, target, newHosts, others }: TargetedInput,
+  isReinstalled = false,
+) => {
   const id = target.address;
   const remaining = hostAddresses(others);
+  // A replacement that was given up may have put its new host into PEERS already.
+  const listsComplete = peerListsComplete(remaining, { leaving: id, joining: hostAddresses(newHosts) });
   const removal = { run, id, others, isReinstalled };
   return {
     /** The checks that the target is dead, and that the remaining peers agree on which addresses it owns. */
@@ -43,7 +48,7 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
       peerNamesUnique(remaining),
       ...sameNetworkSettings(remaining),
       peersComeFromFile(remaining),
-      peerListsComplete(remaining, { leaving: id }),
+      listsComplete,
     ],
     /** Returns the line of the plan that says which peer the target is. */
     describe: (context: CheckContext): readonly Message[] => {
@@ -72,6 +77,8 @@ export const reclaimDeadPeer = ({ id: run, target, others }: TargetedInput, isRe
       }),
       ...others.map((peer) => addTombstoneStep(removal, peer)),
       rmpeerStep(removal, saved, [
+        // A console that resumes the change may know fewer peers than PEERS lists, and would not ask the others.
+        listsComplete,
         ...(isReinstalled ? [] : [allPeerListsEditable(remaining)]),
         ...laterNeeds,
       ]),

@@ -26,7 +26,6 @@ import {
   findDeadPeerName,
   savedDeadPeerName,
 } from '../checks/membership/dead-peer-name.ts';
-import { peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/membership/tombstones.ts';
 import { unitDisabled } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -150,9 +149,9 @@ export const addTombstoneStep = (removal: Removal, peer: HostConfig): Step => {
 
 /**
  * Returns the step that runs `weave rmpeer` on the one chosen peer, which takes over the addresses of the
- * dead peer. That can't be undone, so it first checks the `laterNeeds` of the steps after it.
+ * dead peer. That can't be undone, so it first makes `moreChecks` too, such as of what later steps need.
  */
-export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: readonly Check[] = []): Step => {
+export const rmpeerStep = (removal: Removal, saved: SavedState, moreChecks: readonly Check[] = []): Step => {
   const { run, id, others, isReinstalled } = removal;
   // An old peer name has no host that could be checked.
   const deadHosts = isPeerName(id) ? [] : [id];
@@ -174,14 +173,12 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, laterNeeds: read
       ...safeToRunRmpeer(id, remaining, run),
       ...deadHosts.map(warnIfTurnedOn),
       deathRecentlyConfirmed(CONFIRM_DEAD_ID, id, isReinstalled),
-      // A console that resumes the change may know fewer peers than PEERS lists, and would not ask the others.
-      peerListsComplete(remaining, { leaving: id }),
       deadPeerOwnsAddresses(id, remaining),
       ...deadHosts.map((host) => unitDisabled(host, { orAway: true })),
       ...canRunAsRoot(on),
       ...remaining.map((host) => tombstoneWritten(host, run)),
       noEarlierRmpeerPending(id, remaining, run),
-      ...laterNeeds,
+      ...moreChecks,
     ],
     action: {
       kind: 'command',

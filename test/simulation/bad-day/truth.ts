@@ -13,7 +13,7 @@ export class Truth {
     this.#site = site;
   }
 
-  /** Whether weave will never run again under this address or peer name: its host is dead for good, or has lost its data. */
+  /** Whether weave will never run again under this address or peer name: its host is dead for good, has lost its data, or has weave stopped and disabled. */
   staysOff = (word: string): boolean => {
     const { hosts } = this.#site;
     const host = hosts.find(
@@ -22,7 +22,9 @@ export class Truth {
     );
     if (host === undefined) return false;
     const isOldName = host.peerNames.has(word) && host.machine.host.weaver?.name !== word;
-    return host.isDead || isOldName || (host.weaver === null && host.machine.host.volume === null);
+    const { enabled, host: machine } = host.machine;
+    const isKeptOff = machine.volume === null || (machine.up && !enabled);
+    return host.isDead || isOldName || (host.weaver === null && isKeptOff);
   };
 
   hasMajority = (): boolean =>
