@@ -10,9 +10,14 @@ it.each([
     'anna sends weave-rmpeer',
   ],
   [
+    'the PEERS of a dead peer does not make a removed host a member again',
+    'seed 164 peers 3 literal; 0s reinstall h1; 70s replace anna h1; sent:change#2 reboot h1 25s; seen:step#12 die heir',
+    'Remove dead peer h2: done',
+  ],
+  [
     'a reset waits for a peer that has died since the pre-check',
     'seed 1 peers 5 literal; 70s remove anna h5; ran:unit-disable#1 die h3',
-    'anna reads: [blocked',
+    "Reset weave on h5: not possible now Weave on h3 doesn't answer",
   ],
   [
     'the host that is being added does not make a majority of half of the peers',

@@ -42,7 +42,11 @@ const membersByLists = (
 ): ReadonlySet<HostAddress> | null => {
   if (isFresh(hosts)) return new Set(hosts.map(({ peer }) => peer.address));
   const candidates = withoutRemoved(hosts, removed);
-  const lists = collectLists(hosts, candidates);
+  // A peer that doesn't run may have missed a removal, so its list can't make the removed host a member again.
+  const isRemoved = (entry: string) => removed.some(({ address }) => address === hostOf(entry));
+  const lists = collectLists(hosts, candidates).map((one) =>
+    one.isRunning ? one : { ...one, list: one.list.filter((entry) => !isRemoved(entry)) },
+  );
   const runningLists = lists.filter(({ isRunning }) => isRunning);
   const decidingLists = isMajority(runningLists.length, lists.length) ? runningLists : lists;
   const named = hostsNamedBy(decidingLists, hosts, hostOf);
