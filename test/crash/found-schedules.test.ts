@@ -12,7 +12,7 @@ it.each([
   [
     'the PEERS of a dead peer does not make a removed host a member again',
     'seed 164 peers 3 literal; 0s reinstall h1; 70s replace anna h1; sent:change#2 reboot h1 25s; seen:step#12 die heir',
-    'Remove dead peer h2: done',
+    '1 of 2 can be locked, 2 are needed. <go on without a majority>',
   ],
   [
     'a reset waits for a peer that has died since the pre-check',
