@@ -19,7 +19,7 @@ export const addOnDocker29: Incident = {
     await workload.start(newHost, 'by-plugin', { by: 'plugin' });
     await expectContainersTalk(site);
     await expectNoFalseFinding(site);
-    expectMentions(await ask(site, 'plan sync h1', 0), /^   Test traffic.*\n   Final check/m);
+    expectMentions(await ask(site, 'plan sync h1', 0), /^ {3}Test traffic.*\n {3}Final check/m);
     await makeChange(site, ['restart', newHost.name], { restarts: [newHost] });
   },
 };
