@@ -3,11 +3,7 @@ import type { PeerName } from '../../weave/peer-report.ts';
 import { clusterSettled } from '../checks/addresses/addresses.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
 import { noPeerSeesDeadHost } from '../checks/membership/dead-host.ts';
-import {
-  peerListsComplete,
-  peerListWithout,
-  warnOfOutdatedPeerLists,
-} from '../checks/membership/peer-lists.ts';
+import { peerListWithout, warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
@@ -15,7 +11,13 @@ import { defineProcedure } from '../procedure.ts';
 import { changeState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
-import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from '../steps/rmpeer.ts';
+import {
+  addTombstoneStep,
+  allPeersKnown,
+  captureDeadPeer,
+  confirmDeadStep,
+  rmpeerStep,
+} from '../steps/rmpeer.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { peerNameChoice, removeDeadParams } from './params/peer-name.ts';
 
@@ -80,14 +82,14 @@ const buildForOldName = ({ id: run, members }: ProcedureInput, name: PeerName): 
           ...safeToRunRmpeer(name, ids, run),
           fullMesh(ids),
           peerNamesUnique(ids),
-          peerListsComplete(ids),
+          allPeersKnown(removal),
         ],
         expects: { hosts: ids, answer: 'weave' },
         saveState: (context) => captureDeadPeer(context, ids, name),
       }),
       confirmDeadStep(removal, saved),
       ...members.map((peer) => addTombstoneStep(removal, peer)),
-      rmpeerStep(removal, saved, [peerListsComplete(ids)]),
+      rmpeerStep(removal, saved),
       finalCheck({
         preconditions: [addressesTakenOver(name, ids), noPeerSeesDeadHost(name, ids), ...clusterSettled(ids)],
       }),

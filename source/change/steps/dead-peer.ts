@@ -10,14 +10,14 @@ import {
   warnIfSshRefused,
 } from '../checks/membership/dead-host.ts';
 import { describeDeadPeerName, findDeadPeerName } from '../checks/membership/dead-peer-name.ts';
-import { allPeerListsEditable, peerListsComplete } from '../checks/membership/peer-lists.ts';
+import { allPeerListsEditable } from '../checks/membership/peer-lists.ts';
 import { notLastPeer, peerNamesUnique, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import { lockHeldOn, unitDisabled } from '../checks/service/service.ts';
 import type { TargetedInput } from '../procedure.ts';
 import { removalState, type SavedState } from '../saved-state.ts';
 import { captureConnectTargets } from './peer-lists.ts';
-import { addTombstoneStep, captureDeadPeer, confirmDeadStep, rmpeerStep } from './rmpeer.ts';
+import { addTombstoneStep, allPeersKnown, captureDeadPeer, confirmDeadStep, rmpeerStep } from './rmpeer.ts';
 import { hostAddresses, type Step } from './step.ts';
 import { disableUnitStep } from './unit.ts';
 
@@ -35,9 +35,7 @@ export const reclaimDeadPeer = (
 ) => {
   const id = target.address;
   const remaining = hostAddresses(others);
-  // A replacement that was given up may have put its new host into PEERS already.
-  const listsComplete = peerListsComplete(remaining, { leaving: id, joining: hostAddresses(newHosts) });
-  const removal = { run, id, others, isReinstalled };
+  const removal = { run, id, others, joining: hostAddresses(newHosts), isReinstalled };
   return {
     /** The checks that the target is dead, and that the remaining peers agree on which addresses it owns. */
     preconditions: [
@@ -48,7 +46,7 @@ export const reclaimDeadPeer = (
       peerNamesUnique(remaining),
       ...sameNetworkSettings(remaining),
       peersComeFromFile(remaining),
-      listsComplete,
+      allPeersKnown(removal),
     ],
     /** Returns the line of the plan that says which peer the target is. */
     describe: (context: CheckContext): readonly Message[] => {
@@ -77,8 +75,6 @@ export const reclaimDeadPeer = (
       }),
       ...others.map((peer) => addTombstoneStep(removal, peer)),
       rmpeerStep(removal, saved, [
-        // A console that resumes the change may know fewer peers than PEERS lists, and would not ask the others.
-        listsComplete,
         ...(isReinstalled ? [] : [allPeerListsEditable(remaining)]),
         ...laterNeeds,
       ]),

@@ -26,6 +26,7 @@ import {
   findDeadPeerName,
   savedDeadPeerName,
 } from '../checks/membership/dead-peer-name.ts';
+import { peerListsComplete } from '../checks/membership/peer-lists.ts';
 import { noEarlierRmpeerPending, tombstoneWritten } from '../checks/membership/tombstones.ts';
 import { unitDisabled } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -49,6 +50,8 @@ export type Removal = {
   readonly id: HostAddress;
   /** The remaining peers. */
   readonly others: readonly HostConfig[];
+  /** The hosts that take its place. A replacement that was given up may have put them into PEERS already. */
+  readonly joining?: readonly HostAddress[];
   /** Set if a new installation has the address of the dead peer now. */
   readonly isReinstalled?: boolean;
 };
@@ -86,6 +89,10 @@ export const captureDeadPeer = (
 /** Names the dead peer in a sentence. After a reinstallation its host's name alone would mean the new peer. */
 const deadPeerRef = ({ id, isReinstalled }: Removal) =>
   isReinstalled ? msg`the former ${hostRef(id)}` : hostRef(id);
+
+/** Checks that the console knows every peer in PEERS. One that resumes the change may know fewer, and not ask them. */
+export const allPeersKnown = ({ id, others, joining }: Removal): Check =>
+  peerListsComplete(hostAddresses(others), isPeerName(id) ? {} : { leaving: id, joining });
 
 const CONFIRM_DEAD_ID = 'evidence';
 
@@ -178,6 +185,7 @@ export const rmpeerStep = (removal: Removal, saved: SavedState, moreChecks: read
       ...canRunAsRoot(on),
       ...remaining.map((host) => tombstoneWritten(host, run)),
       noEarlierRmpeerPending(id, remaining, run),
+      allPeersKnown(removal),
       ...moreChecks,
     ],
     action: {
