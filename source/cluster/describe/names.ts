@@ -23,6 +23,8 @@ export const hostsNamed = (
   const ids = possibleHosts(view.identities.byWord(word));
   const named = hosts.filter(({ address }) => ids.includes(address));
   if (named.length > 0) return named;
+  // A command that was pasted from the end of a sentence brings its full stop.
+  if (word.endsWith('.')) return hostsNamed(word.slice(0, -1), hosts, view);
   const labelled = hostWithLabel(view, word);
   return hosts.filter(({ address }) => address === labelled);
 };

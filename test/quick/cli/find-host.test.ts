@@ -32,6 +32,10 @@ it.each(['h5', peerName, h5])('finds a dead host by what the other peers know: %
   expect(find(word, ['h1', 'h2', 'h5'])).toBe(h5);
 });
 
+it.each(['h5.', `${h5}.`])('ignores the full stop of a pasted sentence: %s', (word) => {
+  expect(find(word, ['h1', 'h2', 'h5'])).toBe(h5);
+});
+
 it.each([
   ['h5', ['h1', 'h2', 'h5', 'h6'], false, 'It may be 10.77.0.15 or 10.77.0.16. Use the address.'],
   [
