@@ -54,10 +54,10 @@ const describeSilence = (view: ClusterView, peer: PeerView, why: ConnectionProbl
   );
 };
 
-function describeOwnedAddresses({ owned, share }: PeerView['ipam']): string {
+function describeOwnedAddresses({ state, ipam: { owned, share } }: PeerView): string {
   if (owned === null) return 'not known';
   if (share === null) return formatCount(owned);
-  if (owned === 0) return 'none yet: it gets some when a container needs one';
+  if (owned === 0) return state === 'stopped' ? 'none' : 'none yet: it gets some when a container needs one';
   return `${formatCount(owned)} (${formatPercent(share)})`;
 }
 
@@ -69,7 +69,7 @@ function describeSeenBy(view: ClusterView, { seenBy }: PeerView): string {
 
 /** Returns the fields of a peer's weave report, preceded by the reason if there is no current report. */
 export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
-  const { host, ipam, links, version, seenBy } = peer;
+  const { host, links, version, seenBy } = peer;
   const { poll, lastReport } = host;
   // `poll` is the last request for the report: `silent` got no answer, and `garbled` an invalid one.
   const isLoginPending = poll?.kind === 'silent' && poll.why.waitsFor !== undefined;
@@ -86,7 +86,7 @@ export function weaveFields(peer: PeerView, model: Model): readonly Field[] {
     ['weave', version ?? 'not known'],
     ['peer name', describePeerName(model.view, peer)],
     ['links', `${links.established} of ${links.expected} established`],
-    ['addresses', describeOwnedAddresses(ipam)],
+    ['addresses', describeOwnedAddresses(peer)],
     ['seen by', describeSeenBy(model.view, peer)],
   ];
 }

@@ -6,6 +6,7 @@ import {
   describeStaleness,
 } from '../../../../source/cluster/traffic/describe-last-test.ts';
 import { isBeingChecked } from '../../../../source/host/peer-state.ts';
+import { weaveFields } from '../../../../source/ui/screens/peer.ts';
 import { trafficTestOf } from '../../../support/cluster/containers.ts';
 import { down, hostState, silent } from '../../../support/cluster/host-state.ts';
 import { address, all, hosts, live, ring } from '../../../support/cluster/mesh.ts';
@@ -32,6 +33,12 @@ it('shows a peer that a removal has reset as leaving, and leaves it out of the s
   expect(view.peers.map((peer) => describePeer(peer, view).text).at(-1)).toBe('leaving');
   expect(describeQuorum(view).text).toBe('quorum ok: 2 of 3 peers linked, 2 needed');
   expect(view.quorum.mesh).toMatchObject({ configured: 4, majority: 3 });
+});
+
+it('promises no addresses to a peer that is leaving', () => {
+  const view = viewDuring('removes');
+  const leaving = { ...view.peers.at(-1), ipam: { owned: 0, share: 0 } };
+  expect(weaveFields(leaving, { view, now: 1000 })).toContainEqual(['addresses', 'none']);
 });
 
 it('says what still works without a quorum', () => {
