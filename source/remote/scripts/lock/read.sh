@@ -9,8 +9,7 @@
 # Exit code: 0.
 
 # The first line of the lease is its console's token, and the others are heartbeats. The record describes the change. A
-# fenced
-# command is one that lock/fence.sh runs under the lock.
+# fenced command is one that lock/fence.sh runs under the lock.
 runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running
 
 # Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
