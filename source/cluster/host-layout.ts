@@ -3,9 +3,10 @@ import { memoize } from '../base/memoize.ts';
 import { type Directive, parseCommands, parseDirectives } from '../host/files/unit-directives.ts';
 import type { FileState, HostFacts } from '../host/host-facts.ts';
 import type { HostConfig, HostLayout, StartSetting } from '../host/inventory.ts';
-import { API_VARIABLE, apiFor } from '../host/startup/docker-api.ts';
+import { apiFor } from '../host/startup/docker-api.ts';
 import { environmentFiles } from '../host/startup/effective-unit.ts';
 import { analyzeStartup, launchVariable } from '../host/startup/startup.ts';
+import { API_VARIABLE } from '../weave/settings.ts';
 import { allHosts, type ClusterView } from './cluster-view.ts';
 
 // Works out which files a host has for weave, and where a copy of them goes on another host.

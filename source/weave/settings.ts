@@ -25,17 +25,20 @@ export type WeaveSetting = {
   readonly takes?: readonly [least: number, most: number] | 'switch';
 };
 
+export const API_VARIABLE = 'DOCKER_API_VERSION';
+export const DOCKER_ARGS_VARIABLE = 'WEAVE_DOCKER_ARGS';
+
 const NEW_BRIDGE = "Weave can't change the type of its bridge, and only a reboot removes the old one.";
 
 /** The settings that `set` knows, by their names. */
 export const weaveSettings: ReadonlyMap<string, WeaveSetting> = new Map<string, WeaveSetting>([
   ['CHECKPOINT_DISABLE', { rollout: 'restart', shownAs: 'variable', takes: 'switch' }],
-  ['DOCKER_API_VERSION', { rollout: 'restart' }],
+  [API_VARIABLE, { rollout: 'restart' }],
   ['DOCKER_BRIDGE', { rollout: 'restart', shownAs: 'variable' }],
   ['DOCKER_CLIENT_ARGS', { rollout: 'restart' }],
   ['IPTABLES_BACKEND', { rollout: 'reboot', isIgnored: true }],
   ['WEAVE_DEBUG', { rollout: 'restart', shownAs: 'variable', takes: 'switch' }],
-  ['WEAVE_DOCKER_ARGS', { rollout: 'restart' }],
+  [DOCKER_ARGS_VARIABLE, { rollout: 'restart' }],
   ['WEAVE_HTTP_ADDR', { rollout: 'restart', shownAs: 'variable' }],
   [
     'WEAVE_MTU',

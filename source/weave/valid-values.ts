@@ -1,4 +1,5 @@
 import { OPTIONS_WITH_VALUE, SHOWN_OPTION } from './harmless-patterns.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from './settings.ts';
 
 // Validates launch options and environment variables before they are set, since weave doesn't start with a wrong one.
 // The rules are those of the `weave` script, `weaveutil run-container` and the router, in both 2.8.1 and 2.9.0.
@@ -197,10 +198,10 @@ const whyMismatch = (value: string, { pattern, description }: Form): string | un
  */
 export const whyValueInvalid = (name: string, value: string): string | undefined => {
   if (value === '') return undefined;
-  if (name === 'WEAVE_DOCKER_ARGS') return whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS);
+  if (name === DOCKER_ARGS_VARIABLE) return whyWordsInvalid(wordsOf(value), CONTAINER_OPTIONS);
   if (name === 'WEAVEEXEC_DOCKER_ARGS') return whyRunArgsInvalid(value);
   if (name === 'DOCKER_CLIENT_ARGS') return whyWordsInvalid(dockerWords(value), CLIENT_OPTIONS);
-  if (name === 'DOCKER_API_VERSION') return whyMismatch(value, API_VERSION);
+  if (name === API_VARIABLE) return whyMismatch(value, API_VERSION);
   if (name === 'WEAVE_HTTP_ADDR') return whyMismatch(value, OPTION_FORMS.get('http-addr') ?? ANY_VALUE);
   if (name === 'WEAVE_STATUS_ADDR') return whyMismatch(value, LISTENER);
   if (/^(?:COVERAGE|IS_LOCAL|HOST_ROOT)$/.test(name))

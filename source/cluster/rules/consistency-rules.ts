@@ -8,9 +8,10 @@ import { type HostSpecificTest, sharedOptions } from '../../host/files/host-spec
 import { describeHiddenNames } from '../../host/files/redaction.ts';
 import { type HostFacts, startsAtBoot } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
-import { API_VARIABLE, apiSettingKey, DOCKER_ARGS_VARIABLE } from '../../host/startup/docker-api.ts';
+import { apiSettingKey } from '../../host/startup/docker-api.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';
 import { activePeerListRule, peerListRule } from './peer-list-rules.ts';
 import {

@@ -12,6 +12,7 @@ import {
   SHOWN_VARIABLE,
 } from '../../weave/harmless-patterns.ts';
 import { splitArguments } from '../../weave/launch-arguments.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { parseEnvironmentFile } from './environment-file.ts';
 import { type Directive, findWeaveCalls, referencedVariable } from './unit-directives.ts';
 
@@ -43,6 +44,7 @@ export const matcher = (pattern: string, flags = '') => {
 };
 
 const isCommonName = matcher(COMMON_NAME, 'i');
+const isOnlyApiOption = matcher(String.raw`^-e ${API_VARIABLE}(?:=\d\.\d+)?$`);
 const isNumeric = matcher(NUMERIC_VALUE);
 /** Whether a word has the form of a peer's address or host name, so that it is safe to show. */
 export const isPeer = matcher(PEER_WORD);
@@ -186,7 +188,7 @@ const redactArgumentList = (value: string): string => {
 export const redactValue = (name: string, value: string, { holders, values }: PassedVariables): string => {
   if (value === '') return value;
   if (holders.includes(name)) return redactArgumentList(value);
-  if (name === 'WEAVE_DOCKER_ARGS' && /^-e DOCKER_API_VERSION(?:=\d\.\d+)?$/.test(value)) return value;
+  if (name === DOCKER_ARGS_VARIABLE && isOnlyApiOption(value)) return value;
   if (isShownVariable(name)) return hasExpectedFormat(name, value) ? value : REDACTED;
   return values.includes(name) && isPlain(value) ? value : REDACTED;
 };

@@ -1,3 +1,4 @@
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { withoutVariable, withVariable } from '../files/environment-edit.ts';
 import { listValue } from '../files/environment-file.ts';
 import type { Docker, HostFacts } from '../host-facts.ts';
@@ -8,8 +9,6 @@ import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 // the proxy in weave's container. DOCKER_API_VERSION sets the version of the script, and reaches the proxy only if
 // WEAVE_DOCKER_ARGS passes it on. The setting belongs to a host's Docker, so it is neither compared nor copied.
 
-export const API_VARIABLE = 'DOCKER_API_VERSION';
-export const DOCKER_ARGS_VARIABLE = 'WEAVE_DOCKER_ARGS';
 /** The API version that weave speaks since `NEWER_API_SINCE`, if nothing is set. */
 export const DEFAULT_API = '1.24';
 

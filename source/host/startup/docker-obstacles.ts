@@ -1,14 +1,8 @@
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import type { Docker, HostFacts } from '../host-facts.ts';
 import { isOlderVersion, isVersion, NEWER_API_SINCE, NEWEST_VERSION } from '../release.ts';
-import {
-  API_VARIABLE,
-  DOCKER_ARGS_VARIABLE,
-  isTooNew,
-  neededApi,
-  spokenApis,
-  withApiOption,
-} from './docker-api.ts';
+import { isTooNew, neededApi, spokenApis, withApiOption } from './docker-api.ts';
 import { nextVersion } from './next-version.ts';
 import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
 import { analyzeStartup, launchVariable } from './startup.ts';

@@ -1,18 +1,12 @@
 import { BYTE_ORDER_MARK } from '../../base/text/bytes.ts';
 import type { Secret } from '../../base/text/secret.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { withLaunchOption, withoutVariable, withVariable } from '../files/environment-edit.ts';
 import { parseEnvironmentFile } from '../files/environment-file.ts';
 import { backupPath, matchesFilePattern } from '../files/environment-paths.ts';
 import type { FileState, HostFacts } from '../host-facts.ts';
 import { withEnvironmentFile, withSecretsRevealed } from '../predicted-facts.ts';
-import {
-  API_VARIABLE,
-  apiFor,
-  DOCKER_ARGS_VARIABLE,
-  dockerOf,
-  neededApi,
-  withApiOption,
-} from './docker-api.ts';
+import { apiFor, dockerOf, neededApi, withApiOption } from './docker-api.ts';
 import { analyzeStartup } from './startup.ts';
 
 // Computes new texts for the environment files of weave's systemd unit. Nothing here writes to a host. The edits need

@@ -1,6 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { parseArguments } from '../../weave/launch-arguments.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import {
   type HostSpecificTest,
   isHostSpecific,
@@ -16,7 +17,7 @@ import {
   type Word,
 } from '../files/unit-directives.ts';
 import type { HostFacts } from '../host-facts.ts';
-import { API_VARIABLE, DOCKER_ARGS_VARIABLE, withApiOption } from './docker-api.ts';
+import { withApiOption } from './docker-api.ts';
 import { analyzeStartup, launchOption } from './startup.ts';
 
 // Breaks the way a host starts weave into named settings, such as `--port` or `WEAVE_MTU`, so that hosts can be

@@ -1,14 +1,8 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { type Message, msg } from '../../../base/text/message.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import {
-  API_VARIABLE,
-  apiFor,
-  DEFAULT_API,
-  DOCKER_ARGS_VARIABLE,
-  dockerOf,
-  neededApi,
-} from '../../../host/startup/docker-api.ts';
+import { apiFor, DEFAULT_API, dockerOf, neededApi } from '../../../host/startup/docker-api.ts';
+import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../../weave/settings.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
