@@ -155,7 +155,7 @@ const peerListResolves = obstacleCheck(
 
 /** Checks by a trial that the weave script runs on these hosts. A full disk has a check of its own, with better advice. */
 export const scriptWorks = (ids: readonly HostAddress[]): Check => ({
-  ...obstacleCheck('trial', 'A trial of the weave script passes', (facts) =>
+  ...obstacleCheck('trial', 'No trial of the weave script has failed', (facts) =>
     roomObstacle(facts) ? null : trialObstacle(facts),
   )(ids),
   reads: readsOn(ids, 'trial'),
