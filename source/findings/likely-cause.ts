@@ -32,6 +32,7 @@ const isOneOf =
 /** Whether a finding explains why a peer doesn't answer. Those with the trait `absence` say that a peer is gone. */
 const explainsSilence = (finding: Finding): boolean =>
   traitsOf(finding).absence !== undefined ||
+  (finding.id === 'unfinished-change' && finding.peers.length > 0) ||
   // The host is at another address, or weave has never been started.
   [movePeer, createCluster].some(({ kind }) => kind === finding.suggestedChange?.kind);
 

@@ -86,15 +86,19 @@ function unfinished(
 
 const isEnabled = ({ unit }: Member): boolean => unit !== null && startsAtBoot(unit.enabled) === true;
 
-/**
- * Whether a member has weave's unit, but neither its container nor its data. While no peer has a ring, it may just
- * not have been started yet.
- */
-export const isResetPeer = ({ space, reports }: FindingContext, peer: Member): boolean =>
+/** Whether a member without data may just not have been started yet, as the last peers of a new cluster. */
+function mayBeUnstarted({ space, reports, identities }: FindingContext, peer: Member): boolean {
+  if (space.rings.length === 0) return reports.length > 0 || isEnabled(peer);
+  const mayHaveBeenPeer = identities.peerOf(peer.id) !== null || identities.unclaimedOwners().length > 0;
+  return isEnabled(peer) && !mayHaveBeenPeer;
+}
+
+/** Whether a member has weave's unit, but has lost its container and its data. */
+export const isResetPeer = (context: FindingContext, peer: Member): boolean =>
   peer.state === 'stopped' &&
   isReset(peer) &&
   isInstalled(peer.host) !== false &&
-  (space.rings.length > 0 || (reports.length === 0 && !isEnabled(peer)));
+  !mayBeUnstarted(context, peer);
 
 /** Reports a member whose weave is reset. A removal disables the unit first, and a reset leaves it enabled. */
 function reportResetPeer(

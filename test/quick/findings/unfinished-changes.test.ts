@@ -42,6 +42,12 @@ describe('a peer that a change has left half done', () => {
     expect(finding).toMatchObject({ id: 'unfinished-change', title, finish: { kind, target: address(2) } });
   });
 
+  it('is not one that has never run, as the last peer of a new cluster', () => {
+    const given = withLook(withThirdGone({ 2: reset('enabled') }, false), 2, down);
+    const finding = first(given.with(2, { ...given[2], lastReport: null }));
+    expect(finding).toMatchObject({ id: 'tcp-refused', suggestedChange: { kind: 'restart-peer' } });
+  });
+
   it('is not to be enabled again by a sync', () => {
     const given = withLook(withThirdGone({ 2: reset('disabled') }, false), 2, down);
     const findings = findingsInWorkOrder(buildView('c', given, { now: 1000 }));
