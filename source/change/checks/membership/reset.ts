@@ -24,7 +24,7 @@ import {
 import { isAddressOfHost, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
-import { startFirst } from './absent-peer.ts';
+import { describeMove, startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';
 
@@ -219,6 +219,12 @@ export const dataIsStale = (target: ResetTarget): Check =>
     const ownedCount = addressCountByOthers(context, target, other);
     if (ownedCount === null) return possibleOwnerIssue(context, target);
     if (ownedCount === 0) return null;
+    const isSeen = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
+    if (facts === null && isSeen)
+      return (
+        describeMove(context, id) ??
+        msg`${hostRef(id)} can't be reached, but other peers still see it, so it is alive: fix SSH first.`
+      );
     const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
     if (facts !== null) return startFirst(context, id, because);
     return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
