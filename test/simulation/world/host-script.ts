@@ -135,6 +135,7 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
     const found = isIp(address) ? null : machine.world.resolve(address);
     out += is('resolves', `${found || isIp(address) ? 'yes' : 'no'} ${entry}`);
     if (found) out += is('resolved', `${entry} ${found.address}`);
+    if (found || isIp(address)) out += is('route-source', `${machine.host.address} ${entry}`);
     if (port !== '-') out += is('reaches', `${reach(machine, address)} ${entry}`);
     if (port !== '-' && reach(machine, address) === 'refused') out += is('reaches-udp', `yes ${entry}`);
   }

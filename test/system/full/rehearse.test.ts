@@ -15,7 +15,7 @@ import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { Snapshot } from '../../../source/snapshot/format.ts';
-import { walk } from '../../support/change/change-journey.ts';
+import { typeOut, walk } from '../../support/change/change-journey.ts';
 import { runCli } from '../../support/program/cli.ts';
 import { openScreen } from '../../support/program/pty.ts';
 import { deadPeerFile, deadPeerText, snapshotOf } from '../../support/program/snapshots.ts';
@@ -195,6 +195,12 @@ it('rehearses on a real cluster, tells how far it got, and leaves nothing behind
   screen.type('y\r');
   await screen.until(/^ REHEARSAL lab [\s\S]*D +remove dead[\s\S]*▸ h4 +✖ down +10.78.0.14/);
   screen.type('D');
+  // A snapshot of this age has no record of which peer the dead host was.
+  await screen.until(/m +choose which peer it is/);
+  screen.type('m');
+  await screen.until(/Number: _/);
+  await typeOut(screen, '1');
+  await screen.until(/1 warning/);
   await walk(screen, { warning: /only missing peer|refuses SSH/, upTo: /^Reclaim/ });
   await screen.until(/^ REHEARSAL lab [\s\S]*weave rmpeer 5a:ad:67:9d:75:62/);
   screen.kill('SIGTERM');
