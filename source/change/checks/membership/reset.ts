@@ -203,6 +203,19 @@ const warnOfRepairByReset = (id: HostAddress, facts: HostFacts): CheckIssue => {
   );
 };
 
+/** Returns the issue that a host which owns addresses doesn't answer, with advice that fits the cause. */
+function silentOwnerIssue(context: CheckContext, id: HostAddress, ownedCount: number): CheckIssue {
+  const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
+  if (lookUpHost(context, id).facts !== null) return startFirst(context, id, because);
+  const isSeen = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
+  if (!isSeen)
+    return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+  return (
+    describeMove(context, id) ??
+    msg`${hostRef(id)} can't be reached, but other peers still see it, so it is alive: fix SSH first.`
+  );
+}
+
 /**
  * Checks that the host's weave data is stale, so that a reset deletes nothing that the other peers rely on. If weave
  * there doesn't answer, the check passes only if the others say that the host owns no addresses, or if weave dies at
@@ -218,16 +231,7 @@ export const dataIsStale = (target: ResetTarget): Check =>
     if (facts && target.member && hasRouterDied(facts)) return warnOfRepairByReset(id, facts);
     const ownedCount = addressCountByOthers(context, target, other);
     if (ownedCount === null) return possibleOwnerIssue(context, target);
-    if (ownedCount === 0) return null;
-    const isSeen = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
-    if (facts === null && isSeen)
-      return (
-        describeMove(context, id) ??
-        msg`${hostRef(id)} can't be reached, but other peers still see it, so it is alive: fix SSH first.`
-      );
-    const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
-    if (facts !== null) return startFirst(context, id, because);
-    return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+    return ownedCount === 0 ? null : silentOwnerIssue(context, id, ownedCount);
   });
 
 /**
