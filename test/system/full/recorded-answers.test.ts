@@ -11,6 +11,7 @@ import type { HostConfig } from '../../../source/host/inventory.ts';
 import * as connection from '../../../source/remote/connection.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
+import { additionsFile } from '../../../source/remote/restore.ts';
 import { parseDrops } from '../../../source/remote/trace.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
@@ -55,6 +56,7 @@ const notRecordedYet: readonly string[] = [
   'weave-dns',
   'name-servers',
   'unattached-container',
+  'route-source',
 ];
 
 const forms = (answers: Answers) =>
@@ -94,7 +96,14 @@ it('leaves out a field with all its lines, and no other', () => {
 });
 
 /** The files of `source/remote` that build no command for a host. */
-const helperFiles = ['assemble-script.ts', 'command.ts', 'quote.ts', 'shell-errors.ts', 'lock/files.ts'];
+const helperFiles = [
+  'assemble-script.ts',
+  'command.ts',
+  'quote.ts',
+  'shell-errors.ts',
+  'typed-line.ts',
+  'lock/files.ts',
+];
 
 /** The functions of the other files that build no command. */
 const helpers: readonly unknown[] = [
@@ -114,6 +123,8 @@ const helpers: readonly unknown[] = [
   unit.unitName,
   unit.hasPlainUnitPaths,
   unit.unitText,
+  unit.needsOfNewUnit,
+  additionsFile,
   weave.isPeerName,
   weave.isWeaveAddress,
   weave.requirePeerName,
@@ -123,7 +134,12 @@ const helpers: readonly unknown[] = [
 ];
 
 /** Commands whose answers on real hosts are not recorded yet. `npm run test:real` sends them to real hosts. */
-const commandsNotRecordedYet = ['installScript', 'restoreAdditions'];
+const commandsNotRecordedYet = [
+  'installScript',
+  'keepingAdditions',
+  'readLinkLogCommand',
+  'restoreAdditions',
+];
 
 it('the recorded tour has every other command of the console', async () => {
   const files = readdirSync('source/remote', { recursive: true, encoding: 'utf8' }).filter(
