@@ -90,13 +90,13 @@ describe('removing a dead peer', () => {
     }
   });
 
-  it('cannot start again after rmpeer', async () => {
+  it('does only what is left if it starts again after rmpeer', async () => {
     const ben = openConsole('ben');
     await abandonAt(`list:${h1}`, ben);
-    await expect(run(ben, request, { ...human, givesUpAt: 'not-before' })).rejects.toThrow(
-      /block not-before: 127\.77\.0\.11 127\.77\.0\.12 already marked 127\.77\.0\.13 as removed/,
-    );
-    expect(site.done).toEqual(commands().slice(0, 1));
+    const done = await run(ben, request, human);
+    expect(done).toMatchObject({ how: 'finished', already: expect.arrayContaining(['rmpeer']) });
+    expect(site.done).toEqual(commands());
+    await expectDeadRemoved(site, three, h3, name);
   });
 });
 
