@@ -39,8 +39,7 @@ const MAX_AGE = 7 * 24 * 3_600_000;
 
 /** Whether the later change `other` has done what `change` has left, or has made it pointless. */
 function supersedes(other: LockNote, change: NextChange): boolean {
-  if (other.did !== 'released' || !isChangeKind(other.procedure)) return false;
-  if (other.outcome === 'untouched') return false;
+  if (!isChangeKind(other.procedure) || other.outcome === 'untouched') return false;
   const isSameCommand = procedures[other.procedure].command === procedures[change.kind].command;
   if (change.target === null) return isSameCommand && other.target === null;
   const hosts = changedHosts(change);
@@ -53,7 +52,13 @@ function supersedes(other: LockNote, change: NextChange): boolean {
 function findAbandonedChanges({ peers }: FindingContext): readonly AbandonedChange[] {
   const wall = Math.max(0, ...peers.map(({ host }) => host.history?.past?.readAt ?? 0));
   const notes = peers.flatMap(({ host: { history } }) => (history ? parseAuditLog(history) : []));
-  return groupsBy(notes, ({ id }) => id).flatMap((own) => {
+  const byChange = groupsBy(notes, ({ id }) => id);
+  // The logs are read some seconds after a change has ended. Until then, only the note of its start is known.
+  const lastNotes = byChange.flatMap((own) => {
+    const releases = own.filter(({ did }) => did === 'released');
+    return releases.length > 0 ? releases : own;
+  });
+  return byChange.flatMap((own) => {
     const begin = own.find(({ procedure }) => procedure !== FORCE_UNLOCK);
     const end = own.find(
       ({ did, procedure, outcome }) =>
@@ -62,7 +67,7 @@ function findAbandonedChanges({ peers }: FindingContext): readonly AbandonedChan
     const { at } = end ?? {};
     if (!begin || !end || !at || !isChangeKind(begin.procedure) || wall - Date.parse(at) > MAX_AGE) return [];
     const change = { kind: begin.procedure, target: begin.target, newHosts: begin.newHosts, end };
-    const later = notes.filter((note) => note.id !== end.id && (note.at ?? '') > at);
+    const later = lastNotes.filter((note) => note.id !== end.id && (note.at ?? '') > at);
     return later.some((note) => supersedes(note, change)) ? [] : change;
   });
 }

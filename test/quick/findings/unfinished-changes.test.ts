@@ -106,6 +106,20 @@ describe('a change in the audit logs', () => {
       'ben@desk force-unlocked the change.',
     ],
     ['was run again since', [givenUp(2), note('b', 'restart-all', 1, { outcome: 'finished' })], undefined],
+    [
+      'was run again, and its end is not read yet',
+      [givenUp(2), note('b', 'restart-all', 1, { did: 'taken' })],
+      undefined,
+    ],
+    [
+      'was opened again, and left untouched',
+      [
+        givenUp(2),
+        note('b', 'restart-all', 1, { did: 'taken' }),
+        note('b', 'restart-all', 1, { outcome: 'untouched' }),
+      ],
+      'anna@desk gave up the change. Not finished: Restart weave on c.',
+    ],
     ['was given up more than a week ago', [givenUp(8)], undefined],
     [
       'has left its host as it was',
