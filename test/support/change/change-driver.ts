@@ -1,5 +1,6 @@
 import { render } from '../../../source/base/text/render.ts';
 import type { CheckRecord } from '../../../source/change/checks/check.ts';
+import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
 import { currentUnresolvedChecks, unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
 import { optionalReason } from '../../../source/change/steps/step.ts';
 import type { ActiveChange, ChangeState } from '../../../source/session/change/model.ts';
@@ -12,6 +13,8 @@ export type Human = {
   readonly expects?: readonly string[];
   /** Steps that are left out where they may be, once they could be confirmed or something stands in their way. */
   readonly skips?: RegExp;
+  /** A host without which the change goes on, once it stands in the way. */
+  readonly goesOnWithout?: string;
   /** Checks that block and are overridden. Any other that stays is a failure of the test. */
   readonly overrides?: readonly string[];
   /** Steps that are not confirmed: the person reads on until something stands in the way, or for good. */
@@ -181,7 +184,10 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
             fail('It is blocked.');
             return;
           }
-          if (optionalReason(step, run.context) !== null && human.skips?.test(step.id)) {
+          const without = hostsInTheWay(run).filter((id) => id === human.goesOnWithout);
+          if (without.length > 0) {
+            maintenance.send({ kind: 'go-on-without', hosts: without });
+          } else if (optionalReason(step, run.context) !== null && human.skips?.test(step.id)) {
             maintenance.send({ kind: 'skip', reason: 'not today' });
           } else if (first !== undefined && human.overrides?.some((one) => is(one)(first))) {
             const typed = run.context?.view.cluster ?? '';

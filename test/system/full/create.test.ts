@@ -51,7 +51,7 @@ describe('creating a cluster', () => {
       onReady: (step) => {
         if (step === diesAt) die();
       },
-      skips: new RegExp(`:${h3}$`),
+      goesOnWithout: h3,
       expects: ['left-to-do'],
     });
     expect(created).toMatchObject({ how: 'finished', already: [] });
