@@ -26,6 +26,8 @@ export const expectNoFalseFinding = async (site: Site): Promise<void> => {
     down.some((word) => peers.includes(word) || title.includes(word));
   // The hosts share one machine, which may well be slow.
   const trueIds = ['host-slow', ...layout.trueFindings];
+  // Of two peers, one that names the other has a full list, so it is the other's list that is wrong.
+  if (!layout.listsAllPeers && layout.peers - peersDown.length === 2) trueIds.push('list-drift');
   for (const command of ['status', 'traffic']) {
     const { code, findings } = await operator.findings(command);
     const untrue = findings.filter((one) => !trueIds.includes(one.id) && !isAboutPeerDown(one));
@@ -33,7 +35,7 @@ export const expectNoFalseFinding = async (site: Site): Promise<void> => {
     if (down.length > 0 && command === 'status')
       ok(findings.some(isAboutPeerDown), 'status misses the peer that is down.');
     const hasTrueWarning = findings.some(
-      ({ id, severity }) => severity !== 'info' && layout.trueFindings.includes(id),
+      ({ id, severity }) => severity !== 'info' && id !== 'host-slow' && trueIds.includes(id),
     );
     if (down.length > 0 || code === 0 || (code === 3 && hasTrueWarning)) continue;
     await operator.ask(command);
