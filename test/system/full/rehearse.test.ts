@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { resolveParams } from '../../../source/cli/change/resolve-params.ts';
 import { withPoll } from '../../../source/cli/cluster/connect.ts';
 import { takeSnapshot } from '../../../source/cli/snapshot/command.ts';
@@ -37,6 +37,9 @@ const copyOf = async (snapshot: Snapshot) => {
 /** Copies a scenario of the demo, and returns how the copy differs from it. */
 const differencesOfCopy = async (scenario: ScenarioName) => {
   const demo = await startDemo({ scenario, peers: 4, seed: 7 });
+  // Other tests save the peer names of a cluster with the same name and addresses.
+  vi.stubEnv('XDG_STATE_HOME', join(demo.configFile, '..'));
+  onTestFinished(() => void vi.unstubAllEnvs());
   const snapshot = await takeSnapshot({ config: demo.configFile, color: false }).finally(demo.stop);
   const copy = await copyOf(snapshot);
   return copy.differencesFromReal();
