@@ -23,9 +23,16 @@ const offeredChange = ({ fix, remedy }: Finding): string[] | undefined => {
   return fix?.kind === 'adopt' ? ['adopt'] : advisedChange(remedy);
 };
 
-/** Runs an advised change. `sync` needs a source, for which a person takes a peer that was up all the time. */
-const runAdvised = ({ operator, firstPeer }: Site, change: readonly string[]): Promise<void> =>
-  runChange(operator, change.join(' ') === 'sync' ? ['sync', firstPeer.name] : change);
+/** Runs an advised change. `sync` needs a source, for which a person takes the first peer that doesn't differ. */
+const runAdvised = (
+  site: Site,
+  change: readonly string[],
+  differing: readonly string[] = [],
+): Promise<void> => {
+  const source =
+    site.runningPeers.find((host) => !differing.includes(site.peerAddress(host))) ?? site.firstPeer;
+  return runChange(site.operator, change.join(' ') === 'sync' ? ['sync', source.name] : change);
+};
 
 /** The hosts that a text names, by name or by any address. */
 const hostsIn = (site: Site, text: string): Host[] => {
@@ -49,8 +56,9 @@ const firewallCommands = (site: Site, text: string) =>
 /** Makes the harmless change that a finding offers, if there is one. */
 export const makeOfferedChange = async (site: Site): Promise<void> => {
   const { findings } = await site.operator.findings('status');
-  const [change] = findings.map(offeredChange).filter(Boolean);
-  if (change) await runAdvised(site, change);
+  const finding = findings.find(offeredChange);
+  const change = finding && offeredChange(finding);
+  if (change) await runAdvised(site, change, finding.peers);
 };
 
 /** Boots the peers that are down, and makes the change that a finding then offers for them. */
@@ -65,6 +73,7 @@ export const bringPeersBack = async (site: Site): Promise<void> => {
 const repairSite = async (site: Site, blocking: readonly Check[], advice: string): Promise<void> => {
   const change = advisedChange(advice);
   if (change) return runAdvised(site, change);
+  if (advice.includes('Sync the config.')) return makeOfferedChange(site);
   if (site.peersDown.length > 0 && blocking.some(({ id }) => id === 'majority')) return bringPeersBack(site);
   const commands = firewallCommands(site, advice);
   for (const { host, script } of commands) await host.run(script);
