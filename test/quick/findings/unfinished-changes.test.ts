@@ -44,7 +44,7 @@ describe('a peer that a change has left half done', () => {
 
   it('is not one that has never run, as the last peer of a new cluster', () => {
     const given = withLook(withThirdGone({ 2: reset('enabled') }, false), 2, down);
-    const finding = first(given.with(2, { ...given[2], lastReport: null }));
+    const finding = first(given.map((host, at) => (at === 2 ? { ...host, lastReport: null } : host)));
     expect(finding).toMatchObject({ id: 'tcp-refused', suggestedChange: { kind: 'restart-peer' } });
   });
 

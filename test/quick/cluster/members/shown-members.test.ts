@@ -11,6 +11,7 @@ import { trafficTestOf } from '../../../support/cluster/containers.ts';
 import { down, hostState, silent } from '../../../support/cluster/host-state.ts';
 import { address, all, hosts, live, ring } from '../../../support/cluster/mesh.ts';
 import { textOf } from '../../../support/plans/messages.ts';
+import { modelOf } from '../../../support/screens/models.ts';
 
 const unreachable = silent({ layer: 'ssh', kind: 'timeout' });
 
@@ -37,8 +38,10 @@ it('shows a peer that a removal has reset as leaving, and leaves it out of the s
 
 it('promises no addresses to a peer that is leaving', () => {
   const view = viewDuring('removes');
-  const leaving = { ...view.peers.at(-1), ipam: { owned: 0, share: 0 } };
-  expect(weaveFields(leaving, { view, now: 1000 })).toContainEqual(['addresses', 'none']);
+  const fields = view.peers.map((peer) =>
+    weaveFields({ ...peer, ipam: { ...peer.ipam, owned: 0, share: 0 } }, { ...modelOf(hosts(4)), view }),
+  );
+  expect(fields.at(-1)).toContainEqual(['addresses', 'none']);
 });
 
 it('says what still works without a quorum', () => {
