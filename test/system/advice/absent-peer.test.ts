@@ -88,6 +88,19 @@ describe('while h4 is off', () => {
   );
 });
 
+it.each(['remove h4', 'reset h4', 'restart --together'])(
+  '%s advises to fix SSH, and no removal, if only SSH to h4 fails',
+  async (command) => {
+    const site = await openSite('healthy');
+    await site.complete(site.faults.run('mute h4'));
+    await site.pass(120_000);
+    const plan = (await site.complete(readPlan(site, changeByCommand(site, command)))) as Plan;
+    expect(plan.lines.join('\n')).toContain('still see it, so it is alive: fix SSH first.');
+    expect(plan.lines.join('\n')).not.toContain('remove-dead');
+    site.close();
+  },
+);
+
 it('a peer whose weave is only stopped gets the new PEERS with the others', async () => {
   const site = await openSite('stopped-peer');
   const { warnings, record } = await runChange(site, 'add h6');

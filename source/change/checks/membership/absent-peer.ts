@@ -1,3 +1,4 @@
+import { hostsWithVerb } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { findMoves } from '../../../cluster/members/moves.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -12,6 +13,13 @@ import { lookUpHost } from '../host-lookup.ts';
 export const describeMove = ({ view }: CheckContext, id: HostAddress): Message | null => {
   const move = findMoves(view).find(({ host }) => host === id);
   return move ? msg`${hostRef(id)} can't be reached, and seems to have moved to ${move.to}.` : null;
+};
+
+/** Returns the advice for a host that can't be reached, if other peers see it. It must then not be removed as dead. */
+export const adviceIfSeen = ({ view }: CheckContext, id: HostAddress): Message | null => {
+  const seenBy = view.peers.find((peer) => peer.id === id)?.seenBy ?? [];
+  if (seenBy.length === 0) return null;
+  return msg`${hostsWithVerb(seenBy, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
 };
 
 /**

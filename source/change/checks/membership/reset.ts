@@ -24,7 +24,7 @@ import {
 import { isAddressOfHost, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
-import { describeMove, startFirst } from './absent-peer.ts';
+import { adviceIfSeen, describeMove, startFirst } from './absent-peer.ts';
 import { findUnidentifiedOwners } from './dead-peer-name.ts';
 import { tombstonedNames } from './tombstones.ts';
 
@@ -207,13 +207,10 @@ const warnOfRepairByReset = (id: HostAddress, facts: HostFacts): CheckIssue => {
 function silentOwnerIssue(context: CheckContext, id: HostAddress, ownedCount: number): CheckIssue {
   const because = msg`${hostRef(id)} is down and owns ${ownedCount} addresses.`;
   if (lookUpHost(context, id).facts !== null) return startFirst(context, id, because);
-  const isSeen = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
-  if (!isSeen)
+  const advice = adviceIfSeen(context, id);
+  if (advice === null)
     return msg`${because} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
-  return (
-    describeMove(context, id) ??
-    msg`${hostRef(id)} can't be reached, but other peers still see it, so it is alive: fix SSH first.`
-  );
+  return describeMove(context, id) ?? msg`${hostRef(id)} can't be reached. ${advice}`;
 }
 
 /**

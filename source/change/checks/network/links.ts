@@ -44,7 +44,7 @@ import {
   removedPeerName,
   whyNotRead,
 } from '../host-lookup.ts';
-import { describeMove, startFirst } from '../membership/absent-peer.ts';
+import { adviceIfSeen, describeMove, startFirst } from '../membership/absent-peer.ts';
 import { unlessOnlyPeer } from '../membership/peers.ts';
 import {
   answeringPeerReports,
@@ -159,14 +159,11 @@ function lostHandoverIssue(context: CheckContext, id: HostAddress): CheckIssue {
  */
 export const runsForHandover = (id: HostAddress): Check =>
   checkOn([id], 'runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
-    const { problem, lastFacts, name } = lookUpHost(context, id);
+    const { problem, lastFacts } = lookUpHost(context, id);
     if (problem !== null) {
-      const members = context.view.peers.filter((peer) => peer.id !== id).map((peer) => peer.id);
-      const seeing = name === null ? [] : reportsSeeingPeer(answeringPeerReports(context, members), name);
       const advice =
-        seeing.length === 0
-          ? msg`If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`
-          : msg`${hostsWithVerb(seeing, 'still sees', 'still see')} it, so it is alive: fix SSH first.`;
+        adviceIfSeen(context, id) ??
+        msg`If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
       return (
         describeMove(context, id) ??
         msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`

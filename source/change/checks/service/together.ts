@@ -18,7 +18,7 @@ import {
   withReads,
 } from '../check.ts';
 import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead, withoutLeftOutHosts } from '../host-lookup.ts';
-import { describeMove } from '../membership/absent-peer.ts';
+import { adviceIfSeen, describeMove } from '../membership/absent-peer.ts';
 
 // Checks for a restart of all peers at the same time.
 
@@ -45,10 +45,9 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
       ...withoutLeftOutHosts(context, ids).map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return issueIfNotRead(context, id);
-        const isLinked = context.view.peers.some((peer) => peer.id === id && peer.seenBy.length > 0);
-        const advice = isLinked
-          ? 'Weave runs there, so fix SSH first.'
-          : msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+        const advice =
+          adviceIfSeen(context, id) ??
+          msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
         const because =
           describeMove(context, id) ??
           msg`${hostRef(id)} doesn't answer: ${whyNotRead(host)} ${consequence} ${advice}`;
