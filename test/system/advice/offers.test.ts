@@ -5,6 +5,7 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { modeOf } from '../../simulation/world/files.ts';
 import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
 import { openSite } from './site.ts';
+import { mistakes } from './situations.ts';
 import { changeByCommand } from './starts.ts';
 
 it('the question of an upgrade names the running version, and Enter alone plans the newest', async () => {
@@ -28,6 +29,18 @@ it('a blocked plan names the finding that may be its cause, and the command for 
     'Start it, unless somebody stopped it on purpose.',
     '  weave-console restart h3',
   ]);
+  site.close();
+});
+
+it('a plan that is blocked by a half removed peer names that as the cause', async () => {
+  const site = await openSite('healthy');
+  await site.complete(
+    Promise.resolve(mistakes['a removal that ended after the reset']?.make(site.stage, site)),
+  );
+  await site.pass(120_000);
+  await site.findings();
+  const plan = (await site.complete(readPlan(site, changeByCommand(site, 'restart --all')))) as Plan;
+  expect(plan.lines).toContain('The cause may be this finding: h2 is half removed.');
   site.close();
 });
 
