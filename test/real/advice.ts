@@ -73,8 +73,9 @@ export const bringPeersBack = async (site: Site): Promise<void> => {
 const repairSite = async (site: Site, blocking: readonly Check[], advice: string): Promise<void> => {
   const change = advisedChange(advice);
   if (change) return runAdvised(site, change);
-  if (advice.includes('Sync the config.')) return makeOfferedChange(site);
-  if (site.peersDown.length > 0 && blocking.some(({ id }) => id === 'majority')) return bringPeersBack(site);
+  const isBlockedBy = (check: string) => blocking.some(({ id }) => id === check);
+  if (isBlockedBy('same-lists')) return makeOfferedChange(site);
+  if (site.peersDown.length > 0 && isBlockedBy('majority')) return bringPeersBack(site);
   const commands = firewallCommands(site, advice);
   for (const { host, script } of commands) await host.run(script);
   if (commands.length > 0) return;
