@@ -74,8 +74,8 @@ const repairSite = async (site: Site, blocking: readonly Check[], advice: string
   const change = advisedChange(advice);
   if (change) return runAdvised(site, change);
   const isBlockedBy = (check: string) => blocking.some(({ id }) => id === check);
-  if (isBlockedBy('same-lists')) return makeOfferedChange(site);
   if (site.peersDown.length > 0 && isBlockedBy('majority')) return bringPeersBack(site);
+  if (isBlockedBy('same-lists')) return makeOfferedChange(site);
   const commands = firewallCommands(site, advice);
   for (const { host, script } of commands) await host.run(script);
   if (commands.length > 0) return;
