@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { canRunAsRoot } from '../../../source/change/checks/hosts.ts';
@@ -174,6 +174,8 @@ describe('what is unknown', () => {
     mkdirSync(join(host.folder, 'locked'), { mode: 0o000 });
     const peer = inventoryPeer({ environmentFile: join(host.folder, 'locked/weave') });
     const { stdout } = host.run(readHostCommand(peer));
+    // The cleanup can't enter this folder either.
+    rmdirSync(join(host.folder, 'locked'));
     expect(readHostFacts(stdout)).toMatchObject({ facts: { file: { state: 'unreadable' } } });
   });
 });
