@@ -20,16 +20,18 @@ import {
   takesNewHosts,
 } from './procedure.ts';
 import type { SavedState } from './saved-state.ts';
+import { withJobs } from './steps/job.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
 import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
+import { withWayInChecks } from './steps/way-in.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
 // its own steps (`Checklist`). This file adds what changes share: traffic tests, restoring DNS names and exposed
-// addresses, and more work for the first step, the "pre-check".
+// addresses, jobs, the check of SSH's way in, and more work for the first step, the "pre-check".
 
 /**
  * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
@@ -133,6 +135,7 @@ function withSharedSteps(
   hosts: readonly HostConfig[],
   testedHosts: TrafficScope,
   subjects: readonly HostAddress[],
+  runId: string,
 ): Checklist['steps'] {
   // A change can't do without a host that it is about, as long as a required step there is still to come.
   const withReliance = (step: Step): readonly Step[] =>
@@ -145,7 +148,8 @@ function withSharedSteps(
       .steps(saved)
       .flatMap(withReliance);
     if (spec.testsNoTraffic) return ownSteps;
-    return withTrafficTests(withRestoreSteps(ownSteps, saved, hosts), saved, testedHosts);
+    const inJobs = withJobs(withRestoreSteps(ownSteps, saved, hosts), runId);
+    return withTrafficTests(withWayInChecks(inJobs, hosts), saved, testedHosts);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));
@@ -175,7 +179,7 @@ export const buildProcedure = (
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
-  const steps = withSharedSteps(spec, checklist, hosts, testedHosts, subjects);
+  const steps = withSharedSteps(spec, checklist, hosts, testedHosts, subjects, runId);
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {

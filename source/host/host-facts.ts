@@ -2,6 +2,7 @@ import type { Secret } from '../base/text/secret.ts';
 import type { BridgeFacts } from './bridge-facts.ts';
 import type { HostContainers } from './containers.ts';
 import type { Directive } from './files/unit-directives.ts';
+import type { JobRecord } from './job.ts';
 import type { OwnAddress } from './own-addresses.ts';
 import type { InUse } from './ports-in-use.ts';
 import type { Known } from './probe-fields.ts';
@@ -36,7 +37,7 @@ export type ContainerFacts = {
   readonly status: string;
   readonly exitCode: number | null;
   readonly restartPolicy: string | null;
-  /** When it was last started, in Docker's words. It serves only to tell one start from the next. */
+  /** When it was last started, in Docker's words. */
   readonly startedAt?: string;
 };
 
@@ -237,6 +238,8 @@ export type HostFacts = {
   readonly tools: readonly string[];
   /** The lines in which a change has saved added names and addresses here. Read with the names; missing if there are none. */
   readonly keptAdditions?: Known<readonly string[]>;
+  /** The record of its last job. Read only on request; missing or null if it has none that can be read. */
+  readonly job?: JobRecord | null;
   /** The tombstones on this host: the peers that were removed as dead. */
   readonly reclaimed: Known<readonly Tombstone[]>;
   /** Destinations of all routes except those of weave. */

@@ -6,6 +6,7 @@ import { isIpv4 } from './address.ts';
 import { readBridgeFacts } from './bridge-facts.ts';
 import { readContainers } from './containers.ts';
 import type { ContainerFacts, HostFacts, PortReachability, UnitFacts, UnitFile } from './host-facts.ts';
+import { parseJobRecord } from './job.ts';
 import { readOwnAddresses } from './own-addresses.ts';
 import { readInUse } from './ports-in-use.ts';
 import {
@@ -192,6 +193,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     reclaimed: readTombstones(fields),
     ...(fields.why('kept') && { keptAdditions: fields.unknown('kept') }),
     ...(fields.first('kept') && { keptAdditions: knownFact(fields.all('kept')) }),
+    ...(fields.first('job') && { job: parseJobRecord(fields.all('job')) }),
     leftovers: {
       container: parseYesNo(fields.first('left-container')),
       volume: parseYesNo(fields.first('left-volume')),

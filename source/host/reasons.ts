@@ -1,3 +1,4 @@
+import { clean } from '../base/text/clean.ts';
 import { type Message, msg } from '../base/text/message.ts';
 import { render } from '../base/text/render.ts';
 import { redactLabelledSecrets, redactUnknownWords } from '../base/text/secret.ts';
@@ -72,6 +73,10 @@ export const REASONS = {
       'systemd does not list /etc/systemd/system in its UnitPath, so no unit was written. Install the unit by hand.',
     'packaged-unit': 'The unit is unchanged, because %s is not in /etc/systemd/system. Copy it there.',
     'added-unwritten': "The added names can't be saved in %s, so weave was not stopped. Check its disk.",
+    'job-input-cut': 'The restart was not fully received, so weave was not stopped. Try again.',
+    'job-unwritten': "The host can't write %s, so weave was not stopped. Check its disk.",
+    'job-killed': 'The command was killed, probably at its time limit of %s seconds.',
+    'weave-silent': "Weave doesn't answer, so no name or address was restored.",
     'marks-unwritten': "The list of removed peers, %s, can't be written and is unchanged. Check its disk.",
     'mark-missing':
       'This change has not marked %s as removed on this host, so rmpeer did not run. Start the removal again.',
@@ -129,4 +134,12 @@ export const describeOutputLine = (line: string): string => {
   // No command gives Docker a secret.
   if (/^(?:docker: )?Error response from daemon: /.test(line)) return redactLabelledSecrets(line);
   return text === undefined ? redactUnknownWords(line) : redactUnknownWords(before) + render(text);
+};
+
+/** Returns the last line of a command's output, redacted. It skips the hint at `--help` that Docker appends. */
+export const lastErrorLine = (output: string): string => {
+  const line = output
+    .split('\n')
+    .findLast((text) => text.trim() !== '' && !text.includes('docker run --help'));
+  return describeOutputLine(clean(line ?? '', 300).trim());
 };

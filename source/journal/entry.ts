@@ -2,6 +2,7 @@ import * as z from 'zod';
 import { tryParseJson } from '../base/text/json.ts';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
+import { loggedOutage } from './outage.ts';
 
 // The format of the journal: the log that this machine keeps of a change, with one JSON entry
 // on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
@@ -18,6 +19,8 @@ const everyLine = {
   run: text,
   /** The names of hosts by their addresses, except those that an earlier line has. */
   names: z.record(text, text).optional(),
+  /** All outages of the change so far, if they differ from those of the last line that has any. */
+  outages: z.array(loggedOutage).readonly().optional().catch(undefined),
   /** The messages of this line as data, by the field that has their text. Releases up to 0.3.0 stored only the text. */
   parts: z.record(text, z.array(partsSchema).readonly()).optional().catch(undefined),
 };

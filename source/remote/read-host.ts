@@ -57,6 +57,8 @@ export type ProbeOptions = {
   readonly launch?: boolean;
   /** The addresses at both ends of the SSH connection. */
   readonly ssh?: boolean;
+  /** The record of the host's last job. */
+  readonly job?: boolean;
   /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
   readonly backups?: boolean;
 };
@@ -119,7 +121,17 @@ const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
 
 /** The options that are passed to the probe by name, as a list with commas. */
-const EXTRAS = ['attached', 'names', 'starts', 'trial', 'upgrade', 'packages', 'launch', 'ssh'] as const;
+const EXTRAS = [
+  'attached',
+  'names',
+  'starts',
+  'trial',
+  'upgrade',
+  'packages',
+  'launch',
+  'ssh',
+  'job',
+] as const;
 
 /**
  * Returns a setting as an argument of the probe.

@@ -9,26 +9,35 @@ import { weaveSetupArguments } from './weave.ts';
 // A restart of weave can lose what was added to it at run time: the host's own addresses on the weave network (from
 // `weave expose`), and names in weaveDNS. This file builds the commands that save them and put them back.
 
+/** What a restore gives back, and the lines that stay in the host's file afterwards. */
+type Restore = {
+  readonly exposed: readonly string[];
+  readonly names: readonly DnsEntry[];
+  readonly linesToKeep: readonly string[];
+  /** Set for a job, which first waits for weave: more names, each only for a container that still has its address. */
+  readonly ownNames?: readonly DnsEntry[];
+};
+
 /**
- * Builds the command that exposes addresses and adds names to weaveDNS. They travel as input, because a person
- * confirms the command before the restart, and only afterwards is it known which addresses the containers have.
+ * Builds the command that exposes addresses and adds names to weaveDNS. They travel as input, because they depend on
+ * the containers of the moment, and are no part of what a person confirms.
  */
 export const restoreAdditions = (
   peer: HostConfig,
-  exposed: readonly string[],
-  names: readonly DnsEntry[],
-  linesToKeep: readonly string[],
+  { exposed, names, linesToKeep, ownNames }: Restore,
   shown: Pick<Command, 'says' | 'does'>,
 ): Command<'changes'> => {
+  const words = ({ address, owner, name }: DnsEntry) => `${address} ${owner} ${name}`;
   const lines = [
-    ...exposed.map((cidr) => `expose ${cidr}\n`),
-    ...names.map(({ address, owner, name }) => `name ${address} ${owner} ${name}\n`),
-    ...linesToKeep.map((line) => `keep ${line}\n`),
+    ...(ownNames ? ['await', ...ownNames.map((entry) => `own ${words(entry)}`)] : []),
+    ...exposed.map((cidr) => `expose ${cidr}`),
+    ...names.map((entry) => `name ${words(entry)}`),
+    ...linesToKeep.map((line) => `keep ${line}`),
   ];
   const args = [...weaveSetupArguments(peer), CONTAINER_QUERIES.PROCESS_FORMAT, peer.stateDir];
   return changes('weave-restore', scripts.weaveRestore, args, 60_000 + 1_000 * lines.length, {
     ...shown,
-    input: new Secret(lines.join('')),
+    input: new Secret(lines.map((line) => `${line}\n`).join('')),
   });
 };
 

@@ -7,6 +7,8 @@ import fileRetire from './scripts/files/retire.sh' with { type: 'text' };
 import fileWrite from './scripts/files/write.sh' with { type: 'text' };
 import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
+import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
+import jobRun from './scripts/job/run.sh' with { type: 'text' };
 import libAdded from './scripts/lib/added.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
@@ -90,6 +92,7 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 /** The files that scripts include, by their path in `scripts/`. */
 const includes = {
   'connection/inside.sh': connectionInside,
+  'job/run.sh': jobRun,
   'lib/added.sh': libAdded,
   'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
@@ -157,6 +160,7 @@ export const scripts = {
   fileRetire: assemble(fileRetire),
   fileWrite: assemble(fileWrite),
   history: assemble(history),
+  jobLaunch: assemble(jobLaunch),
   linkLog: assemble(linkLog),
   imagesLoad: assemble(imagesLoad),
   imagesPull: assemble(imagesPull),

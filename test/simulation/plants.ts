@@ -74,6 +74,12 @@ export const plants = {
     right: 'if (isEnabled(peer)) {',
     wrong: 'if (peer.unit !== null) {',
   },
+  // The stop and the start of a restart are sent one after the other.
+  'two-commands': {
+    file: 'source/change/engine/job.ts',
+    right: '!beginsJob(first)) return { commands };',
+    wrong: 'true) return { commands };',
+  },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
     file: 'source/change/engine/evaluate-step.ts',

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
+import type { Result } from '../../source/demo/programs/command.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
@@ -8,6 +9,7 @@ import { demandComplete } from './invariants/complete.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
 import { History } from './invariants/history.ts';
 import { watchLinks } from './invariants/links.ts';
+import { watchOutages } from './invariants/outage.ts';
 import { oneOwner } from './invariants/owners.ts';
 import { resultJudge } from './invariants/result.ts';
 import { demandResumable } from './invariants/resumable.ts';
@@ -19,7 +21,7 @@ import { Log } from './log.ts';
 import { Person } from './person.ts';
 import { people as names, type Schedule } from './schedule.ts';
 import { startCluster } from './world/cluster.ts';
-import { type Host, isChange, unwrap } from './world/host.ts';
+import { callsOf, type Host, isChange } from './world/host.ts';
 import { describeNaming } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
 
@@ -45,7 +47,9 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const links = watchLinks(cluster, log);
   const traffic = watchTraffic(cluster, history, log);
   const secrets = watchSecrets(hosts, log);
+  const outages = watchOutages(log);
   const invariants = [
+    outages.follow,
     secrets.follow,
     traffic.follow,
     links.follow,
@@ -73,6 +77,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
           hosts.filter(
             ({ id }) => word === 'all' || id === ({ receiver: receiver?.id, heir: heir() }[word] ?? word),
           );
+        outages.happens(event.verb, event.hosts.flatMap(hostsMeant));
         happen(
           event,
           people.find(({ name }) => name === event.who) ?? sender,
@@ -107,27 +112,47 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const tap =
     (person: Person, host: Host): Tap =>
     (command) => {
-      const { name } = unwrap(command);
-      const reach = (moment: 'sent' | 'ran') => {
-        for (const word of isChange(command) ? [name, 'change'] : [name])
-          pass(`${moment}:${word}`, person, host);
-      };
-      reach('sent');
-      if (name === 'traffic' && person.turn) traffic.testBegins(person.turn.change);
-      if (!isChange(command)) return { started: () => {}, ran: () => reach('ran'), answered: () => {} };
-      if (person.turn === null) throw new Error(`${person.name} sent ${name} outside of a change.`);
-      log.say(`${person.name} sends ${name} to ${host.id}`);
-      const judge = judgeCommand(person.turn, host, command);
+      const { turn } = person;
+      if (!isChange(command)) {
+        pass(`sent:${command.name}`, person, host);
+        if (command.name === 'traffic' && turn) traffic.testBegins(turn.change);
+        return {
+          started: () => {},
+          ran: () => pass(`ran:${command.name}`, person, host),
+          answered: () => {},
+        };
+      }
+      if (turn === null) throw new Error(`${person.name} sent ${command.name} outside of a change.`);
       links.judge(host, command);
-      let hasRun = false;
-      return {
-        started: judge.started,
-        ran: (ended) => {
-          hasRun = true;
+      // Each command of a job is judged, and triggers faults, as one of its own.
+      const calls = callsOf(command).map((call) => {
+        const { name } = call;
+        const reach = (moment: 'sent' | 'ran') => {
+          for (const word of [name, 'change']) pass(`${moment}:${word}`, person, host);
+        };
+        reach('sent');
+        log.say(`${person.name} sends ${name} to ${host.id}`);
+        const judge = judgeCommand(turn, host, call);
+        const ran = (ended: Result) => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
           log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');
           judge.ran(ended);
           reach('ran');
+        };
+        return { onStart: [judge.started, outages.sent(turn, host, name)], ran };
+      });
+      let [hasRun, isReported] = [false, false];
+      return {
+        started: () => {
+          for (const tell of calls.flatMap(({ onStart }) => onStart)) tell();
+        },
+        ranInJob: (at, ended) => {
+          isReported = true;
+          calls[at]?.ran(ended);
+        },
+        ran: (ended) => {
+          hasRun = true;
+          if (!isReported) calls[0]?.ran(ended);
         },
         answered: ({ kind }) =>
           kind === 'lost' && log.count('commands', `lost ${hasRun ? 'after' : 'before'} their end`),

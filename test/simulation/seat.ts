@@ -1,7 +1,9 @@
 import { render } from '../../source/base/text/render.ts';
 import { type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
+import { describeChange } from '../../source/change/describe/describe.ts';
 import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
+import { beginsJob } from '../../source/change/steps/job.ts';
 import { receivingHosts, type Step, stepHosts } from '../../source/change/steps/step.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { textOf } from '../support/plans/messages.ts';
@@ -63,15 +65,25 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
   change.subscribe(watch);
   watch();
 
+  const mayStayStopped = (confirmed: readonly Step[]): boolean => {
+    const { run, steps } = screen();
+    const has = (some: readonly Step[], verb: string) => some.some(({ id }) => id.startsWith(verb));
+    if (!has(confirmed, 'stop') || has(confirmed, 'start')) return false;
+    const { lines } = describeChange(run, steps, process.now());
+    return !has(steps, 'start') || lines.some(({ text }) => text.includes('weave stays stopped'));
+  };
+
   const confirm = (step: Step, phase: PhaseOf<'ready'>): void => {
     const { run, steps } = screen();
     const typed = step.confirmWord;
-    const [group, rest] = [process.random() < 0.8, process.random() < 0.5];
+    // The screen offers a part of a restart by no key.
+    const [group, rest] = [process.random() < 0.8 || beginsJob(step), process.random() < 0.5];
     const isLater = (one: Step) =>
       ((group || rest) && phase.shown.has(one.id)) || (rest && step.group?.isTurn && one.group?.isTurn);
     const confirmed = [step, ...steps.slice(run.at + 1).filter(isLater)];
     if (confirmed.some(({ id }) => ['reset', 'evidence'].includes(id)))
       for (const host of turn.change.wish.leaving ?? []) history.removed.add(host);
+    turn.mayStayStopped = mayStayStopped(confirmed);
     turn.permits = [
       ...(phase.command
         ? [{ on: receivingHosts(step, run.context)[0] ?? null, command: phase.command }]

@@ -20,6 +20,8 @@ const EXPOSE = 'weave:expose';
 export type AddedName = DnsEntry & {
   /** Who had the address when the name was found: a container's id or `EXPOSE`. Null if nobody on weave did. */
   readonly holder: string | null;
+  /** Set if it led nowhere else when it was saved. Whoever has it later has then got it since. */
+  readonly wasSole?: true;
 };
 
 /** What was added to a peer while it ran. A stop of weave loses the names, and a reboot the exposed addresses, too. */
@@ -44,20 +46,54 @@ export const containersOn = (context: CheckContext, id: HostAddress): HostContai
   return containers?.known ? containers.value : undefined;
 };
 
-/**
- * Returns who has each address on the weave network. Of a host that both the change and polling have read,
- * the later reading counts.
- */
-const holdersByAddress = memoize(({ view, readings }: CheckContext) => {
-  const holders = view.peers.flatMap(({ id, host: { lastReading: polled } }) => {
+/** Returns the containers of each peer. Of a host that both the change and polling have read, the later reading counts. */
+const latestContainers = ({ view, readings }: CheckContext) =>
+  view.peers.flatMap(({ id, host: { lastReading: polled } }) => {
     const readForChange = readings.get(id);
     const isNewerThanPoll = readForChange?.kind === 'facts' && readForChange.at >= (polled?.at ?? 0);
-    const latest = isNewerThanPoll ? readForChange : polled;
-    if (!latest?.facts.containers?.known) return [];
-    return holdersOnHost(latest.facts.containers.value, id);
+    const containers = (isNewerThanPoll ? readForChange : polled)?.facts.containers;
+    return containers?.known ? { id, containers: containers.value } : [];
   });
-  return Map.groupBy(holders, ({ ip }) => ip);
-});
+
+/** Returns who has each address on the weave network. */
+const holdersByAddress = memoize((context: CheckContext) =>
+  Map.groupBy(
+    latestContainers(context).flatMap(({ id, containers }) => holdersOnHost(containers, id)),
+    ({ ip }) => ip,
+  ),
+);
+
+/** Returns a host's names in weaveDNS: all if they were read for a change, and otherwise those that polling lists. */
+function entriesOn({
+  dnsEntries,
+  attached,
+  foreignNames = [],
+  exposed = [],
+  exposedNames = [],
+}: HostContainers) {
+  const entriesOf = (owner: string, [cidr = '']: readonly string[], names: readonly string[] | null) =>
+    (names ?? []).map((name): DnsEntry => ({ owner, address: withoutPrefix(cidr), name }));
+  return (
+    dnsEntries ?? [
+      ...attached.flatMap(({ id, addresses, dnsNames }) => entriesOf(id, addresses, dnsNames)),
+      ...entriesOf(EXPOSE, exposed, exposedNames),
+      ...foreignNames,
+    ]
+  );
+}
+
+const entriesByName = memoize((context: CheckContext) =>
+  Map.groupBy(
+    latestContainers(context).flatMap(({ containers }) => entriesOn(containers)),
+    ({ name }) => name.toLowerCase(),
+  ),
+);
+
+/** Whether weaveDNS has this name for another container or address now. */
+export const leadsElsewhere = (context: CheckContext, { name, owner, address }: DnsEntry): boolean =>
+  (entriesByName(context).get(name.toLowerCase()) ?? []).some(
+    (other) => other.address !== address && !(isContainerId(owner) && other.owner === owner),
+  );
 
 /** Returns who has this address now: each host, with a container's id or `EXPOSE` as the `holder`. */
 const holdersOf = (context: CheckContext, address: string) =>
@@ -103,6 +139,8 @@ type MissingAdditions = {
   readonly waiting: readonly AddedName[];
   /** Those whose address somebody else has by now. They are never restored. */
   readonly taken: Additions;
+  /** The names that somebody has given to another container or address since. They are never restored. */
+  readonly moved: readonly AddedName[];
 };
 
 /**
@@ -137,7 +175,9 @@ export const findMissingAdditions = (
   const takenAddresses = lostAddresses.filter(isHeldByAnother);
 
   const running = new Set([...now.attached.map((container) => container.id), ...now.otherIds]);
-  const classify = ({ owner, address, holder }: AddedName): keyof MissingAdditions => {
+  const classify = (entry: AddedName): keyof MissingAdditions => {
+    const { owner, address, holder, wasSole } = entry;
+    if (wasSole && leadsElsewhere(context, entry)) return 'moved';
     const holders = holdersOf(context, address);
     const hasNewHolder = holders.some((current) => current.holder !== holder);
     if (hasNewHolder) return 'taken';
@@ -153,10 +193,11 @@ export const findMissingAdditions = (
   const lostNames = before.names
     .map((entry) => followContainer(entry, now))
     .filter((entry) => !present.has(keyOf(entry)));
-  const { restorable = [], waiting = [], taken = [] } = Object.groupBy(lostNames, classify);
+  const { restorable = [], waiting = [], taken = [], moved = [] } = Object.groupBy(lostNames, classify);
   return {
     restorable: { names: restorable, exposed: toExpose },
     waiting,
     taken: { names: taken, exposed: takenAddresses },
+    moved,
   };
 };

@@ -1,24 +1,12 @@
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { unitResetsWeave } from '../checks/network/containers.ts';
-import { commandOf, type Step, stepHosts } from '../steps/step.ts';
-import { type Additions, countAdditions, findAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
-import { keptOnHost } from './saved-additions.ts';
+import { commandOf, type Step, startsWeave, stepHosts, stopsWeave } from '../steps/step.ts';
+import { type Additions, countAdditions, findAdditions, mergeAdditions } from './additions.ts';
+import { findLeftovers } from './leftovers.ts';
 
 // Finds which additions the steps of a change would lose. A restart of weave loses the names, and a reboot or reset the
 // addresses, too.
-
-/** Whether the step stops or restarts weave. */
-export function stopsWeave(step: Step): boolean {
-  const effect = commandOf(step)?.weave;
-  return effect === 'stops' || effect === 'restarts';
-}
-
-/** Whether the step starts or restarts weave. */
-export function startsWeave(step: Step): boolean {
-  const effect = commandOf(step)?.weave;
-  return effect === 'starts' || effect === 'restarts';
-}
 
 /** Returns the hosts on which these steps stop weave and start it again. */
 export const restartedHosts = (steps: readonly Step[]): readonly HostAddress[] => {
@@ -46,7 +34,7 @@ export const findAtRisk = (
     // What an earlier change has left on the host counts, too.
     const additions = mergeAdditions(
       { names, exposed: losesBridge ? exposed : [] },
-      keptOnHost(context, id) ?? NO_ADDITIONS,
+      findLeftovers(context, id).wanted,
     );
     if (countAdditions(additions) > 0) atRisk.set(id, additions);
   }

@@ -1,7 +1,6 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { isContainerId } from '../../host/unattached-containers.ts';
 import { EXIT_NOT_KEPT, keepingAdditions } from '../../remote/restore.ts';
 import { type Check, type CheckContext, check, inconclusive, readsOn } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -9,13 +8,16 @@ import type { SavedState } from '../saved-state.ts';
 import type { CommandAction } from '../steps/action.ts';
 import { commandOf, hostAddresses, type Step } from '../steps/step.ts';
 import {
+  type AddedName,
   type Additions,
   containersOn,
   countAdditions,
   findAdditions,
+  leadsElsewhere,
   mergeAdditions,
   NO_ADDITIONS,
 } from './additions.ts';
+import { findLeftovers } from './leftovers.ts';
 import {
   additionsInState,
   additionsState,
@@ -35,34 +37,30 @@ export const withNameReads = (step: Step, ids: readonly HostAddress[]): Step => 
   reads: [...(step.reads ?? []), ...readsOn(ids, 'names')],
 });
 
-/** Returns the names in a host's file that can still come back. Those of a deleted container would stay for ever. */
-const stillWanted = (context: CheckContext, id: HostAddress, { names, exposed }: Additions): Additions => {
-  const { attached, otherIds = [], stoppedIds = [] } = containersOn(context, id) ?? {};
-  const existing = new Set([
-    ...(attached ?? []).map((container) => container.id),
-    ...otherIds,
-    ...stoppedIds,
-  ]);
-  return {
-    names: names.filter(({ owner }) => !attached || !isContainerId(owner) || existing.has(owner)),
-    exposed,
-  };
-};
-
 /**
  * Returns what to save before weave stops on a host; null if what is saved stays as it is. That includes what was saved
  * before: an earlier stop may have lost some additions already.
  */
-const additionsToSave = (context: CheckContext, id: HostAddress): Additions | null => {
-  const now = findAdditions(context, id);
-  if (countAdditions(now) === 0) return null;
-  const onHost = stillWanted(context, id, keptOnHost(context, id) ?? NO_ADDITIONS);
-  return mergeAdditions(additionsInState(context.saved, id), onHost, now);
+export const additionsToSave = (context: CheckContext, id: HostAddress): Additions | null => {
+  const { names, exposed } = findAdditions(context, id);
+  const now = {
+    names: names.map(
+      (entry): AddedName => (leadsElsewhere(context, entry) ? entry : { ...entry, wasSole: true }),
+    ),
+    exposed,
+  };
+  const onHost = keptOnHost(context, id) ?? NO_ADDITIONS;
+  if (countAdditions(now) + countAdditions(onHost) === 0) return null;
+  // The host's file has all that this change has yet to restore, unless an earlier release has begun it.
+  const inState = additionsState.read(context.saved, id).isOnHost
+    ? NO_ADDITIONS
+    : additionsInState(context.saved, id);
+  return mergeAdditions(inState, findLeftovers(context, id).wanted, now);
 };
 
 const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
   const additions = additionsToSave(context, id);
-  return additions
+  return additions && countAdditions(additions) > 0
     ? { ...saveAdditions(additions, id), ...additionsState.write({ isOnHost: true }, id) }
     : {};
 };

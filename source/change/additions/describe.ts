@@ -127,5 +127,10 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
     lines.push(
       msg`Not restored on ${host}, because another container or host has the address now: ${listAdditions(taken)}.`,
     );
+  const moved = { names: missing.moved, exposed: [] };
+  if (countAdditions(moved) > 0)
+    lines.push(
+      msg`Not restored on ${host}, because the name leads elsewhere now: ${listAdditions(moved)}. If it is to lead here, too, run there:${commands(moved)}`,
+    );
   return lines;
 };

@@ -1,9 +1,19 @@
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import type { CheckContext } from '../checks/check.ts';
+import { type CheckContext, readsOn } from '../checks/check.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
-import { alsoSaving, commandOf, FINAL_CHECK_ID, hostAddresses, type Step, stepHosts } from '../steps/step.ts';
-import { findAtRisk, restartedHosts, startsWeave, stopsWeave } from './at-risk.ts';
+import {
+  alsoSaving,
+  commandOf,
+  FINAL_CHECK_ID,
+  hostAddresses,
+  type Step,
+  startsWeave,
+  stepHosts,
+  stopsWeave,
+} from '../steps/step.ts';
+import { findAtRisk, restartedHosts } from './at-risk.ts';
 import { saveEach, withCapture, withNameReads } from './capture.ts';
+import { warnOfLeftovers } from './leftovers.ts';
 import { restoreStep, stateAfterRestore } from './restore.ts';
 import { additionsState, NOT_CAPTURED_YET, restoresAdditions } from './saved-additions.ts';
 import { warnOfUnrestorable } from './unrestorable.ts';
@@ -38,14 +48,22 @@ export const withRestoreSteps = (
     const started = startsWeave(current) ? stepHosts(current) : [];
     const toRestore = hostsToRestore.filter(({ address }) => started.includes(address));
     if (toRestore.length === 0) return [current];
-    return followedByRestore(current, restoreStep(`names-after-${current.id}`, toRestore, peers, saved));
+    return followedByRestore(
+      current,
+      restoreStep(`names-after-${current.id}`, toRestore, peers, saved),
+      peers,
+    );
   };
 
   const stoppedBefore = new Set<HostAddress>();
   return steps.flatMap((original, index) => {
     const isPreCheck = index === 0;
     if (isPreCheck) {
-      const preconditions = [...original.preconditions, warnOfUnrestorable(steps)];
+      const preconditions = [
+        ...original.preconditions,
+        warnOfUnrestorable(steps),
+        warnOfLeftovers(hosts.filter(({ address }) => restarted.includes(address))),
+      ];
       return [alsoSaving({ ...original, preconditions }, (context) => noteHostsToRestore(steps, context))];
     }
     if (original.id === FINAL_CHECK_ID)
@@ -82,7 +100,7 @@ const hostsToCapture = (stop: Step, stoppedBefore: ReadonlySet<HostAddress>, sav
  * Returns `start` and `restore`, if possible in one group, so that the user confirms both at once. If `start` has no
  * group, one is created only for a restart. A plain start stays separate, because a reboot may make it unnecessary.
  */
-const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
+const followedByRestore = (start: Step, restore: Step, peers: readonly HostAddress[]): readonly Step[] => {
   let group = start.group;
   if (!group && commandOf(start)?.weave === 'restarts')
     group = { id: start.id, title: () => start.title, label: () => start.label ?? start.title };
@@ -91,6 +109,7 @@ const followedByRestore = (start: Step, restore: Step): readonly Step[] => {
     saveEach(stepHosts(restore), (id) => stateAfterRestore(context, id));
   return [
     { ...start, group },
-    { ...restore, group, undo, saveState },
+    // Without a group, weave may have been stopped for long, and a name may have moved to any peer.
+    { ...restore, group, undo, saveState, ...(!group && { reads: readsOn(peers) }) },
   ];
 };

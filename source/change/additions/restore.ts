@@ -1,6 +1,7 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { isContainerId } from '../../host/unattached-containers.ts';
 import { restoreAdditions } from '../../remote/restore.ts';
 import {
   type Check,
@@ -13,7 +14,7 @@ import {
 import { lockHeldOnAll } from '../checks/service/service.ts';
 import type { SavedState } from '../saved-state.ts';
 import { commandAction, parallelAction } from '../steps/action.ts';
-import { hostAddresses, type Step, step } from '../steps/step.ts';
+import { hostAddresses, requireHost, type Step, step } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 import {
   type AddedName,
@@ -21,8 +22,10 @@ import {
   countAdditions,
   findAdditions,
   findMissingAdditions,
+  mergeAdditions,
   NO_ADDITIONS,
 } from './additions.ts';
+import { additionsToSave } from './capture.ts';
 import { listAdditions, summarizeCommands } from './describe.ts';
 import {
   additionsInState,
@@ -92,6 +95,24 @@ const followsItsContainer = ({ owner, holder }: AddedName): boolean => owner ===
 const hasFixedAddress = ({ names, exposed }: Additions): boolean =>
   exposed.length > 0 || !names.every(followsItsContainer);
 
+/** Returns the restore of a job, which is built before the stop: what weave has now, and what it can get back. */
+function restoreInJob(host: HostConfig, context: CheckContext) {
+  const saved = additionsToSave(context, host.address);
+  const missing = saved && findMissingAdditions(context, host.address, saved);
+  if (saved === null) return null;
+  // A weave that is down lists no names, as before the restart of a rollback. The host then checks them alone.
+  const all = missing ? mergeAdditions(findAdditions(context, host.address), missing.restorable) : saved;
+  const { own: ownNames = [], other: names = [] } = Object.groupBy(all.names, (entry) =>
+    followsItsContainer(entry) && isContainerId(entry.owner) ? 'own' : 'other',
+  );
+  const linesToKeep = formatKept({ names: missing?.waiting ?? [], exposed: [] });
+  return restoreAdditions(
+    host,
+    { ...all, names, ownNames, linesToKeep },
+    summarizeCommands(context, host, all),
+  );
+}
+
 /** Returns the step that restores the additions of `hosts`, all at once. `peers` may have taken their addresses. */
 export const restoreStep = (
   stepId: string,
@@ -110,7 +131,7 @@ export const restoreStep = (
     // A person confirms this step before weave stops, when nothing is missing yet. So show what will be lost.
     const shown = countAdditions(toRestore) > 0 ? toRestore : findAdditions(context, host.address);
     const summary = summarizeCommands(context, host, singleHost ? shown : NO_ADDITIONS);
-    return restoreAdditions(host, toRestore.exposed, toRestore.names, formatKept(toKeep), summary);
+    return restoreAdditions(host, { ...toRestore, linesToKeep: formatKept(toKeep) }, summary);
   };
   const hasFixedAddresses = ids.some((id) => {
     const inState = additionsInState(saved, id);
@@ -130,9 +151,12 @@ export const restoreStep = (
     optional: 'the end of the change lists what is missing',
     reads: hasFixedAddresses ? readsOn(peers) : [],
     preconditions: [lockHeldOnAll(ids)],
-    action: singleHost
-      ? commandAction((context) => command(singleHost, context))
-      : parallelAction(hosts, command),
+    action: {
+      ...(singleHost
+        ? commandAction((context) => command(singleHost, context))
+        : parallelAction(hosts, command)),
+      inJob: (id, context) => restoreInJob(requireHost(hosts, id), context),
+    },
     postconditions: [additionsAreBack(ids)],
     undo: nothingToUndo('they were there before'),
   });

@@ -76,12 +76,18 @@ export const saveAdditions = (additions: Additions, id: HostAddress): SavedState
 export const formatKept = ({ names, exposed }: Additions): readonly string[] => [
   ...exposed.map((cidr) => `expose ${cidr}`),
   ...names.map(({ holder, owner, address, name }) => `name ${holder ?? NOBODY} ${owner} ${address} ${name}`),
+  // Earlier releases pass over these lines.
+  ...new Set(names.flatMap(({ name, wasSole }) => (wasSole ? `sole ${name}` : []))),
 ];
 
 const parseKept = memoize((lines: readonly string[]): Additions => {
   const valuesOf = (kind: string) =>
     lines.map(splitFirstWord).flatMap(([word, rest]) => (word === kind ? rest : []));
-  return { names: valuesOf('name').flatMap(parseNames), exposed: valuesOf('expose').filter(isIpv4Range) };
+  const sole = new Set(valuesOf('sole'));
+  const names = valuesOf('name')
+    .flatMap(parseNames)
+    .map((entry): AddedName => (sole.has(entry.name) ? { ...entry, wasSole: true } : entry));
+  return { names, exposed: valuesOf('expose').filter(isIpv4Range) };
 });
 
 /** Returns the additions in a host's own file, whichever change has written it. Null if that was not read. */

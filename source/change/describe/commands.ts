@@ -3,10 +3,12 @@ import { clean } from '../../base/text/clean.ts';
 import { msg } from '../../base/text/message.ts';
 import { type Command, commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
 import { fence } from '../../remote/lock/fence.ts';
+import { scripts } from '../../remote/scripts.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildStages, stagesToConfirm, stepsTitle } from '../engine/stages.ts';
+import { beginsJob } from '../steps/job.ts';
 import { type Step, stepCommands } from '../steps/step.ts';
 import { collapsedFileLines, effectLines, formatStepHosts } from './effects.ts';
 import {
@@ -86,6 +88,16 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
     }
     sections.push({ title: 'SCRIPT', lines: scriptLines(sameScript[0].command.script) });
   }
+  if (steps.some(beginsJob))
+    sections.push({
+      title: 'JOB: runs the stop, the start and all between on the host',
+      lines: [
+        indentedLine(
+          'These commands are sent at once, as the arguments of this script, behind one LOCK_CHECK.',
+        ),
+        ...scriptLines(scripts.jobLaunch),
+      ],
+    });
   const [first] = calls;
   if (first)
     sections.push({

@@ -2,13 +2,15 @@ import { endSentence, lowerFirst } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import { hostsInTheWay } from '../engine/absence.ts';
+import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStage, hostCount } from '../engine/stages.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
+import { describeOpenOutages } from '../outages/describe.ts';
+import { currentOutages } from '../outages/run-outages.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { type BlockedOptions, blockedPanel } from './blocked.ts';
 import { endedPanel } from './ended.ts';
@@ -46,7 +48,9 @@ const currentStepPanel = (
   if (step === undefined || phase === undefined) return panel('busy', 'checking', ['Finishing.'], [leave]);
   if (run.lock.kind === 'suspended') {
     const meanwhile =
-      phase.phase === 'running' ? 'The command that was sent may still run.' : 'Nothing runs until it is.';
+      phase.phase === 'running' || phase.phase === 'uncertain'
+        ? 'The command that was sent may still run.'
+        : 'Nothing runs until it is.';
     const text = `The lock is not confirmed: ${endSentence(run.lock.why)} ${meanwhile}`;
     const advice =
       'Bring back a majority of the peers, or your connection to them. The change then goes on. If they are dead for good, pause: the dashboard then says how to go on without a majority.';
@@ -81,6 +85,16 @@ const currentStepPanel = (
   }
 };
 
+/** Begins a panel with each weave that may be stopped where the console can't see or start it. */
+function withOpenOutages(run: Run, shown: DraftPanel): DraftPanel {
+  const { context, lock } = run;
+  const outOfReach = currentOutages(run).filter(
+    ({ host }) => lock.kind !== 'held' || (context !== null && isUnreachable(context, host)),
+  );
+  const notices = describeOpenOutages(outOfReach).map((text) => line(text, { tone: 'warning', label: '▲ ' }));
+  return notices.length === 0 ? shown : { ...shown, lines: [...notices, line(''), ...shown.lines] };
+}
+
 /** What a panel shows besides the state of the run. */
 type PanelOptions = BlockedOptions & {
   /** The ticket of a plan; null while it is being typed. */
@@ -113,7 +127,7 @@ export const describeChange = (
   const record = run.ended && buildChangeRecord(log);
   if (record !== null)
     return renderPanel(run, endedPanel(reconcileRecord(record, evidence()), keepsLog, nextActions(run)));
-  const shown = withWaysOut(run, currentStepPanel(run, steps, now, options));
+  const shown = withOpenOutages(run, withWaysOut(run, currentStepPanel(run, steps, now, options)));
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be
   // confirmed twice.

@@ -126,6 +126,8 @@ export const endedPanel = (
   facts.push(['Log', log]);
 
   const lines = [...resultLines(record)];
+  if (wasEndedHere && record.end !== 'moved-on' && record.stillStopped.length > 0)
+    lines.push('', ...textLines(record.stillStopped));
   if (record.next.length > 0) lines.push('', ...textLines(record.next));
   // How to resume comes first, because long names may push the end of the panel to a second page.
   if (resume !== undefined) lines.push(...adviceLines, verbatimLine(resume));

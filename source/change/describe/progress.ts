@@ -10,6 +10,7 @@ import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { isHostByHost, type Stage } from '../engine/stages.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
+import { beginsJob } from '../steps/job.ts';
 import { commandOf, type Progress, type Step, stableTime } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
 import {
@@ -87,7 +88,9 @@ export const runningPanel = (
   const hostMarks = hostProgress(run, step, stage);
   const hosts = hostMarks.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
   const done = hostMarks.filter(({ mark }) => mark === MARKS.done).length;
-  const title = hostMarks.length > 0 ? msg`${stage?.title}: ${done} of ${hostMarks.length} done` : step.title;
+  const isJob = beginsJob(step);
+  const ownTitle = isJob && stage ? stage.title : step.title;
+  const title = hostMarks.length > 0 ? msg`${stage?.title}: ${done} of ${hostMarks.length} done` : ownTitle;
   const haveLaterStepsBegun = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
   // A pause takes effect after the current host if the hosts are handled one by one, otherwise after the whole step.
   const pausePoint =
@@ -101,7 +104,7 @@ export const runningPanel = (
       '',
       ...(hosts.length > 0 ? [indentedLine(hosts.join('   ')), ''] : []),
       ...progressLines(run.phases[run.at]),
-      run.pausing ? `Pauses after ${pausePoint}.` : 'No action needed.',
+      run.pausing ? `Pauses after ${isJob ? 'the start' : pausePoint}.` : 'No action needed.',
     ],
     run.pausing ? [] : [panelAction('pause', `pause after ${pausePoint}`)],
   );

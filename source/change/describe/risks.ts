@@ -7,7 +7,7 @@ import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { commandOf, receivingHosts, type Step, stepUndo } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step, stepHosts, stepUndo } from '../steps/step.ts';
 
 // Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
 // the weave network for how long. A step's action declares what it does to weave: `stops`, `starts`, `restarts` or
@@ -80,4 +80,11 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
     .map((outage) => describeLoss(context, outage))
     .filter((loss) => loss !== null);
   return losses.length === 0 ? null : joinMessages(losses);
+};
+
+/** Says where these steps leave weave stopped, so that its return depends on a console. Null if they do so nowhere. */
+export const describeUnfinishedStop = (steps: readonly Step[]): Message | null => {
+  const stops = withEffect(steps, 'stops').filter(({ job, staysStopped }) => !job && !staysStopped);
+  if (stops.length === 0) return null;
+  return msg`${listHosts(stops.flatMap(stepHosts))} can't finish alone: if this console is lost, weave stays stopped.`;
 };

@@ -1,5 +1,6 @@
 import { Secret } from '../../base/text/secret.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { restOfJob } from '../steps/job.ts';
 import { commandOf, isAlreadyDone, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import type { Run } from './run.ts';
@@ -61,7 +62,9 @@ export const shownForConfirmation = (run: Run, step: Step, context: CheckContext
   const rest = stepsWithWork([step, ...restOfGroup(run, step)], context).filter(
     (member) => member !== step && canBeConfirmedEarly(member, context, step.confirmWord),
   );
-  return new Map([step, ...rest].map((member) => [member.id, fingerprint(member, context)]));
+  // The rest of a job goes out with the step in any case, so it is always shown.
+  const covered = new Set([step, ...restOfJob(allSteps(run), step), ...rest]);
+  return new Map([...covered].map((member) => [member.id, fingerprint(member, context)]));
 };
 
 /** Whether two confirmations would cover the same. */

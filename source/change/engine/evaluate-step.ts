@@ -4,9 +4,10 @@ import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
-import { type Command, isSameCommand } from '../../remote/command.ts';
+import { type Command, isSameCommand, type Outcome, succeeded } from '../../remote/command.ts';
 import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
-import type { HostCommand } from '../steps/action.ts';
+import { withOutagesOfStep } from '../outages/run-outages.ts';
+import { restOfJob } from '../steps/job.ts';
 import {
   commandOf,
   isAlreadyDone,
@@ -19,6 +20,7 @@ import {
 import { isLeftOut, remainingWork } from './absence.ts';
 import { batchCandidates } from './batch.ts';
 import { isSameShown, shownForConfirmation } from './confirmed-steps.ts';
+import { outcomeFromJob, withRestOfJob } from './job.ts';
 import type { BatchCommand, PhaseOf, Run } from './run.ts';
 import { completeStep, markStepVerified } from './run-steps.ts';
 import {
@@ -170,42 +172,64 @@ export const executeStep = (
   // Attempts and confirmation ids share one counter. An outcome counts only if it carries the current attempt.
   const attempt = run.lastNumber + 1;
   const saveBefore = commandOf(step)?.saveBefore;
-  const saved = run.context && saveBefore ? { ...run.saved, ...saveBefore(run.context) } : run.saved;
+  const withOutages = withOutagesOfStep(run, step, now);
+  const saved = run.context && saveBefore ? { ...withOutages, ...saveBefore(run.context) } : withOutages;
   const starting = new Set([step.id, ...batch.map((later) => later.step)]);
   const running = { phase: 'running', since: now, attempt } as const;
   const steps = allSteps(run);
   const phases = run.phases.map((phase, index) => (starting.has(steps[index]?.id ?? '') ? running : phase));
   // `alongside` has this step's commands for further hosts, and `batch` those of later steps.
-  const toSend = (sent: HostCommand) =>
-    (run.context && commandOf(step)?.saveOnHost?.(sent, run.context)) ?? sent.command;
-  const others = alongside?.map((other) => ({ ...other, command: toSend(other) }));
-  const otherCommands = { ...(others && { alongside: others }), ...(batch.length > 0 && { batch }) };
-  return withEffects(
-    { ...run, saved, phases, lastNumber: attempt },
-    {
-      kind: 'run',
-      step: step.id,
-      on,
-      attempt,
-      command: toSend({ on, command }),
-      ...otherCommands,
-      confirmed,
-    },
-  );
+  const saving = [{ on, command }, ...(alongside ?? [])].map((sent) => ({
+    ...sent,
+    command: (run.context && commandOf(step)?.saveOnHost?.(sent, run.context)) ?? sent.command,
+  }));
+  const next = { ...run, saved, phases, lastNumber: attempt };
+  const { commands, jobCommands } = withRestOfJob(next, saving);
+  const [first = { on, command }, ...others] = commands;
+  return withEffects(next, {
+    kind: 'run',
+    step: step.id,
+    attempt,
+    ...first,
+    ...(alongside && { alongside: others }),
+    ...(batch.length > 0 && { batch }),
+    ...(jobCommands && { jobCommands }),
+    confirmed,
+  });
 };
+
+/** Begins to verify a step whose command a job has run. Readings that are still fresh serve for that. */
+function startVerifyingJobStep(
+  run: Run,
+  step: Step,
+  outcome: Outcome,
+  readSince: Millis,
+  now: Millis,
+): RunUpdate {
+  const isFresh = now - readSince <= maxContextAge;
+  const since = isFresh ? readSince : now;
+  const confirmedGroup = succeeded(outcome) ? run.confirmedGroup : null;
+  const verifying = withPhase(
+    { ...run, confirmedGroup, sent: new Set(run.sent).add(step.id) },
+    { phase: 'verifying', since, began: since, outcome, checks: [], heldSince: null },
+  );
+  return withEffects(verifying, isFresh ? { kind: 'evaluate' } : readHostsEffect(step));
+}
 
 /**
  * Whether the confirmation of its group covers this step: it shows exactly what was confirmed, and no check objects.
- * `shown` is what the operator would see of the step now. It is a Secret because it may contain passwords.
+ * `shown` is what the operator would see now. That must also hold for the rest of a job, which goes out with the step.
  */
 const isCoveredByGroup = (
   run: Run,
   step: Step,
   checks: readonly CheckRecord[],
-  shown: Secret | undefined,
+  shown: ReadonlyMap<string, Secret>,
 ): boolean => {
-  if (shown === undefined) return false;
-  const isAsConfirmed = run.confirmedGroup?.get(step.id)?.same(shown) === true;
+  const isAsConfirmed = [step, ...restOfJob(allSteps(run), step)].every(({ id }) => {
+    const now = shown.get(id);
+    return now !== undefined && run.confirmedGroup?.get(id)?.same(now) === true;
+  });
   if (!isAsConfirmed || step.action.kind !== 'command') return false;
   return checks.every(
     (result) => result.level === 'pass' || (result.level === 'warn' && isAccepted(run, step, result)),
@@ -239,7 +263,7 @@ const chooseBatch = (
     const lacksOurLock = context.unlocked?.has(hostCommand.on);
     if (lacksOurLock || !areHostsReadSince(later, context, since)) break;
     if (run.skipping.has(later.id) || later.autoSkipReason?.(run.saved)) break;
-    if (!isCoveredByGroup(run, later, runPreconditions(later, context), shown.get(later.id))) break;
+    if (!isCoveredByGroup(run, later, runPreconditions(later, context), shown)) break;
     batch.push({ step: later.id, ...hostCommand });
   }
   return batch;
@@ -332,6 +356,8 @@ export const evaluateStep = (
   // Pass over a step that need not run, whatever its preconditions say.
   const autoSkipReason = step.autoSkipReason?.(run.saved) ?? null;
   if (autoSkipReason !== null) return skipStep(run, step, context, autoSkipReason);
+  const jobOutcome = outcomeFromJob(run, step, context);
+  if (jobOutcome !== null) return startVerifyingJobStep(run, step, jobOutcome, since, now);
   if (isAlreadyDone(step, context)) {
     const proof = runPostconditions(step, context);
     const neededNoCommand = !run.sent.has(step.id);
@@ -353,7 +379,7 @@ export const evaluateStep = (
   if (ready === 'unchanged') return [run, readEffects];
   const readyRun = withPhase({ ...run, lastNumber: ready.confirmationId }, ready);
   const isFresh = now - context.now <= maxContextAge;
-  if (!isFresh || !isCoveredByGroup(run, step, checks, ready.shown.get(step.id)))
+  if (!isFresh || !isCoveredByGroup(run, step, checks, ready.shown))
     return [{ ...readyRun, confirmedGroup: null }, readEffects];
   return executeStep(readyRun, step, now, ready, { batch: chooseBatch(run, step, context, ready) });
 };

@@ -1,6 +1,6 @@
 import type { Millis } from '../../base/time.ts';
 import { changeState } from '../saved-state.ts';
-import { commandOf, type Step, stepHosts } from '../steps/step.ts';
+import { commandOf, type Step, startsWeave, stepHosts } from '../steps/step.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
 import { enterStep } from './run-steps.ts';
 import { allSteps, journalEffect, type RunUpdate, withEffects } from './run-update.ts';
@@ -8,8 +8,6 @@ import { hasChangedNothing } from './stop-rules.ts';
 
 // A procedure may have a `rollback`: a second list of steps, which undoes its unfinished work. This file switches a run
 // (a change in progress) over to that list.
-
-const startsWeave = (step: Step): boolean => ['starts', 'restarts'].includes(commandOf(step)?.weave ?? '');
 
 /** Whether the run has switched to the steps of its procedure's `rollback`. */
 export const isRollingBack = ({ saved }: Pick<Run, 'saved'>): boolean =>

@@ -2,9 +2,11 @@ import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import { withSettledOutages } from '../outages/run-outages.ts';
 import { hostsToRead } from '../steps/reads.ts';
 import type { Step } from '../steps/step.ts';
 import { batchCandidates } from './batch.ts';
+import { outcomeFromJob } from './job.ts';
 import { recordEffect } from './record-state.ts';
 import type { Run, RunJournalEntry, StepPhase } from './run.ts';
 import {
@@ -90,16 +92,19 @@ export const completeStep = (
   finalPhase: StepPhase,
   entry: RunJournalEntry,
 ): RunUpdate => {
-  const saved = step.saveState === undefined ? run.saved : { ...run.saved, ...step.saveState(context) };
+  const settled = withSettledOutages(run, context);
+  const saved = step.saveState === undefined ? settled : { ...settled, ...step.saveState(context) };
   const knownPhases = withPhase(run, finalPhase).phases;
   // The list of steps depends on the saved state, and may have grown. New steps begin as `waiting`.
   const phases = run.procedure
     .steps(saved)
     .map((_, at): StepPhase => knownPhases[at] ?? { phase: 'waiting' });
   const [next, effects] = continueRun({ ...run, phases, saved, at: run.at + 1 }, context, run.phases[run.at]);
-  // A pause waits until the whole batch has been verified.
+  // A pause waits until the whole batch or job has been verified.
   const isInBatch = next.phases[next.at]?.phase === 'verifying';
-  const pausesNow = run.pausing && !isInBatch && next.ended === null;
+  const nextStep = currentStep(next);
+  const isInJob = nextStep !== undefined && outcomeFromJob(next, nextStep, context) !== null;
+  const pausesNow = run.pausing && !isInBatch && !isInJob && next.ended === null;
   const update = withEffects(next, journalEffect(entry), ...effects);
   return pausesNow ? endAfter(update, context.now, 'paused') : update;
 };

@@ -197,6 +197,8 @@ export type RunEffect =
       readonly alongside?: readonly HostCommand[];
       /** The commands of later steps that are sent at the same time. Each has its own outcome. */
       readonly batch?: readonly BatchCommand[];
+      /** Set if the hosts get a job: the commands of later steps that it contains. */
+      readonly jobCommands?: readonly BatchCommand[];
       readonly confirmed?: Confirmation;
     }
   | { readonly kind: 'journal'; readonly entry: RunJournalEntry }

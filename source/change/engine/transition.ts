@@ -9,6 +9,7 @@ import type { CheckContext } from '../checks/check.ts';
 import { acceptedText } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { buildConfirmation } from '../describe/question.ts';
+import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
@@ -102,7 +103,9 @@ const onConfirmed = (run: Run, step: Step, event: EventOf<'confirmed'>, now: Mil
   // One confirmation can cover more steps: the step's whole group (`event.group`), or also the steps of all later
   // peers in a rolling change (`event.rest`).
   const shown = event.rest ? withLaterTurns(run, step, phase.shown, run.context) : phase.shown;
-  const confirmedGroup = event.group || event.rest ? shown : null;
+  // A job can't be confirmed in part.
+  const isWhole = event.group || event.rest || restOfJob(allSteps(run), step).length > 0;
+  const confirmedGroup = isWhole ? shown : null;
   const confirmed = buildConfirmation(run, step, phase, confirmedGroup);
   return executeStep({ ...run, confirmedGroup }, step, now, phase, { confirmed });
 };

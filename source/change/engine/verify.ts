@@ -3,11 +3,12 @@ import { hostRef, joinMessages, type Message, msg } from '../../base/text/messag
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
-import { describeFence, describeOutputLine } from '../../host/reasons.ts';
+import { describeFence, lastErrorLine } from '../../host/reasons.ts';
 import { type Outcome, succeeded } from '../../remote/command.ts';
 import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext } from '../checks/check.ts';
+import { withoutOutagesOfStep } from '../outages/run-outages.ts';
 import {
   commandOf,
   receivingHosts,
@@ -44,16 +45,9 @@ import {
 // A `context` is the latest state of the hosts, against which checks run.
 // The fence is a wrapper on the host that runs a command only while the cluster's lock there is ours.
 
-/**
- * Returns the last line of a command's output, redacted. It includes stdout, where Weave 2.9.0 prints its errors, and
- * skips the hint at `--help` that Docker appends.
- */
-const lastErrorLine = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string => {
-  const line = `${stdout}\n${stderr}`
-    .split('\n')
-    .findLast((text) => text.trim() !== '' && !text.includes('docker run --help'));
-  return describeOutputLine(clean(line ?? '', 300).trim());
-};
+/** Returns the error of a command. Weave 2.9.0 prints its errors on standard output. */
+const errorOf = ({ stdout, stderr }: Extract<Outcome, { kind: 'exited' }>): string =>
+  lastErrorLine(`${stdout}\n${stderr}`);
 
 /** Returns the sentence that says why the lock's fence on the host `on` refused a command. */
 const describeFenceRefusal = (outcome: Outcome, on: string): Message =>
@@ -68,7 +62,7 @@ const unchangedReason = (outcome: Outcome, step: Step, context: CheckContext | n
     return describeFenceRefusal(outcome, receivingHosts(step, context)[0] ?? '');
   const codeMeansUnchanged = commandOf(step)?.unchanged?.includes(outcome.code);
   if (!codeMeansUnchanged) return null;
-  return lastErrorLine(outcome) || `It refused with exit code ${outcome.code}.`;
+  return errorOf(outcome) || `It refused with exit code ${outcome.code}.`;
 };
 
 /**
@@ -122,7 +116,8 @@ const failUnchanged = (
   why: Message,
   now: Millis,
 ): RunUpdate => {
-  const [run, effects] = markStepFailed(before, step, now, { why, changed: 'no' });
+  const saved = withoutOutagesOfStep(before, step);
+  const [run, effects] = markStepFailed({ ...before, saved }, step, now, { why, changed: 'no' });
   const isLockRecordGone = fenceRefusal(outcome) === 'record';
   if (!isLockRecordGone || run.lock.kind === 'lost') return [run, effects];
   const entry = journalEffect({ kind: 'lock', state: 'lost', why: render(why) });
@@ -150,7 +145,7 @@ const applyOutcome = (
   const fallbackCode = run.lock.kind === 'held' ? commandOf(step)?.fallback?.code : undefined;
   if (outcome.kind === 'exited' && outcome.code === fallbackCode && run.context !== null) {
     const hasFailed = true;
-    return skipStep(run, step, { ...run.context, now }, lastErrorLine(outcome) || 'it failed', hasFailed);
+    return skipStep(run, step, { ...run.context, now }, errorOf(outcome) || 'it failed', hasFailed);
   }
   const hasSucceeded = succeeded(outcome);
   const noEffectReason = hasSucceeded ? commandOf(step)?.didNothing?.(outcome.stdout) : undefined;
@@ -173,7 +168,7 @@ const applyOutcome = (
 const describeHowStepRan = (outcome: Outcome | null, { action }: Step): string => {
   switch (outcome?.kind) {
     case 'exited': {
-      const error = outcome.code === 0 ? '' : lastErrorLine(outcome);
+      const error = outcome.code === 0 ? '' : errorOf(outcome);
       const detail = error && ` (${error})`;
       return `It ended with exit code ${outcome.code}${detail},`;
     }

@@ -15,12 +15,13 @@ import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
 import { currentStage } from '../engine/stages.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
+import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
 import { stepUndo } from '../steps/step.ts';
 import { buildHandover } from './handover.ts';
-import { loggedHostNames } from './log-reader.ts';
+import { loggedHostNames, loggedOutages } from './log-reader.ts';
 import { describeNextSteps, leftOutSubjects } from './next-steps.ts';
 import { wholeUndo } from './outcome.ts';
 
@@ -134,10 +135,12 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
   // Each host's name is logged only once.
   const loggedNames = loggedHostNames(entryContext.log);
   const names = hostNamePairs(run).filter(([address]) => !loggedNames.has(address));
+  const outages = currentOutages(run);
   const stamp = {
     at: entryContext.at,
     run: run.id,
     ...(names.length > 0 && { names: Object.fromEntries(names) }),
+    ...(JSON.stringify(outages) !== JSON.stringify(loggedOutages(entryContext.log)) && { outages }),
   };
   switch (effect.kind) {
     // The run records each step in the cluster's lock when it arrives there.

@@ -4,6 +4,7 @@ import { type Handover, shortenForHandover } from '../../journal/handover.ts';
 import { type LockRecord, mayHaveChanged, stepPosition } from '../../lock/record.ts';
 import { formatStepHosts } from '../describe/effects.ts';
 import { renderForRun, withFullNames } from '../describe/titles.ts';
+import { mayHaveRunInJob } from '../engine/job.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
@@ -21,7 +22,7 @@ const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof
   if (phase?.phase === 'skipped' && phase.isLeftOut && run.sent.has(step.id)) return 'mayHaveRun';
   if (phase?.phase === 'done' || phase?.phase === 'skipped') return phase.phase;
   if (phase?.phase === 'running' || run.sent.has(step.id) || run.doneByHand.has(step.id)) return 'mayHaveRun';
-  return 'notDone';
+  return mayHaveRunInJob(run, step) ? 'mayHaveRun' : 'notDone';
 };
 
 /**

@@ -4,10 +4,11 @@ import type { TextLine } from '../../base/text/render.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
+import { describeOpenOutages, describeOutages } from '../outages/describe.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
 import { loggedAcceptances } from './acceptances.ts';
 import { type Ending, loggedEnding, type ProblemKind, problemTexts, resultTexts } from './endings.ts';
-import { createLogReader, type LogReader } from './log-reader.ts';
+import { createLogReader, type LogReader, loggedOutages } from './log-reader.ts';
 import { type LoggedNames, readLoggedText } from './logged-text.ts';
 import {
   finalClosedEntry,
@@ -67,6 +68,10 @@ export type ChangeRecord = {
   readonly isProved?: boolean;
   /** What is still wrong after its last step. */
   readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
+  /** How long weave was down on each host, beside what was announced. */
+  readonly outages: readonly string[];
+  /** Which weave was not seen back when this log ended, and how to start it. */
+  readonly stillStopped: readonly TextLine[];
   /** What the hosts that were away still need. */
   readonly remaining: readonly string[];
   /** The changes that it leads on to, with their commands. */
@@ -132,6 +137,8 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     canBeUndone: undo.canBeUndone,
     handover: closed?.handover,
     resume: closed?.resume,
+    outages: describeOutages(loggedOutages(log)).map(reader.say),
+    stillStopped: reader.lines(describeOpenOutages(loggedOutages(log))),
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],
     next: closed ? reader.lines(reader.messages(closed, 'next')) : [],
     remember: closed?.remember && reader.text(closed, 'remember'),

@@ -160,6 +160,7 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     steps: (saved) => [
       resetPreCheck(target, resetTarget),
       stopStep(restart, {
+        staysStopped: !member,
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [
           ...othersAreSound,

@@ -8,7 +8,7 @@ import {
   captureBeforeRestart,
   notSoleAddressOwner,
 } from '../checks/addresses/addresses-at-restart.ts';
-import { type Check, passesIf, warn } from '../checks/check.ts';
+import { type Check, type CheckContext, combineChecks, passesIf, warn } from '../checks/check.ts';
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { clocksInSync } from '../checks/hosts.ts';
@@ -48,13 +48,13 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
   const others = hostAddresses(plan.others);
   const restart = { peer: target, others };
   const absenceWarnings = warnOfAbsentPeers(others, () => 'This change leaves it alone.');
+  const isLockedOutNow = (context: CheckContext): boolean => {
+    const reports = answeringPeerReports(context, others).map(({ report }) => report);
+    const isWhole = noPartition(others).run(context).level === 'pass';
+    return isWhole && isLockedOut(lookUpHost(context, id), reports);
+  };
   /** Leaves the peer out of a check of the running weaves while it is locked out: the restart is to mend that. */
-  const unlessLockedOut = (original: Check): Check =>
-    passesIf((context) => {
-      const reports = answeringPeerReports(context, others).map(({ report }) => report);
-      const isWhole = noPartition(others).run(context).level === 'pass';
-      return isWhole && isLockedOut(lookUpHost(context, id), reports);
-    }, original);
+  const unlessLockedOut = (original: Check): Check => passesIf(isLockedOutNow, original);
   const notPartitioned = unlessOnlyPeer(others, noPartition(all));
   const allLinkedDirectly = unlessOnlyPeer(others, fullMesh(all));
   // A cluster that has no ring yet passes, too.
@@ -93,7 +93,15 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
       }),
     }),
     ...restartSteps(restart, saved, {
-      preconditions: [...absenceWarnings, ...[notPartitioned, ringsAgree].map(unlessLockedOut)],
+      preconditions: [
+        ...absenceWarnings,
+        unlessLockedOut(notPartitioned),
+        // The start needs the others to agree even if the peer is locked out, and a job can't wait for that.
+        combineChecks(ringsAgree.id, ringsAgree.title, [
+          unlessLockedOut(ringsAgree),
+          passesIf((context) => !isLockedOutNow(context), sameRing(others, { orNone: true })),
+        ]),
+      ],
       pauseForReboot,
     }),
     finalCheck({

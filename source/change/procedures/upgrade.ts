@@ -16,6 +16,7 @@ import {
   type CheckContext,
   checkOn,
   combineChecks,
+  passesIf,
   readsOn,
   runChecks,
   warningsAs,
@@ -27,6 +28,7 @@ import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
 import { warnOfContainerOutage } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
+import { findJobPart } from '../checks/service/job.ts';
 import { lockHeldOn, weaveStillStopped } from '../checks/service/service.ts';
 import { scriptWorks, willStartAnyVersion } from '../checks/service/start.ts';
 import {
@@ -107,14 +109,15 @@ const targetStartChecks = (ids: readonly HostAddress[], target: TargetRelease): 
 ];
 
 /**
- * Returns the steps for one peer: stop, replace the script, start. One confirmation covers all three, so that the peer
- * doesn't wait for the operator while it is down. The stop waits until the hosts `mustHaveRelease` have the script and
+ * Returns the steps for one peer: stop, replace the script, start. They are one group, and so one job: the peer
+ * doesn't wait for the console while it is down. The stop waits until the hosts `mustHaveRelease` have the script and
  * images.
  */
 const turnSteps = (
   turn: Turn,
   target: TargetRelease,
   mustHaveRelease: readonly HostAddress[],
+  runId: string,
 ): readonly Step[] => {
   const { peer, others, isDown } = turn;
   const id = peer.address;
@@ -139,8 +142,12 @@ const turnSteps = (
       lockHeldOn(id),
     ],
   });
+  const swapId = `swap:${id}`;
+  // The start of a job makes a new container before anybody can look.
+  const wasSwappedInJob = (context: CheckContext) =>
+    findJobPart(context, id, { change: runId }, swapId)?.end?.code === 0;
   const swap = step({
-    id: `swap:${id}`,
+    id: swapId,
     title: msg`Replace the script on ${hostRef(id)}`,
     label: 'replace script',
     why: 'The other script stays beside it.',
@@ -152,7 +159,7 @@ const turnSteps = (
     ),
     postconditions: [
       targetScriptInstalled(id, target),
-      unlessOnTargetRelease(id, target, weaveContainerRemoved(id)),
+      unlessOnTargetRelease(id, target, passesIf(wasSwappedInJob, weaveContainerRemoved(id))),
     ],
     // Replaced below by the undo that the three steps share.
     undo: undoByHand(''),
@@ -273,7 +280,7 @@ function upgradePreCheck(
 
 /** Builds the steps that bring each peer in turn to the script at `place`: `weave.new` or `weave.old`. */
 function buildChecklist(
-  { members, knownHosts, params: upgrade }: ProcedureInput<UpgradeTarget>,
+  { id: runId, members, knownHosts, params: upgrade }: ProcedureInput<UpgradeTarget>,
   place: TargetRelease['place'],
 ): Checklist {
   const target = { ...upgrade.release, place };
@@ -291,9 +298,9 @@ function buildChecklist(
 
   const hasTrial = turns.length > 1 && place === 'new';
   const stepsOfTurn = (turn: Turn, index: number): readonly Step[] => {
-    if (index > 0) return turnSteps(turn, target, [turn.peer.address]);
+    if (index > 0) return turnSteps(turn, target, [turn.peer.address], runId);
     // The first peer stops only when all peers have the release.
-    const first = turnSteps(turn, target, toUpgrade);
+    const first = turnSteps(turn, target, toUpgrade, runId);
     return hasTrial ? [...first, trialStep(turn.peer.address, target)] : first;
   };
   const steps = [

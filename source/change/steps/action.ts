@@ -65,6 +65,8 @@ export type CommandAction = {
    * of what a person confirms, since it depends on the last moment.
    */
   readonly saveOnHost?: (sent: HostCommand, context: CheckContext) => Command<'changes'>;
+  /** Returns a host's command for a job, if `command` needs facts from after the job's start. Null if it gets none. */
+  readonly inJob?: (host: HostAddress, context: CheckContext) => Command<'changes'> | null;
   readonly file?: ChangedFile;
   /**
    * Returns the facts of the host after the command, on which the plan tries the later steps. Null if they can't

@@ -60,7 +60,7 @@ const withContainerCapture = (step: Step, action: CommandAction): Step => {
     }
     return state;
   };
-  return { ...withContainerReads(step, stepHosts(step)), action: { ...action, saveBefore } };
+  return { ...step, action: { ...action, saveBefore } };
 };
 
 /** Returns the step that tests the traffic before the change, and saves the result for later tests to compare. */
@@ -184,8 +184,14 @@ function replacementFor(
   if (isPreCheck) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
   if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
   if (action?.weave === 'stops' && host !== null)
-    return [alsoSaving(step, (context) => captureContainers(context, host))];
-  if (action?.weave === 'restarts') return [withContainerCapture(step, action)];
+    return [
+      // A job has started weave again by the end of its stop, so it needs the list from before.
+      alsoSaving(step.job ? withContainerCapture(step, action) : step, (context) =>
+        step.job && expectsContainers(context.saved, host) ? {} : captureContainers(context, host),
+      ),
+    ];
+  if (action?.weave === 'restarts')
+    return [withContainerCapture(withContainerReads(step, stepHosts(step)), action)];
   return null;
 }
 

@@ -32,7 +32,6 @@ import {
   allRestarted,
   captureStarts,
   noPeerIsAway,
-  sshAvoidsWeave,
   unlessPeerIsAway,
   wasStartedSince,
 } from '../checks/service/together.ts';
@@ -85,12 +84,7 @@ export const restartTogetherStep = (
     label: 'restart together',
     why: 'Each host finishes its restart by itself, even if this console dies.',
     on: null,
-    preconditions: [
-      ...canRunAsRoot(...restarting),
-      lockHeldOnAll(restarting),
-      sshAvoidsWeave(hosts),
-      ...preconditions,
-    ],
+    preconditions: [...canRunAsRoot(...restarting), lockHeldOnAll(restarting), ...preconditions],
     action: { ...action, weave: 'restarts', saveBefore },
     postconditions: [
       allRestarted(stepId, restarting),
@@ -134,7 +128,6 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
     preconditions: [
       // If this fails, the plan doesn't check the later steps in advance: they would fail for the same cause.
       { ...nobodyIsAway, precedesLookAhead: true as const },
-      sshAvoidsWeave(members),
       // These are silent while a host can't be reached, so that only `nobodyIsAway` reports it.
       ...[
         ...warnOfAbsentPeers(all, () => 'It is started with the others.'),

@@ -190,7 +190,10 @@ export const restartSteps = (
   if (pauseForReboot) return [stop, manualWorkStep(restart, saved), start];
   // If weave was stopped before the change, the stop step has nothing to do, so the two are not shown as a restart.
   if (hostState.read(saved, id).wasStopped) return [stop, start];
-  const shared = { group: restartGroup(restart), undo: nothingToUndo('weave is started again at once') };
+  const shared = {
+    group: restartGroup(restart),
+    undo: nothingToUndo('the host starts weave again by itself'),
+  };
   return [stop, start].map((part) => ({ ...part, ...shared }));
 };
 

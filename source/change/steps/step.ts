@@ -2,6 +2,7 @@ import { hostRef, type Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { allPass, type Check, type CheckContext, type HostRead, runChecks } from '../checks/check.ts';
+import type { Job } from '../checks/service/job.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { Action, HostCommand } from './action.ts';
 import { nothingToUndo, type Undo, undoByHand } from './undo.ts';
@@ -111,6 +112,10 @@ export type Step = {
    * known in advance, so the confirmation and the review of that restart cover it.
    */
   readonly isRestore?: true;
+  /** The job that the step is a part of. `withJobs` sets it. */
+  readonly job?: Job;
+  /** Set if the step stops a weave that is not to run again. That is no outage, and nobody is told to start it. */
+  readonly staysStopped?: boolean;
   /** What it means to give up the change at this step. */
   readonly abandon?: {
     /**
@@ -132,6 +137,18 @@ export const stableTime = ({ wait }: Step, context: CheckContext | null): Millis
 
 /** Returns the action of a step if it runs a command. */
 export const commandOf = (step?: Step) => (step?.action.kind === 'command' ? step.action : undefined);
+
+/** Whether the step stops or restarts weave. */
+export function stopsWeave(step: Step): boolean {
+  const effect = commandOf(step)?.weave;
+  return effect === 'stops' || effect === 'restarts';
+}
+
+/** Whether the step starts or restarts weave. */
+export function startsWeave(step: Step): boolean {
+  const effect = commandOf(step)?.weave;
+  return effect === 'starts' || effect === 'restarts';
+}
 
 /** Returns the diff of the file that a step writes, if there is one and it can be computed. */
 export const stepDiff = (step: Step, context: CheckContext) => commandOf(step)?.file?.diff?.(context);

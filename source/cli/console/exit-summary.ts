@@ -1,14 +1,16 @@
 import { endSentence } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
-import { render } from '../../base/text/render.ts';
+import { render, renderLines } from '../../base/text/render.ts';
 import { managedFilesAdvice } from '../../change/describe/record.ts';
-import { fullTitle, renderForRun } from '../../change/describe/titles.ts';
+import { fullTitle, renderForRun, runNames } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
 import { buildStages, currentStage, hostCount, stagePosition } from '../../change/engine/stages.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
 import { summarizeProgress } from '../../change/history/handover.ts';
 import { type ChangeEvidence, type ObservedLock, reconcileRecord } from '../../change/history/reconcile.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../change/history/record.ts';
+import { describeOpenOutages } from '../../change/outages/describe.ts';
+import { currentOutages } from '../../change/outages/run-outages.ts';
 import type { Step } from '../../change/steps/step.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ActiveChange, ChangeService, ChangeState } from '../../session/change/model.ts';
@@ -144,7 +146,7 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   if (problems) lines.push(...problems.lines);
   if (record?.remember) lines.push(`Remember: ${record.remember}`);
   lines.push(...(record?.remaining ?? []).map((text) => `Left out: ${text}`), ...(record?.next ?? []));
-  lines.push(logAdvice(run), ...lockLines);
+  lines.push(...(record?.stillStopped ?? []), logAdvice(run), ...lockLines);
   if (record) lines.push(...managedFilesAdvice(record));
   // Traffic that can't be tested is no fault, and a person has accepted that.
   const isDegraded = problems && problems.kind !== 'untested';
@@ -190,6 +192,7 @@ function summarizeInterrupted(
   if (interruption) add(msg`  ${stepHeading(run, step)}: ${interruption.text}`);
   if (stillRuns !== null) add(msg`  ${stillRuns}`);
   if ((run.isGivenUp || !needsNoResume(run)) && notDone.length > 0) add(`  not done: ${notDone.join(', ')}`);
+  lines.push(...describeOpenOutages(currentOutages(run)).flatMap((text) => renderLines(text, runNames(run))));
   add(hasChangedNothing(run) ? 'Nothing was changed.' : logAdvice(run));
   lines.push(...nextStepAdvice(run, isLocking, clusterOptions), ...(buildChangeRecord(log)?.next ?? []));
 

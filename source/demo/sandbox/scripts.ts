@@ -26,6 +26,9 @@ const sudoScript = `#!/bin/sh
 exec "$@"
 `;
 
+/** A stand-in for systemd-run, which just runs the command: the real one would make a scope on this machine. */
+const systemdRunScript = '#!/bin/sh\nwhile case $1 in --*) ;; *) false ;; esac; do shift; done\nexec "$@"\n';
+
 /** Returns the first folder of `path` that has this program. */
 const findOnPath = (name: string, path: string): string | undefined =>
   path.split(delimiter).find((folder) => {
@@ -49,12 +52,13 @@ const bashScript = (path: string, { isOffline }: { readonly isOffline: boolean }
 };
 
 /**
- * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, bash, and flock
- * and stat if the PATH in `path` lacks those of Linux.
+ * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, systemd-run,
+ * bash, and flock and stat if the PATH in `path` lacks those of Linux.
  */
 export const plainScripts = (path: string): ReadonlyMap<string, string> => {
   const scripts = new Map([
     ['sudo', sudoScript],
+    ['systemd-run', systemdRunScript],
     ['bash', bashScript(path, { isOffline: false })],
   ]);
   if (!findOnPath('flock', path)) scripts.set('flock', flockScript);

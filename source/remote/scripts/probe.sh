@@ -13,6 +13,7 @@
 #              trial     whether the weave script works, by running it
 #              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
+#              job       the record of the last restart that the host ran by itself
 #              upgrade, packages  see probe-upgrade.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
 #            for a path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.

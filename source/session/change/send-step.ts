@@ -1,7 +1,9 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import { mergeOutcomes } from '../../change/engine/parallel-outcome.ts';
 import type { EffectOf, EventOf } from '../../change/engine/run.ts';
+import type { HostCommand } from '../../change/steps/action.ts';
 import type { Progress } from '../../remote/command.ts';
+import { outcomeInJob } from '../../remote/job.ts';
 import type { ChangeLog } from './change-log.ts';
 import { type HostAccess, noneSent, sendCommands } from './send-commands.ts';
 import type { StepAnnouncer } from './step-announcer.ts';
@@ -34,12 +36,12 @@ const throttleProgress = ({ clock, onProgress }: SendStepParts) => {
  */
 const announceAndSend = async (effect: EffectOf<'run'>, parts: SendStepParts) => {
   const { access, log, announcer } = parts;
-  const { alongside = [], batch = [] } = effect;
+  const { alongside = [], batch = [], jobCommands = [] } = effect;
   // A person's confirmation is logged only once, with the first command.
-  const others = [...alongside, ...batch].map((other) => ({ ...effect, ...other, confirmed: undefined }));
-  const commands = [effect, ...others];
+  const asEffect = (other: HostCommand) => ({ ...effect, ...other, confirmed: undefined });
+  const commands = [effect, ...[...alongside, ...batch].map(asEffect)];
   if (access === null) return noneSent(commands, 'this is only a plan.');
-  const intents = commands.map(log.entryFor);
+  const intents = [...commands, ...jobCommands.map(asEffect)].map(log.entryFor);
   return sendCommands(commands, {
     ...access,
     // 'this' tells a console that resumes the change that this step's commands may have reached a host.
@@ -54,10 +56,13 @@ export const sendStep = async (
   effect: EffectOf<'run'>,
   parts: SendStepParts,
 ): Promise<EventOf<'outcome'>> => {
-  const { step, attempt, alongside = [], batch: laterSteps = [] } = effect;
+  const { step, attempt, alongside = [], batch: laterSteps = [], jobCommands } = effect;
   const outcomes = await announceAndSend(effect, parts);
   const stepCommandCount = 1 + alongside.length;
-  const outcome = mergeOutcomes(outcomes.slice(0, stepCommandCount));
+  const ofStep = outcomes.slice(0, stepCommandCount);
+  const mergeInJob = (id: string, ofJobs: typeof outcomes) =>
+    mergeOutcomes(ofJobs.map(({ on, outcome: ofJob }) => ({ on, outcome: outcomeInJob(ofJob, id) })));
+  const outcome = jobCommands ? mergeInJob(step, ofStep) : mergeOutcomes(ofStep);
   const batch = laterSteps.map((later, index) => {
     // A later step has exactly one command, whose outcome `mergeOutcomes` only unwraps.
     const position = stepCommandCount + index;
@@ -65,5 +70,9 @@ export const sendStep = async (
   });
   parts.log.writeOutcome(step, attempt, outcome);
   for (const later of batch) parts.log.writeOutcome(later.step, attempt, later.outcome);
+  for (const [id, commands] of Map.groupBy(jobCommands ?? [], (later) => later.step)) {
+    const ofItsHosts = ofStep.filter(({ on }) => commands.some((later) => later.on === on));
+    parts.log.writeOutcome(id, attempt, mergeInJob(id, ofItsHosts));
+  }
   return { kind: 'outcome', attempt, outcome, batch };
 };

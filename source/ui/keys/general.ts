@@ -1,6 +1,7 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { hostName } from '../../change/describe/titles.ts';
 import { needsNoResume } from '../../change/engine/stop-rules.ts';
+import { beginsJob } from '../../change/steps/job.ts';
 import { displayName, stoppedPeers } from '../../cluster/describe/peer-status.ts';
 import { validateAnswer } from '../dialogs.ts';
 import { currentDialog, isChangeOpen, type ScreenContext } from '../screen-context.ts';
@@ -94,11 +95,13 @@ function quitQuestion(
   { run, steps }: NonNullable<ScreenContext['change']>,
   view: ScreenContext['model']['view'],
 ): readonly string[] {
-  const runningOn = run.phases[run.at]?.phase === 'running' ? steps[run.at]?.on : null;
+  const running = run.phases[run.at]?.phase === 'running' ? steps[run.at] : undefined;
+  const runningOn = running?.on;
+  const isJob = running !== undefined && beginsJob(running);
   const paragraphs = runningOn
     ? [
         `Leave while a command runs on ${hostName(run, runningOn)}?`,
-        'It goes on there. Whoever resumes checks first what came of it.',
+        `${isJob ? 'The host finishes the restart by itself' : 'It goes on there'}. Whoever resumes checks first what came of it.`,
       ]
     : ['Leave with a change in progress?'];
   if (needsNoResume(run)) return [...paragraphs, 'Nothing is half done: the lock is released.'];

@@ -24,6 +24,7 @@ const searches: Record<
   'short-list': ['peers-kept', 16],
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
+  'two-commands': ['outage', 1],
   'password-on-record': ['secret', 2],
 };
 

@@ -15,7 +15,13 @@ const docker = `case $1 in inspect) echo ${id}ffff 77 ;; *) echo "docker $*" ;; 
 const restore = (stubs: Record<string, string>) => {
   const host = stubHost({ weave: 'cat; echo "weave $*"', ...stubs });
   onTestFinished(host.remove);
-  return host.run(restoreAdditions(inventoryPeer({ weave: 'weave' }), ['10.32.0.9/12'], names, [], {}));
+  return host.run(
+    restoreAdditions(
+      inventoryPeer({ weave: 'weave' }),
+      { exposed: ['10.32.0.9/12'], names, linesToKeep: [] },
+      {},
+    ),
+  );
 };
 
 it.each([
@@ -77,8 +83,8 @@ it("leaves weave running if they can't be saved", () => {
 
 it('keeps only the names that still wait after a restore, and then no file', () => {
   const { run, file, peer } = keepingHost();
-  run(restoreAdditions(peer, [], names, lines, {}));
+  run(restoreAdditions(peer, { exposed: [], names, linesToKeep: lines }, {}));
   expect(readFileSync(file, 'utf8')).toBe(`${lines.join('\n')}\n`);
-  run(restoreAdditions(peer, [], names, [], {}));
+  run(restoreAdditions(peer, { exposed: [], names, linesToKeep: [] }, {}));
   expect(existsSync(file)).toBe(false);
 });

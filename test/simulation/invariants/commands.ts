@@ -1,7 +1,8 @@
 import type { Result } from '../../../source/demo/programs/command.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import type { Log } from '../log.ts';
-import { type Host, unwrap } from '../world/host.ts';
+import type { Host } from '../world/host.ts';
+import type { Call } from '../world/job-script.ts';
 import { type Change, type History, lockFileOn, named } from './history.ts';
 
 /** A person's yes to one command on one host. `command`: null for the later hosts of a group. */
@@ -18,6 +19,8 @@ export type Turn = {
   objections: readonly string[];
   /** The hosts without which the person has agreed to take the lock. */
   readonly waived?: readonly string[];
+  /** The last question stopped weave for good, or said that it stays stopped without the console. */
+  mayStayStopped?: boolean;
   /** The person has asked to end the change as it is. */
   givesUp?: boolean;
   /** The person has gone on without a host, which may end the change. */
@@ -44,9 +47,8 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
     );
   };
 
-  return (turn: Turn, host: Host, command: Command) => {
+  return (turn: Turn, host: Host, { name, args, input }: Call) => {
     const { who, change, session } = turn;
-    const { name, args, input } = unwrap(command);
     const what = `${who}'s ${name} on ${host.id}`;
     const isShown = (shown: Command) =>
       shown.name === name && `${shown.args}` === `${args}` && revealInput(shown) === input;

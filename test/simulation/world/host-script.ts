@@ -155,6 +155,7 @@ export const hostScript = async (
   const { host, files, world, system } = machine;
   const [, path = '', script = '', , , , stateDir, salt = '', ...questions] = args;
   const marks = files.read(`${stateDir}/reclaimed`);
+  const job = questions[0]?.includes('job') && files.read(`${stateDir}/job`);
   const [container, ...config] = (
     await call(machine, 'docker', 'inspect', '-f', CONTAINER_FORMAT)
   ).stdout.split('\n');
@@ -191,6 +192,7 @@ export const hostScript = async (
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
     isDeep ? flag('running', isBusy) + inspect(machine, questions, login) : '',
+    job ? is('job', job) : '',
     container && questions[0]?.includes('launch')
       ? is('container-launch', `${config.join('\n').trimEnd()}.`)
       : '',

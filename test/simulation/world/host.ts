@@ -7,12 +7,13 @@ import { runningWeaver, type Weaver } from '../../../source/demo/world/host.ts';
 import { buildWeaveReport } from '../../../source/demo/world/report.ts';
 import type { Slowness } from '../../../source/host/slowness.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
+import { JOB_NAME } from '../../../source/remote/job.ts';
 import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
 import { LockPeer } from '../../support/lock/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
-import { changeScripts } from './change-scripts.ts';
 import { Gate } from './gate.ts';
 import { hostScript } from './host-script.ts';
+import { type Call, callsOfJob, runCall, runJob } from './job-script.ts';
 import { linkLog } from './link-log.ts';
 import type { Aliases, Style } from './naming.ts';
 import { sha256 } from './programs.ts';
@@ -25,6 +26,15 @@ export const unwrap = (command: Command) => {
   const [token = '', prefix = '', ...input] = revealInput(command).split('\n');
   return { name: args[2] ?? '', args: args.slice(4), input: input.join('\n'), claim: { token, prefix } };
 };
+
+/** Returns the scripts that a command runs: itself, or those of its job. */
+export const callsOf = (command: Command): readonly Call[] => {
+  const call = unwrap(command);
+  return call.name === JOB_NAME ? callsOfJob(call) : [call];
+};
+
+/** Is told when a command that changes the cluster is past its fence, and when each command of a job has ended. */
+type Watcher = { started(): void; ranInJob?(at: number, ended: Result): void };
 
 /** Whether it changes the cluster, and not just the lock or the link of a traffic test. */
 export const isChange = ({ effect, name }: Command): boolean =>
@@ -166,13 +176,13 @@ export class Host {
     };
   }
 
-  /** `onStart`: a command that changes the cluster is past its fence. `feed`: what follows its input. */
-  async run(command: Command, onStart: () => void, feed?: Promise<string>): Promise<Result> {
+  /** `feed`: what follows its input. */
+  async run(command: Command, watcher?: Watcher, feed?: Promise<string>): Promise<Result> {
     const { machine, lock } = this;
     const { name, args } = command;
     const { now } = machine.world;
     this.commandLines.push(args);
-    if (isChange(command)) return this.#lies('lie-done') ? result(0) : this.#change(command, onStart, feed);
+    if (isChange(command)) return this.#lies('lie-done') ? result(0) : this.#change(command, watcher, feed);
     switch (name) {
       case 'probe':
       case 'inspect':
@@ -196,20 +206,21 @@ export class Host {
     }
   }
 
-  async #change(command: Command, onStart: () => void, feed?: Promise<string>): Promise<Result> {
+  async #change(command: Command, watcher?: Watcher, feed?: Promise<string>): Promise<Result> {
     const { machine, lock } = this;
     const { name, args, input, claim } = unwrap(command);
-    const script = changeScripts[name];
-    if (script === undefined) throw new Error(`The simulation has no model of the command ${name}.`);
     if (claim !== null) {
       for (let tries = 0; lock.running !== null && tries < 30; tries += 1) await machine.sleep(100);
       const refusal = lock.running === null ? lock.passes(claim.token, claim.prefix) : 'busy';
       if (refusal !== null) return result(EXIT_FENCED, `${FENCE_WORD} ${refusal}\n`);
       lock.running = name;
     }
-    onStart();
+    watcher?.started();
     await machine.sleep(30);
-    const ended = await script(machine, args, feed ? input + (await feed) : input);
+    const call = { name, args, input: feed ? input + (await feed) : input };
+    const ended = await (name === JOB_NAME
+      ? runJob(machine, call, watcher?.ranInJob)
+      : runCall(machine, call));
     if (claim !== null) lock.running = null;
     return ended;
   }

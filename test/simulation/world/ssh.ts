@@ -16,6 +16,7 @@ import type { Process } from './process.ts';
 /** Is told of each command that writes, when it is sent. The result is told what becomes of it. */
 export type Tap = (command: Command) => {
   started(): void;
+  ranInJob?(at: number, ended: Result): void;
   ran(ended: Result): void;
   answered(outcome: Outcome): void;
 };
@@ -109,7 +110,7 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
 
   async read(command: Command, { into }: Parameters<RemoteShell['read']>[1] = {}): Promise<Outcome> {
     const outcome = await this.#request(command.timeout, (connection, answer) =>
-      connection.toHost(() => this.#route.host.run(command, () => {}).then(answer)),
+      connection.toHost(() => this.#route.host.run(command).then(answer)),
     );
     if (into && outcome.kind === 'exited') await into(Buffer.from(outcome.stdout));
     return outcome;
@@ -124,7 +125,7 @@ export class Ssh implements RemoteShell, ChangingShell, Tunnel {
     const outcome = await this.#request(command.timeout, (connection, answer) => {
       const feed = moreInput && carryFeed(connection, moreInput);
       const run = async () => {
-        const ended = await host.run(command, () => tap?.started(), feed);
+        const ended = await host.run(command, tap, feed);
         answer(ended);
         tap?.ran(ended);
       };

@@ -12,6 +12,7 @@ import { downloadUrl } from '../../../source/host/release.ts';
 import { setBridgeMtu } from '../../../source/remote/bridge.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { retireEnvironmentFile, writeEnvironmentFile, writeUnit } from '../../../source/remote/edit-file.ts';
+import { JOB_NAME, jobCommand } from '../../../source/remote/job.ts';
 import { fence } from '../../../source/remote/lock/fence.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../../source/remote/lock/read.ts';
@@ -49,9 +50,7 @@ const openSite = async (by: 'script' | 'model') => {
   const shell = fleet.changing(peer.address);
   const model = new Host(demo.stage.machine('h1'));
   const run = async (command: Command) =>
-    (await (by === 'model'
-      ? model.run(command, () => {})
-      : shell.change({ ...command, effect: 'changes' }))) as Result;
+    (await (by === 'model' ? model.run(command) : shell.change({ ...command, effect: 'changes' }))) as Result;
   const lease = (token: string) =>
     new Promise<string>((resolve) => {
       const command = leaseCommand(peer.runtimeDir, { token, leaseTimeout: 600_000 });
@@ -90,6 +89,7 @@ const changeTour = async (by: 'script' | 'model') => {
     if (['images', 'stoppedIds'].includes(key) && Array.isArray(value)) return value.toSorted();
     // The model has its own digests of the unit's other lines, and of the firewall.
     if (key === 'unit' && isKnown(value)) return { ...value.value, digest: value.value.digest !== null };
+    if (key === 'parts' && Array.isArray(value)) return value.map(({ step, end }) => [step, end?.code]);
     if (key === 'rulesDigest') return value !== undefined;
     if (value instanceof Secret) return value.reveal();
     if (value instanceof Map) return Object.fromEntries(value);
@@ -103,6 +103,7 @@ const changeTour = async (by: 'script' | 'model') => {
     upgrade: true,
     launch: true,
     backups: true,
+    job: true,
   };
   const step = async (command: Command) => {
     const { code } = await run(command);
@@ -164,6 +165,12 @@ const changeTour = async (by: 'script' | 'model') => {
     unit.unitRestart(peer),
     setBridgeMtu(peer, 'default'),
     weave.unitAndWeaveRestart(peer),
+    jobCommand(peer, 'one', [
+      { step: 'stop', command: unit.unitStop(peer), startsWeave: false },
+      { step: 'fails', command: upgrade.swapScript(peer, 'new', sha256('')), startsWeave: false },
+      { step: 'is-left-out', command: unit.unitDisable(peer), startsWeave: false },
+      { step: 'start', command: unit.unitStart(peer), startsWeave: true },
+    ]),
     unitTakeOver(peer, { endsDockerRestarts: true, start: null }),
   ])
     await step(command);
@@ -209,7 +216,7 @@ it('the simulation changes and reads a host as the real scripts do', async () =>
   const [model, script] = await Promise.all([changeTour('model'), changeTour('script')]);
   for (const [at, step] of script.entries()) expect(model[at]).toEqual(step);
   expect(new Set(script.flatMap(({ name, code }) => (code === 0 ? name : [])))).toEqual(
-    new Set(Object.keys(changeScripts)),
+    new Set([...Object.keys(changeScripts), JOB_NAME]),
   );
 });
 

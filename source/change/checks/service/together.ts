@@ -1,21 +1,17 @@
 import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
-import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
-import { isIpv4, rangesOverlap } from '../../../host/address.ts';
-import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
 import { defineState, listField, type SavedState } from '../../saved-state.ts';
 import {
   block,
   type Check,
   type CheckContext,
   checkOn,
-  mandatoryCheck,
   mandatoryCheckOn,
   mergeIssues,
   missingHosts,
   passesIf,
-  withReads,
 } from '../check.ts';
 import { checkHostFacts, hostsWhere, lookUpHost, whyNotRead, withoutLeftOutHosts } from '../host-lookup.ts';
 import { adviceIfSeen, describeMove } from '../membership/absent-peer.ts';
@@ -62,32 +58,6 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
  */
 export const unlessPeerIsAway = (ids: readonly HostAddress[], original: Check): Check =>
   passesIf((context) => ids.some((id) => lookUpHost(context, id).problem !== null), original);
-
-/**
- * Checks that no SSH connection goes through the weave network, judged by its addresses and those of its jump
- * hosts. If weave didn't come back, nobody could reach the host to repair it.
- */
-export const sshAvoidsWeave = (hosts: readonly HostConfig[]): Check =>
-  withReads(
-    hosts.map(({ address }) => ({ host: address, extraFacts: ['ssh'] })),
-    mandatoryCheck('ssh-path', 'SSH reaches every host without the weave network', (context) => {
-      const range = lastKnownRange(context.view);
-      const found = hosts.flatMap(({ address, host, jump }) => {
-        const { ends: connectionEnds = [], weaveRoutes = [] } =
-          lookUpHost(context, address).facts?.sshPath ?? {};
-        const weaveRanges = range ? [...weaveRoutes, range] : weaveRoutes;
-        const isInWeave = (hop: string) =>
-          isIpv4(hop) && weaveRanges.some((cidr) => rangesOverlap(hop, cidr));
-        const hops = [host, ...jump.map((jumpHost) => jumpHost.host), ...connectionEnds];
-        const hopInWeave = hops.find(isInWeave);
-        return hopInWeave === undefined ? [] : { id: address, hopInWeave };
-      });
-      if (found.length === 0) return null;
-      const advice =
-        "If weave didn't come back, nobody could repair it. Connect by an address outside of weave.";
-      return msg`SSH to ${listHosts(found)} goes through the weave network, by ${found[0]?.hopInWeave}. ${advice}`;
-    }),
-  );
 
 /**
  * The start times that weave's containers had before the step with this id. Any other time means a restart. Saved state

@@ -42,7 +42,9 @@ name=$1 script=$2
 shift 2
 # A broken SSH connection must not kill the command half-way.
 trap '' PIPE
-# The command doesn't inherit the flock: a daemon that it leaves behind doesn't count as the command.
+# A job may outlive this script, so it holds the flock itself.
+[ "$name" != restart-job ] || exec sh -c "$script" "$name" "$@"
+# Any other command doesn't inherit the flock: a daemon that it leaves behind doesn't count as the command.
 sh -c "$script" "$name" "$@" 8>&-
 # Without this line a shell may replace itself by the command, and drop the flock.
 exit $?

@@ -20,6 +20,11 @@ emit_fence_state() {
   case $? in 0) emit running no ;; 1) emit running yes ;; esac
 }
 
+# Prints what job/run.sh has written down. It comes after the fence's state: if no command ran then, it is complete.
+emit_job() {
+  text=$($sudo head -c 65536 -- "$state_dir/job") && emit job "$text"
+}
+
 # Prints the contents of weave's unit file, its drop-ins and $more_unit_files, and whether each path or unit in $needs
 # exists.
 emit_unit_files() {
@@ -102,6 +107,7 @@ emit_added() {
 # optional group of facts. The emit_ functions for images and iptables are in start.sh.
 inspect() {
   emit_fence_state
+  if wants job; then emit_job; fi
   emit_unit_files
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi

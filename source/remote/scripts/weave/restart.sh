@@ -1,6 +1,5 @@
 # Stops the unit and then weave, and starts the unit again, for a unit that has failed or whose stop leaves weave
 # running.
-# It has no terminal and prints little, so it runs to its end if the console goes away.
 #
 # Arguments:         those of lib/weave-setup.sh.
 # Output, exit code: those of systemctl and weave.

@@ -4,6 +4,8 @@
 #            and the state folder.
 # Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or, say, `weave:extern`.
 #            `keep LINE` is what stays in the file of keep-added.sh once all others have worked.
+#            A job, whose input is from before the stop, has two more: `await` waits until weave answers, and `own` is a
+#            `name` that counts as failed unless its container still has the address.
 # Output:    the lines that were carried out.
 # Exit code: 1 if one has failed. The others are still tried.
 
@@ -11,15 +13,30 @@
 . ./lib/weave-setup.sh
 
 . ./lib/added.sh
+. ./lib/reason.sh
 
 process_format=$1 state=$2
 
-# put CURL-ARGUMENT...: sends a PUT request to weave. `weave dns-add` would start a container for each name, which
-# takes a second.
-put() {
+# request CURL-ARGUMENT...: asks weave. `weave dns-add` would start a container for each name, which takes a second.
+request() {
   if command -v curl >/dev/null; then prefix=; else prefix="docker exec $container"; fi
-  $prefix curl -q -gsSf --noproxy '*' -m 10 -X PUT "$@"
+  $prefix curl -q -gsSf --noproxy '*' -m 10 "$@"
 }
+
+# Waits for weave, since some units are active before it runs. Sets $held to ` HOLDER=CIDR` for each address here.
+await_weave() {
+  tries=0
+  until request "http://$WEAVE_HTTP_ADDR/ip" >/dev/null 2>&1; do
+    # 22 is an HTTP error, and so an answer.
+    [ $? != 22 ] || break
+    tries=$((tries + 1))
+    [ $tries -lt 45 ] || refuse 1 weave-silent
+    sleep 1
+  done
+  held=$("$weave" ps | awk '{ for (at = 3; at <= NF; at++) printf " %s=%s", $1, $at }')
+}
+
+holds() { case $held in *" $1=$2"*) ;; *) return 1 ;; esac; }
 
 # Adds $name to weaveDNS. An $owner of 12 hex digits is a container's short id. Docker is asked for the whole id,
 # because only with that does weave remove the name when the container ends.
@@ -33,18 +50,23 @@ add_name() {
     case $id in "$owner"*) ;; *) id=$(docker inspect -f "$process_format" --type container "$owner") || return ;; esac ;;
   *) is_container=false id=$owner ;;
   esac
-  put -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
+  request -X PUT -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
 }
 
 # Carries out the current line of the input.
 restore() {
-  if [ "$kind" = expose ]; then "$weave" expose "$address"; else add_name; fi
+  case $kind in
+  expose) holds weave:expose "$address" || "$weave" expose "$address" ;;
+  own) holds "$owner" "$address/" && add_name ;;
+  *) add_name ;;
+  esac
 }
 
-code=0 id= kept=
+code=0 id= kept= held=
 while read -r kind address owner name; do
   if [ "$kind" = keep ]; then kept="${kept:+$kept
 }$address $owner${name:+ $name}"
+  elif [ "$kind" = await ]; then await_weave </dev/null
   elif restore </dev/null; then echo "$kind $address${name:+ $owner $name}"
   else code=1; fi
 done

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sshAvoidsWeave } from '../../../../source/change/checks/service/together.ts';
+import { sshAvoidsWeave } from '../../../../source/change/checks/network/ssh-path.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../../source/host/inventory.ts';
 import { host, peer } from '../../../support/cluster/world.ts';
@@ -21,7 +21,7 @@ it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
     { ends: ['192.168.9.1', '192.168.9.2'], weaveRoutes: ['192.168.9.0/24'] },
     'block',
   ],
-])('a restart of all peers, with SSH %s', (_, config, sshPath, level) => {
+])('a stop of weave, with SSH %s', (_, config, sshPath, level) => {
   const context = worldAt('01-launched-idle')();
   const readings = new Map(
     [...context.readings].map(([id, one]) => [
@@ -29,5 +29,5 @@ it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
       one.kind === 'facts' ? { ...one, facts: { ...one.facts, sshPath } } : one,
     ]),
   );
-  expect(sshAvoidsWeave([{ ...peer('h2'), ...config }]).run({ ...context, readings }).level).toBe(level);
+  expect(sshAvoidsWeave([{ ...peer('h2'), ...config }], [host('h2')]).run({ ...context, readings }).level).toBe(level);
 });

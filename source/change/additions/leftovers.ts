@@ -1,0 +1,91 @@
+import { hostRef, msg } from '../../base/text/message.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import { isContainerId } from '../../host/unattached-containers.ts';
+import { additionsFile } from '../../remote/restore.ts';
+import { typedPath } from '../../remote/typed-line.ts';
+import { type Check, type CheckContext, checkOn, mergeIssues, readsOn, warn } from '../checks/check.ts';
+import {
+  type AddedName,
+  type Additions,
+  containersOn,
+  countAdditions,
+  findMissingAdditions,
+  leadsElsewhere,
+  mergeAdditions,
+  NO_ADDITIONS,
+} from './additions.ts';
+import { listAdditions } from './describe.ts';
+import { keptOnHost } from './saved-additions.ts';
+
+// A change that ends early leaves its saved additions on the host, at any age. People may have moved or removed some
+// since, so a later change restores none of them without a word.
+
+type Leftovers = {
+  /** What weave lacks, and can still get back. */
+  readonly wanted: Additions;
+  /** The names whose container no longer exists. */
+  readonly orphaned: Additions;
+  /** The names and addresses that somebody else has by now. */
+  readonly superseded: Additions;
+};
+
+const ofNames = (names: readonly AddedName[] = []): Additions => ({ names, exposed: [] });
+
+/** Sorts what a host's file has and its weave lacks. */
+export function findLeftovers(context: CheckContext, id: HostAddress): Leftovers {
+  const kept = keptOnHost(context, id) ?? NO_ADDITIONS;
+  const { attached, otherIds = [], stoppedIds = [], unattached = [] } = containersOn(context, id) ?? {};
+  const listed = [...(attached ?? []), ...unattached].map((container) => container.id);
+  const existing = new Set([...listed, ...otherIds, ...stoppedIds]);
+  const {
+    orphaned,
+    moved,
+    other = [],
+  } = Object.groupBy(kept.names, (entry) => {
+    if (attached && isContainerId(entry.owner) && !existing.has(entry.owner)) return 'orphaned';
+    return entry.wasSole && leadsElsewhere(context, entry) ? 'moved' : 'other';
+  });
+  const rest = { names: other, exposed: kept.exposed };
+  // A stopped weave lists no names, and lacks them all.
+  const missing = findMissingAdditions(context, id, rest);
+  return {
+    wanted: missing ? mergeAdditions(missing.restorable, ofNames(missing.waiting)) : rest,
+    orphaned: ofNames(orphaned),
+    superseded: mergeAdditions(ofNames(moved), missing?.taken ?? NO_ADDITIONS),
+  };
+}
+
+function leftoverIssues(context: CheckContext, host: HostConfig) {
+  const { wanted, orphaned, superseded } = findLeftovers(context, host.address);
+  const sentence = (additions: Additions, fate: string) =>
+    countAdditions(additions) === 0
+      ? null
+      : warn(msg`An earlier change saved ${listAdditions(additions)} on ${hostRef(host.address)}. ${fate}`);
+  const shared = wanted.names.filter((entry) => leadsElsewhere(context, entry));
+  const sharing =
+    shared.length === 0 ? '' : `, although ${listAdditions(ofNames(shared))} also leads elsewhere`;
+  const file = typedPath(host, additionsFile(host));
+  return [
+    sentence(
+      wanted,
+      `Weave lacks that now, and gets it back${sharing}. If it is outdated, first delete its lines from ${file} there.`,
+    ),
+    sentence(superseded, 'That stays away, because another container or host has the name or address now.'),
+    sentence(orphaned, "That can't come back, because its container was deleted."),
+  ];
+}
+
+/** Warns of what earlier changes have left in the files of these hosts, and says what becomes of it. */
+export const warnOfLeftovers = (hosts: readonly HostConfig[]): Check =>
+  checkOn(
+    readsOn(
+      hosts.map(({ address }) => address),
+      'names',
+    ),
+    'saved-names',
+    'No earlier change has left names or addresses to restore',
+    (context) => {
+      const issue = mergeIssues(hosts.flatMap((host) => leftoverIssues(context, host)));
+      return issue && { ...issue, varies: true };
+    },
+  );

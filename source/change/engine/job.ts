@@ -1,0 +1,69 @@
+import { waitFactor } from '../../cluster/slow-hosts.ts';
+import type { Outcome } from '../../remote/command.ts';
+import { jobCommand, outcomeOfPart } from '../../remote/job.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { findJobPart, hasReachedStart } from '../checks/service/job.ts';
+import type { HostCommand } from '../steps/action.ts';
+import { beginsJob, restOfJob } from '../steps/job.ts';
+import { commandOf, isAlreadyDone, requireHost, type Step, startsWeave, stepHosts } from '../steps/step.ts';
+import type { BatchCommand, Run } from './run.ts';
+import { allSteps, currentStep } from './run-update.ts';
+
+// Sends the steps of a job as one command, and tells afterwards which of them the host has carried out. The same
+// reading of the host serves the console that sent the job, and one that resumes.
+
+/**
+ * Returns what the hosts get for these commands of the current step: the commands themselves, or the job that they
+ * begin. `jobCommands` are those of the job's later steps.
+ */
+export function withRestOfJob(
+  run: Run,
+  commands: readonly HostCommand[],
+): { readonly commands: readonly HostCommand[]; readonly jobCommands?: readonly BatchCommand[] } {
+  const { context, procedure } = run;
+  const first = currentStep(run);
+  if (context === null || first === undefined || !beginsJob(first)) return { commands };
+  const jobCommands = restOfJob(allSteps(run), first).flatMap((step) =>
+    commands.flatMap(({ on }) => {
+      const action = stepHosts(step).includes(on) ? commandOf(step) : undefined;
+      const command = action?.inJob ? action.inJob(on, context) : action?.command(context);
+      return command ? { step: step.id, on, command, startsWeave: startsWeave(step) } : [];
+    }),
+  );
+  const asJob = ({ on, command }: HostCommand): HostCommand => {
+    const parts = [
+      { step: first.id, command, startsWeave: startsWeave(first) },
+      ...jobCommands.filter((later) => later.on === on),
+    ];
+    const whole = jobCommand(
+      requireHost(procedure.hosts, on),
+      first.job.change,
+      parts,
+      waitFactor(context.view),
+    );
+    return { on, command: { ...whole, says: command.says } };
+  };
+  return { commands: commands.map(asJob), jobCommands };
+}
+
+/**
+ * Returns how a job has ended the command of this later step. Null if the step is still to be sent: the job didn't get
+ * to it, or this is a retry, or the job has left some names to the console, which knows the other hosts.
+ */
+export function outcomeFromJob(run: Run, step: Step, context: CheckContext): Outcome | null {
+  const { id, job, isRestore } = step;
+  if (job === undefined || job.steps[0] === id || run.sent.has(id)) return null;
+  const [outcome] = stepHosts(step).flatMap((on) => {
+    const part = hasReachedStart(context, on, job) ? findJobPart(context, on, job, id) : undefined;
+    return (part && outcomeOfPart(part)) ?? [];
+  });
+  return outcome && (!isRestore || isAlreadyDone(step, context)) ? outcome : null;
+}
+
+/** Whether the step's command may have reached its host as a part of a job. */
+export function mayHaveRunInJob(run: Run, step: Step): boolean {
+  const first = step.job?.steps[0];
+  if (first === undefined) return false;
+  if (currentStep(run)?.id === first) return run.sent.has(first) || run.phases[run.at]?.phase === 'running';
+  return run.context !== null && outcomeFromJob(run, step, run.context) !== null;
+}

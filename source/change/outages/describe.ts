@@ -1,0 +1,44 @@
+import { groupsBy } from '../../base/majority.ts';
+import { formatCount, listHosts } from '../../base/text/formatting.ts';
+import { commandLines, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import type { LoggedOutage } from '../../journal/outage.ts';
+
+const sinceClause = ({ since }: LoggedOutage): string =>
+  since === null ? '' : ` since ${since.slice(11, 19)} UTC`;
+
+function describeLength(outage: LoggedOutage): string {
+  const { startCommand, seconds, isUpperBound } = outage;
+  if (startCommand !== undefined) return `not seen back${sinceClause(outage)}`;
+  if (seconds === null) return 'of unknown length';
+  return `${isUpperBound ? 'at most ' : ''}${formatCount(seconds)} s`;
+}
+
+function describeAnnounced({ announced }: LoggedOutage): string {
+  if (announced === 'for-good') return 'for good, for its containers';
+  return announced === 'until-started' ? 'until weave is started again' : `about ${announced} s`;
+}
+
+/** Says for a record how long weave was down on each host, beside what the question said. */
+export const describeOutages = (outages: readonly LoggedOutage[]): readonly Message[] =>
+  groupsBy(outages, describeAnnounced).map((same) => {
+    const lengths = same.map((outage) => msg`${hostRef(outage.host)} ${describeLength(outage)}`);
+    return msg`${joinMessages(lengths, ', ')} (announced: ${describeAnnounced(same[0])})`;
+  });
+
+function startAdvice({ announced, isJob }: LoggedOutage): string {
+  if (isJob) return 'The host was told to start it again by itself. If weave stays down, run there:';
+  if (announced === 'for-good')
+    return "It doesn't start by itself. To start it without this change, perhaps with its old data, run there:";
+  return "It doesn't start by itself. To start it without this change, run there:";
+}
+
+/** Says which weave may be stopped, since when, and how to start it. Empty if all were seen back. */
+export const describeOpenOutages = (outages: readonly LoggedOutage[]): readonly Message[] =>
+  groupsBy(
+    outages.filter(({ startCommand }) => startCommand !== undefined),
+    (outage) => `${startAdvice(outage)} ${outage.startCommand}`,
+  ).map((same) => {
+    const [first] = same;
+    const hosts = listHosts(same.map(({ host }) => host));
+    return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}. ${startAdvice(first)}${commandLines([first.startCommand ?? ''])}`;
+  });

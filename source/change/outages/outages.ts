@@ -1,0 +1,107 @@
+import type { HostAddress } from '../../host/inventory.ts';
+import { parseInteger } from '../../host/probe-fields.ts';
+import type { LoggedOutage } from '../../journal/outage.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+
+// Measures how long a change has weave stopped. Both ends are read from the host's clock and kept in the saved state,
+// so the result is the same whether a console has watched, has come back late, or is a colleague's.
+
+/** The outage of one host. Times are in seconds since 1970. */
+export type HostOutage = Pick<LoggedOutage, 'host' | 'announced' | 'seconds' | 'isUpperBound'> & {
+  readonly since: number | null;
+  /** Set until weave is seen back: the step that stops it, and which start of weave ran before. */
+  readonly open?: { readonly step: string; readonly oldStart: string };
+};
+
+/** Lines of `HOST ANNOUNCED SINCE`, and then `open STEP OLD-START`, `took SECONDS` or `within SECONDS`. */
+const outageState = defineState({ lines: listField('outages') });
+
+const UNKNOWN = '-';
+
+function formatOutage({ host, announced, since, seconds, isUpperBound, open }: HostOutage): string {
+  const end = open
+    ? ['open', open.step, open.oldStart]
+    : [isUpperBound ? 'within' : 'took', seconds ?? UNKNOWN];
+  return [host, announced, since ?? UNKNOWN, ...end].join(' ');
+}
+
+function parseOutage(line: string): HostOutage {
+  const [host = '', lasts = '', since = '', state, value = '', oldStart = UNKNOWN] = line.split(' ');
+  return {
+    host,
+    announced: lasts === 'for-good' ? lasts : (parseInteger(lasts) ?? 'until-started'),
+    since: /^\d{1,11}$/.test(since) ? Number(since) : null,
+    seconds: state === 'open' ? null : parseInteger(value),
+    ...(state === 'open' && { open: { step: value, oldStart } }),
+    ...(state === 'within' && { isUpperBound: true }),
+  };
+}
+
+/** Returns the outages of a change so far. */
+export const savedOutages = (saved: SavedState): readonly HostOutage[] =>
+  (outageState.read(saved).lines ?? []).map(parseOutage);
+
+/** Returns the state with these outages. It is the same object if they are unchanged, since steps are cached by it. */
+export function withOutages(saved: SavedState, outages: readonly HostOutage[]): SavedState {
+  const lines = outages.map(formatOutage);
+  const isUnchanged = lines.join() === (outageState.read(saved).lines ?? []).join();
+  return isUnchanged ? saved : { ...saved, ...outageState.write({ lines }) };
+}
+
+/** Returns when weave's container was started, in ms; NaN if there is none. */
+const startTime = (context: CheckContext, id: HostAddress): number =>
+  Date.parse(lookUpHost(context, id).container?.startedAt ?? '');
+
+/** Returns a word that tells one start of weave from the next. It is short, because a lock record has little room. */
+const startWord = (context: CheckContext, id: HostAddress): string => startTime(context, id).toString(36);
+
+/** Whether the weave that a step was to stop still runs. Null if that is not known. */
+export function runsOldWeave(context: CheckContext, id: HostAddress): boolean | null {
+  const { container } = lookUpHost(context, id);
+  if (container === null) return null;
+  const open = savedOutages(context.saved).findLast(({ host }) => host === id)?.open;
+  return container.status === 'running' && open?.oldStart === startWord(context, id);
+}
+
+/** Returns the outage that begins if this step is sent now; none if weave is stopped already. */
+export function beginOutage(
+  context: CheckContext,
+  { host, announced }: Pick<HostOutage, 'host' | 'announced'>,
+  step: string,
+): readonly HostOutage[] {
+  if (isWeaveStopped(context, host)) return [];
+  const clock = lookUpHost(context, host).facts?.clock;
+  const age = context.now - (context.readings.get(host)?.at ?? context.now);
+  const since = clock?.known ? Math.floor((clock.value + age) / 1000) : null;
+  return [{ host, announced, since, seconds: null, open: { step, oldStart: startWord(context, host) } }];
+}
+
+/** How long after `systemctl start` a unit may still be launching weave. */
+const LAUNCH_TIME = 60_000;
+
+/** Whether a new weave runs on the host and, if there is another to link with, is linked. */
+function isBack(context: CheckContext, id: HostAddress, oldStart: string): boolean {
+  const { container, report } = lookUpHost(context, id);
+  if (container?.status !== 'running' || report === null || startWord(context, id) === oldStart) return false;
+  return (
+    report.peers.length > 1 ||
+    context.view.peers.every((peer) => peer.id === id || !lookUpHost(context, peer.id).report)
+  );
+}
+
+/** Returns the outage with its end, if weave is seen back. `change` is the id of the change. */
+export function settleOutage(context: CheckContext, outage: HostOutage, change: string): HostOutage {
+  const { open, host, announced } = outage;
+  if (open === undefined || !isBack(context, host, open.oldStart)) return outage;
+  const job = lookUpHost(context, host).facts?.job;
+  const parts = job?.change === change && job.parts[0]?.step === open.step ? job.parts : [];
+  const startedAt = startTime(context, host);
+  const lastEnd = parts.at(-1)?.end;
+  const isUpperBound = lastEnd?.code === 0 && startedAt > (lastEnd.at ?? startedAt) + LAUNCH_TIME;
+  const { since } = outage;
+  // A clock that was set back, as at a boot, gives no time.
+  const seconds = since !== null && startedAt >= since * 1000 ? Math.ceil(startedAt / 1000) - since : null;
+  return { host, announced, since, seconds, ...(isUpperBound && { isUpperBound }) };
+}

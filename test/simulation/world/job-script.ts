@@ -1,0 +1,56 @@
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { type Result, result } from '../../../source/demo/programs/command.ts';
+import { EXIT_JOB_NOT_BEGUN, JOB_WORD } from '../../../source/remote/job.ts';
+import { changeScripts } from './change-scripts.ts';
+import { linesOf } from './programs.ts';
+
+/** A command as its script gets it. */
+export type Call = { readonly name: string; readonly args: readonly string[]; readonly input: string };
+
+/** Returns the commands in the arguments of a job. */
+export const callsOfJob = ({ args, input }: Call) => {
+  const calls: (Call & { step: string; when: string })[] = [];
+  for (let rest = args.slice(2); rest.length > 0; ) {
+    const [step = '', when = '', , count, name = '', , ...more] = rest;
+    const prefix = `${calls.length + 1} `;
+    const own = linesOf(input).flatMap((line) =>
+      line.startsWith(prefix) ? `${line.slice(prefix.length)}\n` : [],
+    );
+    calls.push({ step, when, name, args: more.slice(0, Number(count)), input: own.join('') });
+    rest = more.slice(Number(count));
+  }
+  return calls;
+};
+
+export const runCall = (machine: Machine, { name, args, input }: Call) => {
+  const script = changeScripts[name];
+  if (script === undefined) throw new Error(`The simulation has no model of the command ${name}.`);
+  return script(machine, args, input);
+};
+
+/** Models `job/run.sh`. `onEnd` is told of each command, by its index. */
+export const runJob = async (machine: Machine, job: Call, onEnd?: (at: number, ended: Result) => void) => {
+  const { files, host, world } = machine;
+  const { bootId } = host;
+  const lines: string[] = [];
+  const note = (...more: string[]) => {
+    lines.push(...more);
+    files.write(`${job.args[0]}/job`, `${lines.join('\n')}\n`);
+  };
+  const time = () => Math.floor(world.wallAt(world.now) / 1000);
+  note(`change ${job.args[1]}`);
+  let hasFailed = false;
+  for (const [at, call] of callsOfJob(job).entries()) {
+    if (hasFailed && call.when !== 'always') continue;
+    note(`begin ${call.step} ${time()}`);
+    const ended = await runCall(machine, call);
+    onEnd?.(at, ended);
+    await machine.sleep(10);
+    if (!host.up || host.bootId !== bootId) return result(137);
+    const output = linesOf(ended.stdout + ended.stderr).map((line) => `output ${call.step} ${line}`);
+    note(...output, `end ${call.step} ${time()} ${ended.code}`);
+    if (at === 0 && ended.code === EXIT_JOB_NOT_BEGUN) break;
+    hasFailed = ended.code !== 0;
+  }
+  return result(0, lines.map((line) => `${JOB_WORD} ${line}\n`).join(''));
+};
