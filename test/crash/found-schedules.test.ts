@@ -80,8 +80,8 @@ it.each([
     'ben sees finished',
   ],
   [
-    'an upgrade says how to go on if a reboot has started the peer that it stopped',
-    'seed 621 peers 3; 70s upgrade anna; sent:script-swap#1 reboot receiver 25s; sent:script-swap#1 crash sender',
+    'an upgrade is resumed after a reboot has ended its job',
+    'seed 621 peers 3; 70s upgrade anna; ran:unit-stop#1 reboot receiver 25s; ran:unit-stop#1 crash sender',
     'dora sees finished',
   ],
   [

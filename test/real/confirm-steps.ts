@@ -35,7 +35,11 @@ const isAtMaintenance = (operator: Operator): boolean =>
   /^work\b/.test(operator.journal().findLast((entry) => entry.kind === 'arrived')?.step ?? '');
 
 /** Accepts each warning and confirms each step, until the change has ended. Throws if it fails or is stuck. */
-const confirmSteps = async (screen: Screen, operator: Operator, manual?: ManualWork): Promise<void> => {
+export const confirmSteps = async (
+  screen: Screen,
+  operator: Operator,
+  manual?: ManualWork,
+): Promise<void> => {
   let pendingWork = manual;
   let lastKey = Date.now();
   let hasExited = false;
@@ -48,7 +52,9 @@ const confirmSteps = async (screen: Screen, operator: Operator, manual?: ManualW
     const text = await screen.until(() => true);
     const title = boxTitle(text);
     if (/^(done|finished)/.test(title)) return;
-    if (hasExited || /^(failed|result unknown|lock lost|paused)/.test(title))
+    // A resumed step is unknown until its host is read.
+    const isResuming = text.includes('may have sent the command');
+    if (hasExited || (/^(failed|result unknown|lock lost|paused)/.test(title) && !isResuming))
       throw new Error('The change did not end.');
     const isIdle = /blocked/.test(title) || text.includes('lock free');
     if (Date.now() - lastKey > patience[isIdle ? 'blocked' : 'working'])

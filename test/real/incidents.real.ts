@@ -8,6 +8,7 @@ import { duplicateAddress } from './incidents/duplicate-address.ts';
 import { failedStart } from './incidents/failed-start.ts';
 import { fullSubnet } from './incidents/full-subnet.ts';
 import { liveRestore } from './incidents/live-restore.ts';
+import { lostConsole } from './incidents/lost-console.ts';
 import { lostExpose } from './incidents/lost-expose.ts';
 import { lostNames } from './incidents/lost-names.ts';
 import { manyNames } from './incidents/many-names.ts';
@@ -24,6 +25,7 @@ const incidents = {
   'two-subnets': twoSubnets,
   'duplicate-address': duplicateAddress,
   'lost-names': lostNames,
+  'lost-console': lostConsole,
   'live-restore': liveRestore,
   'lost-expose': lostExpose,
   'connection-limit': connectionLimit,

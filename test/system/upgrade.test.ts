@@ -56,7 +56,7 @@ describe('an upgrade', () => {
     const settings = files.read(hostPaths.environmentFile) ?? '';
     site.onCommand.add(
       (_, line) =>
-        line.includes('fenced-unit-start') && files.write(hostPaths.environmentFile, 'PEERS=typo\n'),
+        line.includes('fenced-restart-job') && files.write(hostPaths.environmentFile, 'PEERS=typo\n'),
     );
     const anna = openConsole('anna', { speed: 8 });
     const change = await begin(anna, upgrade);

@@ -26,6 +26,8 @@ import { changeState, type SavedState } from '../saved-state.ts';
 /** Everything that a check may look at. Checks get at a host through `lookUpHost` in `host-lookup.ts`. */
 export type CheckContext = {
   readonly now: Millis;
+  /** The time of day at `now`, in ms since 1970. Only a session knows it. */
+  readonly wall?: number;
   readonly view: ClusterView;
   /** The hosts of the change, as they were read for it. */
   readonly readings: ReadonlyMap<HostAddress, HostReading>;

@@ -28,7 +28,7 @@ export const describeOutages = (outages: readonly LoggedOutage[]): readonly Mess
 function startAdvice({ announced, isJob }: LoggedOutage): string {
   if (isJob) return 'The host was told to start it again by itself. If weave stays down, run there:';
   if (announced === 'for-good')
-    return "It doesn't start by itself. To start it without this change, perhaps with its old data, run there:";
+    return "It doesn't start by itself. Finish this change if you can, because a start by hand may bring its old data back:";
   return "It doesn't start by itself. To start it without this change, run there:";
 }
 

@@ -1,3 +1,4 @@
+import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
@@ -70,11 +71,13 @@ export function beginOutage(
   context: CheckContext,
   { host, announced }: Pick<HostOutage, 'host' | 'announced'>,
   step: string,
+  now: Millis,
 ): readonly HostOutage[] {
   if (isWeaveStopped(context, host)) return [];
-  const clock = lookUpHost(context, host).facts?.clock;
-  const age = context.now - (context.readings.get(host)?.at ?? context.now);
-  const since = clock?.known ? Math.floor((clock.value + age) / 1000) : null;
+  const { skew } = lookUpHost(context, host);
+  const { wall } = context;
+  const since =
+    wall === undefined || skew === null ? null : Math.round((wall + now - context.now + skew) / 1000);
   return [{ host, announced, since, seconds: null, open: { step, oldStart: startWord(context, host) } }];
 }
 
@@ -101,7 +104,10 @@ export function settleOutage(context: CheckContext, outage: HostOutage, change: 
   const lastEnd = parts.at(-1)?.end;
   const isUpperBound = lastEnd?.code === 0 && startedAt > (lastEnd.at ?? startedAt) + LAUNCH_TIME;
   const { since } = outage;
+  // Weave's container starts a moment before weave forwards packets. The end of the command that launched it is nearer.
+  const launch = parts.findLast(({ beganAt }) => beganAt !== null && beganAt <= startedAt)?.end;
+  const backAt = Math.ceil(Math.max(startedAt, (launch?.code === 0 && launch.at) || 0) / 1000);
   // A clock that was set back, as at a boot, gives no time.
-  const seconds = since !== null && startedAt >= since * 1000 ? Math.ceil(startedAt / 1000) - since : null;
+  const seconds = since !== null && backAt >= since ? backAt - since : null;
   return { host, announced, since, seconds, ...(isUpperBound && { isUpperBound }) };
 }

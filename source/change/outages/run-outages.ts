@@ -36,7 +36,7 @@ export function withOutagesOfStep(run: Run, step: Step, now: Millis): SavedState
   const begun = outagesOf(run, [step, ...restOfJob(allSteps(run), step)]).flatMap(({ hosts, lasts }) =>
     hosts
       .filter((id) => !earlier.some(({ host, open }) => open && host === id))
-      .flatMap((host) => beginOutage({ ...context, now }, { host, announced: lasts }, step.id)),
+      .flatMap((host) => beginOutage(context, { host, announced: lasts }, step.id, now)),
   );
   return withOutages(saved, [...earlier, ...begun]);
 }

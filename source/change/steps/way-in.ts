@@ -17,12 +17,13 @@ function checkFor(steps: readonly Step[], hosts: readonly HostConfig[]): Check {
 
 /**
  * Keeps a change from cutting its own SSH connections. The pre-check looks at all steps that take weave down. Those
- * that it would block look again, because whoever resumes may come in another way.
+ * that it would block look at their own host again, because whoever resumes may come in another way.
  */
 export function withWayInChecks(steps: readonly Step[], hosts: readonly HostConfig[]): readonly Step[] {
   return steps.map((step, index) => {
     const guarded = (index === 0 ? steps : [step]).filter(takesWeaveDown);
     if (guarded.length === 0 || comesBackAlone(step)) return step;
-    return { ...step, preconditions: [...step.preconditions, checkFor(guarded, hosts)] };
+    const reached = index === 0 ? hosts : hosts.filter(({ address }) => stepHosts(step).includes(address));
+    return { ...step, preconditions: [...step.preconditions, checkFor(guarded, reached)] };
   });
 }

@@ -50,6 +50,7 @@ export const startInspector = (
 
   const context = (): CheckContext => ({
     now: clock.now(),
+    wall: clock.wall(),
     view: session.snapshot().view,
     readings: readings.latest(),
     traffic: traffic.last(),

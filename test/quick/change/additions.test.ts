@@ -235,10 +235,11 @@ describe("the host's own file", () => {
 
   it('keeps what an earlier stop has lost, but not the names of a deleted container', () => {
     const file = [...(fileAfterStop(names(toDb)) ?? []), 'name - 0123456789ab 10.32.0.8 gone.weave.local'];
-    expect(fileAfterStop({ ...names(alias), file })?.map((line) => line.split(' ').at(-1))).toEqual([
-      'sql.weave.local',
-      'orders.weave.local',
-    ]);
+    expect(
+      fileAfterStop({ ...names(alias), file })
+        ?.filter((line) => line.startsWith('name '))
+        .map((line) => line.split(' ').at(-1)),
+    ).toEqual(['sql.weave.local', 'orders.weave.local']);
   });
 
   it('must be gone once the names are back, or a later restart would bring back one that was removed since', () => {
@@ -250,6 +251,45 @@ describe("the host's own file", () => {
     };
     expect(step({ ...names(alias), file: fileAfterStop(names(alias)) })).toEqual(['block']);
     expect(step(names(alias))).toEqual(['pass']);
+  });
+
+  const ordersOnH3 = { onH3: [{ ...db, dnsNames: ['Orders.weave.local'] }] };
+  const own = `own 10.32.0.7 ${shop.id} orders.weave.local`;
+
+  it.each<[string, State, State, RegExp, readonly string[]]>([
+    ['a name that weave lacks', names(alias), {}, /orders.*gets it back.*delete its lines from/, [own]],
+    [
+      'an address that may have been hidden since',
+      { bridgeAddresses: ['10.32.0.9/12'] },
+      {},
+      /10.32.0.9.*delete its lines/,
+      ['expose 10.32.0.9/12'],
+    ],
+    ['a name that was put back by hand', names(alias), names(alias), /^No earlier change/, [own]],
+    ['a name that another container has got since', names(alias), ordersOnH3, /orders.*stays away/, []],
+    [
+      'a name that was shared before',
+      { ...names(alias), ...ordersOnH3 },
+      ordersOnH3,
+      /also leads elsewhere/,
+      [own],
+    ],
+    ['the name of a deleted container', names(alias), { attached: [] }, /orders.*was deleted/, []],
+  ])('that an earlier change has left with %s', (_, before, after, warning, lines) => {
+    const context = contextOf({ ...after, file: fileAfterStop(before) });
+    const check = stepOf(restart, 'preflight').preconditions.find(({ id }) => id === 'saved-names');
+    expect(textOf(check?.run(context).because ?? '')).toMatch(warning);
+    expect(planPage(restart, context).join().includes('restores them')).toBe(lines.length > 0);
+    const restore = commandOf(stepOf(restart, 'names-after-start', { [`added:${h2}`]: ['1'] }));
+    expect(restore?.inJob?.(h2, context)?.input?.reveal().trimEnd().split('\n')).toEqual(['await', ...lines]);
+  });
+
+  it('gives no name back that has moved while the change was paused', () => {
+    const context = resumed(names(alias), { file: fileAfterStop(names(alias)), ...ordersOnH3 });
+    expect(restored(context)).toEqual(['']);
+    expect(describeLostAdditions(context, h2).map(textOf).join()).toMatch(
+      /leads elsewhere now: orders.*dns-add shop/s,
+    );
   });
 
   it('is named as the way back if the host is away at the end', () => {

@@ -88,3 +88,19 @@ it('keeps only the names that still wait after a restore, and then no file', () 
   run(restoreAdditions(peer, { exposed: [], names, linesToKeep: [] }, {}));
   expect(existsSync(file)).toBe(false);
 });
+
+it.each([
+  ['gives a name to a container that still has its address', `${id} mac 10.32.0.7/12`, 0],
+  ['gives none to one that has another address by now', `${id} mac 10.32.0.77/12`, 1],
+])('a job %s, and exposes nothing twice', (_, listed, status) => {
+  const weave = `[ "$1" = ps ] && printf '%s\\r\\n' 'weave:expose mac 10.32.0.9/12' '${listed}'`;
+  const host = stubHost({ weave, docker, curl: '' });
+  onTestFinished(host.remove);
+  const work = { exposed: ['10.32.0.9/12'], names: [], ownNames: names.slice(0, 1), linesToKeep: [] };
+  expect(
+    host.run(restoreAdditions(inventoryPeer({ weave: 'weave', stateDir: host.folder }), work, {})),
+  ).toEqual({
+    status,
+    stdout: `${status === 0 ? `own 10.32.0.7 ${id} orders.weave.local\n` : ''}expose 10.32.0.9/12\n`,
+  });
+});

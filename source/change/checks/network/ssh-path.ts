@@ -4,7 +4,7 @@ import { addressHolders } from '../../../cluster/address-holders.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
-import { block, type Check, type CheckContext, type CheckIssue, checkOn, type HostRead } from '../check.ts';
+import { block, type Check, type CheckContext, type CheckIssue, checkOn, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
 /** Returns the addresses in the weave network among those of a host's SSH connection and of its jump hosts. */
@@ -26,12 +26,9 @@ export function sshAvoidsWeave(
   stopped: readonly HostAddress[],
   level: (because: Message) => CheckIssue = block,
 ): Check {
-  const reads = hosts.map(
-    ({ address }): HostRead => ({
-      host: address,
-      extraFacts: ['ssh'],
-      ...(!stopped.includes(address) && { mayBeOld: true }),
-    }),
+  const reads = readsOn(
+    hosts.map(({ address }) => address),
+    'ssh',
   );
   return checkOn(reads, 'ssh-path', "SSH doesn't depend on a weave that this change stops", (context) => {
     const isOnStoppedHost = (hop: string) =>

@@ -2,8 +2,9 @@ import { expect, it } from 'vitest';
 import { sshAvoidsWeave } from '../../../../source/change/checks/network/ssh-path.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../../source/host/inventory.ts';
+import { containersOf } from '../../../support/cluster/containers.ts';
 import { host, peer } from '../../../support/cluster/world.ts';
-import { worldAt } from '../../../support/plans/steps.ts';
+import { changeOf, five, issues, maintenanceOf, worldAt } from '../../../support/plans/steps.ts';
 
 it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
   ['beside weave', {}, { ends: ['10.77.0.1', host('h2')], weaveRoutes: ['10.32.0.0/12'] }, 'pass'],
@@ -29,5 +30,31 @@ it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
       one.kind === 'facts' ? { ...one, facts: { ...one.facts, sshPath } } : one,
     ]),
   );
-  expect(sshAvoidsWeave([{ ...peer('h2'), ...config }], [host('h2')]).run({ ...context, readings }).level).toBe(level);
+  expect(
+    sshAvoidsWeave([{ ...peer('h2'), ...config }], [host('h2')]).run({ ...context, readings }).level,
+  ).toBe(level);
+});
+
+const healthy = worldAt('18-golden-add/0-before');
+const sshPath = { ends: ['10.32.0.9', '10.40.0.1'], weaveRoutes: [] };
+const resultIn = (found: string) => /\w+ ssh-path(?: !)?/.exec(found)?.[0];
+
+it.each([
+  ['restart', changeOf('restart-peer', five, 'h4'), 'preflight', 'warn ssh-path'],
+  ['restart --together', changeOf('restart-together', five), 'restart', 'block ssh-path !'],
+  ['restart --maintenance', maintenanceOf(five, 'h4'), 'stop', 'block ssh-path'],
+  ['remove', changeOf('remove-peer', five, 'h4'), 'reset', 'block ssh-path'],
+  ['reset', changeOf('wipe-peer', five, 'h4'), 'wipe', 'block ssh-path'],
+  ['heal', changeOf('heal-split', five), `stop:${host('h4')}`, 'block ssh-path'],
+  ['remove of another host', changeOf('remove-peer', five, 'h2'), 'reset', undefined],
+])('%s, with SSH to h4 through weave', (_, change, step, result) => {
+  const context = healthy({ hosts: { h4: { sshPath } } });
+  for (const id of ['preflight', step])
+    expect(resultIn(issues(change, id, context, change.initialState))).toBe(result);
+});
+
+it('keeps the host from being removed at which SSH to another enters weave', () => {
+  const containers = containersOf([], { bridgeAddresses: ['10.32.0.9/12'] });
+  const context = healthy({ hosts: { h4: { sshPath }, h2: { containers } } });
+  expect(resultIn(issues(changeOf('remove-peer', five, 'h2'), 'preflight', context))).toBe('block ssh-path');
 });
