@@ -13,7 +13,8 @@ import { excludedPeers } from '../lock/record.ts';
 import { buildLockView, groupMessagesByText, type LockView, lockLine } from '../session/change/lock-view.ts';
 import { waitUntil } from '../session/emitter.ts';
 import { readLockStatus } from '../session/lock/lock-client.ts';
-import { notInConfig, readPeerLock } from '../session/lock/lock-effects.ts';
+import { notInConfig } from '../session/lock/lock-effects.ts';
+import { type LockViewer, viewPeerLock } from '../session/lock/watch-lock.ts';
 import { localIdentity } from '../ssh/local-identity.ts';
 import { loadCluster, refuseReadOnly, withClusterArgument } from './cluster/choose-cluster.ts';
 import { type Connections, withPoll } from './cluster/connect.ts';
@@ -53,9 +54,6 @@ export const lockCommands = ({ program, start }: CommandLine): void => {
       .action((target: string | undefined, options: UnlockOptions) => start(unlock, { ...options, target }));
 };
 
-/** A command that only looks at the lock has no lease, and so no token by which to recognise its own. */
-const NO_LEASE_TOKEN = '';
-
 /**
  * Reads the cluster's lock from its peers without taking it. A host that `view` shows as unreadable isn't
  * asked again.
@@ -64,6 +62,7 @@ export const readLock = async (
   inventory: Inventory,
   view: ClusterView,
   read: Connections['read'],
+  viewer: LockViewer = viewPeerLock,
 ): Promise<LockView> => {
   /** Whether a read timed out on a host that is reachable, but slow. */
   let hasTimedOut = false;
@@ -75,7 +74,7 @@ export const readLock = async (
     const reading = view.peers.find((peer) => peer.id === id)?.host.reading;
     if (peer === undefined) return notInConfig;
     const isUnreadable = reading?.kind === 'none';
-    if (!isUnreadable) return readPeerLock({ read: read(id), folders: peer }, NO_LEASE_TOKEN, noteProblem);
+    if (!isUnreadable) return viewer(read(id), peer, noteProblem);
     noteProblem(reading.why);
     const mayBeAlive = reasonMayBeAlive(reading.why) !== null;
     return {

@@ -6,6 +6,7 @@ import { describeReason } from '../host/reasons.ts';
 import type { Outcome } from '../remote/command.ts';
 import { LEASE_WORD, LOCK_WORD, RECORD_WORD } from '../remote/lock/files.ts';
 import { explainShellError } from '../remote/shell-errors.ts';
+import type { ChangeNotice } from './notice.ts';
 import { type LockRecord, type ParsedRecord, parseLockRecord } from './record.ts';
 
 // Parses the output of the shell scripts that keep the cluster's lock on a peer.
@@ -43,7 +44,7 @@ export type PeerLock =
       /** The peer's time, for display only. */
       readonly clock: string;
     }
-  | { readonly kind: 'unknown'; readonly why: string }
+  | { readonly kind: 'unknown'; readonly why: string; readonly notice?: ChangeNotice }
   | { readonly kind: 'unreachable'; readonly why: string };
 
 /** Returns the record that a peer showed; null if it showed no readable one. */

@@ -35,9 +35,18 @@ export type Command<Effect extends 'reads' | 'changes' = 'reads' | 'changes'> = 
   readonly measuresHost?: true;
   /**
    * Whether it needs root, and so runs by sudo for other users.
-   * `if-possible`: only if the password for sudo is known.
+   * `if-possible`: otherwise it runs as the account itself.
    */
   readonly privileged: boolean | 'if-possible';
+  /**
+   * Set if its script calls sudo itself. After a refusal it gets sudo's words as `$sudo_said`, and must not try again.
+   * With `explains` it then also gets `$sudo_allows`, the list of allowed commands.
+   */
+  readonly usesSudo?: 'tries' | 'explains';
+  /** The shell variables that are set before its script. */
+  readonly variables?: Readonly<Record<string, string>>;
+  /** The change and the step that it belongs to, for the host's sudo log. */
+  readonly purpose?: { readonly kind: string; readonly change: string; readonly step?: string };
 };
 
 /** Returns a builder of commands with this effect. They run as root unless `overrides` says otherwise. */
@@ -85,39 +94,21 @@ export const succeeded = (outcome: Outcome): outcome is Outcome & { kind: 'exite
 /** How a command becomes root: not at all (false), by `sudo -n` (true), or with a `password` on standard input. */
 export type SudoMode = boolean | 'password';
 
-/** The line that follows sudo's password on standard input. The command's own input comes after it. */
-export const endOfPassword = '.';
-
 /**
- * Markers on standard error that tell, in any language, that sudo asks for the password or has let the command start.
+ * Returns the line that runs a command: `sh -c SCRIPT NAME ARG...`. With `sudo` it is the line for logs and for people;
+ * `remote/sudo.ts` says how that reaches sudo.
  */
-export const sudoMarks = { asks: 'weave-console:asks:', started: 'weave-console:root:' } as const;
-
-/**
- * The script that sudo starts when it is given a password. sudo reads the password from standard input, but leaves
- * it there if it needs none. The command must not get it as input, so everything up to `endOfPassword` is dropped
- * first. Without that line nothing runs.
- *
- * The script begins by printing `sudoMarks.started`, which printf joins from two pieces. When sudo forbids a command,
- * its error quotes the script, and a whole mark in that quote would look like a start.
- */
-const skipPassword =
-  'printf %s:root: weave-console >&2; ' +
-  `while IFS= read -r l; do [ "$l" != ${endOfPassword} ] || exec "$@"; done`;
-
-/**
- * The prefix that runs a command by sudo with a password. `-k` ignores a cached login, `-S` reads standard input, and
- * `-p` sets the prompt. The last word is only the script's `$0`, so the command after it becomes `"$@"`.
- */
-const sudoWithPassword = `env LC_ALL=C sudo -k -S -p ${sudoMarks.asks} sh -c ${quote(skipPassword)} sudo`;
-
-/** Returns the exact string that is sent: `sh -c SCRIPT NAME ARG...`, by sudo if the command needs root. */
 export const commandLine = (command: Command, { sudo }: { readonly sudo: SudoMode }): string => {
-  const { slowness = 1 } = command;
-  const script = slowness > 1 ? `slowness=${Math.ceil(slowness)}\n${command.script}` : command.script;
-  const words = ['sh', '-c', script, command.name, ...command.args].map(quote).join(' ');
+  const { slowness = 1, variables } = command;
+  const assignments = Object.entries({
+    ...(slowness > 1 && { slowness: Math.ceil(slowness) }),
+    ...variables,
+  }).map(([name, value]) => `${name}=${quote(String(value))}\n`);
+  const words = ['sh', '-c', assignments.join('') + command.script, command.name, ...command.args]
+    .map(quote)
+    .join(' ');
   if (!sudo || !command.privileged) return words;
-  return sudo === 'password' ? `${sudoWithPassword} ${words}` : `sudo -n ${words}`;
+  return `sudo ${sudo === 'password' ? '-k' : '-n'} ${words}`;
 };
 
 /** Returns a command's standard input in plain text. It may hold secrets. */

@@ -172,10 +172,8 @@ const optionArguments = (
 
 /** Tells whether the whole probe runs by sudo. */
 const probePrivilege = (peer: HostConfig, options: ProbeOptions | undefined): Command['privileged'] => {
-  // With `sudo: passwordless` the script itself uses `sudo -n`, and only where it needs root.
-  if (peer.sudo !== 'prompt') return false;
-  // A change needs root. Monitoring uses it only once the password is known.
-  return options ? true : 'if-possible';
+  // Only a change insists on the password. Where sudo runs no shell, the script tries it for each program.
+  return peer.sudo === 'prompt' && options ? true : 'if-possible';
 };
 
 /**
@@ -211,6 +209,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     measuresHost: true,
     timeout: options ? 60_000 + addressBatches * 10_000 : 30_000,
     privileged: probePrivilege(peer, options),
+    usesSudo: options ? 'explains' : 'tries',
   };
 };
 

@@ -85,5 +85,6 @@ export const reportCommand = (
   ],
   effect: 'reads',
   timeout: timeout + 15_000,
+  usesSudo: 'tries',
   privileged: peer.sudo === 'prompt' ? 'if-possible' : false,
 });

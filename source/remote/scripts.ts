@@ -37,6 +37,7 @@ import lockFence from './scripts/lock/fence.sh' with { type: 'text' };
 import lockLease from './scripts/lock/lease.sh' with { type: 'text' };
 import lockLeaseLaunch from './scripts/lock/lease-launch.sh' with { type: 'text' };
 import lockRead from './scripts/lock/read.sh' with { type: 'text' };
+import lockReadNotice from './scripts/lock/read-notice.sh' with { type: 'text' };
 import lockRelease from './scripts/lock/release.sh' with { type: 'text' };
 import lockSwap from './scripts/lock/swap.sh' with { type: 'text' };
 import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
@@ -66,6 +67,7 @@ import probe from './scripts/probe.sh' with { type: 'text' };
 import probeUpgrade from './scripts/probe-upgrade.sh' with { type: 'text' };
 import report from './scripts/report.sh' with { type: 'text' };
 import reportInContainer from './scripts/report-in-container.sh' with { type: 'text' };
+import stamps from './scripts/stamps.sh' with { type: 'text' };
 import trafficEndpoint from './scripts/traffic/endpoint.sh' with { type: 'text' };
 import traffic from './scripts/traffic/start-endpoint.sh' with { type: 'text' };
 import trace from './scripts/traffic/start-trace.sh' with { type: 'text' };
@@ -168,6 +170,7 @@ export const scripts = {
   lockFence: assemble(lockFence),
   lockLeaseLaunch: assemble(lockLeaseLaunch),
   lockRead: assemble(lockRead),
+  lockReadNotice: assemble(lockReadNotice),
   lockRelease: assemble(lockRelease),
   lockSwap: assemble(lockSwap),
   probeUpgrade: assemble(probeUpgrade),
@@ -176,6 +179,7 @@ export const scripts = {
   scriptPlace: assemble(scriptPlace),
   scriptPreview: assemble(scriptPreview),
   scriptSwap: assemble(scriptSwap),
+  stamps: assemble(stamps),
   tombstoneAdd: assemble(tombstoneAdd),
   tombstoneRemove: assemble(tombstoneRemove),
   trace: assemble(trace),

@@ -175,6 +175,7 @@ export const openSession = (parts: SessionParts): Session => {
       timer.expectAnswers();
       parts.retryNow(ids, options);
       polling.pollNow(ids);
+      if (options?.isManual) polling.readNow(ids);
     },
     pollFast: polling.pollFast,
     postponeReadings: polling.postponeReadings,

@@ -1,24 +1,20 @@
 import type { ClientChannel } from 'ssh2';
 import { MAX_COMMAND_BYTES } from '../base/limits.ts';
+import { clean, cleanLines } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
 import type { HostConfig } from '../host/inventory.ts';
-import {
-  type Command,
-  commandLine,
-  endOfPassword,
-  type Outcome,
-  type SudoMode,
-  sudoMarks,
-  sudoModeFor,
-} from '../remote/command.ts';
+import type { RetryOptions } from '../ports.ts';
+import { type Command, commandLine, type Outcome, sudoModeFor } from '../remote/command.ts';
 import { escapeForCsh } from '../remote/quote.ts';
 import { cshProbe, explainAccountError, wantsPassword } from '../remote/shell-errors.ts';
+import { sudoInput, sudoLine, sudoMarks } from '../remote/sudo.ts';
 import type { Connection } from './connection-types.ts';
 import { type ExecOptions, LineRunner, type LineRunnerParts } from './line-runner.ts';
 import type { Passwords } from './login/passwords.ts';
 import type { Questions } from './login/questions.ts';
 import { createProblem } from './ssh-problems.ts';
 import { createSudo } from './sudo.ts';
+import { createSudoRights, type SudoRights } from './sudo-rights.ts';
 import type { TimeLimits } from './time-limits.ts';
 
 // Runs commands on one host, and handles two things that differ between accounts: a login shell of the csh family,
@@ -28,6 +24,9 @@ import type { TimeLimits } from './time-limits.ts';
 export type Exec = (command: Command, options: ExecOptions) => Promise<Outcome>;
 
 type ExecParts = LineRunnerParts & { readonly passwords: Passwords; readonly questions?: Questions };
+
+/** How a command ended and, if it ran by sudo, whether sudo has let it start. */
+type Sent = { readonly outcome: Outcome; readonly hasStarted?: boolean };
 
 /** Runs a short command line that finds out something about the account, such as its shell. */
 const runProbe = (runner: LineRunner, name: string, line: string, input = ''): Promise<Outcome> =>
@@ -49,57 +48,71 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
     return isCsh;
   };
 
-  const send = async (
+  /** sudo's line needs no other quoting for csh. `input` has the command. */
+  const sendBySudo = async (
     command: Command,
+    input: string,
     options: ExecOptions,
-    mode: { readonly sudo: SudoMode },
-  ): Promise<Outcome> => {
+    password: Secret | null,
+  ): Promise<Sent> => {
+    const { onStart, hasStarted } = createSudoDialogue(password, (channel) => {
+      channel.write(input);
+      options.onStart(channel);
+    });
+    const outcome = await runner.run(command, sudoLine(command, password !== null), { ...options, onStart });
+    if ('why' in outcome) return { outcome };
+    const stderr = outcome.stderr.split(sudoMarks.started).at(-1) ?? '';
+    return { outcome: { ...outcome, stderr }, hasStarted: hasStarted() };
+  };
+
+  /** `bySudo` is true for `sudo -n`, or sudo's password. */
+  const send = async (given: Command, options: ExecOptions, bySudo: boolean | Secret): Promise<Sent> => {
+    // `slowness` multiplies the time limits within the command's script. A read gets at least its host's factor.
+    const command = {
+      ...given,
+      slowness: Math.max(given.slowness ?? 1, given.effect === 'reads' ? limits.factor() : 1),
+    };
+    const password = bySudo instanceof Secret ? bySudo : null;
     let line: string;
     try {
-      // `slowness` multiplies the time limits within the command's script. A read gets at least its host's factor.
-      const slowness = Math.max(command.slowness ?? 1, command.effect === 'reads' ? limits.factor() : 1);
-      line = commandLine({ ...command, slowness }, mode);
+      line = bySudo ? sudoInput(command, password !== null) : commandLine(command, { sudo: false });
     } catch (error) {
       const text = `\`${command.name}\` can't be sent to ${where}: ${(error as Error).message}.`;
-      return { kind: 'unsent', why: createProblem('protocol', text) };
+      return { outcome: { kind: 'unsent', why: createProblem('protocol', text) } };
     }
-    if (isCsh) return runner.run(command, escapeForCsh(line), options);
+    if (bySudo) return sendBySudo(command, line, options, password);
+    if (isCsh) return { outcome: await runner.run(command, escapeForCsh(line), options) };
 
     const outcome = await runner.run(command, line, options);
     // csh exits with 1 on a line that it can't parse, and runs none of it. Even so, only a read is sent again.
     // Reads are the commands that may be killed at their time limit.
     const isRead = options.onTimeout === 'kill';
     const mayBeCsh = isRead && outcome.kind === 'exited' && outcome.code === 1;
-    if (mayBeCsh && (await detectCsh())) return send(command, options, mode);
-    return outcome;
+    return mayBeCsh && (await detectCsh()) ? send(given, options, false) : { outcome };
   };
 
-  return { send, detectCsh };
+  return send;
 };
 
 /**
- * Creates the dialogue that gives sudo its password. It calls `writeInput` only once sudo has started the command,
+ * Creates the dialogue with sudo. With a password, it calls `writeInput` only once sudo has started the command,
  * because until then sudo would take each further line for another password.
  */
-const createSudoDialogue = (password: Secret, writeInput: ExecOptions['onStart']) => {
+const createSudoDialogue = (password: Secret | null, writeInput: ExecOptions['onStart']) => {
   let stderr = '';
-  // sudo runs with `sudoMarks.asks` as its prompt, and starts a wrapper that prints `sudoMarks.started`.
   const hasStarted = () => stderr.includes(sudoMarks.started);
   const promptCount = () => stderr.split(sudoMarks.asks).length - 1;
 
   const onStart = (channel: ClientChannel) => {
-    channel.write(`${password.reveal()}\n`);
+    if (password === null) writeInput(channel);
+    else channel.write(`${password.reveal()}\n`);
     channel.stderr.on('data', (piece: Buffer) => {
       if (hasStarted()) return;
       stderr = `${stderr.slice(-4000)}${piece}`;
-      if (hasStarted()) {
-        // The wrapper drops all input up to this line, in case sudo has left the password unread.
-        channel.write(`${endOfPassword}\n`);
-        writeInput(channel);
-      } else if (promptCount() > 1) {
-        // The password was wrong. The end of its input makes sudo give up.
-        channel.end();
-      }
+      if (password === null) return;
+      if (hasStarted()) writeInput(channel);
+      // The password was wrong. The end of its input makes sudo give up.
+      else if (promptCount() > 1) channel.end();
     });
   };
   return { onStart, hasStarted };
@@ -107,23 +120,24 @@ const createSudoDialogue = (password: Secret, writeInput: ExecOptions['onStart']
 
 /**
  * Creates the function that runs every command on one host, as root where the command needs that.
- * `retry` forgets a failed sudo or an expired password.
+ * `retry` forgets a failed question for sudo's password, and an expired password. Only a person's retry forgets a refusal.
  */
 export const createExec = (
   connection: Connection,
   peer: HostConfig,
   parts: ExecParts,
-): Exec & { readonly retry: () => void } => {
+): Exec & { readonly retry: (options?: RetryOptions) => void } => {
   const { where } = connection;
   const { limits, passwords, questions } = parts;
   const runner = new LineRunner(connection, peer, parts);
-  const { send, detectCsh } = createSender(runner, where, limits);
+  const send = createSender(runner, where, limits);
   const sudo = createSudo({
     where,
     passwords,
     questions,
     run: (line, input) => runProbe(runner, 'sudo', line, input),
   });
+  const rights = createSudoRights((line) => runProbe(runner, 'sudo', line));
   // false: no sudo. true: `sudo -n`. 'password': sudo gets a password.
   let sudoMode = sudoModeFor(peer);
 
@@ -142,12 +156,8 @@ export const createExec = (
     options: ExecOptions,
     password: Secret,
   ): Promise<Outcome> => {
-    // `send` then knows how to quote the line, and needn't repeat it with the password.
-    await detectCsh();
-    const { onStart, hasStarted } = createSudoDialogue(password, options.onStart);
-    const outcome = await send(command, { ...options, onStart }, { sudo: 'password' });
-    if (outcome.kind !== 'exited') return outcome;
-    if (hasStarted()) return { ...outcome, stderr: outcome.stderr.split(sudoMarks.started).at(-1) ?? '' };
+    const { outcome, hasStarted } = await send(command, options, password);
+    if (outcome.kind !== 'exited' || hasStarted) return outcome;
     // If sudo refused for another reason, such as a rule in sudoers, the password is not to blame.
     if (explainAccountError(outcome.stderr) !== null) return outcome;
 
@@ -156,23 +166,59 @@ export const createExec = (
     return { kind: 'unsent', why: createProblem('no-shell', text) };
   };
 
+  /** Runs a command as the account itself. A script that would try sudo is told if that is `known` to be refused. */
+  const sendAsAccount = async (
+    command: Command,
+    options: ExecOptions,
+    known?: SudoRights,
+  ): Promise<Outcome> => {
+    if (known?.kind !== 'refused' || !command.usesSudo) return (await send(command, options, false)).outcome;
+    const allowed = command.usesSudo === 'explains' ? await rights.list() : '';
+    const variables = {
+      sudo_said: clean(known.outcome.stderr.trim(), 300) || 'sudo failed',
+      sudo_allows: cleanLines(allowed.trim(), 40, 400).join('\n'),
+    };
+    return (await send({ ...command, variables }, options, false)).outcome;
+  };
+
+  /** Runs a command by `sudo -n`, unless that is known to be refused. It then ends as that refusal did. */
+  const sendWithoutPassword = async (command: Command, options: ExecOptions): Promise<Outcome> => {
+    let known = await rights.get();
+    // Only the question was sent.
+    if (known.kind === 'unknown' && 'why' in known.outcome) return { kind: 'unsent', why: known.outcome.why };
+    if (known.kind === 'free' || known.kind === 'unknown') {
+      const { outcome, hasStarted } = await send(command, options, true);
+      if (hasStarted) rights.noteStart();
+      if (hasStarted || outcome.kind !== 'exited' || outcome.code === 0) return outcome;
+      known = rights.noteFailure(outcome);
+    }
+    return command.privileged === 'if-possible' ? sendAsAccount(command, options, known) : known.outcome;
+  };
+
   const exec: Exec = async (command, options) => {
-    if (sudoMode !== 'password' || !command.privileged) {
-      const outcome = await send(command, options, { sudo: sudoMode });
+    const withoutRoot = async () => {
+      const triesSudo = command.usesSudo && sudoModeFor(peer) === true;
+      return sendAsAccount(command, options, triesSudo ? await rights.get() : undefined);
+    };
+    if (sudoMode === false || !command.privileged) return withoutRoot();
+    if (sudoMode === true) {
+      const outcome = await sendWithoutPassword(command, options);
       if (!shouldAskForPassword(command, outcome)) return outcome;
       sudoMode = 'password';
+      sudo.needsPassword();
     }
     const access = await sudo.access();
     // `free`: sudo needs no password.
-    if (access === 'free') return send(command, options, { sudo: true });
+    if (access === 'free') return sendWithoutPassword(command, options);
     if (access instanceof Secret) return sendWithPassword(command, options, access);
     // Otherwise `access` is the problem that keeps us from using sudo.
-    if (command.privileged === 'if-possible') return send(command, options, { sudo: false });
-    return { kind: 'unsent', why: access };
+    return command.privileged === 'if-possible' ? withoutRoot() : { kind: 'unsent', why: access };
   };
 
-  const retry = () => {
-    sudo.retry();
+  const retry = ({ isManual }: RetryOptions = {}) => {
+    // The question for the password is the retry then. `sudo -n` would only be refused once more.
+    if (isManual && sudoMode !== 'password') rights.retry();
+    if (isManual) sudo.retry();
     runner.dropExpiredConnection();
   };
   return Object.assign(exec, { retry });

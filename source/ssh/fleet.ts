@@ -104,7 +104,7 @@ export const createFleet = (
         // connection works. If only new logins are refused, as with one-time codes, fail2ban would soon ban this machine.
         if (options?.isManual) spare.retryNow();
         connection.retryNow();
-        exec.retry();
+        exec.retry(options);
       },
       close: () => Promise.all([connection.close(), spare.close()]),
     };

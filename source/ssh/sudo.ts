@@ -17,6 +17,8 @@ type SudoAccess = Secret | 'free' | ConnectionProblem;
 interface Sudo {
   /** Returns how to become root. Never waits for the user: while the question is open, it returns that as a problem. */
   access(): Promise<SudoAccess>;
+  /** Notes that sudo has asked for a password, so that it isn't tried without one again. */
+  needsPassword(): void;
   /** Forgets a password that sudo no longer accepts. */
   refused(secret: Secret): void;
   /** Forgets a failure, such as a cancelled question, so that `access` tries again. */
@@ -71,24 +73,27 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
   };
   /** Null while sudo has yet to be tried, or must be tried again. */
   let cachedAccess: SudoAccess | null = null;
+  let isPasswordNeeded = false;
   let detection: Promise<SudoAccess> | null = null;
 
-  const askPerson = ({ turn }: Questions): Promise<SudoAccess> =>
-    turn((ask) => askForPassword({ where, run, passwords }, ask));
-
-  const detectAccess = async (): Promise<SudoAccess> => {
-    const outcome = await run('env LC_ALL=C sudo -k -n true', '');
-    if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
-    if (succeeded(outcome)) cachedAccess = 'free';
-    else if (explainAccountError(outcome.stderr)) cachedAccess = accountProblem(where, outcome.stderr);
-    else if (questions === undefined)
-      cachedAccess = sudoProblem(where, 'wants a password, which only the console asks for.');
-    else {
-      cachedAccess = awaitingPassword;
-      void askPerson(questions).then((access) => {
+  const askPerson = (): SudoAccess => {
+    if (questions === undefined)
+      return sudoProblem(where, 'wants a password, which only the console asks for.');
+    void questions
+      .turn((ask) => askForPassword({ where, run, passwords }, ask))
+      .then((access) => {
         cachedAccess = access;
       });
-    }
+    return awaitingPassword;
+  };
+
+  const detectAccess = async (): Promise<SudoAccess> => {
+    const outcome = isPasswordNeeded ? null : await run('env LC_ALL=C sudo -k -n true', '');
+    if (outcome === null) cachedAccess = askPerson();
+    else if (outcome.kind === 'unsent' || outcome.kind === 'lost') return outcome.why;
+    else if (succeeded(outcome)) cachedAccess = 'free';
+    else if (explainAccountError(outcome.stderr)) cachedAccess = accountProblem(where, outcome.stderr);
+    else cachedAccess = askPerson();
     return cachedAccess;
   };
 
@@ -99,6 +104,9 @@ export const createSudo = ({ where, run, passwords, questions }: Parts): Sudo =>
         detection = null;
       });
       return detection;
+    },
+    needsPassword: () => {
+      isPasswordNeeded = true;
     },
     refused: (secret) => {
       if (cachedAccess !== secret) return;

@@ -7,6 +7,7 @@ import { auditLogs } from '../../findings/timeline/changes.ts';
 import { type HostConfig, type Inventory, withHostConfig } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
 import { followLock } from '../../session/change/lock-view.ts';
+import { watchPeerLocks } from '../../session/lock/watch-lock.ts';
 import type { Session } from '../../session/model.ts';
 import type { OverviewSource } from '../../session/overview/overview.ts';
 import { createHistoryReader } from '../../session/polling/history.ts';
@@ -156,9 +157,10 @@ export const watchCluster = async (
   const changes = inventory.readOnly
     ? null
     : trackLastChange(createChangeService(connections, session, cluster, howToResume, keepTraffic));
+  const lockViewer = watchPeerLocks(parts.clock);
   const readLockWithoutService = async () => {
     const now = session.snapshot();
-    return followLock(session, await readLock(now.inventory, now.view, connections.read));
+    return followLock(session, await readLock(now.inventory, now.view, connections.read, lockViewer));
   };
   const readLastRecord = () => buildChangeRecord(lastJournal(journalFolder(), inventory.cluster));
   const readCurrentLock = changes?.service.lock ?? readLockWithoutService;

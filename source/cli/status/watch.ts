@@ -5,6 +5,7 @@ import { systemClock } from '../../disk/clock.ts';
 import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import { type LockView, lockLine } from '../../session/change/lock-view.ts';
 import { createFirstReadCheck } from '../../session/first-read.ts';
+import { watchPeerLocks } from '../../session/lock/watch-lock.ts';
 import type { ClusterEvent, Model, Session } from '../../session/model.ts';
 import type { Connections } from '../cluster/connect.ts';
 import { print } from '../console/terminal.ts';
@@ -38,6 +39,7 @@ const lockInterval = 10_000;
  */
 export const watchStatus = (session: Session, read: Connections['read'], asJson: boolean): (() => void) => {
   const areHostsRead = createFirstReadCheck();
+  const lockViewer = watchPeerLocks(systemClock);
   /** Null until the lock was read. Nothing is printed before that. */
   let lock: LockView | null = null;
   let lockReadAt = Number.NEGATIVE_INFINITY;
@@ -57,7 +59,7 @@ export const watchStatus = (session: Session, read: Connections['read'], asJson:
     if (now - lockReadAt < lockInterval) return;
     lockReadAt = now;
     if (asJson || isFirstOutput) lastTraffic = loadLastTraffic(inventory);
-    void readLock(inventory, view, read).then(onLockRead);
+    void readLock(inventory, view, read, lockViewer).then(onLockRead);
   };
 
   const update = (): void => {

@@ -76,6 +76,8 @@ export const LEASE_WORD = 'weave-console-lease';
 export const LOCK_WORD = 'weave-console-lock';
 /** The word that marks the result of a script that replaces or removes the lock record. */
 export const RECORD_WORD = 'weave-console-record';
+/** The word that marks the notice of a running change, which any user of the host may read. */
+export const NOTICE_WORD = 'weave-console-notice';
 /** The word that marks the reason why the fence refused to run a command. */
 export const FENCE_WORD = 'weave-console-fence';
 

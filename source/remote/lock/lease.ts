@@ -11,10 +11,13 @@ import { inputLines, leasePaths } from './files.ts';
  */
 export const leaseCommand = (
   runtimeDir: string,
-  lease: { readonly token: string; readonly leaseTimeout: Millis },
+  lease: { readonly token: string; readonly leaseTimeout: Millis; readonly notice?: string },
 ): Command<'changes'> => {
   const { folder, others } = leasePaths(runtimeDir);
   const timeoutSeconds = Math.max(1, Math.ceil(lease.leaseTimeout / 1000));
   const args = [folder, String(timeoutSeconds), ...others];
-  return changes('lock-lease', scripts.lockLeaseLaunch, args, 20_000, { input: inputLines(lease.token) });
+  return changes('lock-lease', scripts.lockLeaseLaunch, args, 20_000, {
+    input: inputLines(lease.token),
+    ...(lease.notice && { variables: { notice_text: lease.notice } }),
+  });
 };

@@ -1,3 +1,4 @@
+import type { Millis } from '../../base/time.ts';
 import { type Command, reads } from '../command.ts';
 import { scripts } from '../scripts.ts';
 import { inputLines, type LockFolders, leasePaths } from './files.ts';
@@ -14,3 +15,15 @@ export const readLockCommand = (folders: LockFolders, token = ''): Command<'read
     input: inputLines(token),
   });
 };
+
+/** Builds the command by which an account without root learns of a change whose last heartbeat is at most `maxAge` old. */
+export const readNoticeCommand = ({ runtimeDir }: LockFolders, maxAge: Millis): Command<'reads'> =>
+  reads(
+    'lock-notice',
+    scripts.lockReadNotice,
+    [leasePaths(runtimeDir).folder, String(maxAge / 1000)],
+    15_000,
+    {
+      privileged: false,
+    },
+  );

@@ -22,7 +22,8 @@
 #            With `-` as PORT only the name is checked.
 #
 # Variables: read-host.ts puts those in capitals, such as CONTAINER_FORMAT, in front of the script. $slowness is the
-#            factor for time limits, if the host is known to be slow. These come from the files in probe/:
+#            factor for time limits, if the host is known to be slow. $sudo_said and $sudo_allows tell of an earlier
+#            refusal of sudo (remote/command.ts). These come from the files in probe/:
 #              $sudo, $timeout  command prefixes, empty if not needed or not available (common.sh)
 #              $nl, $uid        a newline, and the id of this user (common.sh)
 #              $peers           the arguments of `weave launch` that were found so far (common.sh)
@@ -86,17 +87,25 @@ done
 emit_account() {
   host_name=$(hostname || uname -n)
   emit hostname "$host_name"
+  # The console has run the whole probe by sudo.
+  if [ "$sudo_mode" = sudo ] && [ "$uid" = 0 ] && [ "${SUDO_UID:-0}" != 0 ]; then
+    emit user "$SUDO_USER"
+    emit uid "$SUDO_UID"
+    emit sudo yes
+    return
+  fi
   emit user "${LOGNAME:-$(id -un || id -u)}"
   emit uid "$uid"
   if [ "$sudo_mode" != sudo ] || [ "$uid" = 0 ]; then return; fi
-  if error=$(timed sudo $timeout sudo -n true 2>&1); then
+  error=${sudo_said-} allowed=${sudo_allows-}
+  if [ -z "$error" ] && error=$(timed sudo $timeout sudo -n true 2>&1); then
     sudo='sudo -n'
     emit sudo yes
   else
     emit sudo no
     emit sudo-said "$error"
     # sudo asks for a password even if it would refuse the command. Its list is free once any command needs none.
-    is_for_change && allowed=$($timeout sudo -n -l) || return
+    [ -n "$allowed" ] || return
     case $allowed in *[\):,]' ALL'* | */sh | */sh[,"$nl"]*) ;; *) emit sudo-limited yes ;; esac
   fi
 }

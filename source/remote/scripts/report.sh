@@ -15,5 +15,8 @@ prefix=
 # 127 means that the host has no curl.
 [ "$code" = 127 ] || exit "$code"
 
+# The console sets $sudo_said if sudo has refused this account before.
+[ -z "${sudo_said-}" ] || { printf '%s\n' "$sudo_said" >&2; exit 1; }
+
 script=$(cat ./report-in-container.sh)
 exec $8 sh -c "$script" report "$@"

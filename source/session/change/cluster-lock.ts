@@ -6,7 +6,9 @@ import { lockMembers } from '../../cluster/members/change-hosts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
+import { type LockRequest, type LockStatus, readLockStatus } from '../lock/lock-client.ts';
+import { notInConfig } from '../lock/lock-effects.ts';
+import { watchPeerLocks } from '../lock/watch-lock.ts';
 import { findHostConfig, untilFilesRead } from './change-hosts.ts';
 import { buildLockView } from './lock-view.ts';
 import type { ChangeRequest, ChangeServiceParts } from './model.ts';
@@ -61,6 +63,17 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
     return { status, view: toLockView(status) };
   };
 
+  const viewer = watchPeerLocks(clock);
+  /** Returns the lock to show, at less cost to the hosts than `read`. */
+  const watch = async () => {
+    await untilFilesRead(session, clock);
+    const status = await readLockStatus(members(), members(), (id) => {
+      const peer = findHostConfig(session, id);
+      return peer === null ? notInConfig : viewer(parts.read(id), peer);
+    });
+    return toLockView(status);
+  };
+
   /** Takes the lock, or returns why it was refused. */
   const take = async (request: LockRequest, minority: MinorityPolicy) => {
     const taken = await takeLock(lockClient, clock, request, minority, toLockView);
@@ -97,7 +110,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
     };
   };
 
-  return { read, take, buildRequest };
+  return { read, watch, take, buildRequest };
 };
 
 /** A console's access to the cluster's lock. */

@@ -18,6 +18,7 @@ import type { Finding } from '../../findings/index.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LockEvidence } from '../../lock/consent.ts';
+import type { ChangeNotice } from '../../lock/notice.ts';
 import { formatStepPosition, type LockRecord, stepPosition } from '../../lock/record.ts';
 import type { LockStatus } from '../lock/lock-client.ts';
 import type { Session } from '../model.ts';
@@ -36,8 +37,13 @@ export type LockView =
 
 /** Every state of the lock but `free`. */
 type NotFreeLock =
-  /** `record` is null while somebody is just taking the lock. */
-  | { readonly kind: 'held'; readonly record: LockRecord | null; readonly whose: LockOwner }
+  /** `record` is null while somebody is just taking the lock, and for an account that may only read the `notice`. */
+  | {
+      readonly kind: 'held';
+      readonly record: LockRecord | null;
+      readonly whose: LockOwner;
+      readonly notice?: ChangeNotice;
+    }
   /** An unfinished change: its console is gone. */
   | { readonly kind: 'left-behind'; readonly record: LockRecord; readonly whose: LockOwner }
   /** `isNewer`: a later release wrote it, so it can't be unlocked here. */
@@ -77,7 +83,7 @@ export const groupMessagesByText = (
 
 /** Turns the lock's status into what is shown. `me`: this console's `user@host`, and its lock session if it has one. */
 export const buildLockView = (
-  { decision, evidence }: LockStatus,
+  { decision, evidence, notice }: LockStatus,
   me: { readonly who: string; readonly session: string | null },
 ): LockView => {
   const ownerOf = (record: LockRecord | null): LockOwner => {
@@ -104,6 +110,7 @@ export const buildLockView = (
       };
     }
     case 'too-few': {
+      if (notice) return { kind: 'held', record: null, whose: 'other', notice, evidence };
       // `ofMembers` is set if enough hosts can be locked, but too few of them are members of the cluster already.
       const { have, need } = decision.ofMembers ?? decision;
       const missing = groupMessagesByText([...decision.missing]).join('; ');
@@ -152,7 +159,7 @@ export const lockDocument = (view: LockView): StatusDocument['lock'] => {
     state: documentState(view),
     who: record?.who ?? null,
     own: hasKnownOwner(view) ? view.whose !== 'other' : null,
-    procedure: record?.procedure ?? null,
+    procedure: (record ?? (view.kind === 'held' ? view.notice : null))?.procedure ?? null,
     target: record?.target ?? null,
     step: record?.step ? { ...stepPosition(record.step), id: record.step.id } : null,
     why: 'why' in view ? view.why : null,
@@ -193,6 +200,13 @@ export const formatLockOwnerInFull = (lock: OwnedLock): string =>
 export const hasKnownOwner = (view: LockView | null): view is OwnedLock =>
   view !== null && 'whose' in view && view.record !== null;
 
+/** Says what is known of a lock that is held, and whose record was not read. */
+export function describeUnnamedHolder({ notice }: { readonly notice?: ChangeNotice }): string {
+  if (notice === undefined) return 'somebody is starting a change';
+  const { procedure, since } = notice;
+  return `${findProcedure(procedure)?.command ?? procedure} is running, since ${since.slice(11, 16)} UTC`;
+}
+
 /** Describes the state of the lock in one line. */
 export const lockLine = (view: LockView, names: Names & { readonly host: HostNameLookup }): string => {
   const details = (lock: OwnedLock) =>
@@ -201,7 +215,7 @@ export const lockLine = (view: LockView, names: Names & { readonly host: HostNam
     case 'free':
       return 'lock free';
     case 'held':
-      return hasKnownOwner(view) ? `locked ${details(view)}` : 'locked: somebody is starting a change';
+      return hasKnownOwner(view) ? `locked ${details(view)}` : `locked: ${describeUnnamedHolder(view)}`;
     case 'left-behind':
       return `UNFINISHED CHANGE ${details(view)}`;
     case 'broken':

@@ -1,4 +1,5 @@
 import type { HostOutcome } from '../../change/engine/parallel-outcome.ts';
+import type { BatchCommand } from '../../change/engine/run.ts';
 import type { HostCommand } from '../../change/steps/action.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
@@ -33,12 +34,13 @@ export const noneSent = (commands: readonly HostCommand[], why: string): readonl
   commands.map(({ on }) => ({ on, outcome: unsent(why) }));
 
 /** Returns the commands with the check of the lock in front of each, or why one of them may not be sent now. */
-const fenceAll = (commands: readonly HostCommand[], lock: HeldLock) => {
+const fenceAll = (commands: readonly BatchCommand[], lock: HeldLock) => {
+  const { procedure: kind, id: change } = lock.report().record;
   const fenced: HostCommand[] = [];
-  for (const { on, command } of commands) {
+  for (const { on, command, step } of commands) {
     const fence = lock.fenceOf(on);
     if (!fence.ok) return fence;
-    fenced.push({ on, command: fence.wrap(command) });
+    fenced.push({ on, command: { ...fence.wrap(command), purpose: { kind, change, step } } });
   }
   return { ok: true, fenced } as const;
 };
@@ -49,7 +51,7 @@ const fenceAll = (commands: readonly HostCommand[], lock: HeldLock) => {
  * step's command to a host.
  */
 export const sendCommands = async (
-  commands: readonly HostCommand[],
+  commands: readonly BatchCommand[],
   { lock, shellOf, read, isAnnounced, logIntents, onProgress }: SendParts,
 ): Promise<readonly HostOutcome[]> => {
   const firstCheck = fenceAll(commands, lock);

@@ -141,7 +141,7 @@ export const openChangeService = (parts: ChangeServiceParts): ChangeService => {
       void maintenance.ended.then(() => addresses.cancel(params));
       return { ok: true, maintenance };
     },
-    lock: async () => followLock(session, (await clusterLock.read()).view),
+    lock: async () => followLock(session, await clusterLock.watch()),
     begin: (...args) => beginChange(context, ...args),
     resume: (...args) => resumeUnfinishedChange(context, ...args),
     breakLock: (...args) => forceUnlock(context, ...args),

@@ -2,6 +2,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerLock } from '../../lock/answers.ts';
 import { collectEvidence, type LockEvidence, takeoverOffer } from '../../lock/consent.ts';
+import { agreedNotice, type ChangeNotice } from '../../lock/notice.ts';
 import type { LockRecord, LockStep } from '../../lock/record.ts';
 import { LOCK_TIMING, type LockOptions, type LockResult, type LockTiming } from '../../lock/state.ts';
 import {
@@ -22,6 +23,8 @@ export type LockStatus = {
   readonly evidence: readonly LockEvidence[];
   /** What a person can take over; null if there is nothing. */
   readonly takeover: TakeoverConsent | null;
+  /** The running change of which peers tell whose lock this account may not read. */
+  readonly notice?: ChangeNotice;
 };
 
 /** A request for the lock: who wants it for which change, which peers vote, and what a person consented to. */
@@ -119,6 +122,9 @@ export const readLockStatus = async (
       members.includes(shown.peer) ? shown : { ...shown, isOutsider: true },
     ),
     takeover: takeoverOffer(decision, peerLocks),
+    notice: agreedNotice(
+      [...peerLocks.values()].flatMap((lock) => (lock.kind === 'unknown' && lock.notice) || []),
+    ),
   };
 };
 

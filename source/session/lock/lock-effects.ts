@@ -72,8 +72,11 @@ export const runLockEffect = (
     queueMicrotask(() => dispatch({ kind: 'seen', peer, peerLock: notInConfig }));
     return;
   }
+  const purpose = { kind: record.procedure, change: record.id, step: record.step?.id };
   const swap = (command: Command<'changes'>, event: (result: SwapResult) => LockEvent): void =>
-    void peerPorts.change.change(command).then((outcome) => dispatch(event(parseSwapResult(outcome))));
+    void peerPorts.change
+      .change({ ...command, purpose })
+      .then((outcome) => dispatch(event(parseSwapResult(outcome))));
   switch (effect.kind) {
     case 'ask':
       void readPeerLock(peerPorts, leaseToken(record)).then((peerLock) =>
@@ -82,8 +85,12 @@ export const runLockEffect = (
       return;
     case 'open': {
       const { channel, token } = effect;
-      const command = leaseCommand(peerPorts.folders.runtimeDir, { ...options.timing, token });
-      const live = peerPorts.change.open(command, (raw) => {
+      const command = leaseCommand(peerPorts.folders.runtimeDir, {
+        ...options.timing,
+        token,
+        notice: `${record.procedure} ${record.startedAt}`,
+      });
+      const live = peerPorts.change.open({ ...command, purpose }, (raw) => {
         const line = parseLeaseLine(raw);
         if (line !== null) dispatch({ kind: 'line', peer, channel, line });
       });

@@ -9,6 +9,7 @@ import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchVariable } from '../../host/startup/startup.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { readHistoryCommand } from '../../remote/history.ts';
+import { createFileWatch } from './file-watch.ts';
 
 // A host's history feeds the timeline. It has parts that are read separately, each when its key (`partKeys`) changes.
 // The part `changes` is the audit log, in which consoles note when they take and release the cluster's lock.
@@ -21,9 +22,12 @@ export type HistoryReader = (
 ) => Promise<HostHistory>;
 
 /** Creates the reader of histories for hosts that `shellOf` reaches. */
-export const createHistoryReader =
-  (shellOf: (id: HostAddress) => RemoteShell, clock: Clock): HistoryReader =>
-  async (peer, { facts, skew }, parts) => {
+export function createHistoryReader(shellOf: (id: HostAddress) => RemoteShell, clock: Clock): HistoryReader {
+  const areUnchanged = createFileWatch();
+  return async (peer, { facts, skew }, parts) => {
+    // Each line of the audit log comes with a new or a removed record, which changes their folder.
+    const asksOnlyForAudit = parts.join() === 'changes';
+    if (asksOnlyForAudit && (await areUnchanged(shellOf(peer.address), peer, [peer.stateDir]))) return {};
     const container = launchVariable(facts, 'WEAVE_CONTAINER_NAME');
     const command = readHistoryCommand(withDetectedSetup(peer, facts), parts, facts.sudo === true, container);
     const outcome = await shellOf(peer.address).read(command, { maxBytes: MAX_COMMAND_BYTES });
@@ -31,6 +35,7 @@ export const createHistoryReader =
     const history = readHistory(outcome.stdout, parts, { wall: clock.wall(), skew, facts });
     return history ?? { problem: 'its answer was not complete' };
   };
+}
 
 /** How many hosts are read at once. */
 const hostsAtOnce = 3;

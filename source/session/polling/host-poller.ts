@@ -1,6 +1,7 @@
 import { MAX_COMMAND_BYTES } from '../../base/limits.ts';
 import type { Clock, Millis } from '../../base/time.ts';
 import { withDetectedSetup } from '../../cluster/host-layout.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
 import type { PollResult } from '../../host/host-state.ts';
 import type { HostConfig } from '../../host/inventory.ts';
 import { readLinkLog } from '../../host/link-log.ts';
@@ -15,6 +16,7 @@ import { readReport, sortReportRows } from '../../weave/read-report.ts';
 import type { ReportSummary } from '../../weave/report-summary.ts';
 import { readHost, readHostLog } from '../read-host.ts';
 import { askByCurl, askStatusPort, type ReportAnswer } from './ask-report.ts';
+import { createFileWatch } from './file-watch.ts';
 import type { HostPoller } from './polling.ts';
 
 // Weave can answer in three sizes: its full report, a short report with only the fields that the console reads, and a
@@ -58,6 +60,21 @@ const mayCacheCurlFailure = (byPort: Unanswered, byCurl: PollAttempt): boolean =
   return byCurl.kind === 'barred' || areBothRefused;
 };
 
+/** Returns the files by which a host starts weave, and the folders in which another may appear. */
+function startupPaths({ file, setup }: HostFacts): readonly string[] {
+  if (!setup) return [file.name];
+  const { otherFiles, patterns, directives, dropIns, script, root, unit } = setup;
+  const paths = [
+    ...[file, ...otherFiles].map(({ name }) => name),
+    ...patterns.map(({ path }) => path.replace(/\/[^/]*[*?[].*/, '/')),
+    ...(directives ?? []).map(({ path }) => path),
+    ...dropIns,
+    `${root}/etc/systemd/system/${unit}.d`,
+    script,
+  ];
+  return [...new Set(paths.filter(Boolean))];
+}
+
 /** An object into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
 export type RawAnswers = { report: string; facts: string };
 
@@ -81,6 +98,7 @@ export const createHostPoller = (
   /** The host's config, plus the systemd unit and weave script that the last reading found. This saves a search. */
   let detectedConfig = peer;
   const parse = createFactsReader();
+  const areUnchanged = createFileWatch();
 
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
   const parseCached = (body: string) => {
@@ -183,6 +201,7 @@ export const createHostPoller = (
       if (reading.kind === 'facts') detectedConfig = withDetectedSetup(peer, reading.facts);
       return withSlowness(reading);
     },
+    areFilesUnchanged: ({ facts }) => areUnchanged(link.shell, peer, startupPaths(facts)),
     log: (lines) => readHostLog(link.shell, detectedConfig, lines),
     links: async ({ facts, skew }) => {
       const container = launchVariable(facts, 'WEAVE_CONTAINER_NAME');

@@ -1,30 +1,23 @@
 import { createQueue, type Queue } from '../../base/queue.ts';
 import type { Clock, Millis } from '../../base/time.ts';
-import {
-  answerKind,
-  type FactsReading,
-  type HostEvent,
-  type HostReading,
-  type PollResult,
-} from '../../host/host-state.ts';
+import { answerKind, type FactsReading, type HostEvent, type PollResult } from '../../host/host-state.ts';
 import type { IdentityRecord } from '../../host/identity-record.ts';
 import { type HostAddress, type HostConfig, isNewlyResolved } from '../../host/inventory.ts';
 import type { LogLines } from '../model.ts';
 import { createReadingQueue } from './reading-queue.ts';
+import { type HostReader, repeatReadings } from './readings.ts';
 import { repeat } from './repeat.ts';
 
 // A poll fetches weave's report, which is cheap. A reading runs a script that collects the host's facts, which is not.
 // A spare is a host of the config that is no member of the cluster.
 
 /** Fetches weave's report, the facts and the log of one host. No method rejects: a failure is returned as a result. */
-export interface HostPoller {
+export interface HostPoller extends HostReader {
   /**
    * Asks weave for its report. `onlyWatching`: no maintenance depends on the answer, so it is enough to
    * ask for a short summary that confirms the last report.
    */
   poll(onlyWatching?: boolean): Promise<PollResult>;
-  /** Reads the host's files, its unit and its container. */
-  read(): Promise<HostReading>;
   /** Reads the last lines of the unit's log. */
   log(lines: number): Promise<LogLines>;
   /** Reads from weave's log which peer was linked at which address; null if that fails. A snapshot has no such log. */
@@ -39,19 +32,11 @@ type HostPace = Pace & { readonly onlyWatching: boolean };
 const slowInterval: Millis = 30_000;
 /** The polling interval while a person waits for something. Each change is then visible within about a second. */
 const fastInterval: Millis = 700;
-/** A host is read again soon while its unit starts or stops, but only so many times in a row. */
-const transitionInterval: Millis = 2000;
-const maxTransitionReadings = 5;
 /**
  * How many polls start together; the next ones start `pollsGap` later. Otherwise their answers would delay key presses.
  */
 const pollsAtOnce = 10;
 const pollsGap: Millis = 1;
-
-const isInTransition = (reading: HostReading): boolean =>
-  reading.kind === 'facts' &&
-  reading.facts.unit.known &&
-  ['activating', 'deactivating', 'reloading'].includes(reading.facts.unit.value.active);
 
 /** Polls a host at each interval. Reads it less often, and whenever its weave stops or comes back. */
 const watchHost = (
@@ -63,19 +48,11 @@ const watchHost = (
   emit: (event: HostEvent) => void,
 ) => {
   const id = peer.address;
-  let readingsInTransition = 0;
-  // `repeat` runs its first function again and again. The second takes each result, and returns the delay to the next.
-  const readings = repeat(
-    () => poller.read(),
-    (reading) => {
-      emit({ kind: 'read', id, reading });
-      readingsInTransition = isInTransition(reading) ? readingsInTransition + 1 : 0;
-      const { readInterval } = pace();
-      const isSoon = readingsInTransition > 0 && readingsInTransition <= maxTransitionReadings;
-      const delay = isSoon ? Math.min(transitionInterval, readInterval) : readInterval;
-      const jitter = 0.9 + 0.2 * clock.random();
-      return delay * jitter;
-    },
+  let doesWeaveAnswer = false;
+  const readings = repeatReadings(
+    poller,
+    () => ({ readInterval: pace().readInterval, doesWeaveAnswer }),
+    (reading) => emit({ kind: 'read', id, reading }),
     queues.readings,
     clock,
   );
@@ -89,6 +66,7 @@ const watchHost = (
     },
     (result) => {
       emit({ kind: 'polled', id, result });
+      doesWeaveAnswer = result.kind === 'report';
       // A reading needs only SSH, which also works if the poll got through to the host and weave didn't answer.
       const doesSshWork = result.kind !== 'silent' || result.why.layer === 'weave';
       if (doesSshWork && lastAnswerKind !== answerKind(result)) readings.askSoon();

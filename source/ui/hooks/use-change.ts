@@ -265,16 +265,15 @@ export function useChange(sources: ChangeSources, onLockScreen: boolean): Change
   return { state, ...controls };
 }
 
-/** Returns how old the shown lock may get before it is read again, which costs a sudo on every peer. */
+/** Returns how old the shown lock may get before it is read again, which costs a command on every peer. */
 function maxLockAge(view: LockView | null, cluster: { peerCount: number; hasNewEvents: boolean }): Millis {
   // A lock has no owner's record for a moment while it is taken or released.
   const isBeingTakenOrReleased =
-    view?.kind === 'held' && (view.record === null || view.whose === 'this-console');
+    view?.kind === 'held' && ((view.record === null && !view.notice) || view.whose === 'this-console');
   if (isBeingTakenOrReleased) return 1_000;
   if (cluster.hasNewEvents) return 2_000;
-  if (view?.kind === 'unknown') return 30_000;
   const forClusterSize = Math.max(5_000, cluster.peerCount * 1_000);
-  return Math.min(forClusterSize, view?.kind === 'free' ? 30_000 : 10_000);
+  return Math.min(forClusterSize, view?.kind === 'free' || view?.kind === 'unknown' ? 30_000 : 10_000);
 }
 
 /** Whether the lock may be read now although its screen isn't open. */

@@ -91,9 +91,14 @@ export function menuItems(
     case 'faults':
       return repairsFirst(faults?.items() ?? [], context.state.cursor).map(({ id, label }) => ({
         label,
-        run: ({ update, say }) => {
+        run: ({ update, say, session }) => {
           update(goBack);
-          faults?.run(id).then(say, (error: unknown) => say(errorMessage(error)));
+          const onDone = (text: string) => {
+            say(text);
+            // Some faults would take a minute to show.
+            session.pollNow(undefined, { isManual: true });
+          };
+          faults?.run(id).then(onDone, (error: unknown) => say(errorMessage(error)));
         },
       }));
     case 'add':

@@ -9,6 +9,7 @@ import type { Slowness } from '../../../source/host/slowness.ts';
 import { type Command, revealInput } from '../../../source/remote/command.ts';
 import { JOB_NAME } from '../../../source/remote/job.ts';
 import { EXIT_FENCED, FENCE_WORD } from '../../../source/remote/lock/files.ts';
+import { STAMPS_WORD } from '../../../source/remote/stamps.ts';
 import { LockPeer } from '../../support/lock/lock-peer.ts';
 import type { Lie } from '../schedule.ts';
 import { Gate } from './gate.ts';
@@ -190,6 +191,10 @@ export class Host {
           0,
           this.#tell(args.join(), await hostScript(machine, args, lock.running !== null, this.aliases.login)),
         );
+      case 'stamps':
+        return result(0, now < this.#lie.until ? '' : this.#stamps(args.slice(1)));
+      case 'lock-notice':
+        return result(0);
       case 'link-log':
         return result(0, this.#tell(name, linkLog(machine)));
       case 'report':
@@ -204,6 +209,15 @@ export class Host {
       default:
         return senderScripts[name]?.(machine, args, '') ?? result(0, lock.answer(command, now));
     }
+  }
+
+  /** Models `stamps.sh`, with the content of a file for its date. */
+  #stamps(paths: readonly string[]): string {
+    const { files, host } = this.machine;
+    const contentOf = (path: string) =>
+      path.endsWith(hostPaths.stateDir) ? this.lock.record : files.read(path);
+    const lines = paths.map((path) => `stamp 1 1 2026-${sha256(contentOf(path) ?? '')}`);
+    return [`${STAMPS_WORD} ${host.bootId}`, ...lines].join('\n');
   }
 
   async #change(command: Command, watcher?: Watcher, feed?: Promise<string>): Promise<Result> {

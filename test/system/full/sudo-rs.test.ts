@@ -5,16 +5,11 @@ import { Secret } from '../../../source/base/text/secret.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import { parseScriptRelease } from '../../../source/disk/weave-script.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
-import {
-  type Command,
-  commandLine,
-  endOfPassword,
-  revealInput,
-  type SudoMode,
-} from '../../../source/remote/command.ts';
+import { type Command, commandLine, revealInput, type SudoMode } from '../../../source/remote/command.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { reportCommand } from '../../../source/remote/report.ts';
 import { explainShellError } from '../../../source/remote/shell-errors.ts';
+import { sudoInput, sudoLine } from '../../../source/remote/sudo.ts';
 import { placeScript, swapScript } from '../../../source/remote/upgrade.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { needs } from '../../support/runner/requirements.ts';
@@ -57,11 +52,20 @@ const ubuntu = (rule: string) => {
   const send = (command: Command, sudo: SudoMode) =>
     spawnSync(
       'unshare',
-      ['-m', 'sh', '-c', asOps, 'sh', `${folder}/etc`, path, commandLine(command, { sudo })],
+      [
+        '-m',
+        'sh',
+        '-c',
+        asOps,
+        'sh',
+        `${folder}/etc`,
+        path,
+        command.privileged ? sudoLine(command, sudo === 'password') : commandLine(command, { sudo }),
+      ],
       {
         cwd: '/',
         encoding: 'utf8',
-        input: `${sudo === 'password' ? `typed-otter\n${endOfPassword}\n` : ''}${revealInput(command)}`,
+        input: `${sudo === 'password' ? 'typed-otter\n' : ''}${command.privileged ? sudoInput(command, sudo === 'password') : ''}${revealInput(command)}`,
       },
     );
   return { peer, send };

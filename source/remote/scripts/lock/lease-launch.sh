@@ -4,6 +4,7 @@
 # Arguments, input, output and exit codes are those of lock/lease.sh. Without such a shell: `no-bash`, and exit code 69.
 
 script=$(cat ./lock/lease.sh)
+export notice_text
 
 # shellcheck disable=SC3045 # This is the test for -t.
 if (IFS= read -r -t 1 word && [ "$word" = yes ]) 2>/dev/null <<END

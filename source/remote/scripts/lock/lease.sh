@@ -5,6 +5,7 @@
 # held too.
 #
 # Arguments:  runtime folder, seconds to wait for a heartbeat, the lease files of other releases.
+# Variables:  $notice_text, if set, goes into RUNTIME.notice, which every user may read, for as long as the lease lasts.
 # Input:      our token on one line, then a number on a line for each heartbeat.
 # Output:     lines `weave-console-lease WORDS`: `held`, then `beat NUMBER` for each heartbeat, and `over`. Or one of
 #             those below.
@@ -34,6 +35,14 @@ is_safe "$runtime" || refuse "$why"
 case $mode in d???------*) ;; *) chmod -- 700 "$runtime" ;; esac
 umask 077
 (: >>"$lease") 2>/dev/null || refuse cannot
+
+# The notice is beside the private folder. It is left out where another user could put a link in its place.
+notice=/dev/null
+if [ -n "${notice_text-}" ] && [ -O "${runtime%/*}/" ]; then
+  case $(ls -ld -- "${runtime%/*}/") in
+  d????-??-*) if (umask 022; : >>"$runtime.notice") 2>/dev/null; then notice=$runtime.notice; fi ;;
+  esac
+fi
 
 # Create the lease files of other releases. Keep in "$@" those that a console would take, each file only once.
 shift 2
@@ -65,6 +74,7 @@ for file in "$lease" "$@"; do
   esac
 done
 for file in "$lease" "$@"; do printf "%s\n" "$token" >"$file" || refuse cannot; done
+printf "%s\n" "${notice_text-}" >"$notice"
 reply held
 
 # Append each heartbeat to all leases.
@@ -75,6 +85,8 @@ while read_line; do
   # The descriptors from 9 down to $fd + 1 are the open lease files.
   held=9
   while [ $held -gt $fd ]; do printf "%s\n" "$line" >&$held; held=$((held - 1)); done
+  echo >>"$notice"
   reply "beat $line"
 done
+true >"$notice"
 reply over
