@@ -8,6 +8,7 @@ export const partNames = [
   'idle',
   'growth',
   'changes',
+  'footprint',
   'add-growth',
 ] as const;
 export type PartName = (typeof partNames)[number];
@@ -17,7 +18,7 @@ export const usage = `Usage: npm run bench -- [PART...] [--write | --quick] [--e
   PART            ${partNames.join(', ')}; by default all
   --write         put the figures of each part into docs/performance.md
   --quick         few samples of small clusters, to try the bench itself
-  --earlier FILE  dist/cli.js of an earlier build, to compare with in grid and changes
+  --earlier FILE  dist/cli.js of an earlier build, to compare with in grid, changes and footprint
   --rounds N      how often each contestant of a comparison runs; by default 3
   --json FILE     write every single value there
 `;

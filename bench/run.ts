@@ -8,6 +8,7 @@ import { withSection } from './markdown.ts';
 import { type PartName, parseOptions, usage } from './options.ts';
 import { addGrowth } from './parts/add-growth.ts';
 import { changes } from './parts/changes.ts';
+import { footprint } from './parts/footprint.ts';
 import { grid } from './parts/grid.ts';
 import { growth } from './parts/growth.ts';
 import { idle } from './parts/idle.ts';
@@ -26,6 +27,7 @@ const parts: Readonly<Record<PartName, Part>> = {
   idle,
   growth,
   changes,
+  footprint,
   'add-growth': addGrowth,
 };
 const inCheckout = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));

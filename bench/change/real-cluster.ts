@@ -3,6 +3,7 @@ import { Lab } from '../../scripts/lab/lab.ts';
 import { addressOn } from '../../scripts/lab/network.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { CannotMeasure, run } from '../processes.ts';
+import { openTallConsole } from './time-change.ts';
 
 export const WEAVE_VERSION = '2.9.0';
 const labProgram = fileURLToPath(new URL('../../scripts/lab/main.ts', import.meta.url));
@@ -36,3 +37,7 @@ export const startRealCluster = async (size: number, cleanup: Cleanup): Promise<
   const peers = Array.from({ length: size }, (_, index) => addressOn('login', index + 1));
   return { lab, peers, spare: addressOn('login', size + 1), ssh };
 };
+
+/** Opens a console on the cluster, with an account that has sudo without a password. */
+export const openOnLab = ({ lab, peers }: RealCluster, command: readonly string[], cleanup: Cleanup) =>
+  openTallConsole(lab.onWorkstation([...command, '--peers', `ops@${peers[0]}`]), lab.home, cleanup);

@@ -18,6 +18,16 @@ const wordToType = (lines: Lines) => /Type (\S+) to confirm: /.exec(lines.join('
 const offeredKey = (lines: Lines) => /^ ?([ay] \w.*?)( {2}|$)/.exec(keyBar(lines))?.[1];
 const question = (lines: Lines) => wordToType(lines) ?? offeredKey(lines);
 
+/** Opens a console in a terminal that is high enough for every question. */
+export const openTallConsole = (
+  command: readonly string[],
+  home: string,
+  cleanup: Cleanup,
+): ConsoleProcess => {
+  const env = { TERM: 'xterm-256color', LANG: 'C.UTF-8', PATH: process.env.PATH ?? '', HOME: home };
+  return openConsole(command, { env, terminal: [140, 60], cleanup, patience: 180_000 });
+};
+
 /** Reads the question on the screen, and answers it. */
 const answer = async (screen: ConsoleProcess): Promise<void> => {
   await sleep(READING_TIME);
@@ -43,19 +53,14 @@ const nextQuestion = async (screen: ConsoleProcess): Promise<void> => {
 };
 
 /**
- * Takes the change that `command` opens to its end. Returns how long a person waits for it, in ms: from the first answer to
- * `done`, without the time for which questions were on the screen.
+ * Takes the change of a console that was just started to its end. Returns how long a person waits for it, in ms: from
+ * the start to `done`, without the time for which questions were on the screen.
  */
-export const timeChange = async (
-  command: readonly string[],
-  home: string,
-  cleanup: Cleanup,
-): Promise<number> => {
-  const env = { TERM: 'xterm-256color', LANG: 'C.UTF-8', PATH: process.env.PATH ?? '', HOME: home };
-  const screen = openConsole(command, { env, terminal: [140, 60], cleanup, patience: 180_000 });
+export const timeChange = async (screen: ConsoleProcess): Promise<number> => {
+  const began = performance.now();
   try {
     await screen.until('the plan', (lines) => question(lines) !== undefined);
-    let waited = 0;
+    let waited = performance.now() - began;
     while (!hasEnded(screen.lines())) {
       await answer(screen);
       const answeredAt = performance.now();

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { timeChange } from '../change/time-change.ts';
+import { openTallConsole, timeChange } from '../change/time-change.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { programs } from '../console.ts';
 import { figure, seconds, table } from '../markdown.ts';
@@ -25,7 +25,9 @@ const timeAdd = async (size: number, home: string, cleanup: Cleanup): Promise<nu
     const firstLine = await createInterface(demo.stdout)[Symbol.asyncIterator]().next();
     if (firstLine.done) throw new CannotMeasure('the demo did not start');
     const { config, spares }: Demo = JSON.parse(firstLine.value);
-    return await timeChange([node, cli, 'add', spares[0].address, '--config', config], home, cleanup);
+    return await timeChange(
+      openTallConsole([node, cli, 'add', spares[0].address, '--config', config], home, cleanup),
+    );
   } finally {
     await end(demo);
   }

@@ -1,25 +1,23 @@
-import { addressOn } from '../../scripts/lab/network.ts';
 import { environmentFile, unitFile } from '../../scripts/lab/weave.ts';
 import { addByGuide, removeByGuide } from '../change/guide.ts';
-import { type RealCluster, startRealCluster, WEAVE_VERSION } from '../change/real-cluster.ts';
+import { withBystanderUsage } from '../change/host-usage.ts';
+import { openOnLab, type RealCluster, startRealCluster, WEAVE_VERSION } from '../change/real-cluster.ts';
 import { timeChange } from '../change/time-change.ts';
 import type { Cleanup } from '../cleanup.ts';
-import { seconds, table } from '../markdown.ts';
+import { figure, seconds, table } from '../markdown.ts';
 import { CannotMeasure } from '../processes.ts';
 import { inTurns, median } from '../stats.ts';
 import type { Build, Part } from './part.ts';
 
+const CHANGES = ['add', 'remove'] as const;
+
 /** A way to add or remove the spare host. It returns how long that took, in ms. */
-type Method = (change: 'add' | 'remove') => Promise<number>;
+type Method = (change: (typeof CHANGES)[number]) => Promise<number>;
 
 const byConsole =
-  ({ lab, spare }: RealCluster, { program }: Build, cleanup: Cleanup): Method =>
+  (cluster: RealCluster, { program }: Build, cleanup: Cleanup): Method =>
   (change) =>
-    timeChange(
-      lab.onWorkstation([...program, change, spare, '--peers', addressOn('login', 1)]),
-      lab.home,
-      cleanup,
-    );
+    timeChange(openOnLab(cluster, [...program, change, cluster.spare], cleanup));
 
 const byGuide =
   (cluster: RealCluster): Method =>
@@ -45,11 +43,11 @@ const requireResult = async ({ peers, spare, ssh }: RealCluster, isPeer: boolean
 /** Adds the spare host, removes it, and leaves it as it was for the next contestant. */
 const addAndRemove = async (cluster: RealCluster, method: Method) => {
   const { spare, ssh } = cluster;
-  const add = await method('add');
+  const add = await withBystanderUsage(cluster, () => method('add'));
   // With its first address the new peer gets a range, which it must hand over when it leaves.
   await ssh(spare, 'weave expose && weave hide');
   await requireResult(cluster, true);
-  const remove = await method('remove');
+  const remove = await withBystanderUsage(cluster, () => method('remove'));
   await requireResult(cluster, false);
   await ssh(
     spare,
@@ -72,9 +70,15 @@ export const changes: Part = async ({ isQuick, rounds, builds, cleanup }) => {
   ]).finally(() => cluster.lab.destroy());
   const rows = Object.entries(values).map(([name, times]) => [
     name,
-    seconds(median(times.map(({ add }) => add))),
-    seconds(median(times.map(({ remove }) => remove))),
+    ...CHANGES.map((change) => seconds(median(times.map((time) => time[change].result)))),
+    ...CHANGES.map(
+      (change) => `${figure(median(times.map((time) => time[change].usage.logBytes)) / 1000)} kB`,
+    ),
   ]);
-  const head = [`${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`, 'add', 'remove'];
+  const head = [
+    `${size} peers with weave ${WEAVE_VERSION}, median of ${rounds}`,
+    ...CHANGES,
+    ...CHANGES.map((change) => `a bystander's log in ${change}`),
+  ];
   return { values, text: table([head, ...rows]) };
 };

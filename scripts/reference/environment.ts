@@ -46,8 +46,16 @@ export const peerFiles: readonly Definition[] = [
     `${hostDefaults.stateDir}/added`,
     'The added names and exposed addresses that weave has yet to get back after a stop.',
   ],
+  [
+    `${hostDefaults.stateDir}/job`,
+    'The times, exit codes and last output of the last restart that the host ran by itself.',
+  ],
   [`${hostDefaults.stateDir}/reclaimed`, 'The marks of peers that were removed as dead.'],
   [`${hostDefaults.runtimeDir}/lock`, 'The file that a console keeps locked while it makes a change.'],
+  [
+    `${hostDefaults.runtimeDir}.notice`,
+    'The kind and the start of the running change. Every user of the host can read it.',
+  ],
   [
     'FILE.weave-console-ID',
     'The backup of a file that a change replaced. Its name begins with `.old.` if systemd would read it otherwise. It may contain the weave password.',

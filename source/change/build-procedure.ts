@@ -88,6 +88,7 @@ const trafficScope = (
     before: areAllHostsNew ? [] : comparable.filter((host) => !resetHosts?.includes(host)),
     after: changesMembers ? [...unchanged, ...joining] : members,
     joining,
+    changesMembers,
     resets,
   };
 };
@@ -183,9 +184,9 @@ export const buildProcedure = (
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {
-    const { at: stepIndex = 0, saved = initialState, view } = position;
+    const { at: stepIndex = 0, saved = initialState } = position;
     const config = requireHost(hosts, host);
-    const options = probeOptionsFor(steps(saved), host, stepIndex, view);
+    const options = probeOptionsFor(steps(saved), host, stepIndex, position);
     return readHostCommand(
       config,
       runId,

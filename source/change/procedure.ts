@@ -104,6 +104,8 @@ export type Procedure = Checklist &
 
 /** The step for which a host is read, by default the pre-check. The view supplies the names and ports of peers. */
 export type ReadPosition = {
+  /** Whether the step's action is over, and only its result is awaited. */
+  readonly isVerifying?: boolean;
   readonly at?: number;
   readonly saved?: SavedState;
   readonly view?: ClusterView;

@@ -59,6 +59,8 @@ export type ProbeOptions = {
   readonly ssh?: boolean;
   /** The record of the host's last job. */
   readonly job?: boolean;
+  /** Reads less: of Docker only the state of weave's container, and no firewall. */
+  readonly files?: boolean;
   /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
   readonly backups?: boolean;
 };
@@ -131,6 +133,7 @@ const EXTRAS = [
   'launch',
   'ssh',
   'job',
+  'files',
 ] as const;
 
 /**

@@ -9,10 +9,17 @@ export const STAMPS_WORD = 'weave-console-stamps';
 export const readStampsCommand = ({ bootIdFile }: HostConfig, paths: readonly string[]): Command<'reads'> =>
   reads('stamps', scripts.stamps, [bootIdFile, ...paths], 10_000, { privileged: false });
 
-/** Returns a text that changes whenever one of `count` files does. Null unless each was seen, or is known to be missing. */
-export function parseStamps(outcome: Outcome, count: number): string | null {
+/** `key` changes whenever a file does. `changedAt` is the last change of any, by the host's clock in ms since 1970. */
+export type Stamps = { readonly key: string; readonly bootId: string; readonly changedAt: number };
+
+/** Parses the answer about `count` files. Returns null unless each was seen, or is known to be missing. */
+export function parseStamps(outcome: Outcome, count: number): Stamps | null {
   if (outcome.kind !== 'exited') return null;
-  const [boot, ...lines] = outcome.stdout.split(`${STAMPS_WORD} `)[1]?.trimEnd().split('\n') ?? [];
-  const isKnown = (line: string) => /^stamp \d+ \d+ \d{4}-|: No such file or directory/.test(line);
-  return lines.length === count && lines.every(isKnown) ? [boot, ...lines].join('\n') : null;
+  const key = outcome.stdout.split(`${STAMPS_WORD} `)[1]?.trimEnd() ?? '';
+  const [bootId = '', ...lines] = key.split('\n');
+  const seconds = lines.map((line) =>
+    line.includes(': No such file or directory') ? 0 : Number(/^stamp (\d+) \d+ \d+ \S/.exec(line)?.[1]),
+  );
+  const changedAt = Math.max(0, ...seconds) * 1000;
+  return lines.length === count && !Number.isNaN(changedAt) ? { key, bootId, changedAt } : null;
 }

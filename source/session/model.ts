@@ -33,7 +33,7 @@ export type Model = {
   /** The log lines that were requested with `Session.readLog`. */
   readonly logs: ReadonlyMap<HostAddress, LogLines>;
   /** Whether a traffic test runs now. The view has the last result. */
-  readonly traffic: { readonly isRunning: boolean };
+  readonly traffic: { readonly isRunning: false } | { readonly isRunning: true; readonly since: Millis };
   /** The monotonic time, updated at least once a second. The age of anything is `now - at`. */
   readonly now: Millis;
 };

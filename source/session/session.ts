@@ -187,7 +187,7 @@ export const openSession = (parts: SessionParts): Session => {
       await untilReadAfter(store, ids, since, clock);
     },
     trackTrafficTest: (testing) => {
-      store.publish({ traffic: { isRunning: true } });
+      store.publish({ traffic: { isRunning: true, since: clock.now() } });
       void testing.then((test) => {
         traffic = test;
         store.update({ traffic: { isRunning: false } });

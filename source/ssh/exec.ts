@@ -48,6 +48,16 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
     return isCsh;
   };
 
+  const sendToLoginShell = async (command: Command, line: string, options: ExecOptions): Promise<Outcome> => {
+    if (isCsh) return runner.run(command, escapeForCsh(line), options);
+    const outcome = await runner.run(command, line, options);
+    // csh exits with 1 on a line that it can't parse, and runs none of it. Even so, only a read is sent again.
+    // Reads are the commands that may be killed at their time limit.
+    const isRead = options.onTimeout === 'kill';
+    const mayBeCsh = isRead && outcome.kind === 'exited' && outcome.code === 1;
+    return mayBeCsh && (await detectCsh()) ? sendToLoginShell(command, line, options) : outcome;
+  };
+
   /** sudo's line needs no other quoting for csh. `input` has the command. */
   const sendBySudo = async (
     command: Command,
@@ -81,14 +91,7 @@ const createSender = (runner: LineRunner, where: string, limits: TimeLimits) => 
       return { outcome: { kind: 'unsent', why: createProblem('protocol', text) } };
     }
     if (bySudo) return sendBySudo(command, line, options, password);
-    if (isCsh) return { outcome: await runner.run(command, escapeForCsh(line), options) };
-
-    const outcome = await runner.run(command, line, options);
-    // csh exits with 1 on a line that it can't parse, and runs none of it. Even so, only a read is sent again.
-    // Reads are the commands that may be killed at their time limit.
-    const isRead = options.onTimeout === 'kill';
-    const mayBeCsh = isRead && outcome.kind === 'exited' && outcome.code === 1;
-    return mayBeCsh && (await detectCsh()) ? send(given, options, false) : { outcome };
+    return { outcome: await sendToLoginShell(command, line, options) };
   };
 
   return send;

@@ -6,7 +6,12 @@ import { describeTraffic } from '../cluster/traffic/describe.ts';
 import { describeLastTest, testAge } from '../cluster/traffic/describe-last-test.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { describeHealth } from '../findings/index.ts';
-import { formatLockOwner, hasKnownOwner, type LockView } from '../session/change/lock-view.ts';
+import {
+  describeUnnamedHolder,
+  formatLockOwner,
+  hasKnownOwner,
+  type LockView,
+} from '../session/change/lock-view.ts';
 import { atLevel, drawParts, type Part, partsFit, shortenToFit } from './header-layout.ts';
 import { isChangeOpen, isReleasingOwnLock, type ScreenContext } from './screen-context.ts';
 import { severityGlyph } from './text/glyphs.ts';
@@ -51,6 +56,8 @@ function otherLockPart(view: LockView | null): Part {
   const by = who === '' ? '' : ` by ${truncateName(who)}`;
   switch (view?.kind) {
     case 'held':
+      if (view.notice)
+        return { tone: 'badge-yellow', texts: [`LOCKED: ${describeUnnamedHolder(view)}`, 'LOCKED'] };
       // A lock without an owner's record is being taken or released. One that this console holds is being released,
       // since no change is open here.
       if (view.record === null || view.whose === 'this-console')

@@ -90,7 +90,7 @@ type CheckResult = {
 };
 
 /** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
-export type ExtraFact = Exclude<keyof ProbeOptions, 'ask' | 'ports' | 'portOf' | 'writes'>;
+export type ExtraFact = Exclude<keyof ProbeOptions, 'ask' | 'ports' | 'portOf' | 'writes' | 'files'>;
 
 /** One host that a check reads, and what it needs from there besides the usual facts. */
 export type HostRead = {

@@ -65,8 +65,10 @@ const describeInvocation = (run: Run, step: Step) =>
     // The lock's token and prefix are sent on standard input, so empty ones give the same command line.
     const fenced = fence({ ...command, script: 'SCRIPT' }, host, { token: '', prefix: '' });
     const sent = commandLine({ ...fenced, script: 'LOCK_CHECK' }, { sudo: sudoModeFor(host) });
-    return [{ on, command, sent, lockCheck: fenced.script }];
+    return [{ on, command, sent, bySudo: sudoModeFor(host) !== false, lockCheck: fenced.script }];
   });
+
+const SUDO_NOTE = 'sudo gets this command on standard input, so its log names only the change and the step.';
 
 /** Builds the sections with the command lines and scripts of `steps`. Identical ones are shown once. */
 const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] => {
@@ -74,7 +76,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
   const sections: Section[] = [];
   for (const sameScript of groupsBy(calls, ({ command }) => command.script)) {
     for (const sameLine of groupsBy(sameScript, ({ sent }) => sent)) {
-      const [{ command, sent }] = sameLine;
+      const [{ command, sent, bySudo }] = sameLine;
       const input = describeInput(command).map((text) => indentedLine(text));
       sections.push({
         title: `COMMAND LINE ON ${formatStepHosts(run, sameLine)}`,
@@ -83,6 +85,7 @@ const scriptSections = (run: Run, steps: readonly Step[]): readonly Section[] =>
           indentedLine('Arguments of SCRIPT:'),
           ...argumentLines(command),
           ...input,
+          ...(bySudo ? [indentedLine(SUDO_NOTE)] : []),
         ],
       });
     }

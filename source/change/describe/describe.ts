@@ -1,4 +1,4 @@
-import { endSentence, lowerFirst } from '../../base/text/formatting.ts';
+import { endSentence, formatDuration, lowerFirst } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
@@ -22,6 +22,9 @@ import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
 // of its current step.
+
+/** A shorter check gets no clock, which would only flicker. */
+const CLOCK_AFTER: Millis = 2_000;
 
 /** Says what is being checked before a step. */
 function checkingText(run: Run, step: Step) {
@@ -63,7 +66,9 @@ const currentStepPanel = (
     // keep showing their progress. No command runs then, so the elapsed time is null.
     if (isGroupConfirmed && stage && run.at > stage.first && hostCount(stage.steps) > 1)
       return runningPanel(run, step, stage, null);
-    return panel('busy', 'checking', [checkingText(run, step)], [leave]);
+    const waited = 'since' in phase ? now - phase.since : 0;
+    const clock = waited < CLOCK_AFTER ? '' : formatDuration(waited);
+    return panel('busy', 'checking', [line(checkingText(run, step), { right: clock })], [leave]);
   };
   switch (phase.phase) {
     case 'ready':

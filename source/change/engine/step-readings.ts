@@ -44,10 +44,11 @@ export const areHostsReadSince = (
   step: Step,
   { readings, traffic }: CheckContext,
   since: Millis,
+  hosts = hostsToRead(step),
 ): boolean => {
   const isTrafficTested = traffic?.step === step.id && traffic.at >= since;
   if (trafficOf(step) !== undefined && !isTrafficTested) return false;
-  return hostsToRead(step).every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
+  return hosts.every((host) => (readings.get(host)?.at ?? Number.NEGATIVE_INFINITY) >= since);
 };
 
 /**
@@ -72,9 +73,10 @@ export const renewReadingsEffects = (
   { readings, traffic, now }: CheckContext,
   since: Millis,
   maxAge: Millis,
+  needed = hostsToRead(step),
 ): readonly RunEffect[] => {
   const isStale = (takenAt = since) => now - Math.max(takenAt, since) >= maxAge;
-  const hosts = hostsToRead(step).filter((host) => isStale(readings.get(host)?.at));
+  const hosts = needed.filter((host) => isStale(readings.get(host)?.at));
   const testEndedAt = traffic ? traffic.at + traffic.test.tookMs : since;
   const needsTest = trafficOf(step) !== undefined && isStale(testEndedAt);
   if (hosts.length === 0 && !needsTest) return [];

@@ -9,6 +9,7 @@ import { fenceRefusal } from '../../remote/lock/fence.ts';
 import { EXIT_FENCED } from '../../remote/lock/files.ts';
 import { allPass, type CheckContext } from '../checks/check.ts';
 import { withoutOutagesOfStep } from '../outages/run-outages.ts';
+import { hostsToVerify } from '../steps/reads.ts';
 import {
   commandOf,
   receivingHosts,
@@ -160,7 +161,7 @@ const applyOutcome = (
       checks: [],
       heldSince: null,
     }),
-    readHostsEffect(step),
+    { kind: 'inspect', hosts: hostsToVerify(step) },
   );
 };
 
@@ -190,14 +191,15 @@ const verifyTimeout = ({ wait: { timeout } }: Step, outcome: Outcome | null): Mi
 
 /**
  * Returns the effect that begins the next traffic test ahead of its step, to save time. There is none unless `step`
- * starts weave on the one host to be tested, and the testing step may reuse an earlier result.
+ * starts weave on the one host to be tested, or resets one that leaves, and the testing step may reuse an earlier result.
  */
 const earlyTestEffects = (run: Run, step: Step): readonly RunEffect[] => {
   const nextTestStep = allSteps(run).slice(run.at).find(trafficOf);
   const test = nextTestStep && trafficOf(nextTestStep);
-  const startsWeave = commandOf(step)?.weave === 'starts';
-  const isReusableTestOfHost = test?.mayReuse && test.only === step.on;
-  if (!startsWeave || !isReusableTestOfHost) return [];
+  const effect = commandOf(step)?.weave;
+  const hasJoined = effect === 'starts' && test?.only === step.on;
+  const hasLeft = effect === 'resets' && test?.only === undefined && !test?.hosts.includes(step.on ?? '');
+  if (!test?.mayReuse || !(hasJoined || hasLeft)) return [];
   // Read no hosts, only test. With `renews`, a test that is already in progress is not repeated.
   return [{ kind: 'inspect', hosts: [], testsFor: nextTestStep, renews: true }];
 };
@@ -246,11 +248,17 @@ export const verifyStep = (
   timeSinceLastContext: Millis,
 ): RunUpdate => {
   const { now } = context;
-  const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying);
+  const readEffects = renewReadingsEffects(
+    step,
+    context,
+    phase.since,
+    readIntervals.verifying,
+    hostsToVerify(step),
+  );
   const timeout = verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
   const hasTimedOut = now - phase.since > timeout;
   const needsNoReadings = step.action.kind === 'human' && step.postconditions.length === 0;
-  const isRead = needsNoReadings || areHostsReadSince(step, context, phase.since);
+  const isRead = needsNoReadings || areHostsReadSince(step, context, phase.since, hostsToVerify(step));
   if (!isRead && !hasTimedOut) return [run, readEffects];
 
   const checks = runPostconditions(step, context);

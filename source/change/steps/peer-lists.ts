@@ -101,6 +101,7 @@ const updatePeerListStep = (
     group: { id: 'lists', title: (hosts) => `Update PEERS on ${hosts} peers` },
     optional: manualEditReason,
     ifLeftOut: awayReason,
+    readsOnlyFiles: true,
     preconditions: [peerListEditable(on, isAlone)],
     action: {
       ...action,

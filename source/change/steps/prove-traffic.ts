@@ -37,6 +37,8 @@ export type TrafficScope = {
   readonly after: readonly HostAddress[];
   /** The hosts that the change adds to a running cluster. */
   readonly joining: readonly HostAddress[];
+  /** Whether it adds or removes hosts, and so leaves weave on the others running. */
+  readonly changesMembers: boolean;
   /** Whether the change deletes weave's data on a host. */
   readonly resets: boolean;
 };
@@ -74,9 +76,11 @@ const baselineStep = ({ before }: TrafficScope): Step =>
     saveState: (context) => ({ ...captureBaseline(context), ...captureFallbacks(context) }),
   });
 
-/** Whether a step leaves the path of traffic alone: it only checks, or is a batch edit, which restarts nothing. */
+/** Whether a step leaves the path of traffic alone: it only checks, or is an edit that restarts nothing. */
 export const leavesTrafficAlone = (step: Step): boolean =>
-  step.action.kind === 'check-only' || commandOf(step)?.batch !== undefined;
+  step.action.kind === 'check-only' ||
+  commandOf(step)?.batch !== undefined ||
+  commandOf(step)?.file !== undefined;
 
 /** Returns the step that tests a peer after weave has started there. */
 const afterStartStep = (
@@ -159,9 +163,9 @@ function captureRemainingProblems(
 
 /** Makes the final check test all traffic, and save what is still wrong then. */
 const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Step => {
-  const { after, joining } = scope;
+  const { after, changesMembers } = scope;
   const hostsAwaitingContainers = after.filter((id) => expectsContainers(saved, id));
-  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: joining.length > 0 } } as const;
+  const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: changesMembers } } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
   const extended = { ...withContainerReads(final, hostsAwaitingContainers), action, preconditions };
   return alsoSaving(extended, (context) => captureRemainingProblems(context, scope, hostsAwaitingContainers));

@@ -3,7 +3,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ProbeOptions } from '../../remote/read-host.ts';
 import type { Check, HostRead } from '../checks/check.ts';
-import { commandOf, type Step } from './step.ts';
+import { commandOf, type Step, stepHosts } from './step.ts';
 
 // Works out what to fetch from the hosts before a step's checks run. Steps and checks declare their needs as
 // `HostRead`s. Each names a host, whose usual facts are then fetched by the probe script, and may add:
@@ -32,6 +32,12 @@ export const hostsToRead = memoize((step: Step): readonly HostAddress[] => [
       .map(({ host }) => host),
   ),
 ]);
+
+/** Returns those of them that must be read after the step's action. What only allowed the action has been seen. */
+export const hostsToVerify = memoize((step: Step): readonly HostAddress[] => {
+  const needed = [...(step.reads ?? []), ...checkReads(step.postconditions)].map(({ host }) => host);
+  return hostsToRead(step).filter((host) => needed.includes(host) || stepHosts(step).includes(host));
+});
 
 /** Whether the step needs more than the usual facts of any host. */
 export const readsExtraFacts = (step: Step): boolean => stepReads(step).some(isExtraRead);
@@ -65,14 +71,20 @@ export const probeOptionsFor = (
   steps: readonly Step[],
   host: HostAddress,
   at: number,
-  view?: ClusterView,
+  { view, isVerifying }: { readonly view?: ClusterView; readonly isVerifying?: boolean },
 ): ProbeOptions => {
   const isPreCheck = at === 0;
   const reads = (extraReadsByHost(steps).get(host) ?? []).filter(
     ({ index, isUsedEarly }) => isPreCheck || index === at || (index > at && isUsedEarly),
   );
+  const isOnlyEdited =
+    steps[at]?.readsOnlyFiles && steps.some(({ on, readsOnlyFiles }) => readsOnlyFiles && on === host);
+  if (isOnlyEdited && reads.length === 0) return { files: true };
   const portByEntry = new Map(reads.flatMap(({ entries }) => [...(entries?.(view) ?? [])]));
-  const factNames = reads.flatMap(({ extraFacts = [] }) => extraFacts);
+  // A trial starts containers, and only tells whether an action may begin.
+  const factNames = reads.flatMap(({ extraFacts = [], isUsedEarly }) =>
+    extraFacts.filter((name) => name !== 'trial' || isUsedEarly || !isVerifying),
+  );
   const writes = [...new Set(reads.flatMap((read) => read.writes ?? []))];
   return {
     ...(writes.length > 0 && { writes }),

@@ -28,6 +28,22 @@ export const printWaitNotice = (text: string): void => {
   if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
 };
 
+/** Shows in a terminal what is being done and for how long, once `work` has taken two seconds. */
+export const withWaitClock = <T>(text: string, work: Promise<T>): Promise<T> => {
+  if (!process.stderr.isTTY) return work;
+  let shown = '';
+  const tick = (seconds: number): void => {
+    shown = `${text}: ${seconds} s`;
+    process.stderr.write(`${shown}\r`);
+    cancel = systemClock.after(1_000, () => tick(seconds + 1));
+  };
+  let cancel = systemClock.after(2_000, () => tick(2));
+  return work.finally(() => {
+    cancel();
+    if (shown !== '') process.stderr.write(`${' '.repeat(shown.length)}\r`);
+  });
+};
+
 /**
  * Creates the SSH connections to the hosts of an inventory. Each logs in when it is first used, and the caller must end
  * them with `parts.close`. `questions` asks a person for passwords and host keys; without it nobody is asked, except by

@@ -10,7 +10,7 @@ import { findOldNames } from '../../cluster/identity/old-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostConfig, Inventory } from '../../host/inventory.ts';
 import type { Model } from '../../session/model.ts';
-import { type Connections, withPoll } from '../cluster/connect.ts';
+import { type Connections, withPoll, withWaitClock } from '../cluster/connect.ts';
 
 // Turns the words by which a command line names hosts into their addresses. The `resolve` functions look a word up in
 // a given view of the cluster. The `find` functions first get a view from `withPoll`, and pass it the words so that it
@@ -156,7 +156,7 @@ export const findHostsForConsole = async (
     if (why !== null && !(await isLocked(view, read))) throw new UsageProblem(why);
     return { ...hosts, args: withImpliedArguments(kind, words, args, view) };
   };
-  return withPoll(inventory, resolveAll, ...words);
+  return withWaitClock('Reading the hosts', withPoll(inventory, resolveAll, ...words));
 };
 
 /** Resolves a target that `findTargetForConsole` has left open, from the model of the console. Throws UsageProblem. */

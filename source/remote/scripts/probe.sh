@@ -14,6 +14,7 @@
 #              launch    the arguments of the running weave, with their secrets, and the ports in use
 #              ssh       the addresses at both ends of this SSH connection
 #              job       the record of the last restart that the host ran by itself
+#              files     less, for an edit of a file: no firewall, containers, leftovers, disks or version of Docker
 #              upgrade, packages  see probe-upgrade.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
 #            for a path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
@@ -188,8 +189,7 @@ main() {
   emit_env_files
   use_unit_settings
   emit_container
-  if is_for_change || ! is_running; then emit_leftovers; fi
-  emit_firewall &
+  if ! wants files; then emit_firewall & fi
   emit_routes
   emit_script_version
   resolve_peers "$peers"
@@ -200,8 +200,11 @@ main() {
   # If the unit or the container has failed, look for the cause.
   if shows_failure "$unit_state" || shows_failure "$state"; then emit_failure_log; fi
   if wants launch || wants starts || has_unit_failed; then emit_ports_in_use; fi
-  emit_shortages
-  emit_bridge
+  if ! wants files; then
+    emit_shortages
+    emit_bridge
+    if is_for_change || ! is_running; then emit_leftovers; fi
+  fi
   emit_tombstones
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do
     if has $tool; then emit tool $tool; fi

@@ -6,7 +6,7 @@ import { lockMembers } from '../../cluster/members/change-hosts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';
-import { type LockRequest, type LockStatus, readLockStatus } from '../lock/lock-client.ts';
+import type { LockRequest, LockStatus } from '../lock/lock-client.ts';
 import { notInConfig } from '../lock/lock-effects.ts';
 import { watchPeerLocks } from '../lock/watch-lock.ts';
 import { findHostConfig, untilFilesRead } from './change-hosts.ts';
@@ -67,7 +67,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
   /** Returns the lock to show, at less cost to the hosts than `read`. */
   const watch = async () => {
     await untilFilesRead(session, clock);
-    const status = await readLockStatus(members(), members(), (id) => {
+    const status = await lockClient.status(members(), members(), (id) => {
       const peer = findHostConfig(session, id);
       return peer === null ? notInConfig : viewer(parts.read(id), peer);
     });

@@ -74,8 +74,13 @@ export const startInspector = (
   };
 
   const readForCurrentStep = (host: HostAddress): Promise<HostReading> => {
-    const { at, saved } = currentRun();
-    return readHost(host, { at, saved, view: session.snapshot().view });
+    const { at, saved, phases } = currentRun();
+    return readHost(host, {
+      at,
+      saved,
+      view: session.snapshot().view,
+      isVerifying: phases[at]?.phase === 'verifying',
+    });
   };
 
   /** Resolves with true once these hosts were polled and read at `since` or later, and with false on timeout. */

@@ -50,10 +50,16 @@ type Acquired =
   | { readonly ok: true; readonly lock: HeldLock }
   | { readonly ok: false; readonly result: LockResult };
 
+type PeerLockReader = (peer: HostAddress) => Promise<PeerLock> | PeerLock;
+
 /** Reads and takes the lock of a cluster. */
 export interface LockClient {
-  /** Reads the lock on these peers. Changes nothing. */
-  status(peers: readonly HostAddress[], members?: readonly HostAddress[]): Promise<LockStatus>;
+  /** Reads the lock on these peers. Changes nothing. `read` replaces the fresh reading of a peer. */
+  status(
+    peers: readonly HostAddress[],
+    members?: readonly HostAddress[],
+    read?: PeerLockReader,
+  ): Promise<LockStatus>;
   /** Tries once to take the lock. The caller decides about a retry. */
   acquire(request: LockRequest): Promise<Acquired>;
 }
@@ -105,7 +111,7 @@ const buildLockOptions = (
 export const readLockStatus = async (
   peers: readonly HostAddress[],
   members: readonly HostAddress[],
-  read: (peer: HostAddress) => Promise<PeerLock> | PeerLock,
+  read: PeerLockReader,
 ): Promise<LockStatus> => {
   const asked = mergeVoters(peers);
   const peerLocks = new Map(await Promise.all(asked.map(async (peer) => [peer, await read(peer)] as const)));
@@ -138,11 +144,13 @@ export const createLockClient = (
   newName: () => string,
   timing: LockTiming = LOCK_TIMING,
 ): LockClient => ({
-  status: (peers, members = peers) =>
-    readLockStatus(peers, members, (peer) => {
+  status: (peers, members, read) => {
+    const readAfresh: PeerLockReader = (peer) => {
       const peerPorts = ports.get(peer);
       return peerPorts ? readPeerLock(peerPorts) : notInConfig;
-    }),
+    };
+    return readLockStatus(peers, members ?? peers, read ?? readAfresh);
+  },
   acquire: async (request) => {
     const lock = startLock(buildLockOptions(request, newName, timing), ports, clock);
     const result = await lock.taken;

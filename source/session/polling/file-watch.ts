@@ -1,6 +1,6 @@
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import type { RemoteShell } from '../../ports.ts';
-import { parseStamps, readStampsCommand } from '../../remote/stamps.ts';
+import { parseStamps, readStampsCommand, type Stamps } from '../../remote/stamps.ts';
 
 /**
  * Returns a function that tells whether files of a host are as they were at its last call for that host. That costs one
@@ -8,11 +8,18 @@ import { parseStamps, readStampsCommand } from '../../remote/stamps.ts';
  * then causes one reading too many, and never one too few.
  */
 export function createFileWatch() {
-  const lastStamps = new Map<HostAddress, string | null>();
-  return async (shell: RemoteShell, peer: HostConfig, paths: readonly string[]): Promise<boolean> => {
+  const lastKeys = new Map<HostAddress, string | undefined>();
+  /** `areOld` judges at the first call, when there is nothing to compare with. */
+  return async (
+    shell: RemoteShell,
+    peer: HostConfig,
+    paths: readonly string[],
+    areOld = (_: Stamps) => false,
+  ) => {
     const stamps = parseStamps(await shell.read(readStampsCommand(peer, paths)), paths.length);
-    const areUnchanged = stamps !== null && stamps === lastStamps.get(peer.address);
-    lastStamps.set(peer.address, stamps);
-    return areUnchanged;
+    const isFirst = !lastKeys.has(peer.address);
+    const lastKey = lastKeys.get(peer.address);
+    lastKeys.set(peer.address, stamps?.key);
+    return stamps !== null && (isFirst ? areOld(stamps) : stamps.key === lastKey);
   };
 }

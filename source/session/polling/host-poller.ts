@@ -25,6 +25,8 @@ import type { HostPoller } from './polling.ts';
 const timeout = USUAL_TIMEOUT;
 /** How long a failure of curl is cached, since running it again would be costly and say the same. */
 const curlFailureLifetime: Millis = 30_000;
+/** The dates of files, and on some hosts the clock, are read in whole seconds. */
+const clockMargin: Millis = 2_000;
 /** With fewer peers, a summary saves too little. */
 const peersForSummary = 8;
 /** The longest time for which summaries may stand in for a report. Weave resets its counters at a restart. */
@@ -60,7 +62,7 @@ const mayCacheCurlFailure = (byPort: Unanswered, byCurl: PollAttempt): boolean =
   return byCurl.kind === 'barred' || areBothRefused;
 };
 
-/** Returns the files by which a host starts weave, and the folders in which another may appear. */
+/** Returns the files by which a host starts weave, and the folders in which one may appear or vanish. */
 function startupPaths({ file, setup }: HostFacts): readonly string[] {
   if (!setup) return [file.name];
   const { otherFiles, patterns, directives, dropIns, script, root, unit } = setup;
@@ -72,7 +74,8 @@ function startupPaths({ file, setup }: HostFacts): readonly string[] {
     `${root}/etc/systemd/system/${unit}.d`,
     script,
   ];
-  return [...new Set(paths.filter(Boolean))];
+  const folders = paths.map((path) => path.replace(/[^/]*$/, ''));
+  return [...new Set([...paths, ...folders].filter(Boolean))];
 }
 
 /** An object into which a poller writes the last answers of its host, unparsed. Snapshots store them. */
@@ -99,6 +102,7 @@ export const createHostPoller = (
   let detectedConfig = peer;
   const parse = createFactsReader();
   const areUnchanged = createFileWatch();
+  let readingBeganAt = 0;
 
   /** Parses a report. An unchanged text gives the same object, so that all that was memoized for it stays valid. */
   const parseCached = (body: string) => {
@@ -196,12 +200,17 @@ export const createHostPoller = (
       return { ...result, bySystemSsh, route };
     },
     read: async () => {
+      readingBeganAt = clock.wall();
       const command = readHostCommand({ ...peer, unit: detectedConfig.unit }, salt());
       const reading = await readHost(link.shell, peer, command, clock, { raw, parse });
       if (reading.kind === 'facts') detectedConfig = withDetectedSetup(peer, reading.facts);
       return withSlowness(reading);
     },
-    areFilesUnchanged: ({ facts }) => areUnchanged(link.shell, peer, startupPaths(facts)),
+    areFilesUnchanged: ({ facts, skew }) =>
+      areUnchanged(link.shell, peer, startupPaths(facts), ({ bootId, changedAt }) => {
+        const isSameBoot = facts.bootId.known && facts.bootId.value === bootId;
+        return isSameBoot && skew !== null && changedAt < readingBeganAt + skew - clockMargin;
+      }),
     log: (lines) => readHostLog(link.shell, detectedConfig, lines),
     links: async ({ facts, skew }) => {
       const container = launchVariable(facts, 'WEAVE_CONTAINER_NAME');

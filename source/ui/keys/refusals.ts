@@ -3,7 +3,7 @@ import { isOnlyWatching } from '../../change/engine/stop-rules.ts';
 import type { PeerView } from '../../cluster/cluster-view.ts';
 import { displayName, type PeerStatus, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
-import { firstStepAdvice } from '../../session/change/lock-view.ts';
+import { describeUnnamedHolder, firstStepAdvice } from '../../session/change/lock-view.ts';
 import { isReleasingOwnLock, type ScreenContext } from '../screen-context.ts';
 import type { KeyContext, Label } from './key-binding.ts';
 
@@ -26,6 +26,7 @@ export const whyChangeCannotStart = (context: ScreenContext): string | null => {
   // After a finished change the lock is about to be free, and the next plan waits for that.
   if (isReleasing && change?.run.ended?.how === 'finished') return null;
   if (lock.view?.kind === 'held') {
+    if (lock.view.notice) return `Locked: ${describeUnnamedHolder(lock.view)}.`;
     if (isReleasing || lock.view.record === null)
       return 'Somebody is just taking or releasing the lock. Press the key again in a moment.';
     return `Locked by ${lock.view.record.who}: l shows what they do.`;

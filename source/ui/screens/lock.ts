@@ -13,6 +13,7 @@ import { type LockEvidence, minorityRecordWarning } from '../../lock/consent.ts'
 import type { LockRecord } from '../../lock/record.ts';
 import {
   describeLockedChange,
+  describeUnnamedHolder,
   formatLockOwnerInFull,
   groupMessagesByText,
   hasKnownOwner,
@@ -83,9 +84,14 @@ function describeHeldLock(context: ScreenContext, view: LockView & { kind: 'held
       ...headline(advice),
       ...lockedChange(view.record),
       ...(currentStep === undefined ? [] : detail(`now: ${currentStep}`)),
-      ...detail(`active ${lastActive(view.evidence)}`),
+      ...detail(view.notice ? describeUnnamedHolder(view) : `active ${lastActive(view.evidence)}`),
       blank,
-      ...paragraph('This screen tells you when the lock is free.', room),
+      ...paragraph(
+        view.notice
+          ? 'Only an account with root sees who makes this change, and its step.'
+          : 'This screen tells you when the lock is free.',
+        room,
+      ),
     ],
   };
 }

@@ -1,5 +1,5 @@
 import { memoize } from '../../base/memoize.ts';
-import { formatTimeAgo } from '../../base/text/formatting.ts';
+import { formatDuration, formatTimeAgo } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 
 import { renderForView } from '../../cluster/describe/names.ts';
@@ -46,16 +46,21 @@ export function trafficScreen(context: ScreenContext): Drawing {
   const { model, columns, wall: now } = context;
   const { view } = model;
   const lastTest = view.traffic;
-  const { isRunning } = model.traffic;
+  const { traffic } = model;
   const sentences = (texts: readonly Message[]) =>
     texts.flatMap((text) => [blank, ...wrapWithLabel(' ', renderForView(view, text), columns - 1)]);
-  const progressLines = isRunning
-    ? [line(` ${severityGlyph.info} Sending test packets between the hosts.`, 'info')]
+  const progressLines = traffic.isRunning
+    ? [
+        line(
+          ` ${severityGlyph.info} Sending test packets between the hosts, for ${formatDuration(Math.max(0, model.now - traffic.since))} so far.`,
+          'info',
+        ),
+      ]
     : [];
   const page = { title: 'TRAFFIC', name: 'the traffic test' };
   if (lastTest === undefined) {
     const untestedText = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
-    const first = isRunning ? progressLines : wrapWithLabel(' ', untestedText, columns - 1);
+    const first = traffic.isRunning ? progressLines : wrapWithLabel(' ', untestedText, columns - 1);
     return drawPage(context, { ...page, lines: [...first, ...sentences(describeUnchecked(view))] });
   }
   const findings = trafficFindings(view, lastTest);

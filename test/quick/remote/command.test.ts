@@ -54,6 +54,6 @@ it('reads hosts and logs with the names in the config', () => {
       '/var/lib/weave-console',
       'c0ffee',
     ],
-    privileged: false,
+    privileged: 'if-possible',
   });
 });

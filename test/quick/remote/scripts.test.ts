@@ -12,9 +12,11 @@ import {
   FENCE_WORD,
   LEASE_WORD,
   LOCK_WORD,
+  NOTICE_WORD,
   RECORD_WORD,
 } from '../../../source/remote/lock/files.ts';
 import { scripts } from '../../../source/remote/scripts.ts';
+import { STAMPS_WORD } from '../../../source/remote/stamps.ts';
 import { rmpeerNotRunCodes, tombstonesUnchangedCodes } from '../../../source/remote/tombstones.ts';
 import { EXIT_HOST_UNCHANGED, loadImages, previewDownload } from '../../../source/remote/upgrade.ts';
 import { EXIT_WEAVE_MAY_RUN, EXIT_WOULD_RESTART } from '../../../source/remote/weave.ts';
@@ -67,6 +69,8 @@ describe('TypeScript and the scripts agree', () => {
     ['jobLaunch', `s/^/${JOB_WORD} /`],
     ['jobLaunch', `refuse ${EXIT_JOB_NOT_BEGUN} job-unwritten`],
     ['weaveKeepAdded', `refuse ${EXIT_JOB_NOT_BEGUN} added-unwritten`],
+    ['lockReadNotice', `${NOTICE_WORD} %s`],
+    ['stamps', `${STAMPS_WORD} %s`],
     ['lockRead', `emit ${LOCK_WORD} 1`],
     ['lockRead', `emit ${LOCK_WORD} end`],
     ['lockSwap', `echo "${RECORD_WORD} $1"`],

@@ -2,6 +2,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
+import type { Command } from '../../../source/remote/command.ts';
+import { readHostCommand } from '../../../source/remote/read-host.ts';
 import { fleetOf, peerBehind, readCommand } from '../../support/session/fleet.ts';
 import { sudoWithPassword } from '../../support/shell/sudo.ts';
 import { closedPort } from '../../support/ssh/http-server.ts';
@@ -38,8 +40,9 @@ const connect = (
   const peer = peerBehind(server, { sudo, port });
   fleet = fleetOf([peer], { questions });
   const copy = { ...readCommand('copies', 'cat'), privileged: true };
-  const read = (input: string) => fleet.peer(peer.address).shell.read({ ...copy, input: new Secret(input) });
-  return { asked, read, questions };
+  const read = (input: string, more: Partial<Command<'reads'>> = {}) =>
+    fleet.peer(peer.address).shell.read({ ...copy, ...more, input: new Secret(input) });
+  return { asked, read, questions, peer };
 };
 const soon = (check: () => Promise<void>) => vi.waitFor(check, { timeout: 20_000, interval: 20 });
 
@@ -78,7 +81,7 @@ it('runs nothing if the question is cancelled, and asks again on request', async
     expect(await read('one')).toMatchObject({ kind: 'unsent', why });
   });
   expect(asked).toHaveLength(1);
-  fleet.retryNow();
+  fleet.retryNow(undefined, { isManual: true });
   await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stdout: 'one' }));
 });
 
@@ -95,4 +98,53 @@ it('sends a password that was changed only once, and then asks. A backslash arri
   await soon(async () => expect(await read('one')).toMatchObject({ code: 0, stdout: 'one' }));
   expect(asked).toHaveLength(2);
   expect(readFileSync(join(folder, 'seen'), 'utf8').match(/^refused$/gm)).toHaveLength(1);
+});
+
+/** Returns the arguments of each run of sudo, as the host's log has them. */
+const sudoLog = () => readFileSync(join(folder, 'seen'), 'utf8').match(/^-[nk] .*/gm) ?? [];
+
+it('is refused once, and tries again only when a person asks', async () => {
+  const { read, peer } = connect([], server.port, 'passwordless');
+  const [probe, copy] = await Promise.all([
+    fleet.peer(peer.address).shell.read(readHostCommand(peer)),
+    read('one'),
+  ]);
+  fleet.retryNow();
+  expect([probe, copy, await read('two')]).toMatchObject([
+    { code: 0 },
+    { code: 1 },
+    { code: 1, stderr: 'sudo: a password is required\n' },
+  ]);
+  expect(sudoLog()).toEqual(['-n true']);
+
+  writeFileSync(join(folder, 'free'), '');
+  fleet.retryNow(undefined, { isManual: true });
+  expect(await read('three')).toMatchObject({ code: 0, stdout: 'three' });
+});
+
+it('loses root with the next command once the right is withdrawn, and does not ask again', async () => {
+  writeFileSync(join(folder, 'free'), '');
+  const { read } = connect([], server.port, 'passwordless');
+  await read('one');
+  rmSync(join(folder, 'free'));
+  writeFileSync(join(folder, 'seen'), '');
+  expect([await read('two'), await read('three')]).toMatchObject([{ code: 1 }, { code: 1 }]);
+  expect(sudoLog()).toHaveLength(1);
+});
+
+it('logs one short entry with the change and the step, and passes any argument on unchanged', async () => {
+  writeFileSync(join(folder, 'free'), '');
+  const { read } = connect([], server.port, 'passwordless');
+  const args = ["it's\n$n `id` \\n \\\n", '', ' é! '];
+  const purpose = { kind: 'add-peer', change: 'ab12', step: 'list:10.0.0.2' };
+  const outcome = await read('input', { script: 'printf "<%s>" "$@"\ncat', args, purpose });
+  expect(outcome).toMatchObject({
+    code: 0,
+    stdout: `${args.map((word) => `<${word}>`).join('')}input`,
+    stderr: '',
+  });
+  expect(sudoLog()).toEqual([
+    '-n true',
+    '-n sh -c printf %s:root: "$0" >&2; read -r l && eval "$l" weave-console copies add-peer ab12 list:10.0.0.2',
+  ]);
 });

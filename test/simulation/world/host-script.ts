@@ -162,8 +162,9 @@ export const hostScript = async (
   const words = config.flatMap((line) => (line.startsWith('- ') ? line.slice(2) : []));
   const isDeep = questions.length > 0;
   const password = runningWeaver(host)?.options.password;
+  const isWhole = !questions[0]?.includes('files');
   const lines = [
-    ...bridgeFields(machine, questions[0]?.includes('attached') ?? false),
+    ...(isWhole ? bridgeFields(machine, questions[0]?.includes('attached') ?? false) : []),
     ...(questions[0]?.includes('upgrade') ? await upgradeFields(machine, script) : []),
   ];
   return [
@@ -177,9 +178,9 @@ export const hostScript = async (
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',
     runningWeaver(host)?.options.variables?.WEAVE_DEBUG ? flag('container-debug', true) : '',
     salt && password ? is('running-password-digest', sha256(`${salt} ${password}`)) : '',
-    is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) +
-      is('script-version', machine.scriptVersion),
-    machine.dockerRuns && (isDeep || !runningWeaver(host))
+    isWhole ? is('docker', `${system.docker} ${system.oldestDockerApi} ${system.newestDockerApi}`) : '',
+    is('script-version', machine.scriptVersion),
+    isWhole && machine.dockerRuns && (isDeep || !runningWeaver(host))
       ? flag('left-container', !!host.weaver) +
         flag('left-volume', !!host.volume) +
         flag('left-bridge', !!host.bridge)

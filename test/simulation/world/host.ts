@@ -211,12 +211,12 @@ export class Host {
     }
   }
 
-  /** Models `stamps.sh`, with the content of a file for its date. */
+  /** Models `stamps.sh`, with the content of a file for its date. No file looks old. */
   #stamps(paths: readonly string[]): string {
     const { files, host } = this.machine;
     const contentOf = (path: string) =>
       path.endsWith(hostPaths.stateDir) ? this.lock.record : files.read(path);
-    const lines = paths.map((path) => `stamp 1 1 2026-${sha256(contentOf(path) ?? '')}`);
+    const lines = paths.map((path) => `stamp 9999999999 1 1 ${sha256(contentOf(path) ?? '')}`);
     return [`${STAMPS_WORD} ${host.bootId}`, ...lines].join('\n');
   }
 

@@ -10,7 +10,10 @@ import { frame, plain, type Shown, screenContextFor } from '../../support/screen
 import { openScreen } from '../../support/screens/screen.ts';
 import { hostsWith, lastTest, tested, withContainers } from '../../support/screens/traffic-samples.ts';
 
-const running: Model = { ...withContainers(lastTest()), traffic: { isRunning: true } };
+const running: Model = {
+  ...withContainers(lastTest()),
+  traffic: { isRunning: true, since: withContainers(lastTest()).now - 4000 },
+};
 const linesOf = (shown: Shown, columns = 80) => frame(shown, columns, 24).map(plain);
 const headerOf = (shown: Shown, columns: number) =>
   plainText(cutLine(header(screenContextFor(shown, columns, 24)), columns));

@@ -10,23 +10,28 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Secret } from '../../../source/base/text/secret.ts';
 import { parsePeerLock, parseSwapResult } from '../../../source/lock/answers.ts';
+import { parseNotice } from '../../../source/lock/notice.ts';
 import { type LockRecord, leaseToken, recordPrefix, serializeRecord } from '../../../source/lock/record.ts';
 import type { LiveChannel } from '../../../source/ports.ts';
 import { type Command, commandLine, type Outcome, revealInput } from '../../../source/remote/command.ts';
 import { fence, fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import type { LockFolders } from '../../../source/remote/lock/files.ts';
 import { leaseCommand } from '../../../source/remote/lock/lease.ts';
-import { readLockCommand } from '../../../source/remote/lock/read.ts';
+import { readLockCommand, readNoticeCommand } from '../../../source/remote/lock/read.ts';
 import { removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
 import { quote } from '../../../source/remote/quote.ts';
+import { watchPeerLocks } from '../../../source/session/lock/watch-lock.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { needs } from '../../support/runner/requirements.ts';
+import { fakeClock } from '../../support/session/fake-clock.ts';
 import { LocalLink } from '../../support/shell/local-shell.ts';
 
 const root = mkdtempSync(join(tmpdir(), "weave-console-it's $(a) lock-"));
@@ -107,7 +112,11 @@ const lease = async (mine = token, leaseTimeout = 600_000): Promise<Lease> => {
   const lines: string[] = [];
   const waiting = new Set<() => void>();
   const channel = link.ports.change.open(
-    leaseCommand(folders.runtimeDir, { token: mine, leaseTimeout }),
+    leaseCommand(folders.runtimeDir, {
+      token: mine,
+      leaseTimeout,
+      notice: `${record.procedure} ${record.startedAt}`,
+    }),
     (line) => {
       lines.push(line);
       for (const check of waiting) check();
@@ -127,6 +136,43 @@ const file = (name: string) => join(folders.stateDir, name);
 
 describe.each(shells)('the scripts of the lock, run by %s', needs('flock'), (_, programs) => {
   beforeEach(() => openLink(programs));
+
+  it('tells every user the kind and the start of a change, and only while its console lives', async () => {
+    const path = `${folders.runtimeDir}.notice`;
+    const notice = async () => parseNotice(await link.ports.read.read(readNoticeCommand(folders, 60_000)));
+    expect(await notice()).toBeUndefined();
+    const { channel } = await lease();
+    expect(await notice()).toEqual({ procedure: 'add-peer', since: record.startedAt });
+    expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual([
+      'add-peer 2026-11-23T12:00:00Z\n',
+      0o644,
+    ]);
+    utimesSync(path, 1, 1);
+    expect(await notice()).toBeUndefined();
+    channel.end();
+    await vi.waitFor(() => expect(readFileSync(path, 'utf8')).toBe(''), 20_000);
+  });
+
+  it('writes no notice where another user could put a link', async () => {
+    chmodSync(dirname(folders.runtimeDir), 0o1777);
+    expect((await lease()).lines).toContain('weave-console-lease held');
+    expect(existsSync(`${folders.runtimeDir}.notice`)).toBe(false);
+  });
+
+  it('watches a free lock without root, and sees at the next look that it was taken', async () => {
+    const read = vi.fn(link.ports.read.read);
+    const viewer = watchPeerLocks(fakeClock().clock);
+    const watch = () => viewer({ ...link.ports.read, read }, inventoryPeer(folders));
+    mkdirSync(folders.stateDir, { mode: 0o700 });
+    await watch();
+    await watch();
+    read.mockClear();
+    expect(await watch()).toMatchObject({ record: { kind: 'absent' } });
+    expect(read.mock.calls.map(([{ privileged }]) => privileged)).toEqual([false]);
+    await lease();
+    await swap();
+    expect(await watch()).toMatchObject({ lease: { kind: 'busy' }, record: { record: { id: record.id } } });
+  });
 
   it('finds nothing on a new host, and leaves nothing there by looking', async () => {
     expect(await look()).toMatchObject({

@@ -54,7 +54,7 @@ emit_container() {
 
   # These are the exit codes of a command that `timeout` has ended.
   case $code in 124 | 137 | 143) emit_unknown container docker-slow; return ;; esac
-  emit_docker_version &
+  if ! wants files; then emit_docker_version & fi
   if [ "$code" = 0 ]; then emit container "$state"; emit_running_password; emit_running_arguments; return; fi
 
   # `docker inspect` has failed. Find out whether the container is absent, or Docker can't be asked.
@@ -131,7 +131,12 @@ emit_platform() {
 
 # Prints what an earlier weave has left on the host: container, volume and bridge.
 emit_leftovers() {
-  if [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
+  # Docker's client is slow to start, so the list of emit_bridge serves if it is whole.
+  case $listing in
+  *"$nl@ running-known") containers=$(printf '%s\n' "$listing" | awk 'is_listed { print $2 } $0 == "@ running" { is_listed = 1 }') && is_whole=yes || is_whole= ;;
+  *) is_whole=$listed ;;
+  esac
+  if [ -n "$is_whole" ] || containers=$($docker ps -a --format '{{.Names}}'); then
     if has_container "$container"; then emit left-container yes; else emit left-container no; fi
     if has_container "${container}db"; then emit left-volume yes; else emit left-volume no; fi
   fi

@@ -75,7 +75,7 @@ it.each([
 
 it('tries each peer from one other', () => {
   const asked = five.map(
-    (name) => probeOptionsFor([stepOf(restart, 'preflight')], traceAddress(name), 0, world({}).view).ask,
+    (name) => probeOptionsFor([stepOf(restart, 'preflight')], traceAddress(name), 0, world({})).ask,
   );
   expect(asked).toEqual(['h5', 'h1', 'h2', 'h3', 'h4'].map((name) => [traceAddress(name)]));
 });
