@@ -72,6 +72,13 @@ const withSeveralHolders = memoize((index: HolderIndex) =>
   [...index].filter(([, holders]) => holders.length > 1),
 );
 
+/** Whether something on this host seems to have the address of a new container, or is that container. */
+export const mayShareAddress = (view: Peers, id: HostAddress): boolean =>
+  withSeveralHolders(addressHolders(view)).some(
+    ([, holders]) =>
+      holders.some(({ host }) => host === id) && holders.some(({ container }) => container?.isNew),
+  );
+
 /** Returns who has this address now. */
 export const holdersOf = (view: Peers, ip: string): readonly AddressHolder[] =>
   addressHolders(view).get(ip) ?? [];

@@ -1,4 +1,5 @@
 import type { Clock, Millis } from '../base/time.ts';
+import { mayShareAddress } from '../cluster/address-holders.ts';
 import { buildView } from '../cluster/build-view.ts';
 import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { currentNaming } from '../cluster/describe/naming.ts';
@@ -164,6 +165,7 @@ export const openSession = (parts: SessionParts): Session => {
     interval: inventory.interval,
     readInterval,
     isSpare: (id: HostAddress) => isSpare(snapshot().view, id),
+    isSuspect: (id: HostAddress) => mayShareAddress(snapshot().view, id),
   };
   const polling = startPolling(inventory.hosts, createPoller, pace, clock, onEvent);
   const timer = startViewTimer({ clock, hosts, readInterval, model: snapshot, isOpening, rebuild });

@@ -26,7 +26,9 @@ export interface HostPoller extends HostReader {
 
 /** The shortest time between two polls, or two readings, of a host. */
 type Pace = { readonly interval: Millis; readonly readInterval: Millis };
-type HostPace = Pace & { readonly onlyWatching: boolean };
+type HostPace = Pace & { readonly onlyWatching: boolean; readonly isSuspect: () => boolean };
+/** `isSuspect`: only further readings of this host can confirm or clear a fault. */
+type HostTraits = Readonly<Record<'isSpare' | 'isSuspect', (id: HostAddress) => boolean>>;
 
 /** The polling interval for hosts that are no members. */
 const slowInterval: Millis = 30_000;
@@ -51,7 +53,7 @@ const watchHost = (
   let doesWeaveAnswer = false;
   const readings = repeatReadings(
     poller,
-    () => ({ readInterval: pace().readInterval, doesWeaveAnswer }),
+    () => ({ readInterval: pace().readInterval, isCalm: doesWeaveAnswer && !pace().isSuspect() }),
     (reading) => emit({ kind: 'read', id, reading }),
     queues.readings,
     clock,
@@ -92,7 +94,7 @@ const watchHost = (
 export const startPolling = (
   hosts: readonly HostConfig[],
   pollerOf: (peer: HostConfig) => HostPoller,
-  { interval, readInterval, isSpare }: Pace & { readonly isSpare: (id: HostAddress) => boolean },
+  { interval, readInterval, isSpare, isSuspect }: Pace & HostTraits,
   clock: Clock,
   emit: (event: HostEvent) => void,
 ) => {
@@ -118,6 +120,7 @@ export const startPolling = (
       interval: hostInterval,
       readInterval: Math.max(readInterval, hostInterval),
       onlyWatching: hostsOfOpenChanges.size === 0,
+      isSuspect: () => isSuspect(id),
     };
   };
 

@@ -3,7 +3,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import type { FactsReading, HostReading } from '../../host/host-state.ts';
 import { repeat } from './repeat.ts';
 
-// A reading starts Docker's client and the firewall's tools, as root. So while weave runs, the console only looks at
+// A reading starts Docker's client and the firewall's tools, as root. So while all is calm, the console only looks at
 // the dates of the host's files at each `readInterval`, and reads the host if they have changed or the reading is old.
 
 /** Reads the facts of one host. No method rejects. */
@@ -32,7 +32,7 @@ const isSettled = (reading: HostReading): reading is FactsReading =>
 /** Returns the loop that keeps the reading of a host up to date. `askSoon` always leads to a new reading. */
 export function repeatReadings(
   reader: HostReader,
-  state: () => { readonly readInterval: Millis; readonly doesWeaveAnswer: boolean },
+  state: () => { readonly readInterval: Millis; readonly isCalm: boolean },
   onReading: (reading: HostReading) => void,
   queue: Queue,
   clock: Clock,
@@ -42,7 +42,7 @@ export function repeatReadings(
   let isRequested = false;
 
   const stillHolds = async (): Promise<boolean> => {
-    if (last === null || isRequested || !state().doesWeaveAnswer) return false;
+    if (last === null || isRequested || !state().isCalm) return false;
     // A timer may fire a moment early.
     if (!isSettled(last.reading) || clock.now() > last.dueAt - 100) return false;
     return (await reader.areFilesUnchanged?.(last.reading)) === true;

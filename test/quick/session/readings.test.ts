@@ -5,23 +5,23 @@ import { repeatReadings } from '../../../source/session/polling/readings.ts';
 import { facts, problem } from '../../support/cluster/host-state.ts';
 import { fakeClock } from '../../support/session/fake-clock.ts';
 
-const atRest = { doesWeaveAnswer: true, editSeenAt: -1, isAskedAt20: false, reading: facts() };
+const atRest = { isCalm: true, editSeenAt: -1, isAskedAt20: false, reading: facts() };
 const everyTime = [0, 15, 30, 45, 60];
 
 it.each([
   ['a host at rest once a minute', {}, [0, 56]],
   ['an edited file at the next look', { editSeenAt: 30 }, [0, 30]],
   ['at once on request', { isAskedAt20: true }, [0, 20]],
-  ['each time while weave is down', { doesWeaveAnswer: false }, everyTime],
+  ['each time while weave is down', { isCalm: false }, everyTime],
   ['each time while readings fail', { reading: { kind: 'none' as const, at: 0, why: problem() } }, everyTime],
 ])('reads %s', async (_, given, expected) => {
-  const { doesWeaveAnswer, editSeenAt, isAskedAt20, reading } = { ...atRest, ...given };
+  const { isCalm, editSeenAt, isAskedAt20, reading } = { ...atRest, ...given };
   const { clock, advance } = fakeClock(0);
   const second = () => Math.round(clock.now() / 1000);
   const seconds: number[] = [];
   const loop = repeatReadings(
     { read: async () => reading, areFilesUnchanged: async () => second() !== editSeenAt },
-    () => ({ readInterval: 15_000, doesWeaveAnswer }),
+    () => ({ readInterval: 15_000, isCalm }),
     () => seconds.push(second()),
     createQueue(1),
     clock,
