@@ -22,14 +22,13 @@ import {
   run,
   waitUntil,
 } from './processes.ts';
-import { filesOf, templateOf, type Version } from './releases.ts';
+import { filesOf, type Platform, templateOf, type Version } from './releases.ts';
 
-export type HostSpec = {
+export type HostSpec = Platform & {
   /** From 1 to 9. It decides the host's addresses. */
   readonly number: number;
   readonly name: string;
   /** The release whose template the host starts with. */
-  readonly version: Version;
   readonly networks: readonly Network[];
 };
 
@@ -83,7 +82,7 @@ export class Host {
     const identity = { hostname: `${this.name}\n`, 'machine-id': `${randomBytes(16).toString('hex')}\n` };
     for (const [name, text] of Object.entries({ ...identity, ...files }))
       writeFileSync(`${this.disk}/upper/etc/${name}`, text);
-    const { docker } = templateOf(this.#spec.version);
+    const { docker } = templateOf(this.#spec);
     // Docker never writes to the layers of an image, so hard links do for them.
     for (const part of existsSync(docker) ? readdirSync(docker) : [])
       await run(['cp', part === 'overlay2' ? '-al' : '-a', `${docker}/${part}`, `${this.disk}/docker/`]);
@@ -93,7 +92,7 @@ export class Host {
   /** Boots the host, and waits for sshd and Docker. */
   async boot(): Promise<void> {
     await plugIn(this.#lab, this.#namespace, this.number, this.#spec.networks);
-    const { root } = templateOf(this.#spec.version);
+    const { root } = templateOf(this.#spec);
     const [file = '', ...args] = isolatedScript('power.sh', 'on', this.#namespace, this.disk, root);
     const logFile = `${this.disk}/boot.log`;
     const log = openSync(logFile, 'w');

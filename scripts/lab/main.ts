@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { Command, Option } from 'commander';
 import { Lab } from './lab.ts';
 import { onAll } from './processes.ts';
-import { type Version, versions } from './releases.ts';
+import { type System, systems, type Version, versions } from './releases.ts';
 import { checkRequirements } from './requirements.ts';
 import { prepareTemplate } from './template.ts';
 import {
@@ -15,17 +15,22 @@ import {
   waitForCluster,
 } from './weave.ts';
 
-type UpOptions = { readonly weave: Version; readonly peers: string; readonly spares: string };
+type UpOptions = {
+  readonly weave: Version;
+  readonly system?: System;
+  readonly peers: string;
+  readonly spares: string;
+};
 
 const chosenLab = (): Lab => {
   if (process.getuid?.() !== 0) throw new Error('The lab needs root.');
   return new Lab(process.env.LAB_NAME ?? 'default');
 };
 
-const startCluster = async (lab: Lab, { weave: version, ...counts }: UpOptions): Promise<void> => {
+const startCluster = async (lab: Lab, { weave: version, system, ...counts }: UpOptions): Promise<void> => {
   const numbers = Array.from({ length: Number(counts.peers) + Number(counts.spares) }, (_, at) => at + 1);
   const hosts = await lab.create(
-    numbers.map((number) => ({ number, name: `h${number}`, version, networks: ['login'] })),
+    numbers.map((number) => ({ number, name: `h${number}`, version, system, networks: ['login'] })),
   );
   const peers = hosts.slice(0, Number(counts.peers));
   const list = peers.map(({ address }) => address).join(' ');
@@ -44,11 +49,12 @@ const startCluster = async (lab: Lab, { weave: version, ...counts }: UpOptions):
 };
 
 const up = async (options: UpOptions): Promise<void> => {
-  checkRequirements([options.weave]);
+  const platform = { version: options.weave, system: options.system };
+  checkRequirements(platform);
   const lab = chosenLab();
   if (lab.isUp)
     throw new Error(`The lab "${lab.name}" is up already. Take it down, or set LAB_NAME for another.`);
-  await prepareTemplate(options.weave);
+  await prepareTemplate(platform);
   try {
     await startCluster(lab, options);
   } catch (error) {
@@ -72,6 +78,11 @@ program
   .command('up')
   .description('start a primed cluster, and spare hosts')
   .addOption(new Option('--weave <version>', 'the release of weave').choices(versions).default('2.8.1'))
+  .addOption(
+    new Option('--system <name>', 'what the hosts run; by default what fits the release').choices(
+      Object.keys(systems),
+    ),
+  )
   .addOption(new Option('--peers <count>', 'how many peers').choices([...'0123456']).default('3'))
   .addOption(new Option('--spares <count>', 'how many other hosts').choices([...'0123']).default('1'))
   .action(up);

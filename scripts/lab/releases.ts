@@ -1,10 +1,21 @@
 import { resolve } from 'node:path';
 
-/** The releases of weave, each with a Debian whose Docker it runs on, and the backend of iptables that its image uses. */
+/** What a host runs: a Debian, with its backend of iptables. */
+export const systems = {
+  'debian-11': { suite: 'bullseye', iptables: 'legacy', packages: [] },
+  // Its iptables 1.8.7, which Ubuntu 22.04 has too, misprints the rules of weave 2.9.0.
+  'debian-11-nft': { suite: 'bullseye', iptables: 'nft', packages: [] },
+  'debian-12': { suite: 'bookworm', iptables: 'legacy', packages: [] },
+  'debian-13': { suite: 'trixie', iptables: 'nft', packages: ['docker-cli', 'nftables'] },
+} as const;
+
+export type System = keyof typeof systems;
+
+/** The releases of weave, each with a system whose Docker it runs on, and whose backend of iptables its image uses. */
 export const releases = {
-  '2.5.2': { owner: 'weaveworks', suite: 'bullseye', iptables: 'legacy', packages: [] },
-  '2.8.1': { owner: 'weaveworks', suite: 'bookworm', iptables: 'legacy', packages: [] },
-  '2.9.0': { owner: 'rajchaudhuri', suite: 'trixie', iptables: 'nft', packages: ['docker-cli', 'nftables'] },
+  '2.5.2': { owner: 'weaveworks', system: 'debian-11' },
+  '2.8.1': { owner: 'weaveworks', system: 'debian-12' },
+  '2.9.0': { owner: 'rajchaudhuri', system: 'debian-13' },
 } as const;
 
 export type Version = keyof typeof releases;
@@ -30,8 +41,13 @@ export const filesOf = (version: Version) => {
 /** The folder with the disks of all labs, and the templates that they share. */
 export const labHome = resolve(process.env.LAB_HOME ?? '/var/lib/weave-console-lab');
 
-/** What the hosts of a release start with: their root file system, and Docker's folder with weave's images. */
-export const templateOf = (version: Version) => {
-  const folder = `${labHome}/templates/${version}`;
+/** A release of weave, and the system of its hosts if that is not the usual one. */
+export type Platform = { readonly version: Version; readonly system?: System };
+
+export const systemOf = ({ version, system }: Platform): System => system ?? releases[version].system;
+
+/** What the hosts of a platform start with: their root file system, and Docker's folder with weave's images. */
+export const templateOf = (platform: Platform) => {
+  const folder = `${labHome}/templates/${platform.version}-${systemOf(platform)}`;
   return { root: `${folder}/root`, docker: `${folder}/docker` };
 };

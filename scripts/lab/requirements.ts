@@ -1,7 +1,7 @@
 import { existsSync, statfsSync } from 'node:fs';
 import { release } from 'node:os';
 import { dirname } from 'node:path';
-import { filesOf, labHome, templateOf, type Version } from './releases.ts';
+import { filesOf, labHome, type Platform, templateOf, type Version } from './releases.ts';
 
 /** The programs that a lab runs, with their Debian packages. */
 const packages = {
@@ -30,16 +30,16 @@ const missingFiles = (versions: readonly Version[]): string[] => {
   return files.filter((file) => !existsSync(file)).map((file) => `${file} is missing.`);
 };
 
-/** Throws with all that this machine lacks for labs of these releases. */
-export const checkRequirements = (versions: readonly Version[]): void => {
-  const problems = missingFiles(versions);
+/** Throws with all that this machine lacks for a lab of this platform, which also uses the `others` releases. */
+export const checkRequirements = (platform: Platform, others: readonly Version[] = []): void => {
+  const problems = missingFiles([platform.version, ...others]);
   // Older kernels have no cgroup.kill.
   if (process.platform !== 'linux' || release().localeCompare('5.14', 'en', { numeric: true }) < 0)
     problems.push('It needs Linux 5.14 or later.');
   if (process.getuid?.() !== 0) problems.push('It needs root.');
   for (const [program, name] of Object.entries(packages))
     if (!isInstalled(program)) problems.push(`${program} is missing. Install the package ${name}.`);
-  const needed = 2 + versions.filter((version) => !existsSync(templateOf(version).root)).length;
+  const needed = existsSync(templateOf(platform).root) ? 2 : 3;
   if (freeGigabytes(labHome) < needed)
     problems.push(`It needs ${needed} GB of free disk in ${labHome}. LAB_HOME names another folder.`);
   if (problems.length > 0)

@@ -2,7 +2,7 @@ import { createReadStream, existsSync, mkdirSync, renameSync, rmSync, statSync }
 import type { Host } from './host.ts';
 import { Lab } from './lab.ts';
 import { isolatedScript, run } from './processes.ts';
-import { filesOf, imagesOf, releases, templateOf, type Version } from './releases.ts';
+import { filesOf, imagesOf, type Platform, systemOf, systems, templateOf } from './releases.ts';
 
 const emptyFolder = (path: string): string => {
   rmSync(path, { recursive: true, force: true });
@@ -10,9 +10,9 @@ const emptyFolder = (path: string): string => {
   return path;
 };
 
-const installDebian = async (version: Version, root: string): Promise<void> => {
-  const { suite, iptables, packages } = releases[version];
-  console.error(`Installing Debian ${suite} for weave ${version}. This takes some minutes, once.`);
+const installDebian = async (platform: Platform, root: string): Promise<void> => {
+  const { suite, iptables, packages } = systems[systemOf(platform)];
+  console.error(`Installing Debian ${suite} for weave ${platform.version}. This takes some minutes, once.`);
   const unfinished = emptyFolder(`${root}.part`);
   await run(isolatedScript('make-root.sh', unfinished, suite, iptables, ...packages), { seconds: 3600 });
   renameSync(unfinished, root);
@@ -32,12 +32,15 @@ export const importWebImage = async (host: Host): Promise<void> => {
 };
 
 /** Loads the images on one host, and keeps the parts of Docker's folder that hold them. */
-const unpackImages = async (version: Version, docker: string): Promise<void> => {
+const unpackImages = async (platform: Platform, docker: string): Promise<void> => {
+  const { version, system } = platform;
   rmSync(docker, { recursive: true, force: true });
   const unfinished = emptyFolder(`${docker}.part`);
-  const lab = new Lab(`template-${releases[version].suite}`);
+  const lab = new Lab(`template-${systemOf(platform)}`);
   try {
-    for (const host of await lab.create([{ number: 1, name: 'template', version, networks: ['login'] }])) {
+    for (const host of await lab.create([
+      { number: 1, name: 'template', version, system, networks: ['login'] },
+    ])) {
       await host.boot();
       await host.loadImages(version);
       await host.run(`docker image inspect ${Object.values(imagesOf(version)).join(' ')} >/dev/null`);
@@ -52,11 +55,11 @@ const unpackImages = async (version: Version, docker: string): Promise<void> => 
   }
 };
 
-/** Makes those parts of a release's template that are missing, or older than its images. */
-export const prepareTemplate = async (version: Version): Promise<void> => {
-  const { root, docker } = templateOf(version);
-  if (!existsSync(root)) await installDebian(version, root);
+/** Makes those parts of a platform's template that are missing, or older than its images. */
+export const prepareTemplate = async (platform: Platform): Promise<void> => {
+  const { root, docker } = templateOf(platform);
+  if (!existsSync(root)) await installDebian(platform, root);
   const isCurrent =
-    existsSync(docker) && statSync(docker).ctimeMs > statSync(filesOf(version).images).ctimeMs;
-  if (!isCurrent) await unpackImages(version, docker);
+    existsSync(docker) && statSync(docker).ctimeMs > statSync(filesOf(platform.version).images).ctimeMs;
+  if (!isCurrent) await unpackImages(platform, docker);
 };

@@ -1,6 +1,6 @@
 import type { Host } from '../../scripts/lab/host.ts';
 import type { Network } from '../../scripts/lab/network.ts';
-import type { Version } from '../../scripts/lab/releases.ts';
+import type { Platform } from '../../scripts/lab/releases.ts';
 import { environmentFile, scriptFile, unitWith } from '../../scripts/lab/weave.ts';
 import type { Fault } from './bad-day.ts';
 
@@ -26,8 +26,7 @@ export const usualStartup: Startup = {
 };
 
 /** What is decided about a site before its hosts boot. */
-export type Layout = {
-  readonly version: Version;
+export type Layout = Platform & {
   readonly peers: number;
   readonly hasPeerDown: boolean;
   readonly hasNewHost: boolean;

@@ -26,11 +26,12 @@ const hostSpecs = ({
   hostName,
   peerNetwork,
   version,
+  system,
 }: Layout): HostSpec[] => {
   const networks = [...new Set(['login', peerNetwork] as const)];
   const numbers = Array.from({ length: hasNewHost ? peers + 1 : peers }, (_, at) => at + 1);
-  const specs = numbers.map((number) => ({ number, name: hostName(number), version, networks }));
-  return hasJumpHost ? [...specs, { ...jumpHost, version }] : specs;
+  const specs = numbers.map((number) => ({ number, name: hostName(number), version, system, networks }));
+  return hasJumpHost ? [...specs, { ...jumpHost, version, system }] : specs;
 };
 
 const sshConfig = ({ user, hasJumpHost }: Layout): string =>
@@ -88,7 +89,7 @@ export class Site {
   async build(variants: readonly Variant[] = []): Promise<void> {
     const { layout } = this;
     const otherReleases = variants.flatMap(({ otherRelease }) => otherRelease?.(layout) ?? []);
-    await prepareReleases(layout.version, otherReleases);
+    await prepareReleases(layout, otherReleases);
     const all = await this.lab.create(hostSpecs(layout), sshConfig(layout));
     this.hosts = all.filter(({ name }) => name !== jumpHost.name);
     this.peers = this.hosts.slice(0, layout.peers);

@@ -1,5 +1,5 @@
 import type { Host } from '../../../scripts/lab/host.ts';
-import type { Version } from '../../../scripts/lab/releases.ts';
+import { systemOf, type Version } from '../../../scripts/lab/releases.ts';
 import { importWebImage } from '../../../scripts/lab/template.ts';
 import type { Layout } from '../layout.ts';
 import type { Trait } from '../trait.ts';
@@ -23,18 +23,18 @@ export const imitateDocker29 = async (host: Host, version: Version): Promise<voi
   await importWebImage(host);
 };
 
-/** Only the lab of the fork has a Docker that is new enough, and no older weave speaks that API. */
-const hasFork = ({ version }: Layout) => version === '2.9.0';
+/** Only the usual system of the fork has a Docker that is new enough, and no older weave speaks that API. */
+const hasNewDocker = (layout: Layout) => systemOf(layout) === 'debian-13';
 
 /** Which hosts have a Docker that behaves like Docker 29. */
 export const docker: Trait = {
   usual: {},
   '29-on-new-host': {
-    fits: hasFork,
+    fits: hasNewDocker,
     prepare: async (host, { newHost, layout }) => host === newHost && imitateDocker29(host, layout.version),
   },
   '29-everywhere': {
-    fits: (layout) => hasFork(layout) && layout.startup.environmentFile !== null,
+    fits: (layout) => hasNewDocker(layout) && layout.startup.environmentFile !== null,
     layout: {
       moreVariables: [
         `DOCKER_API_VERSION=${OLDEST_API}`,

@@ -16,12 +16,14 @@ import { peers } from './peers.ts';
 import { route } from './route.ts';
 import { startup } from './startup.ts';
 import { subnets } from './subnets.ts';
+import { system } from './system.ts';
 import { weave } from './weave.ts';
 
 /** All traits, in the order in which they are drawn and applied. */
 export const traits: Readonly<Record<string, Trait>> = {
   weave,
   peers,
+  system,
   names,
   list,
   networks,
