@@ -8,6 +8,7 @@ import { findAtRisk } from './additions/at-risk.ts';
 import { describeAtRisk } from './additions/describe.ts';
 import { withRestoreSteps } from './additions/restore-steps.ts';
 import { readsOn } from './checks/check.ts';
+import { hostsFullyRead } from './checks/hosts.ts';
 import { savingAbsentPeers } from './engine/absence.ts';
 import { isRollingBack } from './engine/rollback.ts';
 import type { StoredParams } from './params.ts';
@@ -62,7 +63,11 @@ const withExtendedPreCheck = (
   if (!given) return [];
   const first = savingAbsentPeers(given);
   // The saved state and the later steps rely on a reading of every host.
-  const preCheck = { ...first, reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])] };
+  const preCheck = {
+    ...first,
+    preconditions: [...first.preconditions, hostsFullyRead(hostAddresses(hosts))],
+    reads: [...readsOn(hostAddresses(hosts)), ...(first.reads ?? [])],
+  };
   const writesFiles = rest.some((step) => commandOf(step)?.file?.diff);
   return [writesFiles ? withLookAhead(preCheck, rest, stepsOf) : preCheck, ...withFinalReadOfFiles(rest)];
 };

@@ -143,6 +143,10 @@ export const endState = defineState({
   untested: listField('end-untested'),
   lostContainers: listField('end-containers'),
   undoneEdits: listField('end-files'),
+  unreadEdits: listField('end-unread-files'),
+  /** Why the last test doesn't prove that all containers can talk. It is empty if it does, and missing without a test. */
+  unproved: listField('end-unproved'),
+  gaps: listField('end-gaps'),
 });
 
 /** Returns the saved state without the fields that `fields` has. */

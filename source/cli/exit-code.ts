@@ -28,7 +28,7 @@ Exit codes:
   5  no peer answers
   6  locked, or a change is unfinished (lock, unlock, plan, apply, prime)
   7  stopped before the end
-  8  result unknown`;
+  8  result unknown, or a reading failed (status)`;
 
 /** The exit code of `status` for each overall result of checking a cluster, such as healthy or without quorum. */
 export const verdictExitCodes: Readonly<Record<Verdict, number>> = {
@@ -37,8 +37,16 @@ export const verdictExitCodes: Readonly<Record<Verdict, number>> = {
   degraded: exitCode.degraded,
   'no-login': exitCode.usage,
   'bad-config': exitCode.usage,
+  'not-checked': exitCode.resultUnknown,
   healthy: exitCode.done,
 };
+
+/**
+ * Returns the exit code for a verdict that is printed as metrics. These tell of a failed reading themselves, and
+ * export scripts discard them after a code that they don't know.
+ */
+export const metricsExitCode = (code: number): number =>
+  code === exitCode.resultUnknown ? exitCode.done : code;
 
 /** Returns the exit code of `status` for this cluster view and lock state. */
 export const statusExitCode = (view: ClusterView, lock: StatusDocument['lock']['state']): number =>

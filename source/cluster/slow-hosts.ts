@@ -1,4 +1,4 @@
-import { type HostState, slownessOf } from '../host/host-state.ts';
+import { slownessOf } from '../host/host-state.ts';
 import { limitFactor } from '../host/slowness.ts';
 import { allHosts, type ClusterView, type PeerView } from './cluster-view.ts';
 
@@ -13,10 +13,3 @@ export const isOnlySlow = ({ state, host, seenBy }: PeerView): boolean =>
   host.poll.why.kind === 'timeout' &&
   seenBy.length > 0 &&
   slownessOf(host) !== undefined;
-
-/** Returns what ran out of time in the last reading of a host: `all`, or programs such as `docker`. */
-export const timedOutReadings = ({ poll, reading }: HostState): readonly string[] => {
-  if (poll?.kind !== 'report' || reading === null) return [];
-  if (reading.kind === 'facts') return reading.facts.timedOut ?? [];
-  return reading.why.kind === 'timeout' && !reading.why.waitsFor ? ['all'] : [];
-};

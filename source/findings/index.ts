@@ -8,6 +8,7 @@ import { createCluster } from '../change/procedures/create.ts';
 import { procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
+import { listSubjects } from '../cluster/describe/gaps.ts';
 import { renderForView } from '../cluster/describe/names.ts';
 import {
   describePeer,
@@ -15,10 +16,11 @@ import {
   type Severity,
   type StatusText,
 } from '../cluster/describe/peer-status.ts';
+import { gapsWithLock, type LockState, listGaps } from '../cluster/gaps.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { countSides } from '../cluster/ipam/sides.ts';
 import { findMoves } from '../cluster/members/moves.ts';
-import { uncheckedPeers, untestedFilters } from '../cluster/traffic/path-faults.ts';
+import { isFailedReading } from '../host/gaps.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
@@ -241,8 +243,24 @@ const fittingTitle = ({ title, namelessTitle = title }: Finding, maxLength: numb
   return isShorter && fits ? namelessTitle : undefined;
 };
 
+/** Returns the headline for a cluster that shows no problem, but of which something should have been read and wasn't. */
+const describeFailedReadings = (view: ClusterView): StatusText => {
+  const ids = [
+    ...new Set(
+      listGaps(view)
+        .filter(isFailedReading)
+        .map(({ host }) => host),
+    ),
+  ];
+  const short = 'not fully checked';
+  if (ids.length === 0) return { tone: 'info', text: 'the lock was not checked', short };
+  const count = plural(ids.length, 'host');
+  const hosts = ids.length > MAX_NAMED_HOSTS ? count : ids.map((id) => displayName(view, id)).join(' ');
+  return { tone: 'info', text: `${hosts} ${short}`, short };
+};
+
 /** Returns the headline for a cluster with nothing worse than notes. It says what is not known yet. */
-const describeWithoutProblems = (view: ClusterView): StatusText => {
+const describeWithoutProblems = (view: ClusterView, lock?: LockState): StatusText => {
   // Most findings leave out the hosts that a running change is about.
   const changing = changedHosts(view.change);
   const target = view.peers.find(({ id, state }) => changing.includes(id) && state !== 'ready');
@@ -251,23 +269,16 @@ const describeWithoutProblems = (view: ClusterView): StatusText => {
       currentHost(target.host).unit?.active === 'failed' ? 'failed' : describePeer(target, view).text;
     return { tone: 'warning', text: `${displayName(view, target.id)}: ${state}` };
   }
-  if (view.peers.some(isBeingChecked)) return { tone: 'plain', text: 'checking' };
-  const timedOut = collectFindings(view).flatMap(({ id, peers }) =>
-    id === 'reading-timed-out' ? peers : [],
-  );
-  if (timedOut.length > 0) {
-    const hosts =
-      timedOut.length > MAX_NAMED_HOSTS
-        ? plural(timedOut.length, 'host')
-        : timedOut.map((id) => displayName(view, id)).join(' ');
-    return { tone: 'good', text: `healthy, but reading ${hosts} ran out of time`, short: 'healthy so far' };
-  }
+  const gaps = gapsWithLock(view, lock);
+  if (view.peers.some(isBeingChecked) || gaps.some(({ cause }) => cause === 'pending'))
+    return { tone: 'plain', text: 'checking' };
+  if (gaps.some(isFailedReading)) return describeFailedReadings(view);
   const upgrade = upgradeProgress(view.peers);
-  if (upgrade !== null) return { tone: 'good', text: `upgrade: ${upgrade}` };
-  const isFirewallUnchecked = uncheckedPeers(view).length + untestedFilters(view).length > 0;
-  return isFirewallUnchecked
-    ? { tone: 'good', text: 'healthy, firewall not checked', short: 'healthy so far' }
-    : { tone: 'good', text: 'healthy' };
+  if (upgrade !== null) return { tone: gaps.length > 0 ? 'info' : 'good', text: `upgrade: ${upgrade}` };
+  if (gaps.length === 0) return { tone: 'good', text: 'healthy' };
+  const named = `healthy, ${listSubjects(gaps)} not checked`;
+  const text = named.length <= MAX_HEADLINE ? named : 'healthy, partly checked';
+  return { tone: 'info', text, short: 'healthy so far' };
 };
 
 /** A headline. `nameless` and `short` are versions of its `text` for less room. */
@@ -291,8 +302,8 @@ const describeWorstProblem = (worst: Finding, problemCount: number): Headline =>
   };
 };
 
-/** Returns the headline for the health of the cluster: its worst problem, or `healthy`. */
-export const describeHealth = (view: ClusterView): Headline => {
+/** Returns the headline for the health of the cluster: its worst problem, what was not checked, or `healthy`. */
+export const describeHealth = (view: ClusterView, lock?: LockState): Headline => {
   if (view.quorum.ipam.phase === 'split')
     return { tone: 'critical', text: `SPLIT: ${countSides(view)} clusters` };
   if (hasAddressConflict(view)) return { tone: 'critical', text: ADDRESS_CONFLICT };
@@ -301,6 +312,6 @@ export const describeHealth = (view: ClusterView): Headline => {
   if (split)
     return { tone: 'critical', text: split.length <= MAX_HEADLINE ? split : 'SPLIT', short: 'SPLIT' };
   const [mostSevere] = problems;
-  if (mostSevere === undefined) return describeWithoutProblems(view);
+  if (mostSevere === undefined) return describeWithoutProblems(view, lock);
   return describeWorstProblem(mostSevere, problems.length);
 };

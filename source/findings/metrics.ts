@@ -1,7 +1,9 @@
+import { groupsBy } from '../base/majority.ts';
 import { clean } from '../base/text/clean.ts';
 import { formatGauge, type Labels, type Sample } from '../base/text/prometheus.ts';
 import type { ClusterView, PeerView } from '../cluster/cluster-view.ts';
 import { currentContainerCount } from '../cluster/containers.ts';
+import { gapsWithLock } from '../cluster/gaps.ts';
 import { addressUse } from '../cluster/ipam/address-use.ts';
 import { trafficVerdict } from '../cluster/traffic/traffic-test.ts';
 import { isBeingChecked } from '../host/peer-state.ts';
@@ -82,7 +84,7 @@ export const metrics: readonly Metric[] = [
   ],
   [
     'healthy',
-    'Whether all peers are ready, nothing worse than a note was found, and no change is unfinished.',
+    'Whether all peers are ready, nothing worse than a note was found, no reading failed, and no change is unfinished.',
     ofCluster(({ view, lock }) => judgeCluster(view, lock) === 'healthy'),
   ],
   [
@@ -105,6 +107,15 @@ export const metrics: readonly Metric[] = [
     'finding_active',
     'Is 1 for each kind of finding that is present.',
     ifAnswered(({ view }) => collectFindings(view).map(({ id, severity }) => sample(1, { id, severity }))),
+  ],
+  [
+    'not_checked',
+    'The number of peers on which a subject was not checked, for each cause. For the lock it is 1.',
+    ifAnswered(({ view, lock }) =>
+      groupsBy(gapsWithLock(view, lock), ({ subject, cause }) => `${subject} ${cause}`).map((same) =>
+        sample(same.length, { subject: same[0].subject, cause: same[0].cause }),
+      ),
+    ),
   ],
   [
     'lock_state',

@@ -70,6 +70,8 @@ export type BridgeFacts = {
   readonly hasFirewalldChains?: true;
   /** Set if the host may have rules in both backends of iptables. It names the one that host and Docker don't use. */
   readonly otherIptables?: { readonly backend: 'legacy' | 'nft'; readonly hasWeaveRules: boolean };
+  /** Set if the host's iptables-save omits parts of weave's rules, so that its output must never be loaded. */
+  readonly misprintsRules?: true;
   /** A checksum of all rules, by which a change of them is noticed. */
   readonly rulesDigest?: string;
   /**
@@ -205,6 +207,7 @@ export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined =>
     unjudgedFilters: readFilters(fields),
     runsUfw: fields.first('firewall-ufw') === 'yes',
     ...(fields.first('firewall-firewalld') === 'yes' && { hasFirewalldChains: true }),
+    ...(fields.first('firewall-misprints') === 'yes' && { misprintsRules: true }),
     ...readOtherIptables(fields),
     ...(digest && { rulesDigest: clean(digest, 50) }),
     conntrack: count != null && max ? { count, max } : null,

@@ -79,6 +79,8 @@ export type HostContainers = {
   readonly unlisted?: number;
   /** Set if the `dnsNames` of some containers are not all that they have. */
   readonly hasUnlistedNames?: true;
+  /** Set if weave runs, but has not told its names and addresses. */
+  readonly areNamesUnknown?: true;
   /** Running containers that have lost their link, although weave still has an address for them. */
   readonly detached: readonly Pick<Container, 'id' | 'name' | 'addresses'>[];
   /** The ids of all running containers that are not on the weave network. */
@@ -264,6 +266,7 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
     ...(unattached.length > 0 && { unattached }),
     dnsEntries,
     ...(fields.first('unlisted-names') && { hasUnlistedNames: true }),
+    ...(fields.why('names') && { areNamesUnknown: true }),
     ...(hasOddNames && { hasOddNames }),
     ...(fields.first('masquerades-known') && { masqueraded: fields.all('masquerades').filter(isIpv4Range) }),
     dns: readDns(fields),

@@ -171,6 +171,7 @@ export type Disk = { readonly folder: string; readonly freeKib: number };
 /** The result of running the host's weave script with a command that changes nothing. */
 export type Trial =
   | { readonly kind: 'passed'; readonly hasAskedRouter: boolean }
+  | { readonly kind: 'skipped'; readonly why: Known<never> }
   | { readonly kind: 'timed-out'; readonly command: string }
   | { readonly kind: 'failed'; readonly command: string; readonly error: string | null };
 
@@ -185,6 +186,8 @@ export type StartFacts = {
   readonly isApiPassed: boolean;
   /** The file systems that a new container needs, and that are full. */
   readonly shortages?: readonly { readonly of: 'space' | 'inodes'; readonly folder: string }[];
+  /** Set if one of these file systems could not be measured. */
+  readonly isDiskUnknown?: true;
   readonly lacksDockerRules?: true;
 
   // The fields below are read only for a change that starts weave; `systemd` also for a file with flaws.
@@ -200,7 +203,7 @@ export type StartFacts = {
   readonly iptables?: 'nft' | 'legacy' | null;
   /** Set if `iptables` is nft, and is not known to forward the packets of containers without weave's own rules. */
   readonly needsWeaveRules?: true;
-  /** Missing if none was asked for, or if the host lacks the script, its image or a running Docker. */
+  /** Missing if none was asked for, or if the host lacks root, the script or a running Docker. */
   readonly trial?: Trial;
   /** The path of the config of root's Docker client, if it sends a container's requests for 127.0.0.1 to a proxy. */
   readonly clientProxy?: string;

@@ -237,9 +237,11 @@ export const readHostFacts = (stdout: string, environmentFile = ''): ReadHostFac
   const begin = lines.indexOf(HOST_BEGIN);
   const end = lines.lastIndexOf(HOST_END);
   const excerpt = clean(stdout.slice(0, 400), 200);
-  if (begin < 0)
+  // The line with the pace comes first, so the probe has run if that is there.
+  if (begin < 0 && !PACE_LINE.test(stdout))
     return { kind: 'garbled', began: false, why: 'this is not the output of the probe', excerpt };
-  if (end < begin) return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
+  if (begin < 0 || end < begin)
+    return { kind: 'garbled', began: true, why: 'the output of the probe was cut', excerpt };
 
   const facts = parseFacts(lines.slice(begin + 1, end), environmentFile);
   return { kind: 'facts', facts: withoutUnusedNames(selectListFile(facts)) };

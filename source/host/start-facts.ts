@@ -32,7 +32,8 @@ const TIMED_OUT = [124, 137, 143];
 
 function readTrial(fields: ProbeFields): Trial | null {
   const runs = fields.all('trial').toSorted().map(splitFirstWord);
-  if (runs.length === 0) return null;
+  if (runs.length === 0)
+    return fields.why('trial') ? { kind: 'skipped', why: fields.unknown('trial') } : null;
   const [word, code] = runs.find(([, exitCode]) => exitCode !== '0') ?? [];
   if (word === undefined) return { kind: 'passed', hasAskedRouter: runs.some(([one]) => one === 'status') };
   const command = `weave ${clean(word, 40)}`;
@@ -79,6 +80,7 @@ export function readStartFacts(fields: ProbeFields): StartFacts {
     ...(fields.first('needs-weave-rules') === 'yes' && { needsWeaveRules: true }),
     ...(fields.first('short-of') && { shortages: readShortages(fields) }),
     ...(fields.first('firewall-lacks-docker') === 'yes' && { lacksDockerRules: true }),
+    ...(fields.why('disk') && { isDiskUnknown: true }),
     ...(trial && { trial }),
     ...(clientProxy && { clientProxy }),
     ...(fields.first('write-failed') && { writeErrors: readWriteErrors(fields) }),

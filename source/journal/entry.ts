@@ -170,6 +170,8 @@ const closed = entrySchema('closed', {
   remember: text.optional(),
   /** Set if the final check has proved that containers can talk. */
   proved: z.boolean().optional(),
+  /** What the final check could not look at or prove, as sentences. */
+  notChecked: z.array(text).optional(),
   /** What is still wrong although all steps are over. `kind` is the worst of it, and an indented line is a command. */
   problems: z
     .object({

@@ -38,7 +38,7 @@ export const readHost = async (
   const problem = (kind: ConnectionProblem['kind'], text: string): HostReading => ({
     kind: 'none',
     at,
-    why: { kind, layer: 'ssh', text: `${peer.host}: ${text}`, answered: true },
+    why: { kind, layer: 'ssh', text: `${peer.host}: ${text}`, sharedText: text, answered: true },
   });
   if ('why' in outcome) return { kind: 'none', at, why: outcome.why };
   if (outcome.kind === 'killed')

@@ -16,9 +16,8 @@ const HARMLESS_FIELDS = new Set(
   container container-absent container-debug left-container left-volume left-bridge routes-known script-version
   file-flaw environment-secret password-digest running-password-digest systemd reclaimed-known tool timed-out
   clock-ms clock-s bridge router-link conntrack containers-known unlisted-containers firewall-drops-test bridge-kind
-  vxlan-down firewall-digest firewall-ufw firewall-firewalld firewall-other firewall-lacks-docker`.split(
-    /\s+/,
-  ),
+  vxlan-down firewall-digest firewall-ufw firewall-firewalld firewall-other firewall-lacks-docker
+  firewall-misprints`.split(/\s+/),
 );
 /** Words of a unit that say nothing about a site. */
 const HARMLESS_UNIT_WORD =

@@ -1,5 +1,6 @@
 import { formatDuration, formatTimeAgo } from '../base/text/formatting.ts';
 import { width } from '../base/text/width.ts';
+import { buildChangeRecord } from '../change/history/record.ts';
 import { describeQuorum, type StatusText } from '../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../cluster/describe/shown-severity.ts';
 import { describeTraffic } from '../cluster/traffic/describe.ts';
@@ -11,6 +12,7 @@ import {
   formatLockOwner,
   hasKnownOwner,
   type LockView,
+  lockDocument,
 } from '../session/change/lock-view.ts';
 import { atLevel, drawParts, type Part, partsFit, shortenToFit } from './header-layout.ts';
 import { isChangeOpen, isReleasingOwnLock, type ScreenContext } from './screen-context.ts';
@@ -104,8 +106,12 @@ function dataAge({ model: { view, now, inventory } }: ScreenContext) {
  * Returns the health of the cluster. Right after a change has finished, a warning is replaced by "checking", because
  * it may be based on files that were read before the change.
  */
-function currentHealth({ model: { view }, change, lock }: ScreenContext): StatusText {
-  const health = describeHealth(view);
+function currentHealth({ model: { view }, change, lock, state }: ScreenContext): StatusText {
+  const health = describeHealth(view, lock.view ? lockDocument(lock.view).state : undefined);
+  const showsProblem = health.tone === 'warning' || health.tone === 'critical';
+  // Polling can't see all that a change has left, such as a lost container.
+  if (!showsProblem && state.at.screen === 'change' && change && buildChangeRecord(change.log)?.problems)
+    return { tone: 'warning', text: 'the change left problems', short: 'problems left' };
   const isLockedByOthers = hasKnownOwner(lock.view) && lock.view.whose !== 'this-console';
   const awaitsNewReadings = change?.run.ended?.how === 'finished' && view.change && !isLockedByOthers;
   return awaitsNewReadings && health.tone === 'warning' ? { tone: 'plain', text: 'checking' } : health;

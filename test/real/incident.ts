@@ -14,6 +14,7 @@ export type Incident = {
   readonly hasNewHost?: boolean;
   readonly user?: Layout['user'];
   readonly version?: Layout['version'];
+  readonly system?: Layout['system'];
   readonly otherRelease?: Variant['otherRelease'];
   readonly play: (site: Site) => Promise<void>;
 };

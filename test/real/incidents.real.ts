@@ -13,6 +13,7 @@ import { lostExpose } from './incidents/lost-expose.ts';
 import { lostNames } from './incidents/lost-names.ts';
 import { manyNames } from './incidents/many-names.ts';
 import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
+import { oldIptables } from './incidents/old-iptables.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
 import { takenPort } from './incidents/taken-port.ts';
 import { twoSubnets } from './incidents/two-subnets.ts';
@@ -38,6 +39,7 @@ const incidents = {
   'failed-start': failedStart,
   'unfit-host': unfitHost,
   'many-names': manyNames,
+  'old-iptables': oldIptables,
   'add-on-docker-29': addOnDocker29,
   'create-on-docker-29': createOnDocker29,
 };

@@ -41,7 +41,8 @@ export const drive = async (change: ActiveChange, parts: Parts): Promise<string 
     if (process.random() < 0.1)
       change.send({ kind: 'confirmed', confirmationId: run.lastNumber, typed: step.confirmWord });
 
-    const open = 'checks' in phase ? phase.checks.filter(({ level }) => level !== 'pass') : [];
+    const open =
+      'checks' in phase ? phase.checks.filter(({ level }) => level !== 'pass' && level !== 'unchecked') : [];
     for (const result of phase.phase === 'blocked' ? open : []) {
       const known = run.acknowledged.get(`${step.id}/${result.check}`);
       if (result.level === 'warn' && !(known && resultKey(known) === resultKey(result))) seat.accept(result);

@@ -57,7 +57,9 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     turn.objections = running
       .flatMap((one) => runChecks(one.preconditions, context, one.on))
       .filter(
-        (result) => result.level !== 'pass' && !(result.level === 'warn' && accepted.has(warningId(result))),
+        (result) =>
+          !['pass', 'unchecked'].includes(result.level) &&
+          !(result.level === 'warn' && accepted.has(warningId(result))),
       )
       .map(({ because }) => render(because));
   };

@@ -59,7 +59,9 @@ const commandWords = (step: Step, context: CheckContext): string => {
 };
 
 const stepLines = (step: Step, context: CheckContext): string[] => {
-  const open = runPreconditions(step, context).filter(({ level }) => level !== 'pass');
+  const open = runPreconditions(step, context).filter(
+    ({ level }) => level !== 'pass' && level !== 'unchecked',
+  );
   const isDone =
     step.action.kind === 'command' &&
     step.postconditions.length > 0 &&

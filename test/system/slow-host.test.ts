@@ -122,14 +122,14 @@ it('says nothing false about a host whose every command is 15 s late', async () 
   if (read.kind !== 'facts') return expect.unreachable();
   const view = viewWith((host) => ({ ...host, reading: { ...read, at: status.view.at, skew: 0 } }));
   const withoutDocker = statusPage({ ...status, view }).join('\n');
-  expect(withoutDocker).toMatch(/: healthy, but reading h3 ran out of time\n/);
+  expect(withoutDocker).toMatch(/: h3 not fully checked\n/);
   expect(withoutDocker).toContain('because docker ran out of time');
   expect(collectFindings(view).map(({ id }) => id)).toContain('reading-timed-out');
 });
 
 it('says that a reading ran out of time', async () => {
   const { page } = await statusWithDelay(40_000);
-  expect(page).toMatch(/: healthy, but reading h3 ran out of time/);
+  expect(page).toMatch(/: h3 not fully checked/);
   expect(page).toMatch(/^h3 .* ready .* timed out /m);
   expect(page).toContain('note: Reading h3 ran out of time');
 });

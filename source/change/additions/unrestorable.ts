@@ -1,8 +1,19 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../../host/address.ts';
 import type { HostContainers } from '../../host/containers.ts';
+import { gapIn, type HostGap } from '../../host/gaps.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type Check, checkOn, mergeIssues, readsOn, warn } from '../checks/check.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  checkOn,
+  mergeIssues,
+  readsOn,
+  uncheckedFor,
+  warn,
+} from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import type { Step } from '../steps/step.ts';
 import { containersOn } from './additions.ts';
 import { restartedHosts } from './at-risk.ts';
@@ -46,6 +57,12 @@ const unmasqueradedAddresses: Loss = ({ bridgeAddresses = [], masqueraded }, id)
   return msg`${hostRef(id)} exposes ${listSome(plain, 6)} without masquerading, which every start of weave turns on. Containers then no longer see the real addresses of routed clients. To undo that afterwards, run weave hide and weave expose --without-masquerade there.`;
 };
 
+function containersGap(context: CheckContext, id: HostAddress): HostGap {
+  const { facts } = lookUpHost(context, id);
+  const gap = facts && gapIn(facts, 'containers');
+  return gap ?? { subject: 'containers', cause: 'unreachable', because: 'the host was not read' };
+}
+
 /** Warns of what the restarts of these steps change for good. */
 export const warnOfUnrestorable = (steps: readonly Step[]): Check => {
   const ids = restartedHosts(steps);
@@ -55,11 +72,12 @@ export const warnOfUnrestorable = (steps: readonly Step[]): Check => {
     'A restart keeps the names and exposed addresses as they are',
     (context) =>
       mergeIssues(
-        ids.flatMap((id) => {
+        ids.flatMap((id): CheckIssue | CheckIssue[] => {
           const containers = containersOn(context, id);
-          const losses = containers
-            ? [unlistedNames, drainedContainers, unmasqueradedAddresses].map((loss) => loss(containers, id))
-            : [];
+          if (!containers) return uncheckedFor([{ host: id, ...containersGap(context, id) }]);
+          const losses = [unlistedNames, drainedContainers, unmasqueradedAddresses].map((loss) =>
+            loss(containers, id),
+          );
           return losses.map((loss) => loss && { ...warn(loss), varies: true as const });
         }),
       ),

@@ -13,6 +13,8 @@ import {
 import type { Secret } from '../../base/text/secret.ts';
 import type { Millis } from '../../base/time.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { describeGaps } from '../../cluster/describe/gaps.ts';
+import type { Gap } from '../../cluster/gaps.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -55,9 +57,9 @@ export const isOnlyPlanned = (context: CheckContext): boolean => context.unlocke
 
 /**
  * The outcome of a check. A person must accept a `warn`. `unknown` means that it could not be checked, and
- * blocks, too.
+ * blocks, too. `unchecked` means the same of a check that the step can do without: it is named, and asks nothing.
  */
-export type CheckLevel = 'pass' | 'warn' | 'block' | 'unknown';
+export type CheckLevel = 'pass' | 'unchecked' | 'warn' | 'block' | 'unknown';
 
 type CheckResult = {
   readonly level: CheckLevel;
@@ -85,6 +87,10 @@ type CheckResult = {
   readonly unread?: true;
   /** The hosts whose silence is the only cause of this result. A change that goes on without them ignores it. */
   readonly missing?: readonly HostAddress[];
+  /** What an `unchecked` result could not look at. */
+  readonly gaps?: readonly Gap[];
+  /** Set for a warning that only says that a fact is missing. */
+  readonly isUnchecked?: true;
   /** The results that this one was merged from. */
   readonly merged?: readonly CheckResult[];
 };
@@ -137,6 +143,11 @@ export type CheckIssue = CheckResult | Message | null;
 
 /** Returns a result that lets the step go on. */
 export const pass = (because: Message): CheckResult => ({ level: 'pass', because });
+/** Returns a result that lets the step go on, although the statement of its check is not proved. */
+export const unchecked = (because: Message): CheckResult => ({ level: 'unchecked', because });
+/** Returns the result of a check that these gaps kept from looking; null if there are none. */
+export const uncheckedFor = (gaps: readonly Gap[]): CheckResult | null =>
+  gaps.length === 0 ? null : { ...unchecked(joinMessages(describeGaps(gaps))), gaps };
 /** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
 /** Returns a warning that a person may accept only if they know that the condition holds. */
@@ -282,9 +293,11 @@ export const amendResults = (
   },
 });
 
-/** Returns the check with its warnings turned into results of the given level. */
+/** Returns the check with its warnings turned into results of the given level. A missing fact never passes. */
 export const warningsAs = (level: 'pass' | 'block', original: Check): Check =>
-  amendResults('warn', original, ({ because }) => ({ level, because }));
+  amendResults('warn', original, ({ because, isUnchecked }) =>
+    level === 'pass' && isUnchecked ? unchecked(because) : { level, because },
+  );
 
 const MAX_SENTENCES = 5;
 const LEVELS_BY_SEVERITY: readonly CheckLevel[] = ['block', 'unknown', 'warn'];
@@ -296,6 +309,22 @@ function limitSentences(sentences: readonly Message[]): readonly Message[] {
   return [...sentences.slice(0, MAX_SENTENCES), `${surplus} more like this.`];
 }
 
+/** Says what these results left unchecked. A gap that several of them share is named once. */
+export function describeUncheckedResults(results: readonly CheckResult[]): readonly Message[] {
+  const parts = results.filter(({ level }) => level === 'unchecked').flatMap(partsOfResult);
+  return uniqueMessages([
+    ...describeGaps(parts.flatMap(({ gaps = [] }) => gaps)),
+    ...parts.filter(({ gaps }) => !gaps).map(({ because }) => because),
+  ]);
+}
+
+function mergeUnchecked(results: readonly CheckResult[]): CheckResult | null {
+  const merged = results.filter(({ level }) => level === 'unchecked').flatMap(partsOfResult);
+  return merged.length === 0
+    ? null
+    : { ...unchecked(joinMessages(describeUncheckedResults(merged))), merged };
+}
+
 /**
  * Merges issues into one result with the worst level and their sentences, the worst first. Returns null if
  * all pass.
@@ -304,7 +333,7 @@ export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null =
   const results = issues.filter((issue) => issue !== null).map(asResult);
   const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((result) => result.level === level));
   const [worst] = failures;
-  if (!worst) return null;
+  if (!worst) return mergeUnchecked(results);
   const shown = limitSentences(uniqueMessages(failures.map(({ because }) => because)));
   const allDetails = uniqueMessages(failures.flatMap((failure) => failure.details ?? []));
   const details = allDetails.slice(0, MAX_SENTENCES);
@@ -389,6 +418,9 @@ export const resultKey = (result: CheckResult, exceptHost?: HostAddress): string
 
 /** Whether a result stops its step: the check has failed, or could not be made. */
 export const isBlocking = ({ level }: CheckResult): boolean => level === 'block' || level === 'unknown';
+
+/** Whether a result lets its step begin without a question. */
+export const needsNoAnswer = ({ level }: CheckResult): boolean => level === 'pass' || level === 'unchecked';
 
 /** Whether every check passed without a warning, which the result of a step requires. */
 export const allPass = (checks: readonly CheckRecord[]): boolean =>

@@ -1,5 +1,7 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { Gap } from '../../cluster/gaps.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
+import { gapsInFacts, isReadAsRoot } from '../../host/gaps.ts';
 import { type HostFacts, leftoverNames } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { explainShellError, LIMITED_SUDO } from '../../remote/shell-errors.ts';
@@ -8,11 +10,13 @@ import {
   type Check,
   type CheckContext,
   type CheckIssue,
+  check,
   checkOn,
   inconclusive,
   mergeIssues,
   missingHosts,
   onlyInPlan,
+  uncheckedFor,
   unreadResult,
   warn,
   warnOfAbsence,
@@ -78,10 +82,25 @@ export const warnIfUnreachable = (id: HostAddress): Check =>
     unreachableIssue(context, id, warnOfAbsence, ' Its files stay as they are.'),
   );
 
+/** Returns the gaps in what a change has read of these hosts. Other checks tell of a host that was not read at all. */
+export const gapsOfHosts = (context: CheckContext, ids: readonly HostAddress[]): readonly Gap[] =>
+  ids.flatMap((host) => {
+    const { facts, report } = lookUpHost(context, host);
+    return facts ? gapsInFacts(facts, report).map((gap) => ({ ...gap, host })) : [];
+  });
+
+/** Names what the readings of these hosts lack, since a check that rests on it may find nothing. */
+export const hostsFullyRead = (ids: readonly HostAddress[]): Check =>
+  onlyInPlan(
+    check('fully-read', 'Each host that answers was read in full', (context) =>
+      uncheckedFor(gapsOfHosts(context, ids)),
+    ),
+  );
+
 /** Says why the account can't run commands as root on a host; null if it can. */
 export function whyNotRoot(id: HostAddress, facts: HostFacts): Message | null {
-  const { root, sudo, sudoRefusal = 'nothing', isSudoLimited, user } = facts;
-  if (root || sudo === true) return null;
+  const { sudo, sudoRefusal = 'nothing', isSudoLimited, user } = facts;
+  if (isReadAsRoot(facts)) return null;
   const refusal = isSudoLimited
     ? LIMITED_SUDO
     : (explainShellError(sudoRefusal, user) ?? `sudo refused, and said: ${sudoRefusal}`);

@@ -125,7 +125,7 @@ export const endedPanel = (
   const log = keepsLog ? `weave-console history show ${record.opened.run}` : 'not kept after the rehearsal';
   facts.push(['Log', log]);
 
-  const lines = [...resultLines(record)];
+  const lines = [...resultLines(record), ...record.notChecked.map((text) => line(text, { label: '· ' }))];
   if (wasEndedHere && record.end !== 'moved-on' && record.stillStopped.length > 0)
     lines.push('', ...textLines(record.stillStopped));
   if (record.next.length > 0) lines.push('', ...textLines(record.next));

@@ -4,7 +4,12 @@ import { render } from '../../base/text/render.ts';
 import { width } from '../../base/text/width.ts';
 import { wrapMessage } from '../../base/text/wrap-message.ts';
 import { commandLine, describeInput, sudoModeFor } from '../../remote/command.ts';
-import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckRecord,
+  describeUncheckedResults,
+  isBlocking,
+} from '../checks/check.ts';
 import { isLeftOut, remainingWork } from '../engine/absence.ts';
 import { runPreconditions, stepCommand } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
@@ -95,10 +100,12 @@ function stepLines(run: Run, stages: readonly Stage[]) {
   });
 }
 
+const preCheckResults = ({ phases: [preCheck] }: Run): readonly CheckRecord[] =>
+  preCheck?.phase === 'ready' ? preCheck.checks : [];
+
 /** Counts the results of the pre-check: `40 checks passed, 1 warning accepted`. */
 function countResults(run: Run): string {
-  const [preCheck] = run.phases;
-  const checks = preCheck?.phase === 'ready' ? preCheck.checks : [];
+  const checks = preCheckResults(run);
   const passed = checks.filter(({ level }) => level === 'pass').length;
   const accepted = groupWarnings(checks).length;
   // The step is ready, so any check that still blocks was overridden, and every warning was accepted.
@@ -131,6 +138,7 @@ export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
     '',
     ...stepLines(run, stages),
     '',
+    ...describeUncheckedResults(preCheckResults(run)).map((text) => line(text, { label: '· ' })),
     line(`${countResults(run)}. ${describeConfirmations(run, stages)}`, { label: '✔ ' }),
   ];
   if (ticket !== null) lines.push(`Ticket or reason: ${ticket || 'none'}`);
@@ -166,7 +174,7 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 /** A function that returns the lines to print for a message. */
 type Printer = (text: Message, indent?: string) => readonly string[];
 
-/** Lists the checks that block, are unknown or warn, and counts those that passed. */
+/** Lists the checks that block, warn or could not look, and counts those that passed. */
 const checkSummaryLines = (
   run: Run,
   checks: readonly CheckRecord[],
@@ -189,6 +197,7 @@ const checkSummaryLines = (
     lines.push(...resultLines('▲ warning:', warning));
     if (alsoOf.length > 0) lines.push(...below([msg`The same is true of ${allHostRefs(alsoOf)}.`]));
   }
+  lines.push(...describeUncheckedResults(checks).flatMap((text) => toLines(msg`· ${text}`)));
   const passed = checks.filter(({ level }) => level === 'pass').length;
   const count = passed === checks.length ? `${passed}` : `${passed} of ${checks.length}`;
   return [...lines, `✔ ${count} checks passed`];

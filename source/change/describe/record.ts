@@ -154,6 +154,7 @@ export function changePage(record: ChangeRecord): readonly string[] {
   ]);
   const lines = [heading(record), ...facts.map((fact) => `  ${formatLabeledValue(fact)}`), ''];
   if (record.problems) lines.push(...record.problems.lines.map(formatLine), '');
+  if (record.notChecked.length > 0) lines.push(...record.notChecked, '');
   for (const entry of timeline(record)) {
     if ('text' in entry) lines.push(`${formatRecordTime(record, entry.at)}  ${entry.text}`);
     else lines.push(...stepLines(record, entry));
@@ -241,6 +242,7 @@ export function changeMarkdown(record: ChangeRecord): readonly string[] {
   lines.push('');
   if (undo.length > 0) lines.push(...markdownBlock('Undo', undo.map(formatLine)));
   if (problems) lines.push(...markdownBlock('Still to do', problems.lines.map(formatLine)));
+  if (record.notChecked.length > 0) lines.push(...markdownBlock('Not proved', record.notChecked));
 
   lines.push(...markdownTimeline(record));
   for (const answer of record.steps.flatMap(({ confirmed }) => confirmed)) {

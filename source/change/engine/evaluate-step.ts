@@ -5,7 +5,14 @@ import type { Millis } from '../../base/time.ts';
 import type { Confirmation } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { type Command, isSameCommand, type Outcome, succeeded } from '../../remote/command.ts';
-import { type CheckContext, type CheckRecord, isBlocking, resultKey, runChecks } from '../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckRecord,
+  isBlocking,
+  needsNoAnswer,
+  resultKey,
+  runChecks,
+} from '../checks/check.ts';
 import { withOutagesOfStep } from '../outages/run-outages.ts';
 import { restOfJob } from '../steps/job.ts';
 import {
@@ -118,7 +125,7 @@ export const unresolvedChecks = (
   checks: readonly CheckRecord[],
 ): readonly CheckRecord[] =>
   checks.filter((result) => {
-    if (result.level === 'pass') return false;
+    if (needsNoAnswer(result)) return false;
     if (!result.mandatory && isOverridden(run, step, result)) return false;
     if (result.level === 'warn') return !isAccepted(run, step, result);
     return true;
@@ -232,7 +239,7 @@ const isCoveredByGroup = (
   });
   if (!isAsConfirmed || step.action.kind !== 'command') return false;
   return checks.every(
-    (result) => result.level === 'pass' || (result.level === 'warn' && isAccepted(run, step, result)),
+    (result) => needsNoAnswer(result) || (result.level === 'warn' && isAccepted(run, step, result)),
   );
 };
 

@@ -6,7 +6,7 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { entryParts } from '../../journal/parts.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { acceptedText } from '../checks/check.ts';
+import { acceptedText, needsNoAnswer } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { buildConfirmation } from '../describe/question.ts';
 import { restOfJob } from '../steps/job.ts';
@@ -139,7 +139,7 @@ const onOverridden = (run: Run, step: Step, event: EventOf<'overridden'>, now: M
   const { check } = event;
   const found = phase.checks.find((result) => result.check === check);
   const reason = event.reason.trim();
-  if (found === undefined || found.mandatory || found.level === 'pass' || found.level === 'warn')
+  if (found === undefined || found.mandatory || needsNoAnswer(found) || found.level === 'warn')
     return ignoreEvent(run);
   if (reason === '' || event.typed !== run.context.view.cluster) return ignoreEvent(run);
   const overridden = new Map(run.overridden).set(stepCheckKey(step, check), {

@@ -79,13 +79,16 @@ const finishedDetails = (run: Run, { log }: EntryContext) => {
   const changesOnlyPeerList = effect === 'adds' || effect === 'removes';
   const remember = isRolledBack ? undefined : procedure.afterwards;
   const undo = wholeUndo(run, log);
-  // A test that found no fault saves an empty list.
-  const wasTrafficTested = endState.read(run.saved).trafficFaults !== undefined;
+  const { unproved, unreadEdits = [], gaps = [] } = endState.read(run.saved);
+  // A problem with the traffic already says why there is no proof.
+  const isExplained = problems?.kind === 'traffic' || problems?.kind === 'untested';
+  const notChecked = [...(isExplained ? [] : (unproved ?? [])), ...unreadEdits, ...gaps];
   return {
     parts: entryParts({ remember, undo }),
     remember: loggedText(run, remember),
     problems,
-    proved: wasTrafficTested && !problems ? true : undefined,
+    proved: unproved?.length === 0 && !problems ? true : undefined,
+    notChecked: notChecked.length > 0 ? notChecked : undefined,
     undo: undo?.map((text) => loggedText(run, text)).join('\n'),
     managed: context ? managedLines(context, run.saved, changesOnlyPeerList) : undefined,
   };

@@ -66,6 +66,8 @@ export type ChangeRecord = {
   readonly resume?: string;
   /** Whether its final check has proved that containers can talk. Earlier releases didn't test that. */
   readonly isProved?: boolean;
+  /** What its final check could not look at or prove. */
+  readonly notChecked: readonly string[];
   /** What is still wrong after its last step. */
   readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
   /** How long weave was down on each host, beside what was announced. */
@@ -117,6 +119,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     end,
     result: closed?.problems ? problemTexts[closed.problems.kind] : resultTexts[end],
     isProved: closed?.proved,
+    notChecked: (closed?.notChecked ?? []).map((line) => reader.say(readLoggedText(names, line))),
     problems: closed?.problems && {
       ...closed.problems,
       lines: reader.lines(closed.problems.lines.map((line) => readLoggedText(names, line))),

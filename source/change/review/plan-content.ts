@@ -93,7 +93,8 @@ function checkContent(run: Run, result: CheckRecord): PlanContent['checks'][numb
   const { check, level, because, details = [], varies = false } = result;
   return {
     id: check,
-    level,
+    // Earlier releases refuse a plan with a level that they don't know.
+    ...(level === 'unchecked' ? { level: 'pass', notChecked: true } : { level }),
     text: portableText(run, because),
     ...(level === 'warn' && { parts: storedParts(because, { path: runNames(run).path }) }),
     details: details.map((detail) => portableText(run, detail)),

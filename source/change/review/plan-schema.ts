@@ -35,6 +35,10 @@ const host = z.object({
 const check = z.object({
   id: text,
   level: z.enum(['pass', 'warn', 'block', 'unknown']).describe('unknown blocks the change, too'),
+  notChecked: z
+    .boolean()
+    .optional()
+    .describe('Set beside the level pass if the check could not look, and the change can do without it'),
   text,
   parts: partsSchema.optional().describe('The text of a warning, with its hosts, paths and commands as data'),
   details: texts,

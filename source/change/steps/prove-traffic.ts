@@ -1,11 +1,14 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
+import { describeGaps } from '../../cluster/describe/gaps.ts';
+import { hasAddressConflict } from '../../cluster/ipam/quorum.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
-import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../additions/describe.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
+import { gapsOfHosts } from '../checks/hosts.ts';
 import {
   captureContainers,
   containersAreBack,
@@ -17,6 +20,7 @@ import {
 import {
   captureBaseline,
   describeTrafficFaults,
+  describeUnproved,
   trafficAsBefore,
   warnOfOldTrafficFaults,
   withoutContainerFaults,
@@ -129,6 +133,24 @@ const describeLeftOut = (
   ];
 };
 
+/** Says why a test doesn't prove that the containers of all these members can talk; nothing if it does. */
+function describeMissingProof(
+  test: TrafficTest,
+  members: readonly HostAddress[],
+  { view }: CheckContext,
+): readonly Message[] {
+  const { count, hosts: unconfigured } = view.missingInConfig;
+  const leftOut = [...members, ...(count > 0 ? unconfigured : [])].filter((id) =>
+    test.hosts.every((host) => host.id !== id),
+  );
+  const reasons: Message[] = [];
+  if (leftOut.length > 0) reasons.push(msg`The traffic test left out ${listHosts(leftOut)}.`);
+  if (trafficVerdict(test) !== 'ok') reasons.push(describeUnproved(test));
+  if (hasAddressConflict(view))
+    reasons.push('Two containers may have the same address, which a traffic test does not show.');
+  return reasons;
+}
+
 /** Returns, as saved state, the texts about what is still wrong or untested at the end of a change. */
 function captureRemainingProblems(
   context: CheckContext,
@@ -158,7 +180,9 @@ function captureRemainingProblems(
     ...hostsAwaitingContainers.flatMap(lostOn),
     ...after.flatMap((id) => describeLostAdditions(context, id)),
   ]);
-  return endState.write({ trafficFaults, untested, lostContainers });
+  const unproved = context.traffic && toLines(describeMissingProof(context.traffic.test, after, context));
+  const gaps = toLines(describeGaps(gapsOfHosts(context, after)));
+  return endState.write({ trafficFaults, untested, lostContainers, unproved, gaps });
 }
 
 /** Makes the final check test all traffic, and save what is still wrong then. */

@@ -3,8 +3,17 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
-import { type Check, type CheckContext, checkOn, mergeIssues, onlyInPlan } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { isReadAsRoot, NEEDS_ROOT } from '../../host/gaps.ts';
+import { environmentFiles } from '../../host/startup/effective-unit.ts';
+import {
+  type Check,
+  type CheckContext,
+  checkOn,
+  mergeIssues,
+  onlyInPlan,
+  uncheckedFor,
+} from '../checks/check.ts';
+import { hostsWhere, lookUpHost } from '../checks/host-lookup.ts';
 import { endState } from '../saved-state.ts';
 import type { StepPlanner } from './look-ahead.ts';
 import { alsoSaving, commandOf, FINAL_CHECK_ID, type Step } from './step.ts';
@@ -24,7 +33,13 @@ export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner
   );
   return onlyInPlan(
     checkOn(reads, 'write-trial', 'The files that change can be written', (now) => {
-      if (reads.every(({ host }) => !lookUpHost(now, host).facts?.start.writeErrors)) return null;
+      const withoutRoot = hostsWhere(
+        now,
+        reads.map(({ host }) => host),
+        (facts) => !isReadAsRoot(facts),
+      );
+      const untried = uncheckedFor(withoutRoot.map((host) => ({ host, subject: 'writes', ...NEEDS_ROOT })));
+      if (reads.every(({ host }) => !lookUpHost(now, host).facts?.start.writeErrors)) return untried;
       const { steps: planned, context } = planSteps(now);
       const issues = fileSteps(planned).map(({ on, file }) => {
         const failure = lookUpHost(now, on).facts?.start.writeErrors?.find(({ path }) => path === file.path);
@@ -32,7 +47,7 @@ export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner
         const error = failure.error || 'it ran out of time';
         return msg`${displayPath(file.path)} on ${hostRef(on)} can't be replaced. A trial write beside it failed: “${error}”. Fix that first.`;
       });
-      return mergeIssues(issues);
+      return mergeIssues([...issues, untried]);
     }),
   );
 }
@@ -45,11 +60,23 @@ const fileChecks = ({ step }: FileStep): readonly Check[] =>
 const addedLines = ({ file }: FileStep, context: CheckContext): readonly string[] =>
   (file.diff?.(context)?.lines ?? []).flatMap((line) => (line.startsWith('+ ') ? line.slice(2) : []));
 
-/** Says which of these edits somebody has undone, and how to make them last. */
-function describeUndoneEdits(edits: readonly FileStep[], context: CheckContext): readonly Message[] {
-  const made = edits.filter(
-    ({ step, on }) => !context.wasSkipped?.(step.id) && lookUpHost(context, on).facts,
+/** Whether the file of an edit can't be read, so that nobody knows whether the edit is still there. */
+function isUnreadable(edit: FileStep, context: CheckContext): boolean {
+  const { facts } = lookUpHost(context, edit.on);
+  if (facts === null || fileChecks(edit).some(({ run }) => run(context).level === 'unknown')) return true;
+  return environmentFiles(facts).some(
+    ({ name, path, state }) => state === 'unreadable' && [name, path].includes(edit.file.path),
   );
+}
+
+const describeUnreadableEdits = (edits: readonly FileStep[]): readonly Message[] =>
+  groupsBy(edits, ({ file }) => displayPath(file.path)).map(
+    (same) =>
+      msg`Not checked on ${listHosts(same.map(({ on }) => on))}: whether ${displayPath(same[0].file.path)} still has its edit, because it can't be read.`,
+  );
+
+/** Says which of these edits somebody has undone, and how to make them last. */
+function describeUndoneEdits(made: readonly FileStep[], context: CheckContext): readonly Message[] {
   const undone = made.filter((edit) => fileChecks(edit).some(({ run }) => run(context).level === 'block'));
   if (undone.length === 0) return [];
   // New hosts get their files first, and an old peer is the better source.
@@ -69,17 +96,23 @@ function describeUndoneEdits(edits: readonly FileStep[], context: CheckContext):
   ];
 }
 
-/** Makes the final check read every file that the steps have written, and save which were put back since. */
+/** Makes the final check read every file that the steps have written, and save which were put back or can't be read. */
 export function withFinalReadOfFiles(steps: readonly Step[]): readonly Step[] {
   const lastByFile = new Map(fileSteps(steps).map((edit) => [`${edit.on} ${edit.file.path}`, edit]));
   const edits = [...lastByFile.values()].filter(({ file }) => file.diff);
   if (edits.length === 0) return steps;
   const reads = edits.flatMap(fileChecks).flatMap((check) => check.reads ?? []);
   const save = (context: CheckContext) => {
-    const undoneEdits = describeUndoneEdits(edits, context).flatMap((text) =>
-      renderLines(text, { clusterOptions: context.view.naming }).map(formatLine),
-    );
-    return undoneEdits.length > 0 ? endState.write({ undoneEdits }) : {};
+    const toLines = (texts: readonly Message[]) =>
+      texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
+    const made = edits.filter(({ step }) => !context.wasSkipped?.(step.id));
+    const unreadable = made.filter((edit) => isUnreadable(edit, context));
+    const readable = made.filter((edit) => !unreadable.includes(edit));
+    const undoneEdits = toLines(describeUndoneEdits(readable, context));
+    return endState.write({
+      ...(undoneEdits.length > 0 && { undoneEdits }),
+      ...(unreadable.length > 0 && { unreadEdits: toLines(describeUnreadableEdits(unreadable)) }),
+    });
   };
   return steps.map((step) =>
     step.id === FINAL_CHECK_ID

@@ -144,6 +144,7 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
   const result = problems ? record.result : 'done';
   const lines: OutputLine[] = [`${fullTitle(run)}: ${result}.`];
   if (problems) lines.push(...problems.lines);
+  lines.push(...(record?.notChecked ?? []));
   if (record?.remember) lines.push(`Remember: ${record.remember}`);
   lines.push(...(record?.remaining ?? []).map((text) => `Left out: ${text}`), ...(record?.next ?? []));
   lines.push(...(record?.stillStopped ?? []), logAdvice(run), ...lockLines);

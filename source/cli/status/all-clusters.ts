@@ -15,7 +15,7 @@ import {
 import { clusterFromEntry, requireClusters } from '../cluster/choose-cluster.ts';
 import { connect, printWaitNotice } from '../cluster/connect.ts';
 import { print } from '../console/terminal.ts';
-import { verdictExitCodes } from '../exit-code.ts';
+import { metricsExitCode, verdictExitCodes } from '../exit-code.ts';
 import { type CommonOptions, formatCommandLine } from '../options.ts';
 import { formatTable } from '../text-table.ts';
 import { checkResult, printPluginResult, withinTimeLimit } from './nagios.ts';
@@ -134,6 +134,7 @@ export const printAllClusters = async (
     print(formatMetrics(measured).join('\n'));
     // The metrics have no place for a reason.
     for (const line of problemReport(all)) process.stderr.write(`${line}\n`);
+    return metricsExitCode(code);
   }
   return code;
 };

@@ -12,7 +12,7 @@ import { typedOptions } from '../cluster/cluster-argument.ts';
 import { type Connections, connect } from '../cluster/connect.ts';
 import { withSession } from '../cluster/session.ts';
 import { print, untilStopped } from '../console/terminal.ts';
-import { exitCode, statusExitCode } from '../exit-code.ts';
+import { exitCode, metricsExitCode, statusExitCode } from '../exit-code.ts';
 import {
   addClusterArgument,
   addCommonOptions,
@@ -191,5 +191,5 @@ const printStatus = async (
   }
   const code = statusExitCode(view, lockDocument(lock).state);
   if (code === exitCode.done && isTestIncomplete(status, testsTraffic)) return exitCode.resultUnknown;
-  return code;
+  return format === 'prometheus' ? metricsExitCode(code) : code;
 };

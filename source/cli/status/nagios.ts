@@ -76,6 +76,7 @@ const judge = ({
     answeredView: view,
   });
   if (verdict === 'healthy' && isUnproved) return result('UNKNOWN', 'some traffic could not be tested');
+  if (verdict === 'not-checked') return result('UNKNOWN');
   if (verdict === 'healthy') return result('OK');
   if (verdict === 'no-quorum' || headline.tone === 'critical') return result('CRITICAL');
   return result('WARNING');
@@ -89,8 +90,12 @@ export const checkResult = (clusters: readonly CheckedCluster[], { isAll = false
   const rank = ({ state }: { state: PluginState }) => Object.keys(pluginExitCodes).indexOf(state);
   const judged = clusters.map(judge).sort((a, b) => rank(a) - rank(b));
   const faults = judged.filter(({ state }) => state !== 'OK').map(({ text }) => text);
+  const withGaps = clusters.filter(
+    ({ summary }) => summary.verdict === 'healthy' && summary.headline.tone !== 'good',
+  );
+  const gapNote = withGaps.length > 0 ? `, ${withGaps.length} of them partly checked` : '';
   const texts = isAll
-    ? [`${judged.length - faults.length} of ${judged.length} clusters healthy`, ...faults]
+    ? [`${judged.length - faults.length} of ${judged.length} clusters healthy${gapNote}`, ...faults]
     : judged.map(({ text }) => text);
   const views = judged.flatMap(({ answeredView }) => answeredView ?? []);
   const data = views.flatMap((view) => performanceData(view, isAll ? view.cluster : ''));

@@ -7,12 +7,12 @@ import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount, formatKnownCount } from '../../cluster/containers.ts';
+import { describeUnchecked } from '../../cluster/describe/gaps.ts';
 import { withLabels } from '../../cluster/describe/labels.ts';
 import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
 import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
 import { describeLastTest, describeStaleness } from '../../cluster/traffic/describe-last-test.ts';
-import { describeUnchecked } from '../../cluster/traffic/describe-unchecked.ts';
 import { type Fix, fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { currentReport } from '../../host/host-state.ts';
@@ -24,6 +24,7 @@ import {
   isLocked,
   type LockView,
   lockCommands,
+  lockDocument,
   lockLine,
 } from '../../session/change/lock-view.ts';
 import { formatWideTable } from '../text-table.ts';
@@ -80,7 +81,7 @@ export const earlyStatusLines = (view: ClusterView): readonly string[] => {
 
 /** Returns the health of the cluster. A running change comes first, since it explains much of the rest. */
 const headline = (view: ClusterView, lock: LockView): string => {
-  const health = describeHealth(view).text;
+  const health = describeHealth(view, lockDocument(lock).state).text;
   if (lock.kind !== 'held' || lock.record === null) return health;
   return `change in progress, ${describeLockedChange(lock.record, viewNames(view).host)}; ${health}`;
 };
@@ -108,13 +109,9 @@ export const statusPage = (
   const wrapped = (...texts: readonly Message[]) =>
     texts.flatMap((text) => wrapMessage(text, viewNames(view), columns));
   const { text: quorumLine, meaning } = describeQuorum(view);
-  const timeoutNote = 'timedOut' in lock ? '; reading the lock ran out of time' : '';
+  const unchecked = describeUnchecked(view);
   return [
-    ...wrapped(
-      `${view.cluster}: ${headline(view, lock)}${timeoutNote}`,
-      quorumLine,
-      lockLine(lock, viewNames(view)),
-    ),
+    ...wrapped(`${view.cluster}: ${headline(view, lock)}`, quorumLine, lockLine(lock, viewNames(view))),
     ...(lock.kind === 'left-behind' ? wrapped(firstStepAdvice(lock, lockCommands)) : []),
     '',
     ...formatWideTable(peerRows(columns ? view : withFullNames), columns),
@@ -125,7 +122,7 @@ export const statusPage = (
       `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
       ...describeStaleness(view),
     ),
-    ...describeUnchecked(view).flatMap((text) => wrapped('', text)),
+    ...(unchecked.length > 0 ? wrapped('', ...unchecked) : []),
     ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock, columns)),
   ];
 };

@@ -5,12 +5,13 @@ import { loginWaitsFor } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
+import { readingGaps } from '../gaps.ts';
 import { leavingPeer, shownMajority } from '../ipam/quorum.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
-import { isOnlySlow, timedOutReadings } from '../slow-hosts.ts';
+import { isOnlySlow } from '../slow-hosts.ts';
 import { groupFailures } from '../traffic/failures.ts';
 import { changedSinceTest, hostsWithFault } from '../traffic/path-faults.ts';
 import { isDnsFailure, type TrafficTest } from '../traffic/traffic-test.ts';
@@ -229,15 +230,25 @@ export const describeQuorum = (view: ClusterView): QuorumText => {
   return { tone: 'warning', text: `${count} peers linked: ${cause}`, short, shortest: short };
 };
 
+/** Returns the gap that keeps a peer's configuration from being compared, if there is one. */
+const configGap = (peer: PeerView) =>
+  readingGaps(peer).find(({ subject }) => ['host', 'config', 'clock'].includes(subject));
+
+const countComparable = memoize(
+  (peers: readonly PeerView[]) => peers.filter((peer) => !configGap(peer)).length,
+);
+
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
-const describeFiles = ({ drift, host }: PeerView): StyledText => {
-  const { reading } = host;
-  const words = drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
+const describeFiles = (peer: PeerView, { peers }: ClusterView): StyledText => {
+  const words = peer.drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
   if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
-  if (timedOutReadings(host).some((what) => what === 'all' || what === 'systemctl'))
-    return { tone: 'info', text: 'timed out' };
-  if (reading?.kind === 'none' && reading.why.kind === 'no-shell') return { tone: 'info', text: 'no shell' };
-  return reading?.kind === 'facts' ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
+  const gap = configGap(peer);
+  if (gap?.cause === 'timeout') return { tone: 'info', text: 'timed out' };
+  if (gap?.cause === 'rights')
+    return { tone: 'info', text: gap.subject === 'host' ? 'no shell' : 'needs root' };
+  // The only config that can be read may be the one that differs.
+  const isCompared = !gap && countComparable(peers) >= Math.min(2, peers.length);
+  return isCompared ? { tone: 'plain', text: 'same' } : { tone: 'info', text: 'not known' };
 };
 
 const describeLinks = ({ links: { established, expected }, host: { poll }, seenBy }: PeerView): string => {
@@ -278,6 +289,6 @@ export const describeRow = (view: ClusterView, peer: PeerView): PeerRow => {
     address: isIp(listed) ? listed : id,
     links: describeLinks(peer),
     share: describeShare(ipam),
-    files: describeFiles(peer),
+    files: describeFiles(peer, view),
   };
 };

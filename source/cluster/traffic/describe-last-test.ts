@@ -18,11 +18,17 @@ const silentSinceTest = ({ peers, traffic }: Pick<ClusterView, 'peers' | 'traffi
     return isSilent && traffic?.hosts.some((host) => host.id === id && host.notTested === null);
   });
 
+/** Returns the peers that run weave, and had no part in the last test. */
+const missedByTest = ({ peers, traffic }: Pick<ClusterView, 'peers' | 'traffic'>) => {
+  const tested = new Set(traffic?.hosts.map(({ id }) => id));
+  return peers.filter(({ id, host }) => host.poll?.kind === 'report' && !tested.has(id));
+};
+
 /** Returns when traffic was last proved, or what the last test found instead. `now` is wall-clock time. */
 export const describeLastTest = (view: Pick<ClusterView, 'peers' | 'traffic'>, now: number) => {
   const { traffic: test } = view;
   const verdict = test && trafficVerdict(test);
-  const isStale = verdict === 'ok' && changedSinceTest(view).length + silentSinceTest(view).length > 0;
+  const isStale = describeStaleness(view).length > 0;
   const ago = test && formatTimeAgo(testAge(test, now));
   const words = {
     ok: isStale ? `tested ${ago}, now outdated` : `proved ${ago}`,
@@ -43,6 +49,8 @@ export const describeStaleness = (view: Pick<ClusterView, 'peers' | 'traffic'>):
   const reasons: Message[] = [];
   if (silent.length > 0)
     reasons.push(msg`Since the last test, weave on ${listHosts(silent)} has stopped answering.`);
+  const missed = missedByTest(view);
+  if (missed.length > 0) reasons.push(msg`The last test left out ${listHosts(missed)}.`);
   if (changed.length > 0)
     reasons.push(
       msg`Since the last test, the rules on ${listHosts(changed)} have changed, or a new fault has appeared there. To test again: ${consoleCommand('traffic')}`,

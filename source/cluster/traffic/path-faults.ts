@@ -12,7 +12,7 @@ import type { PathFault, TestedHost } from './traffic-test.ts';
 
 // Finds faults that block containers' traffic by inspecting each host, without sending packets. The last traffic test,
 // which did send packets, can overrule a suspected firewall fault. This file also lists the peers that remain in doubt:
-// those that can't be inspected, that still need a test, or that have changed since the test.
+// those that still need a test, or that have changed since the test.
 
 /** The state of what containers' packets pass through on the host `id`, such as weave's bridge and the firewall. */
 export type TrafficPath = BridgeFacts & { readonly id: HostAddress; readonly facts: HostFacts };
@@ -27,6 +27,10 @@ export const currentFacts = (host: HostState): HostFacts | null => {
   return reading?.kind === 'facts' ? reading.facts : null;
 };
 
+/** Whether weave is starting, so that its bridge and its rules may not be there yet. */
+export const isUnitStarting = ({ unit }: HostFacts): boolean =>
+  unit.known && unit.value.active === 'activating';
+
 /**
  * Returns the paths of the peers whose weave runs.
  * A stopped weave has its own finding, and its next start sets up the path.
@@ -34,9 +38,7 @@ export const currentFacts = (host: HostState): HostFacts | null => {
 export const trafficPaths = memoize(({ peers }: Peers): readonly TrafficPath[] =>
   peers.flatMap(({ id, host }) => {
     const facts = currentReport(host)?.ready ? currentFacts(host) : null;
-    // While weave starts, its bridge and its rules may not be there yet.
-    const isStarting = facts?.unit.known && facts.unit.value.active === 'activating';
-    return facts?.path && !isStarting ? { ...facts.path, id, facts } : [];
+    return facts?.path && !isUnitStarting(facts) ? { ...facts.path, id, facts } : [];
   }),
 );
 
@@ -114,44 +116,6 @@ const hasFault: Readonly<Record<PathFault, (path: TrafficPath, view: Tested) => 
 /** Returns the hosts that have this fault. */
 export const hostsWithFault = (view: Tested, fault: PathFault): readonly TrafficPath[] =>
   trafficPaths(view).filter((path) => hasFault[fault](path, view));
-
-/** Returns why the path of traffic on a host can't be checked; null if it can, or if weave doesn't run there. */
-const whyUnchecked = (host: HostState): string | null => {
-  if (!currentReport(host)) return null;
-  const reading = currentReading(host);
-  if (!reading) return null;
-  if (reading.kind === 'none')
-    return reading.why.kind === 'no-shell' ? "this account can't run commands" : null;
-  return whyPathIsUnknown(reading.facts);
-};
-
-/** Returns why the facts of a host lack the state of its firewall or bridge; null if they give no reason. */
-const whyPathIsUnknown = ({ container, setup, timedOut, path }: HostFacts): string | null => {
-  const { bridge, firewall } = path ?? {};
-  const wasFirewallSkipped = firewall === null;
-  if (wasFirewallSkipped) {
-    const hasDockerTimedOut = timedOut?.includes('docker');
-    if (!container.known && hasDockerTimedOut) return container.because;
-    const runsAsPodOrPlugin = setup?.platform === 'kubernetes' || setup?.platform === 'plugin';
-    if (!container.known || runsAsPodOrPlugin) return "weave's container was not found";
-  }
-  if (firewall?.known === false) return firewall.because;
-  if (bridge?.known === false) return bridge.because;
-  return null;
-};
-
-/**
- * Returns the peers whose weave runs, but whose path can't be checked in full: the account there lacks root or a
- * shell, say.
- * Nothing is known to be wrong there, and nothing is known to be right.
- */
-export const uncheckedPeers = memoize(
-  ({ peers }: Peers): readonly { readonly id: HostAddress; readonly because: string }[] =>
-    peers.flatMap(({ id, host }) => {
-      const because = whyUnchecked(host);
-      return because === null ? [] : { id, because };
-    }),
-);
 
 /**
  * Returns the peers that need a traffic test, because their packet filter can't be judged from its rules. A test sent

@@ -47,6 +47,10 @@ const repairIptables = (drop: Drop, exceptions: readonly Exception[]): Repair =>
   lasting: `To keep that over a reboot, put it before the other rules of ${whereToSaveRule(drop)}.`,
 });
 
+const DONT_SAVE =
+  "Edit that file by hand. Don't use iptables-save or netfilter-persistent save there: that iptables is too old " +
+  "for weave's rules, and saves them in a form that can cut the host off.";
+
 /** Returns advice without commands, for when too little is known to write a rule. */
 const repairByHand = (drop: Drop, { port }: Routers): Repair => {
   const isBetweenRouters = drop.packets === 'link';
@@ -91,5 +95,7 @@ export const repairFor = (
   // The rule is in iptables.
   if (shouldUseDirectRules(view, id, drop)) return repairByDirectRules(drop, exceptions);
   if (canRepairWithUfw(drop, exceptions)) return repairUfw(drop, exceptions);
-  return repairIptables(drop, exceptions);
+  const repair = repairIptables(drop, exceptions);
+  const misprintsRules = trafficPaths(view).some((path) => path.id === id && path.misprintsRules);
+  return misprintsRules ? { ...repair, lasting: `${repair.lasting} ${DONT_SAVE}` } : repair;
 };

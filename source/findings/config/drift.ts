@@ -67,12 +67,11 @@ type Alarm = {
  */
 const activeListSeverity = ({ results, quorum }: FindingContext): Severity => {
   const files = results.get(peerListRule.id) ?? [];
-  const isAnyFileKnown = files.some(({ state }) => state !== 'unknown');
-  const doFilesAgree = isAnyFileKnown && failedResults(files).length === 0;
-  if (doFilesAgree) return 'info';
-  if (isAnyFileKnown) return 'warning';
-  // No file could be read. The list in use matters only until the peers have divided the address range (`ready`),
-  // because it sets how many of them must agree on the division.
+  if (failedResults(files).length > 0) return 'warning';
+  const outdated = hostsInState(results.get(activePeerListRule.id), 'problem');
+  if (outdated.every((id) => hostsInState(files, 'ok').includes(id))) return 'info';
+  // A file that can't be read may have the old list, too. That list matters only until the peers have divided the
+  // address range (`ready`), because it sets how many of them must agree on the division.
   return quorum.ipam.phase === 'ready' ? 'info' : 'warning';
 };
 

@@ -18,6 +18,7 @@ const change = z.object({
     .nullable()
     .describe('What was still wrong or not proved after the last step'),
   result: z.string().describe('The same for people'),
+  notChecked: z.array(z.string()).optional().describe('What the final check could not look at or prove'),
   startedAt: z.iso.datetime(),
   lastEntryAt: z.iso.datetime(),
   people: z.array(z.string()).describe('Who started and resumed it, as USER@HOST'),
@@ -50,6 +51,7 @@ export const changeDocument = (id: string, record: ChangeRecord): HistoryDocumen
   end: record.end,
   problems: record.problems?.kind ?? null,
   result: record.result,
+  ...(record.notChecked.length > 0 && { notChecked: record.notChecked.map((text) => clean(text)) }),
   startedAt: record.opened.at,
   lastEntryAt: record.endedAt,
   people: record.people.map((person) => clean(person)),

@@ -2,9 +2,9 @@ import type { Millis } from '../../base/time.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { currentContainerCount } from '../../cluster/containers.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
+import { listGaps } from '../../cluster/gaps.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
-import { describeFilters } from '../../cluster/traffic/describe-unchecked.ts';
-import { changedSinceTest, uncheckedPeers, untestedFilters } from '../../cluster/traffic/path-faults.ts';
+import { changedSinceTest } from '../../cluster/traffic/path-faults.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { endsOf } from '../../cluster/transport.ts';
 import { textWithCountdown } from '../../host/connection-problem.ts';
@@ -40,13 +40,12 @@ export function statusDocument(view: ClusterView, { at, now, lock, advise }: Sta
       mesh: { configured, connected, majority, cliques: cliques.map((clique) => [...clique]) },
     },
     lock,
-    notChecked: [
-      ...uncheckedPeers(view).map(({ id, because }) => ({ address: id, because })),
-      ...untestedFilters(view).map((path) => ({
-        address: path.id,
-        because: `it ${describeFilters(path, 1)}`,
-      })),
-    ],
+    notChecked: listGaps(view).map(({ host, subject, cause, because }) => ({
+      address: host,
+      subject,
+      cause,
+      because,
+    })),
     findings: collectFindings(view).map((finding) => findingDocument(view, advise?.(finding) ?? finding)),
     ...(use && { addresses: { range: use.range, used: use.used, free: use.free, complete: use.isComplete } }),
     ...(traffic && {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { driftRules } from '../../cluster/rules/consistency-rules.ts';
 import { problemKinds } from '../../host/connection-problem.ts';
+import { gapCauses } from '../../host/gaps.ts';
 import { peerStates } from '../../host/peer-state.ts';
 import { ipamPhases } from '../../weave/peer-report.ts';
 import { fixKinds } from '../finding.ts';
@@ -136,11 +137,19 @@ export const statusSchema = z
     }),
     lock,
     notChecked: z
-      .array(z.object({ address: z.string(), because: z.string() }))
+      .array(
+        z.object({
+          address: z.string(),
+          subject: z
+            .string()
+            .optional()
+            .describe('Such as config or firewall; host stands for all of the host'),
+          cause: z.enum(gapCauses).optional(),
+          because: z.string(),
+        }),
+      )
       .optional()
-      .describe(
-        'Peers on which the firewall or the bridge could not be checked, or whose firewall only a traffic test can judge',
-      ),
+      .describe('What was not checked on each peer, so that no finding can come from there'),
     findings: z.array(findingSchema),
     addresses: z
       .object({

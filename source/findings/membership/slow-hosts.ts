@@ -1,8 +1,9 @@
-import { groupsBy } from '../../base/majority.ts';
 import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
-import { isOnlySlow, timedOutReadings } from '../../cluster/slow-hosts.ts';
+import { describeGaps } from '../../cluster/describe/gaps.ts';
+import { listGaps } from '../../cluster/gaps.ts';
+import { isOnlySlow } from '../../cluster/slow-hosts.ts';
 import { slownessOf } from '../../host/host-state.ts';
 import { type FindingContext, findingAbout, type Member } from '../finding.ts';
 
@@ -43,24 +44,18 @@ export const reportSlowHosts = ({ peers }: FindingContext) => {
   return [...warnings, ...notes];
 };
 
-/**
- * Reports the hosts whose setup could not be read in time, either at all or from single programs such as `docker`.
- * Hosts on which the same programs timed out share a finding.
- */
-export const reportTimedOutReadings = ({ peers }: FindingContext) =>
-  groupsBy(
-    peers.filter(({ host }) => timedOutReadings(host).length > 0),
-    ({ host }) => timedOutReadings(host).join(),
-  ).flatMap((group) => {
-    const { reading } = group[0].host;
-    return findingAbout(group, {
-      id: 'reading-timed-out',
-      severity: 'info',
-      title: msg`Reading ${listHosts(group)} ran out of time`,
-      because:
-        reading?.kind === 'none'
-          ? `Config, containers, firewall and lock are not known there: ${reading.why.text}`
-          : `No answer came in time from ${timedOutReadings(group[0].host).join(', ')}, so some facts are not known.`,
-      remedy: WAIT_LONGER,
-    });
+/** Reports the gaps that more time may close. */
+export const reportTimedOutReadings = (context: FindingContext) => {
+  const answering = context.peers.filter(({ report }) => report);
+  const gaps = listGaps(context).filter(
+    ({ host, cause }) => cause === 'timeout' && answering.some(({ id }) => id === host),
+  );
+  const hosts = answering.filter(({ id }) => gaps.some(({ host }) => host === id));
+  return findingAbout(hosts, {
+    id: 'reading-timed-out',
+    severity: 'info',
+    title: msg`Reading ${listHosts(hosts)} ran out of time`,
+    because: joinMessages(describeGaps(gaps)),
+    remedy: WAIT_LONGER,
   });
+};

@@ -2,6 +2,8 @@ import { listNames } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
 import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
+import { gapsInFacts } from '../../host/gaps.ts';
+import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Fix, fixCommand } from '../finding.ts';
 import {
@@ -45,7 +47,7 @@ export function findingChanges(previous: ClusterView, next: ClusterView): readon
   const solved =
     isFirst || knowsLess(previous, next) ? [] : ended.filter((finding) => isSolved(finding, next));
   return [
-    ...news.flatMap((finding) => eventsForNewFinding(finding, collectFindings(previous), ended, next)),
+    ...news.flatMap((finding) => eventsForNewFinding(finding, previous, ended, next)),
     ...solved.map((finding) => toEvent(finding, 'good', `Solved: ${finding.title}`)),
   ];
 }
@@ -101,11 +103,11 @@ function isAlreadyReported(finding: Finding, previous: readonly Finding[], view:
 /** Returns the event for a finding that the previous view didn't have; none if it only repeats what was reported. */
 function eventsForNewFinding(
   finding: Finding,
-  previous: readonly Finding[],
+  previous: ClusterView,
   ended: readonly Finding[],
   next: ClusterView,
 ): readonly ViewChange[] {
-  if (isAlreadyReported(finding, previous, next)) return [];
+  if (isAlreadyReported(finding, collectFindings(previous), next)) return [];
   const { title, severity, peers, setting, key } = finding;
   const wider = ended.find(
     (other) =>
@@ -117,7 +119,7 @@ function eventsForNewFinding(
 
   // The finding has only shrunk, say from h1 and h2 to h1. The news is then that h2 has recovered.
   const recovered = wider.peers.filter((id) => !peers.includes(id));
-  if (!isSolved({ ...wider, peers: recovered }, next)) return [];
+  if (knowsLess(previous, next) || !isSolved({ ...wider, peers: recovered }, next)) return [];
   const who = listNames(recovered.map((id) => hostDisplayName(next, id)));
   const text = setting ? `${setting} is right on ${who} now` : `Solved on ${who}. Still open: ${title}`;
   return [toEvent({ ...finding, peers: recovered }, setting ? 'good' : 'info', text)];
@@ -162,8 +164,17 @@ function knowsLess(previous: ClusterView, next: ClusterView): boolean {
     const now = after.get(peer.id);
     if (now === undefined) return false;
     const hasLostFacts = peer.host.reading?.kind === 'facts' && now.host.reading?.kind !== 'facts';
-    return answerLevel(now) < answerLevel(peer) || hasLostFacts;
+    return answerLevel(now) < answerLevel(peer) || hasLostFacts || hasNewGap(peer, now);
   });
+}
+
+/** Whether the reading of a peer lacks something that the one before had. */
+function hasNewGap(before: PeerView, now: PeerView): boolean {
+  // What is read only of a running weave was never known of a stopped one.
+  const report = currentReport(before.host);
+  const gapsOf = ({ host: { lastReading } }: PeerView) =>
+    lastReading ? gapsInFacts(lastReading.facts, report) : [];
+  return gapsOf(now).some(({ subject }) => gapsOf(before).every((old) => old.subject !== subject));
 }
 
 /** Returns how much of a host answers: 2 if weave does, 1 if only SSH works, otherwise 0. */

@@ -1,7 +1,8 @@
 import { endSentence, listNames } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
+import { type GapReason, isReadAsRoot, NEEDS_ROOT, notReported, whyUnknown } from '../gaps.ts';
 import type { HostFacts } from '../host-facts.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, type ObstacleResult, possibleObstacle } from './obstacle.ts';
 
 // Every command of the weave script is a container. So a host on which none can start can't start, stop or reset weave.
 
@@ -32,9 +33,21 @@ export const dockerRulesObstacle = ({ start }: HostFacts): Obstacle | null =>
 const proxyRemedy = (path: string): string =>
   `${path} gives containers a web proxy, which weave then asks for its own router. Add 127.0.0.1 to "noProxy" there.`;
 
-/** Returns an obstacle if the trial of the weave script has failed. */
-export function trialObstacle({ start: { trial, clientProxy } }: HostFacts): Obstacle | null {
-  if (trial === undefined) return null;
+function whyNoTrial(facts: HostFacts): GapReason {
+  const {
+    start: { trial },
+    container,
+    scriptVersion,
+  } = facts;
+  if (!isReadAsRoot(facts)) return NEEDS_ROOT;
+  const needed = trial?.kind === 'skipped' ? [trial.why] : [container, scriptVersion];
+  return needed.map((fact) => whyUnknown(facts, fact)).find(Boolean) ?? notReported(facts);
+}
+
+/** Returns an obstacle if the trial of the weave script has failed, and a gap if it has not run. */
+export function trialObstacle(facts: HostFacts): ObstacleResult {
+  const { trial, clientProxy } = facts.start;
+  if (trial === undefined || trial.kind === 'skipped') return { subject: 'trial', ...whyNoTrial(facts) };
   if (trial.kind === 'passed') {
     // Only a running router can be asked for its status, so a trial may miss the proxy.
     if (clientProxy === undefined || trial.hasAskedRouter) return null;

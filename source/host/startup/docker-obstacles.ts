@@ -4,7 +4,7 @@ import type { Docker, HostFacts } from '../host-facts.ts';
 import { isOlderVersion, isVersion, NEWER_API_SINCE, NEWEST_VERSION } from '../release.ts';
 import { isTooNew, neededApi, spokenApis, withApiOption } from './docker-api.ts';
 import { nextVersion } from './next-version.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, uncheckedObstacle } from './obstacle.ts';
 import { analyzeStartup, launchVariable } from './startup.ts';
 
 /** The API version that weave speaks before `NEWER_API_SINCE`. */
@@ -29,7 +29,7 @@ const refusal = (facts: HostFacts, docker: Docker, api: string) => (on: Message)
   msg`Weave ${nextVersion(facts) ?? ''} can't start with Docker ${docker.version} on ${on}: client version ${api} is too old.`;
 
 const unknownFit = ({ version, oldestApi }: Docker): Obstacle =>
-  possibleObstacle(
+  uncheckedObstacle(
     (on) => msg`Whether weave starts with Docker ${version} on ${on} is not known.`,
     `It must speak API ${oldestApi}.`,
   );
@@ -43,7 +43,7 @@ export const releaseObstacle = (facts: HostFacts, newerWeave: Message = UPGRADE_
   if (docker === 'podman')
     return fatalObstacle((on) => msg`The docker command on ${on} is Podman, and weave needs Docker.`, '');
   if (docker === null)
-    return possibleObstacle(
+    return uncheckedObstacle(
       (on) => msg`The version of Docker on ${on} is not known.`,
       'It may refuse weave.',
     );

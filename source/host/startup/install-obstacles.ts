@@ -1,8 +1,9 @@
 import { msg } from '../../base/text/message.ts';
+import { gapIn, unsupported } from '../gaps.ts';
 import { type HostFacts, isContainerRunning } from '../host-facts.ts';
 import { isVersion } from '../release.ts';
 import { nextVersion } from './next-version.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, type ObstacleResult, uncheckedObstacle } from './obstacle.ts';
 
 /** Returns an obstacle if the weave script is missing on the host. */
 export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacle | null =>
@@ -12,15 +13,16 @@ export const scriptObstacle = ({ start: { missingScript } }: HostFacts): Obstacl
 
 /**
  * Returns an obstacle if Docker lacks, or may lack, the images for weave's next start. The obstacle is fatal only if an
- * image is missing while weave runs. Returns null if the version of the next start is not known.
+ * image is missing while weave runs. Returns a gap if the version of the next start is not known.
  */
-export const imageObstacle = (facts: HostFacts): Obstacle | null => {
+export const imageObstacle = (facts: HostFacts): ObstacleResult => {
   const { images } = facts.start;
   const tag = nextVersion(facts);
-  if (!isVersion(tag)) return null;
+  if (!isVersion(tag))
+    return { ...(gapIn(facts, 'script') ?? unsupported(`weave ${tag} is no release`)), subject: 'images' };
   const remedy = 'Run weave setup there first.';
   if (images === null)
-    return possibleObstacle((on) => msg`Whether the images of weave are on ${on} is not known.`, remedy);
+    return uncheckedObstacle((on) => msg`Whether the images of weave are on ${on} is not known.`, remedy);
   const missing = [`weave:${tag}`, `weaveexec:${tag}`].filter((image) => !images.includes(image));
   if (missing.length === 0) return null;
   return {

@@ -5,7 +5,7 @@ import { rangesOverlap } from '../address.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { iptablesBackend, isVersion, LAST_WITH_LEGACY } from '../release.ts';
 import { nextVersion } from './next-version.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, possibleObstacle, uncheckedObstacle } from './obstacle.ts';
 import { launchOption } from './startup.ts';
 
 /**
@@ -24,7 +24,7 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
     );
   }
   if (iptables === null)
-    return possibleObstacle(
+    return uncheckedObstacle(
       (on) => msg`The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
       'Check that iptables -V there says nf_tables.',
     );

@@ -1,6 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, messageKey } from '../../base/text/message.ts';
+import type { HostGap } from '../gaps.ts';
 import type { HostAddress } from '../inventory.ts';
 
 /** A reason why weave won't start on a host, or not as its files say. It is shown to the user. */
@@ -11,7 +12,14 @@ export type Obstacle = {
   readonly remedy: Message;
   /** `fatal`: the problem is certain. `doubt`: weave may start all the same. */
   readonly weight: 'fatal' | 'doubt';
+  /** Set if the doubt is only that a fact is missing. */
+  readonly isUnchecked?: true;
 };
+
+/** What a search for an obstacle ends with: the obstacle, the gap that kept it from looking, or null if all is clear. */
+export type ObstacleResult = Obstacle | HostGap | null;
+
+export const isGap = (result: ObstacleResult): result is HostGap => result !== null && 'subject' in result;
 
 type SharedObstacle = Omit<Obstacle, 'because'> & {
   readonly because: Message;
@@ -37,3 +45,8 @@ type ObstacleFactory = (because: Obstacle['because'], remedy: Message) => Obstac
 export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'fatal' });
 /** Creates an `Obstacle` of weight `doubt`: weave may start all the same. */
 export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
+/** Creates the doubt about a missing fact that matters so much that a person must accept it. */
+export const uncheckedObstacle: ObstacleFactory = (because, remedy) => ({
+  ...possibleObstacle(because, remedy),
+  isUnchecked: true,
+});

@@ -1,6 +1,7 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
-import type { HostFacts } from '../host-facts.ts';
+import { type HostGap, notReported, unsupported, whyUnknown } from '../gaps.ts';
+import type { ContainerFacts, HostFacts } from '../host-facts.ts';
 import {
   FAST_DATAPATH,
   type Listener,
@@ -9,14 +10,13 @@ import {
   ON_DOCKER_BRIDGE,
   runningOptions,
 } from './launch-obstacles.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, type ObstacleResult, possibleObstacle } from './obstacle.ts';
 
 // Finds two obstacles, or reasons why weave would not start: a port in use, and an error at its last start.
 
 /** Returns the ports that weave will open at its next start, and doesn't hold itself now. */
-const portsToOpen = (facts: HostFacts): readonly Listener[] => {
-  if (!facts.container.known) return [];
-  const holdsPorts = ['running', 'paused'].includes(facts.container.value.status);
+const portsToOpen = (facts: HostFacts, { status }: ContainerFacts): readonly Listener[] => {
+  const holdsPorts = ['running', 'paused'].includes(status);
   const held = holdsPorts ? listeners(runningOptions(facts)).map(({ port }) => port) : [];
   // The kernel holds the port of fast datapath even while weave is stopped, so finding it in use is no conflict.
   return listeners(nextOptions(facts)).filter(
@@ -28,12 +28,15 @@ const portsToOpen = (facts: HostFacts): readonly Listener[] => {
  * Returns an obstacle if another program has a port that weave needs.
  * The same port on another address is harmless, such as systemd-resolved on 127.0.0.53:53.
  */
-export const portObstacle = (facts: HostFacts): Obstacle | null => {
-  const { inUse, unit } = facts;
+export const portObstacle = (facts: HostFacts): ObstacleResult => {
+  const { inUse, unit, container } = facts;
+  if (!container.known || !inUse)
+    return { subject: 'ports', ...(whyUnknown(facts, container) ?? notReported(facts)) };
   // A weave that is just starting may have opened its ports since its container was read.
-  if (!inUse || (unit.known && unit.value.sub.startsWith('start'))) return null;
+  if (unit.known && unit.value.sub.startsWith('start'))
+    return { subject: 'ports', ...unsupported('weave is just starting') };
   const bridgeAddress = inUse.linkAddresses.get(nextOptions(facts)('docker-bridge') ?? '');
-  const taken = portsToOpen(facts).filter(({ port, host }) => {
+  const taken = portsToOpen(facts, container.value).filter(({ port, host }) => {
     const wanted = host === ON_DOCKER_BRIDGE ? bridgeAddress : host;
     return inUse.sockets.some((socket) => {
       if (socket.port !== port || socket.address === null) return false;
@@ -54,11 +57,20 @@ export const portObstacle = (facts: HostFacts): Obstacle | null => {
 const CHECKED_ERRORS =
   /address already in use|overlaps with existing route| lookup |client version|environment files/;
 
+const hasFailed = (unit: HostFacts['unit']): boolean =>
+  unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
+
+/** Returns a gap if it is not known whether weave's last start has failed, or why. */
+export const lastFailureGap = (facts: HostFacts): HostGap | null => {
+  const isUnexplained = hasFailed(facts.unit) && facts.lastLine === null;
+  const reason = isUnexplained ? unsupported('the journal names no cause') : whyUnknown(facts, facts.unit);
+  return reason && { subject: 'log', ...reason };
+};
+
 /** Returns a possible obstacle if weave's last start failed with an error that no other check covers. */
 export const lastFailureObstacle = ({ unit, lastLine }: HostFacts): Obstacle | null => {
-  const hasFailed = unit.known && (unit.value.active === 'failed' || unit.value.sub === 'auto-restart');
   const isFatal = lastLine !== null && /^(?:FATA|panic: |ERROR:|docker: |unable to )|Aborting/.test(lastLine);
-  if (!hasFailed || !isFatal || CHECKED_ERRORS.test(lastLine)) return null;
+  if (!hasFailed(unit) || !isFatal || CHECKED_ERRORS.test(lastLine)) return null;
   // Remove the timestamp, or each failed start would count as a new warning.
   const error = lastLine.replace(/^FATA: [\d/]+ [\d:.]+ /, '');
   return possibleObstacle(

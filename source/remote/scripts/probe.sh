@@ -36,7 +36,7 @@
 #            remote content gets its `= FIELD ` here, so it can't pass for another field. Secrets are replaced by salted
 #            digests, which are enough to compare hosts. Some facts are only read if weave doesn't run.
 #            Before all that, common.sh prints `= pace`, which tells how slow the host is.
-# Exit code: 0.
+# Exit code: 0, unless it was killed.
 #
 # This runs on every host all the time, and starting a program is the expensive part. So the shell itself cuts text,
 # functions return values in variables, and each file is read once. Commands that could hang run by `timeout`.
@@ -214,5 +214,6 @@ main() {
 }
 
 # Descriptor 3 lets `timed` report a timeout even while the output of its command is captured.
-output=$(main "$@" 3>&1)
+# If that subshell is killed, its output must not pass for all facts.
+output=$(main "$@" 3>&1) || exit
 printf '%s\n' '' 'weave-console-host 1' "$output" 'weave-console-host 1 end'

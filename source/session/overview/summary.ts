@@ -1,6 +1,7 @@
 import { clean } from '../../base/text/clean.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
-import { viewNames } from '../../cluster/describe/names.ts';
+import { describeUnchecked } from '../../cluster/describe/gaps.ts';
+import { renderForView, viewNames } from '../../cluster/describe/names.ts';
 import {
   describeQuorum,
   describeRow,
@@ -79,6 +80,8 @@ export const summarizeTimeout = (name: string, seconds: number): ClusterSummary 
     'Run weave-console status to see which host is slow, or raise --time-limit.',
   ]);
 
+const lockState = (lock: LockView | null) => (lock === null ? undefined : lockDocument(lock).state);
+
 const describeLock = (lock: LockView | null): SummaryText | null => {
   let by = '';
   if (hasKnownOwner(lock)) by = lock.whose === 'other' ? ` by ${lock.record.who}` : ' by you';
@@ -119,7 +122,7 @@ const withLostQuorum = (headline: SummaryText, quorum: ReturnType<typeof describ
 
 /** Returns the headline: the worst finding, or else a problem with the lock, or else the cluster's health. */
 const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryText => {
-  const health = describeHealth(view);
+  const health = describeHealth(view, lockState(lock));
   const quorum = describeQuorum(view);
   const [worst, ...others] = collectFindings(view).filter(({ severity }) => severity !== 'info');
   if (worst !== undefined) {
@@ -131,7 +134,8 @@ const describeWorst = ({ view, lock }: ClusterFacts, verdict: Verdict): SummaryT
   }
   if (lock?.kind === 'left-behind') return { tone: 'critical', text: 'a change is unfinished: resume it' };
   if (lock?.kind === 'broken') return { tone: 'critical', text: "the lock can't be read" };
-  const soundsBetterThanVerdict = health.tone === 'good' && verdict !== 'healthy';
+  if (verdict === 'not-checked') return { ...health, tone: 'unknown' };
+  const soundsBetterThanVerdict = ['good', 'info'].includes(health.tone) && verdict !== 'healthy';
   if (soundsBetterThanVerdict)
     return { tone: 'warning', text: quorum.tone === 'good' ? 'not all peers are ready' : quorum.text };
   return health;
@@ -145,6 +149,7 @@ const listDetails = (
   if (isAsking) details.push(openToAnswer);
   for (const { severity, title, because, peers } of collectFindings(view))
     details.push({ tone: shownSeverity(view, severity, peers), text: title }, plain(because));
+  for (const text of describeUnchecked(view)) details.push(plain(renderForView(view, text)));
   if (lock !== null && lock.kind !== 'free')
     details.push({ tone: lockTone, text: lockLine(lock, viewNames(view)) });
   details.push(describeQuorum(view));
@@ -154,7 +159,7 @@ const listDetails = (
 /** Summarizes a cluster whose peers were all asked. */
 export const summarizeCluster = (facts: ClusterFacts): ClusterSummary => {
   const { view, lock } = facts;
-  const verdict = judgeCluster(view, lock === null ? 'unknown' : lockDocument(lock).state);
+  const verdict = judgeCluster(view, lockState(lock));
   if (!isKnownVerdict(verdict)) return summarizeSilent(view, verdict);
   const shownLock = describeLock(lock);
   const lockTone = shownLock?.tone ?? 'plain';

@@ -35,7 +35,9 @@ export const pollHostOnce = async (
   const hasTimedOut = result.kind === 'silent' && result.why.kind === 'timeout';
   if (hasTimedOut && reading.slowness && !result.slowness)
     result = { ...(await poller.poll()), at: reading.at };
-  return updateHost(stateAfter(result), { kind: 'read', id, reading });
+  const state = updateHost(stateAfter(result), { kind: 'read', id, reading });
+  // A late report is no start of weave, so it must not make the reading count as outdated.
+  return result.kind === 'report' ? { ...state, since: Math.min(result.at, reading.at) } : state;
 };
 
 /**

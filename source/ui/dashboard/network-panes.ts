@@ -89,7 +89,7 @@ export function trafficPane({ model, wall, can }: ScreenContext, width: number, 
   const textPane = (summary: string) => thinPane(title, width, paragraph(summary, columns).slice(0, room));
   if (isStale)
     return textPane(
-      'The test no longer counts: a peer has stopped answering, firewall rules have changed, or a new fault has appeared. t tests again.',
+      'The test no longer counts: a peer has come or gone, firewall rules have changed, or a new fault has appeared. t tests again.',
     );
   if (isMisleading) return textPane(`${upperFirst(describeTraffic(lastTest).text)}.`);
   return textPane(summaryOf(lastTest));

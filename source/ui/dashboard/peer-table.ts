@@ -6,7 +6,7 @@ import { describePeer, describeQuorum, hostDisplayName } from '../../cluster/des
 import { describeJoining } from '../../cluster/members/joining.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
 import type { PeerTableContent } from '../body.ts';
-import { frameHeight, minFramedHeight, textWidth, thinPane } from '../pane-content.ts';
+import { firstLines, frameHeight, minFramedHeight, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
 import { uncheckedLines } from '../screens/findings.ts';
 import { severityGlyph } from '../text/glyphs.ts';
@@ -60,7 +60,7 @@ function noteLines(context: ScreenContext, { peers, search }: PeerList, room: nu
   if (joining !== null) lines.push(line(`  ${severityGlyph.info} ${joining}`, 'info'));
   const { meaning } = describeQuorum(context.model.view);
   if (meaning && search === null) lines.push(...paragraph(meaning, room));
-  if (search === null) lines.push(...uncheckedLines(context, room).slice(0, 2));
+  if (search === null) lines.push(...firstLines(uncheckedLines(context, room), 3, 'f'));
   return lines;
 }
 

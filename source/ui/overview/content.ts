@@ -51,7 +51,8 @@ const countStates = (rows: readonly OverviewRow[]): readonly SummaryText[] => {
   const states = [
     { clusters: troubled, tone: severity, words: troubled === 1 ? 'needs attention' : 'need attention' },
     { clusters: count('unknown'), tone: 'unknown', words: 'not known' },
-    { clusters: count('plain', 'info'), tone: 'plain', words: 'checking' },
+    { clusters: count('plain'), tone: 'plain', words: 'checking' },
+    { clusters: count('info'), tone: 'info', words: 'healthy so far' },
     { clusters: count('good'), tone: 'good', words: 'healthy' },
   ] as const;
   return states

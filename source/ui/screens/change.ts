@@ -27,6 +27,7 @@ import { panelPane } from './panel-pane.ts';
 
 const checkSigns = {
   pass: span(' ✔ ', 'good'),
+  unchecked: span(' · ', 'info'),
   warn: span(' ▲ ', 'warning'),
   block: span(' ✖ ', 'critical'),
   unknown: span(' ? ', 'unknown'),

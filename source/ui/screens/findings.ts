@@ -1,10 +1,11 @@
 import { plural } from '../../base/text/formatting.ts';
 import { consoleCommand } from '../../base/text/message.ts';
 import { renderLines } from '../../base/text/render.ts';
+import { describeUnchecked } from '../../cluster/describe/gaps.ts';
 import { renderForView, viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
-import { describeUnchecked } from '../../cluster/traffic/describe-unchecked.ts';
+import { listGaps } from '../../cluster/gaps.ts';
 import { type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked } from '../../host/peer-state.ts';
@@ -119,7 +120,7 @@ export const findingBlocks = (
 export const firstFixTarget = (context: ScreenContext, findings: readonly Finding[]): HostAddress | null =>
   findings.flatMap((finding) => findFixKey(context, finding)?.target ?? [])[0] ?? null;
 
-/** Draws the sentences that say on which peers the path of traffic is not checked. No finding can come from there. */
+/** Draws the sentences that say what was not checked. No finding can come from there. */
 export const uncheckedLines = ({ model: { view } }: ScreenContext, columns: number): readonly Line[] =>
   describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', renderForView(view, text), columns));
 
@@ -131,18 +132,22 @@ const findingsTitle = (findings: readonly Finding[]): string => {
   return `FINDINGS: ${problems}, and ${plural(notes, 'note')}`;
 };
 
+function describeNoFindings({ model: { view } }: ScreenContext): string {
+  const gaps = listGaps(view);
+  if (view.peers.some(isBeingChecked) || gaps.some(({ cause }) => cause === 'pending'))
+    return 'Still checking the peers.';
+  return gaps.length > 0 ? 'Nothing is wrong in what was checked.' : 'Nothing is wrong.';
+}
+
 /** Draws the screen that lists all findings. */
 export function findingsScreen(context: ScreenContext): Drawing {
   const findings = findingsInWorkOrder(context.model.view);
   const target = firstFixTarget(context, findings);
   const lines = findingBlocks(context, findings, target).flatMap((block) => [...block, blank]);
-  const emptyText = context.model.view.peers.some(isBeingChecked)
-    ? 'Still checking the peers.'
-    : 'Nothing is wrong.';
   return drawPage(context, {
     title: findingsTitle(findings),
     lines: [
-      ...(findings.length > 0 ? lines : [line(` ${emptyText}`)]),
+      ...(findings.length > 0 ? lines : [line(` ${describeNoFindings(context)}`)]),
       ...uncheckedLines(context, context.columns - 1),
     ],
     name: plural(findings.length, 'finding'),

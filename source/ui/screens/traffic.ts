@@ -1,7 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatDuration, formatTimeAgo } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
-
+import { describeUncheckedPaths } from '../../cluster/describe/gaps.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import {
@@ -11,7 +11,6 @@ import {
   summarizeTraffic,
 } from '../../cluster/traffic/describe.ts';
 import { describeStaleness, testAge } from '../../cluster/traffic/describe-last-test.ts';
-import { describeUnchecked } from '../../cluster/traffic/describe-unchecked.ts';
 import { trafficTable } from '../../cluster/traffic/table.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
 import { trafficFindings } from '../../findings/json/traffic-document.ts';
@@ -61,7 +60,7 @@ export function trafficScreen(context: ScreenContext): Drawing {
   if (lastTest === undefined) {
     const untestedText = `Traffic was not tested yet. ${whyNoTrafficTest(context) ?? 't tests it.'}`;
     const first = traffic.isRunning ? progressLines : wrapWithLabel(' ', untestedText, columns - 1);
-    return drawPage(context, { ...page, lines: [...first, ...sentences(describeUnchecked(view))] });
+    return drawPage(context, { ...page, lines: [...first, ...sentences(describeUncheckedPaths(view))] });
   }
   const findings = trafficFindings(view, lastTest);
   const stalenessNotes = describeStaleness(view);
@@ -78,7 +77,7 @@ export function trafficScreen(context: ScreenContext): Drawing {
       ...stalenessNotes,
       ...describeUntested(lastTest),
       ...describeStandIns(lastTest),
-      ...describeUnchecked(view),
+      ...describeUncheckedPaths(view),
     ]),
   ];
   // A long matrix must not push the remedy off the screen.

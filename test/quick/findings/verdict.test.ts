@@ -334,7 +334,7 @@ describe('second by second', () => {
     bench.world.cut(['h1', 'h2', 'h3'], ['h4', 'h5']);
     allocate(bench.world, bench.weaver('h5'));
     const red = follow(bench, 90)
-      .map(describeHealth)
+      .map((view) => describeHealth(view))
       .filter(({ tone }) => tone === 'critical');
     expect([...new Set(red.map(({ text }) => text))]).toEqual(['SPLIT: h1 h2 h3 | h4 h5']);
   });

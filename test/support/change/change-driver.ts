@@ -58,7 +58,7 @@ const screenText = ({ run, steps, output }: ChangeState): string =>
       return [
         `${index === run.at ? '>' : ' '} ${step.id}: ${phase?.phase} ${textOf(phase !== undefined && 'why' in phase ? phase.why : '')}`,
         ...checks
-          .filter(({ level }) => level !== 'pass')
+          .filter(({ level }) => level !== 'pass' && level !== 'unchecked')
           .map((one) => `      ${one.level} ${one.check}: ${textOf(one.because)}`),
       ].join('\n');
     }),

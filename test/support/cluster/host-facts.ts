@@ -30,10 +30,17 @@ export const startFacts = (over: Partial<StartFacts> = {}): StartFacts => ({
   missingScript: null,
   images: ['2.8.1', '2.8.2', '2.9.0'].flatMap((tag) => [`weave:${tag}`, `weaveexec:${tag}`]),
   disk: { folder: '/var/lib/docker', freeKib: 5_000_000 },
+  trial: { kind: 'passed', hasAskedRouter: true },
   ...over,
 });
 
-export const noStartFacts = startFacts({ docker: null, systemd: null, images: null, disk: null });
+export const noStartFacts = startFacts({
+  docker: null,
+  systemd: null,
+  images: null,
+  disk: null,
+  trial: undefined,
+});
 
 export const unknownFact = { known: false, because: 'no shell' } as const;
 
@@ -73,6 +80,17 @@ export const notAsked = {
   lastLine: null,
 } as const;
 
+/** A bridge and a firewall that let all packets pass. */
+export const openPath = (mtu = 1376): HostFacts['path'] => ({
+  bridge: known({ state: 'up', mtu }),
+  firewall: known({ kind: 'accepts' }),
+  routerLinkFaults: [],
+  droppedLinks: [],
+  unjudgedFilters: [],
+  runsUfw: false,
+  conntrack: null,
+});
+
 export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
   return {
     hostname: 'h1',
@@ -90,6 +108,9 @@ export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
     ...unasked,
     file: { ...unasked.file, state: 'there' },
     ...notAsked,
+    routes: known([]),
+    path: openPath(),
+    containers: known({ attached: [], detached: [], otherIds: [], stoppedIds: [] }),
     reclaimed: { known: true, value: [] },
     ...over,
   };

@@ -24,9 +24,10 @@ export const contradictionIn = (view: ClusterView): string | null => {
     other.id !== id && other.reported !== null && other.reported.states.get(id) !== 'established';
   const isTroubled = unready.length > 0 || problems.length > 0;
   const rules = {
-    'a green header over trouble': header.tone === 'good' && isTroubled,
+    'a green header over trouble':
+      (header.tone === 'good' || header.text.startsWith('healthy')) && isTroubled,
     'exit code 0 with trouble': code === 0 && isTroubled,
-    'an alarm without trouble': !isTroubled && (header.tone !== 'good' || code === 3),
+    'an alarm without trouble': !isTroubled && (['warning', 'critical'].includes(header.tone) || code === 3),
     'a peer that is not ready has no finding': unnamed.length > 0,
     'header and findings differ in red':
       (header.tone === 'critical') !== problems.some(({ severity }) => severity === 'critical'),

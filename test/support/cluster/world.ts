@@ -15,7 +15,7 @@ import { parseVariables } from '../../../source/host/startup/read-setup.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { joinArguments, parseLaunchOptions, parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
-import { hostFacts, known, unitFacts } from './host-facts.ts';
+import { hostFacts, known, openPath, unitFacts } from './host-facts.ts';
 import { hostState, silent, told } from './host-state.ts';
 import { inventoryPeer } from './inventory-peer.ts';
 import { reportOf, traceAddress, traceBytes } from './traces.ts';
@@ -183,7 +183,8 @@ export const factsOf = (name: string, given: Partial<HostFacts> = {}): HostFacts
   unitFile: unitFileOf(),
   resolves: new Map(six.map((id) => [id, true])),
   reaches: new Map(six.map((id) => [id, id === host('h6') ? 'refused' : 'open'])),
-  containers: known({ attached: [], detached: [], otherIds: [], stoppedIds: [] }),
+  path: openPath(1400),
+  inUse: { sockets: [], links: [], linkAddresses: new Map() },
   running: false,
   ...given,
 });

@@ -70,11 +70,11 @@ export const worldAt =
     return unlocked === undefined ? context : { ...context, unlocked };
   };
 
-/** `LEVEL CHECK` of all that don't pass; with ` !` if nobody can override it. */
+/** `LEVEL CHECK` of all that block or warn; with ` !` if nobody can override it. */
 const listed = (checks: readonly CheckRecord[]): string =>
   checks
     .flatMap(({ level, check, mandatory }) =>
-      level === 'pass' ? [] : [`${level} ${check}${mandatory ? ' !' : ''}`],
+      level === 'pass' || level === 'unchecked' ? [] : [`${level} ${check}${mandatory ? ' !' : ''}`],
     )
     .join(', ')
     .replaceAll(/10\.77\.0\.1(\d)/g, 'h$1');

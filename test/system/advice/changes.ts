@@ -20,7 +20,8 @@ const panelOf = ({ session }: Site, change: ActiveChange) => {
   });
 };
 
-const linesOf = (site: Site, change: ActiveChange) => panelOf(site, change).lines.map(({ text }) => text);
+export const linesOf = (site: Site, change: ActiveChange) =>
+  panelOf(site, change).lines.map(({ text }) => text);
 
 const phaseOf = (change: ActiveChange) => {
   const { run } = change.snapshot();

@@ -34,6 +34,9 @@ const defects = {
   },
   'route into the range': { probe: withField('route 10.40.0.0/16 dev tun0') },
   'full /run': { probe: withField('short-of space /run') },
+  'port of weave taken': { probe: replacing(/^= ports-known yes$/m, '$&\n= port-in-use tcp 1A7F 00000000') },
+  'broken weave script': { probe: replacing(/^(= trial \S+) 0$/m, '$1 1') },
+  'pruned image': { probe: replacing(/^= image weave:.*\n/m, '') },
   'second unit': { probe: withField('other-unit weave-old.service') },
   'slow Docker': { probe: withField('timed-out docker') },
   'high load': {},
@@ -101,6 +104,11 @@ export const defect = (name: DefectName) => (machine: Machine) =>
 /** Returns the work that takes this defect from a host. On any other host it does nothing. */
 export const mend = (name: DefectName) => (machine: Machine) => present.get(machine)?.delete(name) ?? false;
 
+const veils = new WeakMap<Machine, Filter>();
+
+/** Passes all that the probe prints on a host through a filter, after its defects. It replaces the one before. */
+export const veil = (machine: Machine, filter: Filter): void => void veils.set(machine, filter);
+
 /** A simulated host that shows its defects, and answers the test of a connection. */
 export class DefectiveHost extends Host {
   #filter(kind: Exclude<keyof Defect, 'endsWithRouter'>, text: string): string {
@@ -130,9 +138,9 @@ export class DefectiveHost extends Host {
     const [{ name, args }] = given;
     if (name !== 'connection') {
       const ended = await super.run(...given);
-      return /^(?:probe|inspect)$/.test(name)
-        ? { ...ended, stdout: this.#filter('probe', ended.stdout) }
-        : ended;
+      if (!/^(?:probe|inspect)$/.test(name)) return ended;
+      const stdout = this.#filter('probe', ended.stdout);
+      return { ...ended, stdout: veils.get(this.machine)?.(stdout, this.machine) ?? stdout };
     }
     const [id = '', ...request] = args.slice(4);
     const pid = this.machine.host.containers.find((one) => one.id.startsWith(id))?.pid;

@@ -109,13 +109,8 @@ it.each([
   ['PEERS', 'PEERS="a"  # rack 3\n', /takes as part of the value of PEERS\..*a line of its own/],
   ['the password', 'PEERS=a\nWEAVE_PASSWORD=x # new\n', /changes the password, so do it on all hosts/],
 ])('says what a comment after %s does', (_, text, sentence) => {
-  const parts = Object.values(fileObstacle(read({}, text)) ?? {});
-  expect(
-    parts
-      .map((part) => (typeof part === 'function' ? part('h1') : part))
-      .map(textOf)
-      .join(' '),
-  ).toMatch(sentence);
+  const obstacle = fileObstacle(read({}, text));
+  expect([obstacle?.because('h1'), obstacle?.remedy].map(textOf).join(' ')).toMatch(sentence);
 });
 
 it('keeps every byte of both files', () => {

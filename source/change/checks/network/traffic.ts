@@ -1,3 +1,4 @@
+import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { describeUntested } from '../../../cluster/traffic/describe.ts';
 import { diagnoseBridge, diagnoseFirewall } from '../../../cluster/traffic/diagnosis.ts';
@@ -27,7 +28,7 @@ import {
   type CheckIssue,
   check,
   inconclusive,
-  pass,
+  unchecked,
   unreadResult,
   warn,
   withCommands,
@@ -175,6 +176,22 @@ const faultResult = (level: typeof warn, faults: readonly TrafficFault[]) =>
     level(joinMessages(faults.map(({ text }) => text))),
   );
 
+/** Says why a test has not passed although it names no fault: weave has no link between some hosts, or a result is missing. */
+export function describeUnproved({ pairs }: TrafficTest): Message {
+  const open = pairs.filter(({ result }) => result !== 'ok');
+  if (open.length === 0) return 'The traffic test has not passed on every host.';
+  const endsOf = (some: readonly TestedPair[]) => new Set(some.flatMap(({ from, to }) => [from, to]));
+  const reached = endsOf(pairs.filter(({ result }) => result === 'ok'));
+  const isolated = [...endsOf(open)].filter((id) => !reached.has(id));
+  const explainsAll = open.every(({ from, to }) => isolated.includes(from) || isolated.includes(to));
+  const where = explainsAll
+    ? msg`to ${listHosts(isolated)}`
+    : msg`between some of ${listHosts([...endsOf(open)])}`;
+  return open.some(({ isUnlinked }) => isUnlinked)
+    ? msg`No test packet got through ${where}, because weave has no link there.`
+    : msg`The traffic ${where} is not known, because its test did not finish.`;
+}
+
 /** Creates a check of the step's traffic test. */
 const trafficCheck = (id: string, run: (test: TrafficTest, context: CheckContext) => CheckIssue): Check =>
   check(id, 'Containers can reach other hosts', (context) =>
@@ -183,7 +200,7 @@ const trafficCheck = (id: string, run: (test: TrafficTest, context: CheckContext
 
 /** Warns of faults that the traffic has before the change. They never block: the change may be what mends them. */
 export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (test, context) => {
-  if (test.hosts.length === 0) return pass('Weave runs nowhere yet, so there is no traffic to test.');
+  if (test.hosts.length === 0) return unchecked('Weave runs nowhere yet, so there is no traffic to test.');
   const faults = describeTrafficFaults(test, context);
   const untested = describeUntested(test);
   if (faults.length > 0)
@@ -192,7 +209,7 @@ export const warnOfOldTrafficFaults: Check = trafficCheck('traffic-before', (tes
       ...faults,
       ...untested.map((text) => ({ text })),
     ]);
-  if (untested.length === 0) return null;
+  if (untested.length === 0) return trafficVerdict(test) === 'ok' ? null : unchecked(describeUnproved(test));
   return warn(joinMessages(["This change can't prove all traffic.", ...untested]));
 });
 
@@ -204,5 +221,5 @@ export const trafficAsBefore: Check = trafficCheck('traffic', (test, context) =>
   const untested = describeUntested(testWithNewFaults);
   if (faults.length > 0) return faultResult(block, faults);
   if (untested.length > 0) return inconclusive(joinMessages(untested));
-  return trafficVerdict(test) === 'ok' ? null : pass('Traffic is no worse than before the change.');
+  return trafficVerdict(test) === 'ok' ? null : unchecked('Traffic is no worse than before the change.');
 });

@@ -4,6 +4,7 @@ import { render } from '../../../base/text/render.ts';
 import type { Millis } from '../../../base/time.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
+import { gapIn, unsupported } from '../../../host/gaps.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
@@ -15,8 +16,8 @@ import { imageObstacle, scriptObstacle } from '../../../host/startup/install-obs
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import { iptablesObstacle, nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
-import { groupObstacles, type Obstacle } from '../../../host/startup/obstacle.ts';
-import { lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
+import { groupObstacles, isGap, type ObstacleResult } from '../../../host/startup/obstacle.ts';
+import { lastFailureGap, lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { changeState } from '../../saved-state.ts';
@@ -32,6 +33,7 @@ import {
   mergeIssues,
   predictable,
   readsOn,
+  uncheckedFor,
   warn,
   warningsAs,
 } from '../check.ts';
@@ -50,14 +52,18 @@ import { endsAfterLaunch } from './service.ts';
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
 export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 
-/** Turns each host's obstacle into an issue, shared by hosts with the same one. Fatal ones block, others warn. */
+/** Turns each host's result into an issue, shared by hosts with the same one. Fatal obstacles block, others warn. */
 export const obstaclesToIssues = (
-  obstacleByHost: readonly (readonly [HostAddress, Obstacle | null])[],
-): readonly CheckIssue[] =>
-  groupObstacles(obstacleByHost).map(({ because, remedy, weight }) => {
-    const text = remedy ? msg`${because} ${remedy}` : because;
-    return weight === 'fatal' ? block(text) : warn(text);
-  });
+  resultByHost: readonly (readonly [HostAddress, ObstacleResult])[],
+): readonly CheckIssue[] => [
+  ...groupObstacles(resultByHost.map(([host, result]) => [host, isGap(result) ? null : result])).map(
+    ({ because, remedy, weight, isUnchecked }) => {
+      const text = remedy ? msg`${because} ${remedy}` : because;
+      return weight === 'fatal' ? block(text) : { ...warn(text), isUnchecked };
+    },
+  ),
+  uncheckedFor(resultByHost.flatMap(([host, result]) => (isGap(result) ? { ...result, host } : []))),
+];
 
 /** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
 type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => Message | null;
@@ -68,7 +74,7 @@ type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => Message | null
  */
 export const checkObstacles = (
   hosts: readonly CheckedHost[],
-  findObstacle: (facts: HostFacts, host: CheckedHost) => Obstacle | null,
+  findObstacle: (facts: HostFacts, host: CheckedHost) => ObstacleResult,
   describeMissing?: DescribeMissingFact,
 ): CheckIssue => {
   const obstacleIssues = obstaclesToIssues(
@@ -90,7 +96,7 @@ const obstacleCheck =
   (
     id: string,
     title: string,
-    findObstacle: (facts: HostFacts, context: CheckContext) => Obstacle | null,
+    findObstacle: (facts: HostFacts, context: CheckContext) => ObstacleResult,
     describeMissing?: DescribeMissingFact,
   ) =>
   (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
@@ -115,20 +121,32 @@ export const IPTABLES_CHECK = ['iptables', 'Weave will use the iptables of its h
 const DOCKER_FITS_CHECK = ['docker-fits', 'Docker and weave fit together'] as const;
 
 const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, dockerObstacle);
-const acceptsSettings = obstacleCheck('settings-valid', 'Weave takes its options and variables', (facts) =>
-  launchObstacle(facts),
+const acceptsSettings = obstacleCheck(
+  'settings-valid',
+  'Weave takes its options and variables',
+  (facts) => launchObstacle(facts) ?? gapIn(facts, 'config') ?? gapIn(facts, 'script'),
 );
-const usesHostIptables = obstacleCheck(...IPTABLES_CHECK, (facts) => iptablesObstacle(facts));
+const usesHostIptables = obstacleCheck(
+  ...IPTABLES_CHECK,
+  (facts) => iptablesObstacle(facts) ?? gapIn(facts, 'script'),
+);
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
 const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
-const hasDiskSpace = obstacleCheck('disk', 'Docker has free disk space', roomObstacle);
+const hasDiskSpace = obstacleCheck(
+  'disk',
+  'Docker has free disk space',
+  (facts) => roomObstacle(facts) ?? gapIn(facts, 'disk'),
+);
 const portsFree = obstacleCheck('ports-free', 'No other program has a port of weave', portObstacle);
 const noFailureKnown = obstacleCheck(
   'last-start',
   'No start of weave is known to have failed',
-  lastFailureObstacle,
+  (facts) => lastFailureObstacle(facts) ?? lastFailureGap(facts),
 );
-const systemdReadsWholeFile = obstacleCheck(...FILE_READ_CHECK, fileObstacle);
+const systemdReadsWholeFile = obstacleCheck(
+  ...FILE_READ_CHECK,
+  (facts) => fileObstacle(facts) ?? gapIn(facts, 'config'),
+);
 
 const noRouteOverlaps = obstacleCheck(
   'range-free',
@@ -141,7 +159,7 @@ const noRouteOverlaps = obstacleCheck(
 const peerListResolves = obstacleCheck(
   'resolves',
   'Every entry of PEERS resolves',
-  ({ file }) => nameObstacle(file.unresolved),
+  (facts) => nameObstacle(facts.file.unresolved) ?? gapIn(facts, 'config'),
   (facts, id) => {
     const { resolved, unresolved } = facts.file;
     const untestedNames = (launchPeers(facts) ?? []).filter(
@@ -155,8 +173,8 @@ const peerListResolves = obstacleCheck(
 
 /** Checks by a trial that the weave script runs on these hosts. A full disk has a check of its own, with better advice. */
 export const scriptWorks = (ids: readonly HostAddress[]): Check => ({
-  ...obstacleCheck('trial', 'No trial of the weave script has failed', (facts) =>
-    roomObstacle(facts) ? null : trialObstacle(facts),
+  ...obstacleCheck('trial', 'The weave script works in a trial', (facts) =>
+    roomObstacle(facts) ? { subject: 'trial', ...unsupported('a disk is full') } : trialObstacle(facts),
   )(ids),
   reads: readsOn(ids, 'trial'),
 });

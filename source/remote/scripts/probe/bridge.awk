@@ -163,6 +163,7 @@ END {
   # Stopped containers have a `policy` but no `name_of`. An id and its blank take 13 characters of the list.
   for (id in policy) if (!(id in name_of) && length(stopped) < 13 * MAX_IDS) stopped = stopped " " id
   # Names and addresses. Those of the host itself have the owner `weave:expose`.
+  if (begun["names"] && !known["names"]) print "! names failed curl"
   if (known["allocated"]) ask_about_foreign_names()
   if (begun["host-names"] && known["names"]) print_dns_entries()
   if ("weave:expose" in allocated) print "= exposed", allocated["weave:expose"]

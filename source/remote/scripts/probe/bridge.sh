@@ -51,7 +51,7 @@ emit_firewall() {
   # This leaves weave's IP range in $value, for awk.
   running_option ipalloc-range
   # rules.sh lists the firewall's rules, and firewall.awk turns them into facts.
-  text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" |
+  text=$(timed iptables $sudo $timeout sh -c "$list_rules" rules "$root/proc" $plain_docker exec "$container" |
     awk -v proc="$root/proc" -v range="$value" -v port="$weave_port" -v dns="$dns" -v docker_bridge="$docker_bridge" "$rules_awk$nl$firewall_awk") ||
     text=
   [ -n "$text" ] || { emit_unknown firewall failed awk; return; }

@@ -95,8 +95,11 @@ emit_env_files() {
   for line in $unit_state; do
     case $line in EnvironmentFile*=/*) line=${line#*=} ;; *) continue ;; esac
     set +f
-    # A wildcard that matches nothing stays as it is, and is left out.
-    for file in ${line% (*}; do case $file in *[*?]*) ;; *) files=$files$file$nl ;; esac; done
+    # A wildcard that matches nothing stays as it is, and is left out, unless this user may not look into its folder.
+    for file in ${line% (*}; do
+      case $file in *[*?]*) [ -z "$sudo" ] || continue; path_exists "$file"; [ $? = 2 ] || continue ;; esac
+      files=$files$file$nl
+    done
     set -f
   done
   if [ -n "$find_file" ]; then

@@ -15,6 +15,7 @@
 #            firewall-other TOOL [weave]             if the host has tables of both kinds of iptables; with `weave` if
 #                                                    weave's rules are in those that it doesn't use
 #            firewall-firewalld yes                  if firewalld uses iptables
+#            firewall-misprints yes                  if the host's iptables-save omits parts of weave's rules
 #            firewall-ufw yes
 #            firewall-digest CHECKSUM                of all rules. The rules themselves stay on the host.
 #
@@ -47,6 +48,7 @@ is_unfinished($0) { unfinished = $0; next }
 # `@ iptables-legacy` or `@ nftables inet firewalld` before the rules of each further firewall.
 # `other` is the kind of iptables, legacy or nft, that is not the host's default.
 $0 == "@ known" { is_input_complete = 1; next }
+$0 == "@ misprints" { is_misprinted[filter] = 1; next }
 $1 == "@" && $2 == "failed" { unjudged["unread " $3] = 1; next }
 $1 == "@" && $2 ~ /^iptables-/ { other = $2 }
 $1 == "@" { filter = $4 == "firewalld" ? $4 : substr($0, 3); next }
@@ -94,6 +96,7 @@ filter == "iptables" && table == "filter" && $1 != ":OUTPUT" && $2 != "OUTPUT" {
 tolower($0) ~ /[ \t](drop|reject)([ ;]|$)/ && !/ -i docker0 .*(--dport 678[34]|-o weave) -j DROP|Weave Net control port/ { unjudged[filter] = 1 }
 
 END {
+  if (!is_input_complete && is_misprinted["iptables"]) { print "! firewall misprints"; exit }
   if (!is_input_complete || unfinished != "") { print "! firewall failed iptables-save"; exit }
   if (!has_docker_rules["filter"] || !has_docker_rules["nat"]) print "no-docker-rules"
   # Without this setting, packets that stay on a bridge never meet iptables.
@@ -117,6 +120,7 @@ END {
   if (verdict == "depends" || dns_verdict == "depends") unjudged["iptables"] = 1
   for (filter in unjudged) print "= firewall-unjudged", filter
   if (rule_count["ufw-before-input"]) print "= firewall-ufw yes"
+  if (is_misprinted["iptables"]) print "= firewall-misprints yes"
   if (has_firewalld) print "= firewall-firewalld yes"
   if (other != "") print "= firewall-other", other other_has
   fflush()

@@ -1,9 +1,33 @@
 # Part of probe.sh, run as root: prints the rules of every firewall of the host, as the input of firewall.awk.
 #
-# Arguments: the path of /proc.
+# Arguments: the path of /proc, and then the command that runs a program in weave's container.
 # Output:    the rules of the host's default iptables, and `@ known` if that list is complete. Then those of each other
 #            firewall, after a line `@ iptables-legacy`, `@ iptables-nft` or `@ nftables FAMILY TABLE`.
 #            `@ failed PROGRAM` reports a program that is installed, but could not list its rules.
+#            `@ misprints` says that the host's iptables is too old for weave's rules.
+
+proc=$1
+shift
+in_weave=$*
+
+# Whether a text has the version of an iptables that knows nf_tables, but not how 1.8.8 stores ports and marks there.
+is_before_188() { case $1 in *' v1.8.'[0-7]' '*) return 0 ;; *) return 1 ;; esac; }
+
+# save_rules PROGRAM: prints what PROGRAM-save lists. An old one silently omits parts of the rules that a newer one has
+# written, so that they seem to drop far more. The iptables that wrote weave's rules then lists all rules instead.
+# shellcheck disable=SC2086 # The prefix has several words.
+save_rules() {
+  rules=$("$1-save") || return
+  # The listing begins with its version, so most hosts start no further program.
+  if is_before_188 "$rules"; then
+    case $("$1" -V)$rules in
+    *'(nf_tables)'*W[Ee][Aa][Vv][Ee]*)
+      by_weave=$($in_weave iptables-nft-save) || { echo '@ misprints'; return 1; }
+      if ! is_before_188 "$by_weave"; then echo '@ misprints'; rules=$by_weave; fi ;;
+    esac
+  fi
+  [ -z "$rules" ] || printf '%s\n' "$rules"
+}
 
 # run_optional PROGRAM ARGUMENT...: runs a program that a host may lack. Prints `@ failed` only if it ran and failed.
 run_optional() {
@@ -30,18 +54,18 @@ should_print_table() {
   return 0
 }
 
-if iptables-save; then echo '@ known'; fi
+if save_rules iptables; then echo '@ known'; fi
 
 # iptables has two backends, nf_tables and legacy, and iptables-save prints only the default one. If legacy tables are
 # loaded (this file lists them), both may have rules, so print the other backend, too.
-if read -r _ <"$1/net/ip_tables_names"; then
+if read -r _ <"$proc/net/ip_tables_names"; then
   case $(iptables -V) in
   *nf_tables*)
     echo '@ iptables-legacy'
     run_optional iptables-legacy-save ;;
   *)
     echo '@ iptables-nft'
-    if ! iptables-nft-save; then iptables_covers_nft=no; fi ;;
+    if ! save_rules iptables-nft; then iptables_covers_nft=no; fi ;;
   esac
 fi
 

@@ -78,7 +78,7 @@ list_docker_folders() {
 # emit_disk FOLDER LEAST-KIB: sets $free_kib, and prints whether a new container would lack space or inodes there.
 emit_disk() {
   free_kib=unknown folder=$1 least=$2
-  table=$($sudo $timeout df -Pk "$folder") || return
+  table=$($sudo $timeout df -Pk "$folder") || { emit_unknown disk failed df; return; }
   # The fourth column of df's last line is what is free, and the second the total.
   set -- ${table##*"$nl"}
   free_kib=$4
@@ -99,6 +99,8 @@ may_be_short() {
   pid=${pid%%[!0-9]*}
   # Each file system gives four numbers: free blocks, their size, free inodes, all inodes.
   set -- $($sudo $timeout stat -f -c '%a %S %d %c' "$root/run" "$root/var/lib/docker" "$root/proc/$pid/root/" "$root/proc/$pid/root/weavedb")
+  # If stat fails, df must tell.
+  [ $# -ge 4 ] || return 0
   while [ $# -ge 4 ]; do
     if [ $(($1 * ($2 / 512) / 2)) -lt $least_docker_kib ] || { [ "$4" -gt 0 ] && [ "$3" -lt $least_inodes ]; }; then return 0; fi
     shift 4
@@ -159,7 +161,6 @@ emit_failure_log() {
 # Prints the ports and addresses on which programs wait for connections or datagrams, in hex.
 emit_ports_in_use() {
   [ -r "$root/proc/net/tcp" ] || return
-  emit ports-known yes
   set --
   for table in tcp tcp6 udp udp6; do
     # Collect awk's arguments: before each file, an assignment of its protocol.
@@ -170,7 +171,8 @@ emit_ports_in_use() {
   # Each socket is printed once, and at most 2000 of a table.
   # Example: `00000000:1A7F` in the tcp table becomes `= port-in-use tcp 1A7F 00000000`.
   awk '$4 == (protocol == "tcp" ? "0A" : "07") && !seen[protocol $2]++ && ++count[FILENAME] <= 2000 && split($2, end, ":") {
-    print "= port-in-use", protocol, end[2], end[1] }' "$@"
+    print "= port-in-use", protocol, end[2], end[1] }' "$@" || return
+  emit ports-known yes
   # The tables don't tell whether a socket for all IPv6 addresses takes IPv4, too. ss shows `v6only:1` if not.
   # Example: `tcp` in field 1 and `[::]:6783` in field 5 become `= single-stack 6783/tcp`.
   [ ! -r "$root/proc/net/tcp6" ] || $timeout ss -6lntue |

@@ -45,8 +45,9 @@ emit_client_proxy() {
 # Runs the host's weave script in its container. A launch first asks for the address of Docker's bridge, and at last for
 # the router's status. The status is tried only if the router gives it to the host: a hung one needs its restart.
 emit_weave_trial() {
+  # Other fields already say why root, the script or Docker is missing.
   { [ "$uid" = 0 ] || [ -n "$sudo" ]; } && [ -n "$release" ] && { [ -n "$state" ] || [ -n "$listed" ]; } || return
-  would_pull && return
+  if would_pull; then emit_unknown trial no-image; return; fi
   control=
   if is_running && ask_router /status >/dev/null; then control=$value; fi
   if [ -n "$control" ]; then emit_trial_of status & fi

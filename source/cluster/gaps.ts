@@ -1,0 +1,75 @@
+import { memoize } from '../base/memoize.ts';
+import type { ConnectionProblem } from '../host/connection-problem.ts';
+import {
+  type GapReason,
+  gapsInFacts,
+  type HostGap,
+  isReadAsRoot,
+  NEEDS_ROOT,
+  unsupported,
+} from '../host/gaps.ts';
+import { currentHost, currentReading, currentReport } from '../host/host-state.ts';
+import type { HostAddress } from '../host/inventory.ts';
+import type { ClusterView, PeerView } from './cluster-view.ts';
+import { describeFilters } from './traffic/describe-filters.ts';
+import { isUnitStarting, untestedFilters } from './traffic/path-faults.ts';
+
+// Lists what was not checked in a cluster. A finder that lacks a fact finds nothing, so whoever says that all is well
+// must ask this list, too.
+
+/** Something that was not checked on a host. */
+export type Gap = HostGap & { readonly host: HostAddress };
+
+/** The state of the lock, as `status --json` names it. */
+export type LockState = 'free' | 'held' | 'left-behind' | 'unreadable' | 'unknown';
+
+const PENDING: GapReason = { cause: 'pending', because: 'the host was not read yet' };
+
+function whyNotRead({ kind, text, sharedText = text, waitsFor, waitsForSudo }: ConnectionProblem): GapReason {
+  if (waitsFor || waitsForSudo) return PENDING;
+  if (kind === 'no-shell') return { cause: 'rights', because: "this account can't run commands" };
+  if (kind === 'timeout') return { cause: 'timeout', because: 'the reading ran out of time' };
+  return { cause: 'failed', because: `the reading failed: ${sharedText}` };
+}
+
+/** Returns the gaps in what was read of a peer. */
+export function readingGaps({ host, state }: Pick<PeerView, 'host' | 'state'>): readonly HostGap[] {
+  const reading = currentReading(host);
+  if (reading === null) return [{ subject: 'host', ...PENDING }];
+  if (state === 'silent') return [{ subject: 'host', cause: 'unreachable', because: 'SSH fails' }];
+  if (reading.kind === 'none') return [{ subject: 'host', ...whyNotRead(reading.why) }];
+  const report = currentReport(host);
+  if (!report || !isUnitStarting(reading.facts)) return gapsInFacts(reading.facts, report);
+  return [
+    ...gapsInFacts(reading.facts, null),
+    { subject: 'firewall', ...unsupported("weave's unit is still starting") },
+  ];
+}
+
+/** Returns what was not checked on the peers. */
+export const listGaps = memoize((view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Gap[] => [
+  ...view.peers.flatMap((peer) => readingGaps(peer).map((gap) => ({ ...gap, host: peer.id }))),
+  ...untestedFilters(view).map(
+    (path): Gap => ({
+      host: path.id,
+      subject: 'firewall',
+      cause: 'untested',
+      because: `it ${describeFilters(path, 1)}`,
+    }),
+  ),
+]);
+
+/** Returns why too few peers have shown their lock. */
+function whyLockUnknown(view: ClusterView): GapReason {
+  const read = view.peers.flatMap(({ host }) => currentHost(host).facts ?? []);
+  const unread = listGaps(view).find(({ subject }) => subject === 'host');
+  if (!read.every(isReadAsRoot)) return NEEDS_ROOT;
+  if (unread) return { cause: unread.cause, because: unread.because };
+  if (read.some(({ tools }) => !tools.includes('flock'))) return unsupported('a host has no flock');
+  if (view.missingInConfig.count > 0) return unsupported('the config lacks some peers');
+  return { cause: 'failed', because: 'too few peers have shown it' };
+}
+
+/** Returns the gaps of the peers, and that of the lock, which belongs to no single host. */
+export const gapsWithLock = (view: ClusterView, lock?: LockState): readonly HostGap[] =>
+  lock === 'unknown' ? [...listGaps(view), { subject: 'lock', ...whyLockUnknown(view) }] : listGaps(view);
