@@ -109,7 +109,6 @@ export const statusPage = (
   const wrapped = (...texts: readonly Message[]) =>
     texts.flatMap((text) => wrapMessage(text, viewNames(view), columns));
   const { text: quorumLine, meaning } = describeQuorum(view);
-  const unchecked = describeUnchecked(view);
   return [
     ...wrapped(`${view.cluster}: ${headline(view, lock)}`, quorumLine, lockLine(lock, viewNames(view))),
     ...(lock.kind === 'left-behind' ? wrapped(firstStepAdvice(lock, lockCommands)) : []),
@@ -121,8 +120,8 @@ export const statusPage = (
       ...describeAddressUse(view),
       `${upperFirst(describeLastTest(view, clock.wall()).text)}.`,
       ...describeStaleness(view),
+      ...describeUnchecked(view),
     ),
-    ...(unchecked.length > 0 ? wrapped('', ...unchecked) : []),
     ...findingsInWorkOrder(view).flatMap((finding) => findingLines(finding, view, lock, columns)),
   ];
 };

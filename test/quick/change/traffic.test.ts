@@ -125,7 +125,13 @@ describe('traffic', () => {
     ['is not known', untested, [], [`The traffic of ${H2} is not known: it needs root.`]],
   ])('is left for the end of the change if it %s', (_, test, trafficFaults, untested) => {
     const saved = stepOf(restart, 'summary').saveState?.(tested(test, baseline(test))) ?? {};
-    expect(endState.read(saved)).toEqual({ trafficFaults, untested, lostContainers: [] });
+    expect(endState.read(saved)).toEqual({
+      trafficFaults,
+      untested,
+      lostContainers: [],
+      gaps: [],
+      unproved: test === fine ? [] : [expect.any(String)],
+    });
   });
 });
 

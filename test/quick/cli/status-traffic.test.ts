@@ -97,8 +97,8 @@ it.each<[string, Parameters<typeof status>, number, string[], string[]]>([
   [
     'calls no name dead while a host hides its containers',
     [{ ...named('10.32.9.9'), h3: { containers: { known: false, because: 'no' } } }],
-    0,
-    [],
+    8,
+    ['Not checked on h3: containers'],
     ['dns-remove'],
   ],
 ])('status %s', (_, given, code, says, omits) => {

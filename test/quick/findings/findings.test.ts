@@ -637,6 +637,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
   }),
   'range-overlap: weave died': isDown({
     ...stoppedHost,
+    routes: { known: false, because: 'ip failed' },
     fatalLogLines: ['ERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.'],
   }),
   'range-overlap: a member that is down': isDown({ ...stoppedHost, routes: known(['10.32.0.0/24']) }),

@@ -52,7 +52,7 @@ it('has all that is known of a cluster', () => {
     version: '2.8.1',
     unit: { active: 'active', enabled: 'enabled' },
     container: 'running',
-    containers: null,
+    containers: 0,
     addresses: { used: 0, free: 262143 },
     links: { established: 4, expected: 4 },
     transports: others.map((to) => ({ to, name: 'sleeve', encrypted: false, mtu: 1438 })),

@@ -1,7 +1,7 @@
 import type { TestedHost, TestedPair, TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
-import { known } from './host-facts.ts';
+import { known, openPath } from './host-facts.ts';
 
 /** A container that the proxy has started and that comes back after a reboot. Its id follows from its name. */
 export const container = (name: string, over: Partial<Container> = {}): Container => ({
@@ -22,12 +22,7 @@ export const containersOf = (attached: readonly Container[], over: Partial<HostC
 
 /** The fact `path` of a host on which all is well, but for `over`. */
 export const pathOf = (over: Partial<BridgeFacts> = {}): BridgeFacts => ({
-  bridge: known({ state: 'up', mtu: 65_535 }),
-  routerLinkFaults: [],
-  firewall: known({ kind: 'accepts' }),
-  droppedLinks: [],
-  unjudgedFilters: [],
-  runsUfw: false,
+  ...openPath(),
   conntrack: { count: 10, max: 262_144 },
   ...over,
 });

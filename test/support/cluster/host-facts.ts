@@ -1,3 +1,4 @@
+import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
 import type { ContainerFacts, HostFacts, StartFacts, UnitFacts } from '../../../source/host/host-facts.ts';
 
 export const known = <T>(value: T) => ({ known: true, value }) as const;
@@ -81,7 +82,7 @@ export const notAsked = {
 } as const;
 
 /** A bridge and a firewall that let all packets pass. */
-export const openPath = (mtu = 1376): HostFacts['path'] => ({
+export const openPath = (mtu = 65_535): BridgeFacts => ({
   bridge: known({ state: 'up', mtu }),
   firewall: known({ kind: 'accepts' }),
   routerLinkFaults: [],

@@ -45,8 +45,9 @@ export const someContainers = {
 };
 
 const noRoot = {
+  root: false,
   path: pathOf({ firewall: { known: false, because: 'that needs root' } }),
-  containers: { known: false, because: 'Docker does not list them for this user' },
+  containers: { known: false, because: 'Docker does not list them for this user', reason: 'unlisted' },
 } as const;
 
 /** A test of the five hosts that began three minutes ago. */
