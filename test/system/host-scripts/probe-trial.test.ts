@@ -46,7 +46,8 @@ describe('the trial of the weave script', () => {
     ['a reading without a trial', {}, { starts: true }, []],
   ])('with %s', (_, stubs, options, calls) => {
     const { lines, start } = probe(stubs, { ...recording, env: 'WEAVE_PORT=6790\n' }, options);
-    expect([lines('calls'), start.trial?.kind]).toEqual([calls, calls.length > 0 ? 'passed' : undefined]);
+    const ifAsked = calls.length > 0 ? 'passed' : 'skipped';
+    expect([lines('calls'), start.trial?.kind]).toEqual([calls, options?.trial ? ifAsked : undefined]);
   });
 
   it.each([
