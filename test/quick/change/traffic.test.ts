@@ -4,6 +4,7 @@ import { type CheckContext, runChecks } from '../../../source/change/checks/chec
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../../source/change/saved-state.ts';
 import { trafficOf } from '../../../source/change/steps/step.ts';
+import type { LinkFault } from '../../../source/cluster/link-states.ts';
 import type { TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
 import { container, containersOf, failing, trafficTestOf } from '../../support/cluster/containers.ts';
@@ -132,6 +133,13 @@ describe('traffic', () => {
       gaps: [],
       unproved: test === fine ? [] : [expect.any(String)],
     });
+  });
+
+  it('is not proved by a test that passes during an address conflict', () => {
+    const context = tested(fine, baseline(fine));
+    const view = { ...context.view, faults: [{ fault: 'ring-conflict' } as LinkFault] };
+    const saved = stepOf(restart, 'summary').saveState?.({ ...context, view }) ?? {};
+    expect(endState.read(saved).unproved).toEqual([expect.stringContaining('the same address')]);
   });
 });
 

@@ -5,6 +5,8 @@ import { describeGivingUp, describeGoingOn } from '../../../../source/change/des
 import { hostsInTheWay } from '../../../../source/change/engine/absence.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import { parseLockRecord, serializeRecord } from '../../../../source/lock/record.ts';
+import { header } from '../../../../source/ui/header.ts';
+import { plainText } from '../../../../source/ui/text/spans.ts';
 import { host, notInspected } from '../../../support/cluster/world.ts';
 import {
   lockRecord,
@@ -12,6 +14,8 @@ import {
   playChange,
   procedureFor,
 } from '../../../support/plans/played-change.ts';
+import { models } from '../../../support/screens/samples.ts';
+import { screenContextFor } from '../../../support/screens/scenes.ts';
 
 const removal = () => playChange(procedureFor('remove-peer', host('h3')));
 const addition = () => playChange(procedureFor('add-peer', host('h6')));
@@ -96,6 +100,8 @@ describe('a host that dies during a change', () => {
     goOnWithout(change, 'h6');
     change.until('end', 'done');
     expect(recordOf(change)).toMatchObject({ result: 'finished, but its host is lost', isProved: undefined });
+    const screen = screenContextFor({ model: models.healthy(), change, at: { screen: 'change' } }, 80, 24);
+    expect(plainText(header(screen))).toContain('▲ the change left problems');
   });
 
   it('can not be a host that answers', () => {
