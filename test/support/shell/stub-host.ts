@@ -24,6 +24,7 @@ const USUAL = [
   'sh',
   'sha256sum',
   'sleep',
+  'stat',
   'test',
   'timeout',
   'tr',
