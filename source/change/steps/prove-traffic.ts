@@ -8,6 +8,7 @@ import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-
 import type { HostAddress } from '../../host/inventory.ts';
 import { describeLostAdditions } from '../additions/describe.ts';
 import { type CheckContext, readsOn } from '../checks/check.ts';
+import { hostsWhere } from '../checks/host-lookup.ts';
 import { gapsOfHosts } from '../checks/hosts.ts';
 import {
   captureContainers,
@@ -181,7 +182,9 @@ function captureRemainingProblems(
     ...after.flatMap((id) => describeLostAdditions(context, id)),
   ]);
   const unproved = context.traffic && toLines(describeMissingProof(context.traffic.test, after, context));
-  const gaps = toLines(describeGaps(gapsOfHosts(context, after)));
+  // A reading for the edit of a file leaves most facts out on purpose.
+  const fullyAsked = hostsWhere(context, after, ({ path }) => path !== undefined);
+  const gaps = toLines(describeGaps(gapsOfHosts(context, fullyAsked)));
   return endState.write({ trafficFaults, untested, lostContainers, unproved, gaps });
 }
 
