@@ -22,7 +22,7 @@ describe('the header', () => {
   it.each([
     ['no test', withContainers(), 140, 'traffic not tested'],
     ['a test that passed', withContainers(lastTest()), 140, 'traffic proved 3 min ago'],
-    ['a test that passed, in a narrow terminal', withContainers(lastTest()), 70, 'traffic ✔ 3 min'],
+    ['a test that passed, in a narrow terminal', withContainers(lastTest()), 64, 'traffic ✔ 3 min'],
     ['a test that failed', withContainers(lastTest(failing('none'))), 140, 'traffic failed 3 min ago'],
     [
       'a test without a result',
