@@ -17,6 +17,10 @@ const parted = '04-partition/p2-b-70s';
 const alarms = (document: Parameters<typeof found>[0]) =>
   found(document).filter((line) => !line.startsWith('info unsupported-setup'));
 
+/** That machine may also have Docker's client without its daemon, which is a failed reading. */
+const codeWithoutFindings = ({ notChecked = [] }: Parameters<typeof found>[0]) =>
+  notChecked.some(({ subject, cause }) => subject === 'docker' && cause === 'failed') ? 8 : 0;
+
 describe('recorded peers behind real sshds', needs('sshd'), () => {
   let first: RealSshd;
   /** Before the fifth peer alone. */
@@ -50,7 +54,7 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
     it('reads a healthy cluster, and does not alarm for what these hosts lack', async () => {
       const { code, document } = await status(config());
       expect(alarms(document)).toEqual([]);
-      expect(code).toBe(0);
+      expect(code).toBe(codeWithoutFindings(document));
       expect(document.quorum.ipam.phase).toBe('ready');
       expect(document.quorum.mesh).toMatchObject({ configured: 5, connected: 5, majority: 3 });
       expect(byPeer(document, ({ nickname, state, via }) => `${nickname} ${state} ${via}`)).toEqual({
@@ -112,7 +116,10 @@ describe('recorded peers behind real sshds', needs('sshd'), () => {
           `restrict,port-forwarding,${ports}${command} ${key.publicKey}`,
         ]);
       const { code, document } = await status(config({ identity: key.file }));
-      expect({ code, findings: alarms(document) }).toEqual({ code: 0, findings: [] });
+      expect({ code, findings: alarms(document) }).toEqual({
+        code: codeWithoutFindings(document),
+        findings: [],
+      });
       for (const peer of document.peers)
         expect(peer).toMatchObject({ state: 'ready', reach: 'report', via: 'status-port', hostname });
     });
