@@ -4,6 +4,7 @@ import { type CheckContext, runChecks } from '../../../source/change/checks/chec
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../../source/change/saved-state.ts';
 import { trafficOf } from '../../../source/change/steps/step.ts';
+import type { LinkFault } from '../../../source/cluster/link-states.ts';
 import type { TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
 import { container, containersOf, failing, trafficTestOf } from '../../support/cluster/containers.ts';
@@ -74,8 +75,8 @@ describe('traffic', () => {
     ['is mended', cutOff, fine, 'pass'],
     ['does not come back', fine, cutOff, 'block'],
     ['loses large packets now', fine, small, 'block'],
-    ['fails as before', cutOff, cutOff, 'pass'],
-    ['fails less than before', cutOff, small, 'pass'],
+    ['fails as before', cutOff, cutOff, 'unchecked'],
+    ['fails less than before', cutOff, small, 'unchecked'],
     ['fails more than before', small, cutOff, 'block'],
     [
       'fails elsewhere than before',
@@ -87,7 +88,7 @@ describe('traffic', () => {
       'has one container cut off, which only warns',
       fine,
       trafficTestOf(ids, undefined, { [H2]: { faults: ['containers'] } }),
-      'pass',
+      'unchecked',
     ],
     [
       'fails, and only had a nearly full conntrack table before',
@@ -102,11 +103,11 @@ describe('traffic', () => {
       'block',
     ],
     ['has lost DNS', fine, noDns, 'block'],
-    ['lacks DNS as before', noDns, noDns, 'pass'],
+    ['lacks DNS as before', noDns, noDns, 'unchecked'],
     ['has lost the bridge', fine, noBridge, 'block'],
-    ['lacks the bridge as before', noBridge, noBridge, 'pass'],
+    ['lacks the bridge as before', noBridge, noBridge, 'unchecked'],
     ["can't be tested any more", fine, untested, 'unknown'],
-    ["can't be tested, as before", untested, untested, 'pass'],
+    ["can't be tested, as before", untested, untested, 'unchecked'],
     ['fails, and was not known before', untested, cutOff, 'block'],
     [
       'fails on a peer that was stopped before',
@@ -125,7 +126,20 @@ describe('traffic', () => {
     ['is not known', untested, [], [`The traffic of ${H2} is not known: it needs root.`]],
   ])('is left for the end of the change if it %s', (_, test, trafficFaults, untested) => {
     const saved = stepOf(restart, 'summary').saveState?.(tested(test, baseline(test))) ?? {};
-    expect(endState.read(saved)).toEqual({ trafficFaults, untested, lostContainers: [] });
+    expect(endState.read(saved)).toEqual({
+      trafficFaults,
+      untested,
+      lostContainers: [],
+      gaps: [],
+      unproved: test === fine ? [] : [expect.any(String)],
+    });
+  });
+
+  it('is not proved by a test that passes during an address conflict', () => {
+    const context = tested(fine, baseline(fine));
+    const view = { ...context.view, faults: [{ fault: 'ring-conflict' } as LinkFault] };
+    const saved = stepOf(restart, 'summary').saveState?.({ ...context, view }) ?? {};
+    expect(endState.read(saved).unproved).toEqual([expect.stringContaining('the same address')]);
   });
 });
 
