@@ -12,8 +12,7 @@ it('gives an added name back, although the console that has stopped weave is kil
   const dnsNames = ['shop.weave.local', 'orders.weave.local'];
   const shop = Object.assign(host.containers.at(-1) ?? {}, { dnsNames });
   const restart = { kind: 'restart-peer', target: addresses(2)[1] ?? '', reason: '' } as const;
-  // The second point is never reached, since the host has restored the name by itself.
-  const points = pointsOf(['stop', 'names-after-start'], ['running']);
+  const points = pointsOf(['stop'], ['running']);
   const { killed, end } = await killConsoles(site, restart, points, { expects: ['*'] });
   expect([killed.length, end.how, shop.dnsNames]).toEqual([1, 'finished', dnsNames]);
 });

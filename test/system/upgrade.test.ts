@@ -71,7 +71,10 @@ describe('an upgrade', () => {
     expect(log.findLast((entry) => entry.kind === 'closed')?.remember).toContain(
       'weave dns-add shop -h orders.weave.local',
     );
-    await run(anna, { ...back, args: { peer: h1 } });
+    const rollback = await begin(anna, { ...back, args: { peer: h1 } });
+    await drive(rollback, { expects: [...expects, 'containers', 'saved-names'] });
+    await rollback.ended;
+    expect(host.containers.at(-1)?.dnsNames).toContain('orders.weave.local');
     expect(versions(site)).toEqual(['2.8.1', '2.8.1']);
     expect(folderOn(site, h1, 'bin').filter((name) => name.startsWith('weave'))).toEqual([
       'weave',

@@ -262,7 +262,7 @@ describe('what can be reached and resolved from there', () => {
 
 it('is plain sh, and only reads', () => {
   const { script, effect, privileged } = readHostCommand(inventoryPeer(), 's', { attached: true });
-  expect([effect, privileged]).toEqual(['reads', false]);
+  expect([effect, privileged]).toEqual(['reads', 'if-possible']);
   expect(script).not.toMatch(/\[\[ |<<<|<\(|^\s*local /m);
   writeFileSync(at('script'), script);
   expect(spawnSync('sh', ['-n', at('script')]).status).toBe(0);

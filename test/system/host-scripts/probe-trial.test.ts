@@ -181,11 +181,11 @@ it.each([
   ['all programs, with a password', '    (ALL : ALL) ALL\n    (root) NOPASSWD: /usr/bin/docker', undefined],
   ['the shell, with a password', '    (root) /bin/sh\n    (root) NOPASSWD: /usr/bin/docker', undefined],
 ])('sees whether sudo is limited: %s', (_, list, isLimited) => {
-  const sudo = `[ "$*" != '-n -l' ] || { echo '${list}'; exit; }; echo 'sudo: a password is required' >&2; exit 1`;
-  const host = stubHost({ id: 'echo 1000', sudo });
+  const variables = { sudo_said: 'sudo: a password is required', sudo_allows: list };
+  const host = stubHost({ id: 'echo 1000' });
   onTestFinished(host.remove);
   const answer = readHostFacts(
-    host.run(readHostCommand(inventoryPeer({ sudo: 'passwordless' }), 's', {})).stdout,
+    host.run({ ...readHostCommand(inventoryPeer({ sudo: 'passwordless' }), 's', {}), variables }).stdout,
   );
   expect(answer.kind === 'facts' && answer.facts.isSudoLimited).toBe(isLimited);
 });

@@ -223,7 +223,7 @@ emit_weave_dns() {
   emit weave-dns "$dns ${value:-weave.local} $by_proxy"
 }
 
-# Prints the bridge, the connection tracking table and the containers on the weave network. Sets $listing.
+# Prints the bridge, the connection tracking table and the containers on the weave network.
 emit_bridge() {
   # awk needs root only where /proc hides the processes of other users.
   as_root=
@@ -238,8 +238,7 @@ emit_bridge() {
   if is_running; then emit_weave_dns; else has_plugin=0; fi
   # $pid is the JSON after `"Pid":`, such as `812,"ExitCode":0...`. Only its leading digits go to awk.
   pid=${state#*'"Pid":'}
-  listing=$(list_links_and_containers)
-  text=$(printf '%s\n' "$listing" | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
+  text=$(list_links_and_containers | $as_root awk -v proc="$root/proc" -v wants_no_bridge=$no_bridge -v has_plugin=$has_plugin \
     -v router="$container" -v router_pid="${pid%%[!0-9]*}" "$containers_awk$nl$bridge_awk") || text=
   [ -n "$text" ] || { emit_unknown bridge failed awk; emit_unknown containers failed awk; return; }
 

@@ -131,12 +131,7 @@ emit_platform() {
 
 # Prints what an earlier weave has left on the host: container, volume and bridge.
 emit_leftovers() {
-  # Docker's client is slow to start, so the list of emit_bridge serves if it is whole.
-  case $listing in
-  *"$nl@ running-known") containers=$(printf '%s\n' "$listing" | awk 'is_listed { print $2 } $0 == "@ running" { is_listed = 1 }') && is_whole=yes || is_whole= ;;
-  *) is_whole=$listed ;;
-  esac
-  if [ -n "$is_whole" ] || containers=$($docker ps -a --format '{{.Names}}'); then
+  if [ -n "$listed" ] || containers=$($docker ps -a --format '{{.Names}}'); then
     if has_container "$container"; then emit left-container yes; else emit left-container no; fi
     if has_container "${container}db"; then emit left-volume yes; else emit left-volume no; fi
   fi
