@@ -14,7 +14,8 @@ it('an upgrade ends complete if a console is killed in each step, and only the f
   const [old, script] = [standInScript('weave', '2.8.1'), standInScript('weave', '2.9.0')];
   const from = join(site.folder, 'weave');
   writeFileSync(from, script);
-  const steps = [`place:${h1}`, `pull:${h1}`, `copy:${h2}`, `stop:${h1}`, `swap:${h1}`, `start:${h1}`];
+  // The swap and the start are part of the job that the stop begins.
+  const steps = [`place:${h1}`, `pull:${h1}`, `copy:${h2}`, `stop:${h1}`, `stop:${h2}`];
   const { killed, end } = await killConsoles(
     site,
     { kind: 'upgrade', target: null, reason: '', args: { from } },
