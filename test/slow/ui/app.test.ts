@@ -93,16 +93,18 @@ describe('the terminal', () => {
     }),
   );
 
-  it('is drawn whole again after Ctrl-Z and after a shell', () =>
+  it.each([
+    ['Ctrl-Z', '\u001A', 1],
+    ['a shell', 's', 0],
+  ])('is drawn whole again after %s', (_, key, suspensions) =>
     withScreen({}, async (screen) => {
-      for (const key of ['\u001A', 's']) {
-        screen.forget();
-        await screen.press(key);
-        await screen.until(() => screen.written().includes('\u001B[?1049h'), 'the alternate screen again');
-        await screen.until((text) => text.startsWith(' prod ') && text.includes('q quit'), 'the dashboard');
-      }
-      expect(screen.suspended).toHaveLength(1);
-    }));
+      screen.forget();
+      await screen.press(key);
+      await screen.until(() => screen.written().includes('\u001B[?1049h'), 'the alternate screen again');
+      await screen.until((text) => text.startsWith(' prod ') && text.includes('q quit'), 'the dashboard');
+      expect(screen.suspended).toHaveLength(suspensions);
+    }),
+  );
 
   it('shows the first line whole, although keys were echoed before the console read them', () =>
     withScreen({ echoed: 'xxx^[[B' }, (screen) =>
