@@ -9,9 +9,11 @@ import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import { runWorkload } from '../../../source/demo/workload.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import * as connection from '../../../source/remote/connection.ts';
+import { outcomeInJob, outcomeOfPart } from '../../../source/remote/job.ts';
 import { fenceRefusal } from '../../../source/remote/lock/fence.ts';
 import { pathWithFormat } from '../../../source/remote/report.ts';
 import { additionsFile } from '../../../source/remote/restore.ts';
+import { parseStamps } from '../../../source/remote/stamps.ts';
 import { parseDrops } from '../../../source/remote/trace.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
@@ -101,6 +103,7 @@ const helperFiles = [
   'command.ts',
   'quote.ts',
   'shell-errors.ts',
+  'sudo.ts',
   'typed-line.ts',
   'lock/files.ts',
 ];
@@ -113,6 +116,9 @@ const helpers: readonly unknown[] = [
   traffic.parseEndpointFacts,
   traffic.parseTestAnswer,
   parseDrops,
+  parseStamps,
+  outcomeInJob,
+  outcomeOfPart,
   connection.answerLines,
   connection.parseAttempt,
   connection.parseListeners,
@@ -133,11 +139,14 @@ const helpers: readonly unknown[] = [
   weave.requireWeaveAddress,
 ];
 
-/** Commands whose answers on real hosts are not recorded yet. `npm run test:real` sends them to real hosts. */
+/** Commands whose answers on real hosts are not recorded yet. `npm run test:real` sends most of them to real hosts. */
 const commandsNotRecordedYet = [
   'installScript',
+  'jobCommand',
   'keepingAdditions',
   'readLinkLogCommand',
+  'readNoticeCommand',
+  'readStampsCommand',
   'restoreAdditions',
 ];
 
