@@ -151,7 +151,7 @@ it.each([
   ],
   [
     'a rollback keeps what a change wrote that was unlocked before',
-    'seed 14550 peers 3; 70s set-rolling anna; sent:change#1 pause sender; sent:change#1+1s unlock cleo; sent:change#1+1s set-rolling cleo; ran:unit-stop#1+0.5s restore sender',
+    'seed 14550 peers 3; 70s set-rolling anna; sent:change#1 pause sender; sent:change#1+1s unlock cleo; sent:change#1+1s set-rolling cleo; ran:unit-start#1+1s restore sender',
     'cleo comes to restart-back',
   ],
   [
