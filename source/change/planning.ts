@@ -8,11 +8,11 @@ import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-status.ts';
 import { withDetectedSetups } from '../cluster/host-layout.ts';
 import { findOldNames } from '../cluster/identity/old-names.ts';
-import { hostsForChange } from '../cluster/members/change-hosts.ts';
-import { hasJoined, listingPeers } from '../cluster/members/joining.ts';
+import { fixedPeers, hostsForChange, isLeftToAdd } from '../cluster/members/queries.ts';
+import { listingPeers } from '../cluster/members/signs.ts';
 import { currentHost, currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
-import { isInstalled, isReset, runsWeave } from '../host/peer-state.ts';
+import { runsWeave } from '../host/peer-state.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
 import { launchPeers } from '../host/startup/startup.ts';
 import { buildProcedure } from './build-procedure.ts';
@@ -63,17 +63,6 @@ const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): 
   return `${nameWithAddress(view, id)} is in another cluster, with ${partners.join(' ')}. Take it out of this config.`;
 };
 
-/** Whether a member runs weave and is missing in some PEERS, or is in PEERS and has neither data nor addresses. */
-function isHalfAdded(view: ClusterView, id: HostAddress): boolean {
-  if (hasJoined(view, id)) return listingPeers(view, id).lacking.length > 0;
-  return view.peers.some(
-    (peer) =>
-      peer.id === id &&
-      (isInstalled(peer.host) === false || isReset(currentHost(peer.host))) &&
-      !peer.ipam.owned,
-  );
-}
-
 /**
  * Returns why these hosts can't be added: one is named twice, is a peer already, or belongs elsewhere. Null
  * if they can.
@@ -90,7 +79,7 @@ const newHostsReason = (ids: readonly HostAddress[], knownCluster: KnownCluster)
     }
     const foreign = foreignHostReason(id, knownCluster);
     if (foreign !== null) return foreign;
-    if (isPeer(id) && !isHalfAdded(view, id))
+    if (view.peers.some((peer) => peer.id === id && !isLeftToAdd(view, peer)))
       return `${nameWithAddress(view, id)} is already a peer of ${inventory.cluster}.`;
   }
   return null;
@@ -103,7 +92,7 @@ const replacementReason = (
   knownCluster: KnownCluster,
 ): Message | null => {
   const { inventory, view } = knownCluster;
-  const peer = view.peers.find(({ id }) => id === old);
+  const peer = fixedPeers(view).find(({ id }) => id === old);
   const name = nameWithAddress(view, old);
   if (peer === undefined) {
     const advice = msg`To add a host: ${consoleCommand('add', hostRef(next))}`;
@@ -136,6 +125,8 @@ function membershipReason(
   const { scope, effect } = procedures[kind];
   const isMember = view.peers.some(({ id }) => id === target);
   const name = nameWithAddress(view, target);
+  if (view.roster.observers.has(target) && scope === 'member')
+    return `${name} is an observer, which no PEERS names. This console only watches it.`;
   if (!isMember && scope === 'member')
     return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
   const isLeftToRemove = effect === 'removes' && isStillListed(target, view);

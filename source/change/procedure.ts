@@ -1,6 +1,6 @@
 import type { Message } from '../base/text/message.ts';
 import type { ClusterView, RunningChange } from '../cluster/cluster-view.ts';
-import type { MemberSelection } from '../cluster/members/change-hosts.ts';
+import type { MemberSelection } from '../cluster/members/queries.ts';
 import type { AddressChange, HostAddress, HostConfig } from '../host/inventory.ts';
 import type { Command } from '../remote/command.ts';
 import type { PeerName } from '../weave/peer-report.ts';

@@ -3,7 +3,7 @@ import { formatLabeledValue, progressFacts } from '../change/describe/record.ts'
 import { handoverFromLock } from '../change/history/handover.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName } from '../cluster/describe/peer-status.ts';
-import { lockMembers } from '../cluster/members/change-hosts.ts';
+import { lockMembers } from '../cluster/members/queries.ts';
 import { type ConnectionProblem, reasonMayBeAlive } from '../host/connection-problem.ts';
 import type { HostAddress, Inventory } from '../host/inventory.ts';
 import { wasRead } from '../host/peer-state.ts';

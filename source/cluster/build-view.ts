@@ -12,6 +12,7 @@ import { findRingConflicts } from './ipam/ring-conflicts.ts';
 import type { ReportedLinks } from './link-states.ts';
 import { type ClassifiedHosts, classifyHosts } from './members/classify-hosts.ts';
 import { isFresh } from './members/fresh-cluster.ts';
+import { fixedPeers } from './members/queries.ts';
 import { findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
 import { findIndirectPeers } from './partial-mesh.ts';
@@ -62,7 +63,8 @@ export function buildView(
   // `members` are the peers of this cluster, and `outside` all other hosts of the config.
   // `elsewhere` are the hosts that belong to another cluster, and `ours` all that don't.
   const classified = classifyHosts(hosts, records, previous, change);
-  const { identities, ours, members, outside, elsewhere, removed, duplicates, knownMembers } = classified;
+  const { identities, ours, members, outside, elsewhere, removed, roster, duplicates, knownMembers } =
+    classified;
 
   // The links: who is connected to whom, according to the status report of each member's weave.
   const { directory } = identities;
@@ -102,11 +104,12 @@ export function buildView(
     at: now,
     identities,
     awaitsRecords,
+    roster,
     reports,
     peers,
     quorum: {
       ipam: ipamConsensus(peers, space, isSplit),
-      mesh: meshMajority(peers, groups, missingInConfig.count),
+      mesh: meshMajority(fixedPeers({ peers, roster }), groups, missingInConfig.count),
     },
     space,
     clusters,

@@ -9,6 +9,7 @@ import type { HostReport } from './ipam/owners.ts';
 import type { AddressSpace, RingVersion } from './ipam/ring.ts';
 import type { RingConflict, RingDifferenceTimes } from './ipam/ring-conflicts.ts';
 import type { LinkFault, ReportedLinks } from './link-states.ts';
+import type { Decisions } from './members/decisions.ts';
 import type { ForeignHosts } from './members/other-clusters.ts';
 import type { RemovedPeer, ReturnedPeer } from './members/removed-peers.ts';
 import type { MissingLink } from './missing-links.ts';
@@ -102,6 +103,17 @@ export type MeshMajority = {
   readonly majorityState: 'held' | 'lost' | 'unknown';
 };
 
+/** The evidence that decides who has a row among the peers. */
+export type Roster = {
+  /** The members by PEERS alone. */
+  readonly listed: ReadonlySet<HostAddress>;
+  /** The hosts that were removed, even if a peer that has missed that still lists them. */
+  readonly removed: ReadonlySet<HostAddress>;
+  /** The hosts that are linked with the members, and are meant to be in no PEERS. */
+  readonly observers: ReadonlySet<HostAddress>;
+  readonly decisions: Decisions;
+};
+
 /** What the next view needs from this one, to tell how long something lasts. */
 type Memory = {
   /** The members according to the last lists of peers that could be read; null if none ever could. */
@@ -142,7 +154,8 @@ export type ClusterView = {
   readonly identities: Identities;
   /** Set while the logs that may tell who a missing host is are being read. */
   readonly awaitsRecords?: boolean;
-  /** The members of the cluster. */
+  readonly roster: Roster;
+  /** The members of the cluster, with its observers. */
   readonly peers: readonly PeerView[];
   /** The reports of the members that answer. */
   readonly reports: readonly HostReport[];

@@ -29,8 +29,8 @@ import {
 import type { Severity } from '../cluster/describe/peer-status.ts';
 import { withDetectedSetup } from '../cluster/host-layout.ts';
 import type { PeerDirectory } from '../cluster/identity/directory.ts';
-import type { RingVersion } from '../cluster/ipam/ring.ts';
 import type { LinkFault } from '../cluster/link-states.ts';
+import { hasOwnRing } from '../cluster/members/signs.ts';
 import { findMissingLink, type MissingLink } from '../cluster/missing-links.ts';
 import type { Rule } from '../cluster/rules/rule.ts';
 import { hostsInState, type RuleResult } from '../cluster/rules/rule.ts';
@@ -107,17 +107,6 @@ export type RawFinding<Id extends string = string> = {
 /** What to do about a finding. */
 export type Advice = Pick<RawFinding, 'remedy' | 'suggestedChange'>;
 
-/**
- * Whether weave on this host made a cluster of its own. Its ring then has no owner in common with the `rings` of the
- * members.
- */
-const hasSeparateRing = ({ poll }: HostState, rings: readonly RingVersion[]): boolean => {
-  if (poll?.kind !== 'report') return false;
-  const entries = poll.report.ipam?.entries ?? [];
-  const owners = new Set(rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
-  return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
-};
-
 /** A member of the cluster, with its current report and facts. */
 export type Member = PeerView & Host;
 /** A host of the config that is not a member of the cluster, with its current report and facts. */
@@ -148,10 +137,10 @@ const isAtRest = ({ state, host }: PeerView): boolean => {
  * not be reported as problems. So the facts and the broken links of those hosts are left out meanwhile.
  */
 export const createFindingContext = (view: ClusterView): FindingContext => {
-  const { change, outside: nonMembers, elsewhere: hostsOfOtherClusters, space, faults } = view;
+  const { change, outside: nonMembers, elsewhere: hostsOfOtherClusters, faults } = view;
   const changing = changedHosts(change);
   const hasFailedToJoin = (host: HostState) =>
-    addedHosts(change).includes(host.peer.address) && hasSeparateRing(host, space.rings);
+    addedHosts(change).includes(host.peer.address) && hasOwnRing(view, host);
 
   const peers = view.peers.map((peer): Member => {
     const isInFlux = changing.includes(peer.id) && (changesMembers(change) || !isAtRest(peer));

@@ -5,7 +5,6 @@ import { render } from '../base/text/render.ts';
 import type { Millis } from '../base/time.ts';
 import { preCheckBlockReason } from '../change/planning.ts';
 import { createCluster } from '../change/procedures/create.ts';
-import { procedures } from '../change/procedures/index.ts';
 import { movePeer } from '../change/procedures/move.ts';
 import { type ClusterView, changedHosts, changesMembers } from '../cluster/cluster-view.ts';
 import { listSubjects } from '../cluster/describe/gaps.ts';
@@ -16,10 +15,12 @@ import {
   type Severity,
   type StatusText,
 } from '../cluster/describe/peer-status.ts';
+import { withSyncSource } from '../cluster/describe/sync-sources.ts';
 import { gapsWithLock, type LockState, listGaps } from '../cluster/gaps.ts';
 import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts';
 import { countSides } from '../cluster/ipam/sides.ts';
 import { findMoves } from '../cluster/members/moves.ts';
+import { staysOut } from '../cluster/members/stages.ts';
 import { isFailedReading } from '../host/gaps.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
@@ -136,15 +137,15 @@ const runFinders = (
 };
 
 /** Leaves out the advice to sync a peer whose removal is to be finished. That would undo half of the removal. */
-function withoutRepairsOfLeavingPeers(findings: readonly RawFinding<FindingId>[]): RawFinding<FindingId>[] {
-  const leaving = findings.flatMap(({ finish, peers }) =>
-    finish && procedures[finish.kind].effect === 'removes' ? peers : [],
-  );
+function withoutRepairsOfLeavingPeers(
+  view: ClusterView,
+  findings: readonly RawFinding<FindingId>[],
+): RawFinding<FindingId>[] {
   return findings.filter(
     ({ suggestedChange, peers, culprits = peers }) =>
       suggestedChange?.kind !== SUGGEST_SYNC.kind ||
       culprits.length === 0 ||
-      !culprits.every((id) => leaving.includes(id)),
+      !culprits.every((id) => view.peers.some((peer) => peer.id === id) && staysOut(view, id)),
   );
 }
 
@@ -157,7 +158,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
   );
   // Traffic failures that only follow from a missing link are left out if a critical finding is there already.
   const isCritical = peerFindings.some(({ severity }) => severity === 'critical');
-  const findings = withoutRepairsOfLeavingPeers([
+  const findings = withoutRepairsOfLeavingPeers(view, [
     ...peerFindings,
     ...runFinders(context, trafficFinders).filter(({ isEffect }) => !(isEffect && isCritical)),
     // These look for problems that would do harm only at the next start of weave.
@@ -173,6 +174,7 @@ export const collectFindings = memoize((view: ClusterView): readonly Finding[] =
     .map(({ culprits: _, subject, ...finding }) => ({
       ...finding,
       key: [finding.id, ...(subject ?? finding.peers).toSorted()].join(' '),
+      remedy: withSyncSource(view, finding.remedy),
       title: renderForView(view, finding.title),
       namelessTitle: upperFirst(
         render(finding.title, { host: () => 'a peer', hosts: ({ length }) => `${length} peers` }),

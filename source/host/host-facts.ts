@@ -3,6 +3,7 @@ import type { BridgeFacts } from './bridge-facts.ts';
 import type { HostContainers } from './containers.ts';
 import type { Directive } from './files/unit-directives.ts';
 import type { JobRecord } from './job.ts';
+import type { LoggedChange } from './logged-change.ts';
 import type { OwnAddress } from './own-addresses.ts';
 import type { InUse } from './ports-in-use.ts';
 import type { Known } from './probe-fields.ts';
@@ -245,6 +246,8 @@ export type HostFacts = {
   readonly job?: JobRecord | null;
   /** The tombstones on this host: the peers that were removed as dead. */
   readonly reclaimed: Known<readonly Tombstone[]>;
+  /** Oldest first. */
+  readonly changes?: readonly LoggedChange[];
   /** Destinations of all routes except those of weave. */
   readonly routes: Known<readonly string[]>;
   /**

@@ -7,6 +7,7 @@ import { readBridgeFacts } from './bridge-facts.ts';
 import { readContainers } from './containers.ts';
 import type { ContainerFacts, HostFacts, PortReachability, UnitFacts, UnitFile } from './host-facts.ts';
 import { parseJobRecord } from './job.ts';
+import { readLoggedChange } from './logged-change.ts';
 import { readOwnAddresses } from './own-addresses.ts';
 import { readInUse } from './ports-in-use.ts';
 import {
@@ -142,6 +143,16 @@ const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
     : unknownFact('the file of reclaimed peers there has a line that can not be read');
 };
 
+const MAX_CHANGES = 100;
+
+const readChanges = (fields: ProbeFields): Pick<HostFacts, 'changes'> => {
+  const changes = fields
+    .all('change')
+    .slice(-MAX_CHANGES)
+    .flatMap((line) => readLoggedChange(line) ?? []);
+  return changes.length > 0 ? { changes } : {};
+};
+
 const REACHES: readonly PortReachability[] = ['open', 'refused', 'unreachable', 'timeout'];
 
 /** Reads `VALUE ADDRESS` lines. */
@@ -191,6 +202,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     ...(setup && { setup }),
     tools: fields.all('tool').map((tool) => clean(tool, 40)),
     reclaimed: readTombstones(fields),
+    ...readChanges(fields),
     ...(fields.why('kept') && { keptAdditions: fields.unknown('kept') }),
     ...(fields.first('kept') && { keptAdditions: knownFact(fields.all('kept')) }),
     ...(fields.first('job') && { job: parseJobRecord(fields.all('job')) }),

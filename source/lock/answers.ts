@@ -41,6 +41,8 @@ export type PeerLock =
       readonly record: RecordSeen;
       /** The name of a command that any session started under the lock, and that still runs there. */
       readonly running: string | null;
+      /** The last changes whose lock was released there, each with its epoch at that time. */
+      readonly ended?: ReadonlyMap<string, number>;
       /** The peer's time, for display only. */
       readonly clock: string;
     }
@@ -111,6 +113,11 @@ const splitLockAnswer = (stdout: string) => {
   };
 };
 
+function parseEnded(text: string | undefined) {
+  const pairs = text?.split(' ').map((word) => word.split(':'));
+  return pairs && { ended: new Map(pairs.map(([id = '', epoch]) => [id, Number(epoch)])) };
+}
+
 /** Parses the output of `readLockCommand`. */
 export const parsePeerLock = (outcome: Outcome): PeerLock => {
   if (outcome.kind === 'unsent' || outcome.kind === 'lost')
@@ -135,6 +142,7 @@ export const parsePeerLock = (outcome: Outcome): PeerLock => {
       fields.get('lease') === 'free' ? { kind: 'free', beatAge } : { kind: 'busy', token, beat, beatAge },
     record: parseRecordSeen(recordText, fields),
     running,
+    ...parseEnded(fields.get('ended')),
     clock: clean(fields.get('clock') ?? '', 60),
   };
 };

@@ -105,6 +105,7 @@ const recordsOn = (peers: readonly HostAddress[], peerLocks: PeerLocks): (LockRe
  * Whether a lock record can be ignored because its change ended or changed nothing.
  * Before its first command, a session notes in its record on a majority that it may have changed something. So if a
  * majority lacks that note, either no command was sent, or the change ended and removed its records.
+ * A peer that has seen the change end refutes the record, too, but no single peer overrules a majority.
  */
 export const isObsolete = (
   record: LockRecord,
@@ -114,8 +115,13 @@ export const isObsolete = (
   const witnesses = witnessesOf(record, members);
   const hasNote = (other: LockRecord | null) =>
     other !== null && other.id === record.id && mayHaveChanged(other);
-  const withoutNote = recordsOn(witnesses, peerLocks).filter((other) => !hasNote(other));
-  return withoutNote.length >= majorityOf(witnesses.length);
+  const records = recordsOn(witnesses, peerLocks);
+  const withNote = records.filter(hasNote).length;
+  const majority = majorityOf(witnesses.length);
+  if (records.length - withNote >= majority) return true;
+  const hasSeenItEnd = (seen: PeerLock) =>
+    seen.kind === 'seen' && (seen.ended?.get(record.id) ?? 0) >= record.epoch;
+  return withNote < majority && [...peerLocks.values()].some(hasSeenItEnd);
 };
 
 /** Whether a person consented to replace this record. */

@@ -44,6 +44,7 @@ import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
 import probeBridge from './scripts/probe/bridge.sh' with { type: 'text' };
 import probeBridgeInputAwk from './scripts/probe/bridge-input.awk' with { type: 'text' };
 import probeBridgeProcAwk from './scripts/probe/bridge-proc.awk' with { type: 'text' };
+import changesAwk from './scripts/probe/changes.awk' with { type: 'text' };
 import probeCommon from './scripts/probe/common.sh' with { type: 'text' };
 import probeContainer from './scripts/probe/container.sh' with { type: 'text' };
 import containersAwk from './scripts/probe/containers.awk' with { type: 'text' };
@@ -123,6 +124,7 @@ const includes = {
   'probe/bridge-input.awk': probeBridgeInputAwk,
   'probe/bridge-proc.awk': probeBridgeProcAwk,
   'probe/bridge.awk': probeBridgeAwk,
+  'probe/changes.awk': changesAwk,
   'probe/containers.awk': containersAwk,
   'probe/bridge.sh': probeBridge,
   'probe/common.sh': probeCommon,

@@ -95,6 +95,15 @@ const anonymizeTombstone = (alias: Alias, words: readonly string[]): string => {
   return words.map((word, index) => (isTimeOrState(word, index) ? word : alias(word))).join(' ');
 };
 
+/** The kind and the outcome of a change stay. */
+const anonymizeChange = (alias: Alias, [id = '', kind, outcome, ...hosts]: readonly string[]): string =>
+  [
+    alias(id),
+    kind,
+    outcome,
+    ...hosts.map((list) => (list === '-' ? list : list.split(',').map(alias).join())),
+  ].join(' ');
+
 /** Returns the destination of a route that collides with weave's range; null for any other, and for weave's own. */
 const collidingDestination = (routeWords: readonly string[], ranges: readonly string[]): string | null => {
   if (routeWords.includes('weave')) return null;
@@ -124,6 +133,8 @@ export const createFactAnonymizer =
         return words.map(alias).join(' ');
       case 'reclaimed':
         return anonymizeTombstone(alias, words);
+      case 'change':
+        return anonymizeChange(alias, words);
       case 'environment':
         // A line that is no assignment becomes an empty comment.
         return anonymizeAssignment(alias, text, argumentVariables, ranges) ?? '#';

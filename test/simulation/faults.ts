@@ -35,12 +35,24 @@ const repairPath: Handwork = {
   },
 };
 
+/** Whether a host is dead, or a removal has taken its file away. */
+export const isLost = ({ isDead, isReinstalled, machine, managedFile, environmentFile }: Host): boolean =>
+  isDead || (machine.host.up && !isReinstalled && managedFile !== null && environmentFile === null);
+
 /** What can happen to one host. */
 export const hostFaults = {
   reboot,
   die: (host) => {
     host.isDead = true;
     host.machine.world.powerOff(host.id);
+  },
+  'come-back': (host) => {
+    const { machine, managedFile, isDead } = host;
+    if (!isLost(host)) return;
+    host.isDead = false;
+    if (isDead) return machine.world.boot(host.id);
+    machine.files.write(hostPaths.environmentFile, managedFile ?? '');
+    return machine.start();
   },
   'write-back': ({ machine, managedFile }) => {
     if (managedFile !== null && machine.host.up) machine.files.write(hostPaths.environmentFile, managedFile);
@@ -68,6 +80,7 @@ export const hostFaults = {
     // With its old machine id, a host gets its old peer name.
     if (world.random.next() < 0.5) machine.host.machineId = world.random.hex(32);
     machine.writeIds();
+    host.lock.log = [];
     host.isReinstalled = true;
   },
   offline: ({ machine }) => {

@@ -6,7 +6,7 @@ import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
 const NAMING_SHARES = { names: 0.25, 'two-networks': 0.2, 'names two-networks': 0.15 };
 
 /** Draws the traits of `NAMING_SHARES`. It has its own random numbers, so that a seed keeps its events whatever the shares. */
-const namingTraits = (seed: number): string => {
+export const namingTraits = (seed: number): string => {
   let rest = seededRandom(seed ^ 0x2545f491).next();
   for (const [traits, share] of Object.entries(NAMING_SHARES)) {
     if (rest < share) return ` ${traits}`;

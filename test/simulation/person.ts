@@ -3,7 +3,7 @@ import { chooseKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
-import { LiteralOperator } from './bad-day/operator.ts';
+import { type InOwnWords, LiteralOperator } from './bad-day/operator.ts';
 import type { Wish } from './changes.ts';
 import { type Console, openConsole } from './console.ts';
 import { drive } from './drive.ts';
@@ -65,11 +65,19 @@ export class Person {
   }
 
   /** Returns what this person's config calls the host that has or had this address. */
-  #wordFor(address: string): string {
+  #wordFor(word: string): string {
+    const address = addressOf(this.#site.hosts, word);
     if (this.#style === 'address') return address;
     const host = this.#site.hosts.find((one) => formerAddress(one.address) === formerAddress(address));
     return host?.calledBy(this.#style) ?? address;
   }
+
+  #inOwnWords: InOwnWords = ({ target, newHosts, args, ...rest }) => ({
+    ...rest,
+    target: target && this.#wordFor(target),
+    newHosts: newHosts?.map((address) => this.#wordFor(address)),
+    args: typeof args?.host === 'string' ? { ...args, host: this.#wordFor(args.host) } : args,
+  });
 
   /** Returns the hosts of this person's config. Whoever takes over on a bad day has none, and names one running peer. */
   #knownAddresses(): readonly string[] {
@@ -89,7 +97,7 @@ export class Person {
   /** Makes a change, if one is given, and then does what the screens say. */
   followScreens(wish?: Wish): void {
     void this.#do(async (console) => {
-      this.operator = new LiteralOperator(console, this.#site, (turn) => {
+      this.operator = new LiteralOperator(console, this.#site, this.#inOwnWords, (turn) => {
         this.turn = turn;
       });
       await this.operator.work(wish);
@@ -159,10 +167,7 @@ export class Person {
       this.followScreens(wish);
       return;
     }
-    const target = wish.target && this.#wordFor(wish.target);
-    const newHosts = wish.newHosts?.map((address) => this.#wordFor(address));
-    const args =
-      typeof wish.args?.host === 'string' ? { ...wish.args, host: this.#wordFor(wish.args.host) } : wish.args;
+    const { target, newHosts, args } = this.#inOwnWords(wish);
     const reason = this.#site.history.asked(wish);
     void this.#do(async (console) => {
       const { service } = console;

@@ -71,8 +71,14 @@ export const plants = {
   // A peer that is half removed is advised to join again. Found with --bad-days.
   'removed-comes-back': {
     file: 'source/findings/membership/unfinished-changes.ts',
-    right: 'if (isEnabled(peer)) {',
-    wrong: 'if (peer.unit !== null) {',
+    right: 'const finish = removal(peer);',
+    wrong: 'const finish = addition(peer.id);',
+  },
+  // Without a majority, the advised removal of a dead peer is refused. Found with --bad-days.
+  'no-way-on': {
+    file: 'source/change/procedures/remove-dead.ts',
+    right: 'runsWithoutMajority: true,',
+    wrong: '',
   },
   // The stop and the start of a restart are sent one after the other.
   'two-commands': {

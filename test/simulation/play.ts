@@ -3,6 +3,7 @@ import type { Result } from '../../source/demo/programs/command.ts';
 import { seededRandom } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
+import { isLost } from './faults.ts';
 import { blinding, happen } from './happen.ts';
 import { commandJudge } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
@@ -66,8 +67,8 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const heir = () => hosts.find((host, at) => shareOf(host) > (firstShares[at] ?? 0))?.id;
 
   const fire = (trigger: string, sender?: Person, receiver?: Host): void => {
-    for (const event of isRecovery ? [] : events) {
-      if (event.trigger !== trigger) continue;
+    for (const event of events) {
+      if (event.trigger !== trigger || (isRecovery && event.verb !== 'come-back')) continue;
       calmAt = Math.max(calmAt, world.now + event.delay + event.lasts);
       world.after(event.delay, () => {
         log.say(`* ${event.text}`);
@@ -185,6 +186,17 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     }
   };
 
+  const demandWaysOut = async (): Promise<void> => {
+    await demandWayOut(people, site, runUntilCalm);
+    const triggers = events.map(({ trigger }) => trigger).filter((one) => one.startsWith('seen:calm'));
+    for (const trigger of new Set(triggers.sort())) {
+      const named = events.flatMap((event) => (event.trigger === trigger ? event.hosts : []));
+      if (log.violation || !hosts.some((host) => named.includes(host.id) && isLost(host))) continue;
+      fire(trigger);
+      await demandWayOut(people, site, runUntilCalm);
+    }
+  };
+
   const onError = (error: unknown) =>
     log.violate('no-exception', error instanceof Error ? `${error.stack}` : `${error}`);
   process.on('unhandledRejection', onError);
@@ -192,7 +204,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     fire('start');
     await runUntilCalm(site.isLiteral ? 0 : REST);
     isRecovery = true;
-    if (site.isLiteral) await demandWayOut(people, site, runUntilCalm);
+    if (site.isLiteral) await demandWaysOut();
     else
       await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
     secrets.judge();

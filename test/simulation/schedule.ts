@@ -12,6 +12,7 @@
 //   ran:change#3          when the third command has run
 //   seen:step#4           when a console comes to the fourth step of the run
 //   seen:stop#2           when a console comes to the second step of that name
+//   seen:calm#1           when an operator who follows the screens has finished for the first time
 //
 // `change` matches any command except those of the lock and `traffic`. After a trigger, WHO may be `sender` and HOSTS may be
 // `receiver`: the console and the host of that command. `heir` is the peer that has gained addresses.
@@ -62,6 +63,7 @@ export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as
  * - `cut`, `mute`: the SSH connections of a console are reset, or fall silent.
  * - `slow`, `stall`: packets to a host take up to 3 s, or commands wait there before they start.
  * - `split`, `reboot`, `die`: hosts are cut off from the others, lose power for a while, or lose it for good.
+ * - `come-back`: a dead host is powered on after all, or a config manager starts weave on one that was removed.
  * - `kill`, `hang`: weave gets SIGKILL or SIGSTOP.
  * - `reinstall`: a host is installed again, half of the time with its old machine id.
  * - `offline`, `drift`, `write-back`: a host can't pull images, somebody edits its config files, or it gets its first PEERS back.
@@ -75,7 +77,7 @@ const forms = {
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
-  HOSTS: ['die', 'drift', 'write-back', 'allocate', 'containers', 'offline', 'reinstall'],
+  HOSTS: ['die', 'come-back', 'drift', 'write-back', 'allocate', 'containers', 'offline', 'reinstall'],
 } as const;
 
 export type Verb = (typeof forms)[keyof typeof forms][number];

@@ -7,13 +7,13 @@ import { labelOfName } from '../../cluster/describe/labels.ts';
 import { isProof } from '../../cluster/identity/evidence.ts';
 import { type Identities, reviseIdentities } from '../../cluster/identity/identities.ts';
 import { findUnreachableOwners } from '../../cluster/ipam/owners.ts';
+import { staysOut } from '../../cluster/members/stages.ts';
 import type { RuleContext } from '../../cluster/rules/rule.ts';
 import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import type { ConnectionProblem, ConnectionProblemKind } from '../../host/connection-problem.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { createHost, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isReset } from '../../host/peer-state.ts';
 import type { PeerName } from '../../weave/peer-report.ts';
 import { changeState, hostState, removalState } from '../saved-state.ts';
 import {
@@ -200,11 +200,9 @@ export const isWeaveStopped = (context: CheckContext, id: HostAddress): boolean 
   );
 };
 
-/** Whether a host is as a removal leaves it: reset and disabled, in a cluster that has its addresses. */
-export const isHalfRemoved = (context: CheckContext, id: HostAddress): boolean => {
-  const host = lookUpHost(context, id);
-  return isReset(host) && host.unit?.enabled === 'disabled' && context.view.space.rings.length > 0;
-};
+/** Whether a host must not get weave at its next boot, by its stage. */
+export const mustStayOut = (context: CheckContext, id: HostAddress): boolean =>
+  lookUpHost(context, id).report === null && staysOut(context.view, id, lookUpHost(context, id));
 
 /** Returns the names that a host may use for itself in its settings: its address and, if known, its host name. */
 export const addressAndHostname = (context: CheckContext, id: HostAddress): readonly string[] => {

@@ -1,5 +1,6 @@
 import { hostsWithVerb, listHosts } from '../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../base/text/message.ts';
+import { withSyncSource } from '../../cluster/describe/sync-sources.ts';
 import type { HostReport } from '../../cluster/ipam/owners.ts';
 import { describeProblems, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -103,7 +104,9 @@ export const checkRule = (
       return inconclusive(rule.from === 'weave' ? 'No peer answers.' : 'No host can be read.');
     const results = rule.check(toRuleContext(context), asked);
     if (failedResults(results).length > 0)
-      return level(msg`${joinMessages(describeProblems(rule, results))} ${rule.action}`);
+      return level(
+        msg`${joinMessages(describeProblems(rule, results))} ${withSyncSource(context.view, rule.action)}`,
+      );
     const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
     if (unknown.length === 0) return null;
     const isKnownSomewhere = unknown.length < results.length;

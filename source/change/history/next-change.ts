@@ -1,6 +1,6 @@
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { allHosts, type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
-import { listingPeers } from '../../cluster/members/joining.ts';
+import { listingPeers } from '../../cluster/members/signs.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
 import type { NamedHosts } from '../procedure.ts';

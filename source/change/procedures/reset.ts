@@ -16,6 +16,7 @@ import {
   warnOfAbsentPeers,
 } from '../checks/membership/peers.ts';
 import {
+  allowingStop,
   dataIsStale,
   inNoOtherCluster,
   noAddressesOrphaned,
@@ -62,7 +63,7 @@ import { nothingToUndo } from '../steps/undo.ts';
 import { disableUnitStep } from '../steps/unit.ts';
 
 // `reset` is for a host whose weave has stale address data, as when a peer that was removed as dead comes back. The
-// host is a "member" if they still list it in PEERS. A member joins again after its reset, and any other host stays
+// host is a "member" if PEERS lists it, and nobody has begun to remove it. A member joins again after its reset, and any other host stays
 // out.
 
 /** Returns the checks that the other peers form one healthy cluster, so that the target is the one to reset. */
@@ -87,15 +88,19 @@ function canRejoinChecks(target: HostConfig, { id, others }: ResetTarget) {
   ];
 }
 
+const mayDeleteData = (resetTarget: ResetTarget) => [
+  ...otherPeersChecks(resetTarget),
+  othersAreMajority(resetTarget),
+  dataIsStale(resetTarget),
+  noAddressesOrphaned(resetTarget),
+];
+
 function resetPreCheck(target: HostConfig, resetTarget: ResetTarget): Step {
   const { id, others, member } = resetTarget;
   return preCheck({
     why: msg`The other peers must agree, and ${hostRef(id)} must differ from them.`,
     preconditions: [
-      ...otherPeersChecks(resetTarget),
-      othersAreMajority(resetTarget),
-      dataIsStale(resetTarget),
-      noAddressesOrphaned(resetTarget),
+      ...mayDeleteData(resetTarget).map((check) => allowingStop(resetTarget, check, 'warn')),
       ...warnOfAbsentPeers(others, () => 'This change leaves it alone.'),
       ...canRunAsRoot(id),
       onlyInPlan(dockerRuns(id)),
@@ -163,8 +168,9 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
         staysStopped: !member,
         why: 'It hands out no more addresses then. The other peers keep running.',
         preconditions: [
-          ...othersAreSound,
-          noAddressesOrphaned(resetTarget),
+          ...[...othersAreSound, noAddressesOrphaned(resetTarget)].map((check) =>
+            allowingStop(resetTarget, check, 'pass'),
+          ),
           managedBySystemd(id),
           ...(member ? [...willStillStart(id), startsWithSameRange(id)] : []),
           lockHeldOn(id),
@@ -230,6 +236,7 @@ export const resetPeer = defineProcedure({
   scope: 'host',
   key: { name: 'W' },
   effect: 'resets',
+  members: 'staying',
   runsWithoutMajority: true,
   build: buildChecklist,
 });

@@ -13,7 +13,7 @@ import { encryptionKept } from '../checks/config/encryption.ts';
 import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts';
 import { copyCanReplaceDocker } from '../checks/config/missed-adoption.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
-import { isHalfRemoved, lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost, mustStayOut } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable, warnIfUnreachable } from '../checks/hosts.ts';
 import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
 import { checkRule } from '../checks/reports.ts';
@@ -196,7 +196,7 @@ const enableUnitStep = (host: HostConfig): Step => {
     // A host that is half removed must not come back at its next boot.
     postconditions: [
       passesIf(
-        (context) => host.layout?.hasUnit !== false && isHalfRemoved(context, id),
+        (context) => host.layout?.hasUnit !== false && mustStayOut(context, id),
         enabledAtBoot(id, { enabling: true }),
       ),
     ],

@@ -3,7 +3,7 @@ import type { HostConfig } from '../../host/inventory.ts';
 import { unitTakeOver } from '../../remote/take-over.ts';
 import { unitName } from '../../remote/unit.ts';
 import { type CheckContext, passesIf } from '../checks/check.ts';
-import { isHalfRemoved, lookUpHost } from '../checks/host-lookup.ts';
+import { lookUpHost, mustStayOut } from '../checks/host-lookup.ts';
 import { canRunAsRoot } from '../checks/hosts.ts';
 import { type PlannedFacts, pendingTakeOver, unitManagesWeave } from '../checks/membership/adoption.ts';
 import { unitLoaded } from '../checks/service/service.ts';
@@ -36,7 +36,7 @@ export const takeOverStep = (
       const need = takeOverNeeds(context);
       return need && unitTakeOver(host, need);
     }),
-    postconditions: [passesIf((context) => isHalfRemoved(context, id), unitManagesWeave(id, plannedFacts))],
+    postconditions: [passesIf((context) => mustStayOut(context, id), unitManagesWeave(id, plannedFacts))],
     wait: waitUpTo(20_000, { stableFor: 2_000 }),
     undo: (context) => {
       const { unit, container } = lookUpHost(context, id);

@@ -6,9 +6,10 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, type PeerState, polledLiveness } from '../../host/peer-state.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { readingGaps } from '../gaps.ts';
-import { leavingPeer, shownMajority } from '../ipam/quorum.ts';
+import { shownMajority } from '../ipam/quorum.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
+import { leavingPeer } from '../members/queries.ts';
 import { hasStaleData } from '../members/removed-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
 import { isOnlySlow } from '../slow-hosts.ts';
@@ -239,7 +240,8 @@ const countComparable = memoize(
 );
 
 /** Says whether a peer's configuration is the same as that of the others, or why that is not known. */
-const describeFiles = (peer: PeerView, { peers }: ClusterView): StyledText => {
+const describeFiles = (peer: PeerView, { peers, roster }: ClusterView): StyledText => {
+  if (roster.observers.has(peer.id)) return { tone: 'plain', text: 'observer' };
   const words = peer.drift.map((kind) => driftRules.find((rule) => rule.kind === kind)?.word);
   if (words.length > 0) return { tone: 'warning', text: `differs: ${words.join(', ')}` };
   const gap = configGap(peer);

@@ -1,7 +1,12 @@
 import { memoize } from '../../base/memoize.ts';
+import { consoleCommand, hostRef, type Message, msg, type Part, partsOf } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
+import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { fixedPeers } from '../members/queries.ts';
+import { staysOut } from '../members/stages.ts';
 import { settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
 import { passwordRule } from '../rules/password-rules.ts';
 import { peerListRule } from '../rules/peer-list-rules.ts';
@@ -10,9 +15,9 @@ import { hostDisplayName } from './peer-status.ts';
 
 // A sync copies weave's configuration from one peer, the source, to the others. This file ranks the possible sources.
 
-type Peers = Pick<ClusterView, 'peers' | 'outside' | 'identities'>;
-
-const checkPeers = (rules: readonly Rule[], { peers, identities }: Peers) => {
+const checkPeers = (rules: readonly Rule[], view: ClusterView) => {
+  const { identities } = view;
+  const peers = fixedPeers(view);
   const cluster = createRuleContext(
     peers.map(({ host }) => host),
     identities.hostOf,
@@ -22,7 +27,11 @@ const checkPeers = (rules: readonly Rule[], { peers, identities }: Peers) => {
 };
 
 /** A peer whose files can be copied to the others, and what differs there. */
-type SyncSource = { readonly id: HostAddress; readonly differences: readonly string[] };
+type SyncSource = {
+  readonly id: HostAddress;
+  readonly differences: readonly string[];
+  readonly hasMissedChange: boolean;
+};
 
 /** The rules whose differences a sync removes. */
 const syncedRules = [peerListRule, passwordRule, settingsRule, unitRule, startAtBootRule];
@@ -30,11 +39,11 @@ const syncedRules = [peerListRule, passwordRule, settingsRule, unitRule, startAt
 /**
  * Whether syncing the config may change something: on some peer, a setting that a sync copies differs or is not known.
  */
-export const needsSync = (view: Peers): boolean =>
+export const needsSync = (view: ClusterView): boolean =>
   syncSources(view).some((one) => one.differences.length > 0);
 
-/** Returns all peers as possible sources of a sync, those with the fewest differences from the others first. */
-export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
+/** Returns all peers as possible sources of a sync, the best first: one that has missed no change, and differs least. */
+export const syncSources = memoize((view: ClusterView): readonly SyncSource[] => {
   const checked = checkPeers(syncedRules, view);
   const names = { host: (id: HostAddress) => hostDisplayName(view, id) };
   const describe = ({ subject }: Rule, { state, reason }: RuleResult): string =>
@@ -44,7 +53,27 @@ export const syncSources = memoize((view: Peers): readonly SyncSource[] => {
       const differing = results.filter(({ host, state }) => host === id && state !== 'ok');
       return differing.map((result) => describe(rule, result));
     });
-  return view.peers
-    .map(({ id }) => ({ id, differences: differencesOn(id) }))
-    .toSorted((a, b) => a.differences.length - b.differences.length);
+  const { upToDate } = view.roster.decisions;
+  const sources = fixedPeers(view).map(({ id, host }) => {
+    const differences = differencesOn(id);
+    const { facts } = currentHost(host);
+    const hasMissedChange = upToDate.size > 0 && !upToDate.has(id) && facts?.reclaimed.known === true;
+    const rank = facts === null || staysOut(view, id) ? 2 : Number(hasMissedChange);
+    return { id, differences, hasMissedChange, rank };
+  });
+  return sources.sort((a, b) => a.rank - b.rank || a.differences.length - b.differences.length);
 });
+
+/** Names the source in each advice to sync, and adds the command. */
+export function withSyncSource(view: ClusterView, advice: Message): Message {
+  const isSync = (part: Part) => partsOf(SYNC_ADVICE).includes(part);
+  const [source] = partsOf(advice).some(isSync) ? syncSources(view) : [];
+  if (source === undefined) return advice;
+  if (source.hasMissedChange)
+    return msg`${advice} Choose the source with care: no peer that can be read has seen the last change.`;
+  const from = hostRef(source.id);
+  const parts = partsOf(advice).flatMap((part) =>
+    isSync(part) ? partsOf(msg`${SYNC_ADVICE} from ${from}`) : part,
+  );
+  return msg`${{ parts }} To sync: ${consoleCommand('sync', from)}`;
+}

@@ -1,15 +1,17 @@
 import { majorityOf } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
-import { plural } from '../../base/text/formatting.ts';
+import { hostsWithVerb, plural } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import { weaveEndpoint } from '../../host/address.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
+import { OBSERVER_OPTION } from '../../host/startup/observer.ts';
 import { launchOption } from '../../host/startup/startup.ts';
 import { type IpamStatus, ipamStatus, type PeerReport } from '../../weave/peer-report.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { type LinkFault, reportedLinks } from '../link-states.ts';
+import { fixedPeers, primeElectors } from '../members/queries.ts';
 import { groupByOwnership, type HostReport } from './owners.ts';
 
 // A new cluster hands out no container addresses until a quorum of its peers has agreed how to divide them.
@@ -197,10 +199,28 @@ export const findWrongQuorum = (
     return 'its list of peers was another one when prime began';
   };
   const because = findCause();
+  const edit = isConfigured ? 'Correct --ipalloc-init' : 'Fix PEERS';
   const remedy =
     listedWithItself === count && !isConfigured
       ? 'Restart weave there, prime again.'
-      : 'Fix PEERS there, restart weave, prime again.';
+      : `${edit} there, restart weave, prime again.`;
   const needs = msg`${hostRef(address)} needs ${plural(quorum, 'peer')}, ${rightQuorum} would be right for ${count}`;
   return { isSmall, quorum, because, remedy, text: msg`${needs}: ${because}. ${remedy}` };
 };
+
+/** Says why prime can never finish, if observers leave too few peers that vote; otherwise null. */
+export function describeLackOfElectors(view: ClusterView) {
+  const { peers, space, quorum, missingInConfig } = view;
+  if (space.rings.length > 0) return null;
+  const electors = primeElectors(view);
+  const observers = fixedPeers(view).flatMap(({ id }) => (electors.includes(id) ? [] : id));
+  const facts = peers.find(({ id }) => id === electors[0])?.host.lastReading?.facts;
+  const needed = majorityOf(configuredConsensus(facts) ?? quorum.mesh.configured);
+  const votes = electors.length + missingInConfig.count;
+  if (observers.length === 0 || votes >= needed) return null;
+  return {
+    observers,
+    because: msg`${hostsWithVerb(observers, 'has', 'have')} ${OBSERVER_OPTION}, and an observer doesn't vote. Prime needs ${plural(needed, 'vote')}, and can get ${votes}.`,
+    remedy: 'Take that option out of the launch options there, restart weave, and prime again.',
+  };
+}

@@ -1,13 +1,8 @@
 import { majorityOf } from '../../base/majority.ts';
 import { currentReport } from '../../host/host-state.ts';
 import { linkedPeerNames } from '../../weave/peer-report.ts';
-import {
-  addedHosts,
-  type ClusterView,
-  type IpamConsensus,
-  type MeshMajority,
-  type PeerView,
-} from '../cluster-view.ts';
+import type { ClusterView, IpamConsensus, MeshMajority, PeerView } from '../cluster-view.ts';
+import { fixedPeers, leavingPeer } from '../members/queries.ts';
 import { findPrimingPeer } from './election.ts';
 import type { AddressSpace } from './ring.ts';
 import { isProvenConflict } from './ring-conflicts.ts';
@@ -59,21 +54,13 @@ export const describeAddressConflict = (view: ClusterView): string | null => {
   return view.conflicts.length > 0 ? 'possible address conflict' : null;
 };
 
-/** Returns the peer that a running change removes, once its weave has stopped and it owns no addresses. */
-export const leavingPeer = ({ peers, change, relistedHosts = [] }: ClusterView): PeerView | undefined => {
-  const removed =
-    change?.effect === 'removes'
-      ? [change.target]
-      : relistedHosts.filter((id) => !addedHosts(change).includes(id));
-  return peers.find(({ id, state, ipam }) => removed.includes(id) && state === 'stopped' && !ipam.owned);
-};
-
 /**
  * Returns the majority for display. Unlike `quorum.mesh`, which checks and the lock use, it leaves out a peer that has
  * left, and counts the one that replaces it.
  */
 export function shownMajority(view: ClusterView): MeshMajority {
-  const { peers, quorum } = view;
+  const { quorum } = view;
+  const peers = fixedPeers(view);
   const withNewHost = majorityWithNewHost(view);
   const leaving = leavingPeer(view);
   if (withNewHost !== quorum.mesh || leaving === undefined || peers.length === 1) return withNewHost;
@@ -140,9 +127,10 @@ export function meshMajority(
   cliques: readonly (readonly string[])[],
   notInConfig: number,
 ): MeshMajority {
+  const counted = new Set(peers.map(({ id }) => id));
   const groups = cliques.map((group) => {
     const nonMembers = notInConfig === 0 ? 0 : Math.min(notInConfig, countLinkedNonMembers(group, peers));
-    return { nonMembers, size: group.length + nonMembers };
+    return { nonMembers, size: group.filter((id) => counted.has(id)).length + nonMembers };
   });
   const connected = Math.max(0, ...groups.map(({ size }) => size));
   const configured = peers.length + notInConfig;

@@ -1,9 +1,8 @@
-import { largestFirst } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type PeerName, ringEntries } from '../../weave/peer-report.ts';
+import { linkedPeerNames, type PeerName, ringEntries } from '../../weave/peer-report.ts';
 import type { ClusterView, PeerView } from '../cluster-view.ts';
 import { groupByOwnership, type HostReport } from './owners.ts';
 
@@ -61,6 +60,13 @@ const sideOfSilentPeer = (
   return more.length === 0 ? only : undefined;
 };
 
+/** Counts the peers of a side, with those that are linked with it and that the config lacks. */
+function sizeOf({ peers, reports }: SplitView, side: Side): number {
+  const known = new Set(peers.map(({ name }) => name));
+  const linked = reports.flatMap(({ id, report }) => (side.includes(id) ? [...linkedPeerNames(report)] : []));
+  return side.length + new Set(linked.filter((name) => !known.has(name))).size;
+}
+
 /**
  * Returns the sides of a cluster whose peers were seeded apart, largest first. It is empty without such a split, and if
  * only one side answers. A network partition is no such split.
@@ -73,7 +79,9 @@ export const findSides = memoize((view: SplitView): readonly Side[] => {
       ? sideOfSilentPeer(peer, groups)
       : groups.find((group) => group.some(({ id }) => id === peer.id));
   const members = Map.groupBy(view.peers, sideOf);
-  return groups.map((group) => (members.get(group) ?? []).map(({ id }) => id)).sort(largestFirst);
+  return groups
+    .map((group) => (members.get(group) ?? []).map(({ id }) => id))
+    .sort((a, b) => sizeOf(view, b) - sizeOf(view, a));
 });
 
 /** Returns how many clusters a split has made. It is at least 2, even if only one side answers. */
@@ -83,8 +91,11 @@ export const countSides = (view: SplitView): number => Math.max(2, findSides(vie
 export const findLargestSide = (view: SplitView): Side | null => {
   const sides = findSides(view);
   const [first, second] = sides;
-  const undecided = view.quorum.mesh.configured - sides.flat().length;
-  return first && second && first.length > second.length + undecided ? first : null;
+  const undecided = Math.max(
+    0,
+    sides.reduce((rest, side) => rest - sizeOf(view, side), view.quorum.mesh.configured),
+  );
+  return first && second && sizeOf(view, first) > sizeOf(view, second) + undecided ? first : null;
 };
 
 /** Formats sides as `h1 h2 h3 | h4 h5`. */

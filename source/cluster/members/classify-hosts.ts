@@ -4,9 +4,11 @@ import type { ClusterView, RunningChange } from '../cluster-view.ts';
 import { buildIdentities } from '../identity/identities.ts';
 import { locateHosts } from '../identity/locate-hosts.ts';
 import { dropUntrustedAnswers } from '../trusted-hosts.ts';
+import { readDecisions } from './decisions.ts';
 import { findMembers } from './members.ts';
 import { findForeignHosts } from './other-clusters.ts';
 import { findRemovedPeers } from './removed-peers.ts';
+import { buildRoster, hasRow } from './roster.ts';
 
 export type ClassifiedHosts = ReturnType<typeof classifyHosts>;
 
@@ -26,12 +28,31 @@ export function classifyHosts(
   const { hostOf } = located;
   const elsewhere = findForeignHosts(trusted, hostOf);
   const ours = trusted.filter(({ peer }) => !elsewhere.has(peer.address));
-  const removed = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
-  const listed = findMembers(ours, hostOf, removed, previous?.memory.members ?? null, change);
-  const members = ours.filter(({ peer }) => listed.members.has(peer.address));
-  const outside = trusted.filter(
-    ({ peer }) => elsewhere.has(peer.address) || !listed.members.has(peer.address),
-  );
+  const marks = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
+  const listed = findMembers(ours, hostOf, marks, previous?.memory.members ?? null, change);
+  // The console that wrote a mark may know the host by another address.
+  const removed = marks.map((mark) => ({ ...mark, address: hostOf(mark.address) ?? mark.address }));
+  const decisions = readDecisions(ours, hostOf);
+  const roster = buildRoster({
+    hosts: ours,
+    hostOf,
+    listed: listed.members,
+    marks: removed,
+    decisions,
+    change,
+  });
+  const members = ours.filter(({ peer }) => hasRow(roster, peer.address));
+  const outside = trusted.filter(({ peer }) => elsewhere.has(peer.address) || !hasRow(roster, peer.address));
   const identities = buildIdentities(located, members, previous?.identities);
-  return { identities, ours, members, outside, elsewhere, removed, duplicates, knownMembers: listed.known };
+  return {
+    identities,
+    ours,
+    members,
+    outside,
+    elsewhere,
+    removed,
+    roster,
+    duplicates,
+    knownMembers: listed.known,
+  };
 }

@@ -36,14 +36,18 @@ const createMemberListReader = (hostOf: EntryResolver) => {
 
 /**
  * Returns the members of the cluster that the config is about, which is the list with the highest score. A list gets
- * two points for each host that has it, and one for each of its members that is in the config.
+ * two points for each host that has it, and one for each of its members that is in the config. It loses one for each
+ * member whose own list has none of those hosts: to dial a cluster doesn't make a host its centre.
  */
-const findMainCluster = (
-  lists: readonly MemberList[],
-  configured: ReadonlySet<HostAddress>,
-): ReadonlySet<string> => {
-  const score = (equalLists: Group<MemberList>): number =>
-    2 * equalLists.length + equalLists[0].filter((id) => configured.has(id)).length;
+const findMainCluster = (listsByHost: ReadonlyMap<HostAddress, MemberList>): ReadonlySet<string> => {
+  const lists = [...listsByHost.values()].filter((list) => list.length > 1);
+  const pointsFor = (id: string, list: MemberList): number => {
+    const own = listsByHost.get(id);
+    if (own === undefined) return 0;
+    return own === list || own.length === 1 || own.some((other) => listsByHost.get(other) === list) ? 1 : -1;
+  };
+  const score = ({ 0: list, length }: Group<MemberList>): number =>
+    list.reduce((sum, id) => sum + pointsFor(id, list), 2 * length);
   const [best] = groupsBy(lists, (list) => list).sort((a, b) => score(b) - score(a));
   return new Set(best?.[0]);
 };
@@ -62,13 +66,9 @@ const knownPeerNames = ({ lastReport }: HostState): readonly string[] => {
  */
 export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResolver): ForeignHosts => {
   const memberListOf = createMemberListReader(hostOf);
-  const withLists = hosts
-    .map((host) => ({ host, list: memberListOf(host) }))
-    .filter(({ list }) => list.length > 1);
-  const main = findMainCluster(
-    withLists.map(({ list }) => list),
-    new Set(hosts.map(({ peer }) => peer.address)),
-  );
+  const all = hosts.map((host) => ({ host, list: memberListOf(host) }));
+  const withLists = all.filter(({ list }) => list.length > 1);
+  const main = findMainCluster(new Map(all.map(({ host, list }) => [host.peer.address, list])));
   const mainHosts = hosts.filter(({ peer }) => main.has(peer.address));
   const mainNames = new Set(mainHosts.flatMap(({ lastReport }) => lastReport?.report.name || []));
   // A host without a ring is still trying to join a cluster.

@@ -34,8 +34,8 @@ export function checkRules(
   previous: ClusterView | undefined,
   change: RunningChange | null,
 ): Pick<ClusterView, 'results' | 'missingInConfig'> {
-  const { members, outside: nonMembers, identities } = hosts;
-  const memberIds = identities.directory.ids;
+  const { members, outside: nonMembers, identities, roster } = hosts;
+  const memberIds = identities.directory.ids.filter((id) => !roster.observers.has(id));
   // A host that is joining or leaving is expected to differ, so it is left out.
   const changing = changesMembers(change) ? changedHosts(change) : [];
   const stable = members.filter(({ peer }) => !changing.includes(peer.address));

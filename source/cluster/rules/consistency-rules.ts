@@ -11,6 +11,7 @@ import type { Host } from '../../host/host-state.ts';
 import { apiSettingKey } from '../../host/startup/docker-api.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
 import { areAllDistinct, inferHostSpecificTest, unitSettings } from '../../host/startup/startup-settings.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
 import { encryptionRule, PASSWORD, passwordInUseRule, passwordRule } from './password-rules.ts';
 import { activePeerListRule, peerListRule } from './peer-list-rules.ts';
@@ -114,7 +115,7 @@ export const settingsRule: Rule = unlessFileMissing({
   headline: 'Settings differ',
   title: 'All environment files set the same',
   from: 'host',
-  action: msg`${changeRef('Sync the config')}.`,
+  action: msg`${SYNC_ADVICE}.`,
   check: (cluster, ids) => {
     const hosts = selectHosts(cluster, ids);
     const isHostSpecific = hostSpecificTestFor(hosts);
@@ -178,7 +179,7 @@ export const unitRule: Rule = majorityRule({
   subject: 'Unit file',
   title: 'The unit file is the same on all hosts',
   from: 'host',
-  action: msg`${changeRef('Sync the config')}, unless the difference is intended.`,
+  action: msg`${SYNC_ADVICE}, unless the difference is intended.`,
   read: (host, all) => unitReader(all)(host),
   reason: () => 'differs from the others',
 });

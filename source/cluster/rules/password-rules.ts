@@ -2,6 +2,7 @@ import { changeRef, consoleCommand, msg } from '../../base/text/message.ts';
 import type { Host } from '../../host/host-state.ts';
 import { nextLaunch } from '../../host/startup/next-launch.ts';
 import { analyzeStartup } from '../../host/startup/startup.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import {
   bothValues,
   majorityRule,
@@ -32,7 +33,7 @@ export const passwordRule: Rule = unlessFileMissing(
     subject: PASSWORD,
     title: `${PASSWORD} is the same on all hosts`,
     from: 'host',
-    action: msg`${changeRef('Sync the config')}.`,
+    action: msg`${SYNC_ADVICE}.`,
     read: (host, all) => {
       const password = passwordOf(host);
       if (password === null) return null;

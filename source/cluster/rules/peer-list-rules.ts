@@ -1,11 +1,12 @@
 import { majorityOf, mostCommon } from '../../base/majority.ts';
 import { memoizeByList } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { changeRef, hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
 import type { Host } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import { isPartialMesh } from '../partial-mesh.ts';
 import { okResult, problemResult, type Rule, type RuleContext, selectHosts, unknownResult } from './rule.ts';
 
@@ -114,7 +115,7 @@ export const peerListRule: Rule = {
   subject: 'PEERS',
   title: 'PEERS is the same on all hosts',
   from: 'host',
-  action: msg`${changeRef('Sync the config')}.`,
+  action: msg`${SYNC_ADVICE}.`,
   check: (cluster, ids) => {
     // In a partial mesh, discovery is off and some hosts leave each other out, so the lists are meant to differ.
     if (isPartialMesh(cluster, ids)) return ids.map((id) => okResult(id));

@@ -2,8 +2,15 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { primePeer } from '../../change/procedures/prime.ts';
 import { syncConfig } from '../../change/procedures/sync.ts';
-import { configuredConsensus, findWrongQuorum, type WrongQuorum } from '../../cluster/ipam/election.ts';
+import { syncSources } from '../../cluster/describe/sync-sources.ts';
+import {
+  configuredConsensus,
+  describeLackOfElectors,
+  findWrongQuorum,
+  type WrongQuorum,
+} from '../../cluster/ipam/election.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import { adviseEditByHand } from '../config/peer-list-advice.ts';
 import {
   type Advice,
@@ -25,7 +32,7 @@ import {
 /** Returns the advice for a peer with a wrong quorum. A restart helps only once its PEERS is right. */
 const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy }: WrongQuorum): Advice => {
   const hostsWithRightList = ruleHosts(context, peerListRule, 'ok');
-  const [syncSource] = hostsWithRightList;
+  const syncSource = syncSources(context).find((source) => hostsWithRightList.includes(source.id))?.id;
   const nextStep = 'Then restart weave there, and prime again.';
   // A wrong PEERS can be corrected only if another host has a right one to copy.
   const hasListToCorrect = syncSource !== undefined && ruleFailsOn(context, peerListRule, [id]);
@@ -36,13 +43,13 @@ const adviseOnQuorum = (context: FindingContext, { id, facts }: Member, { remedy
       remedy: onlyNeedsRestart
         ? msg`PEERS on ${hostRef(id)} is right now. Restart weave there, and prime again.`
         : remedy,
-      suggestedChange: suggestRestart(id),
+      suggestedChange: suggestRestart(configuredConsensus(facts) === null ? id : undefined),
     };
   }
   const byHand = adviseEditByHand(context, [id]);
   if (byHand) return { remedy: msg`${byHand} ${nextStep}` };
   return {
-    remedy: msg`Sync the config to correct PEERS on ${hostRef(id)}. ${nextStep}`,
+    remedy: msg`${SYNC_ADVICE} to correct PEERS on ${hostRef(id)}. ${nextStep}`,
     suggestedChange: suggestChange(syncConfig.kind, syncSource),
   };
 };
@@ -127,6 +134,17 @@ const reportWaitingPrime = (
 
 /** Reports that no addresses are allocated: nobody ran prime, prime waits for peers, or it has the wrong quorum. */
 export const reportNotPrimed = (context: FindingContext) => {
+  const lack = describeLackOfElectors(context);
+  if (lack && context.reports.length > 0) {
+    const { observers: culprits, ...texts } = lack;
+    return findingAbout(context.reports, {
+      id: 'not-primed',
+      subject: ['observers'],
+      title: 'Too few peers can vote in prime',
+      culprits,
+      ...texts,
+    });
+  }
   const electors = context.peers.filter(({ ipam }) => ipam.phase === 'awaiting-consensus');
   const wrongQuorums = electors.flatMap((peer) => reportWrongQuorum(context, peer));
   return [

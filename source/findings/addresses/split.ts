@@ -84,8 +84,11 @@ const adviseOnSplit = (context: FindingContext, peersToReset: Message): Advice =
 /** Reports that there are several clusters, because peers were started with a wrong PEERS and made one of their own. */
 export const reportSeededApart = (context: FindingContext): RawFinding<'seeded-apart'> | [] => {
   const reportingSides = findSides(context).map((peers) => ({ peers, text: listHosts(peers) }));
-  const sides = reportingSides.length > 0 ? reportingSides : sidesByRefusal(context);
-  const [largest, ...smallerSides] = sides.toSorted((a, b) => b.peers.length - a.peers.length);
+  const sides =
+    reportingSides.length > 0
+      ? reportingSides
+      : sidesByRefusal(context).toSorted((a, b) => b.peers.length - a.peers.length);
+  const [largest, ...smallerSides] = sides;
   if (largest === undefined || smallerSides.length === 0) return [];
   const culprits = smallerSides.flatMap(({ peers }) => peers);
   const texts = [largest, ...smallerSides].map(({ text }) => text);

@@ -28,6 +28,7 @@ import {
 import type { HostAddress } from '../../host/inventory.ts';
 import { upgradeProgress } from '../../host/release.ts';
 import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import type { ConnectionFault } from '../../weave/peer-report.ts';
 import {
   type Advice,
@@ -145,7 +146,7 @@ const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAd
   if (byHand)
     return { remedy: isAboutFiles ? byHand : msg`${byHand} ${rule.action}`, suggestedChange: undefined };
   if (isAboutFiles) return null;
-  return { remedy: msg`Sync the config first. ${rule.action}`, suggestedChange: SUGGEST_SYNC };
+  return { remedy: msg`${SYNC_ADVICE} first. ${rule.action}`, suggestedChange: SUGGEST_SYNC };
 };
 
 /** What replaces the severity and advice of a difference that is only a step of the running change. */

@@ -8,6 +8,7 @@ import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import { hostsInState } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { adoptionObstacle } from '../../host/startup/peer-list-obstacles.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import {
   type Advice,
   adviceWithCommands,
@@ -47,7 +48,7 @@ const adviseRestart = (lockedOut: readonly HostAddress[]): Advice => {
 
 /** The advice if the command `sync` can correct the files, by copying those of another peer. */
 const adviseSync = (lockedOut: readonly HostAddress[]): Advice => ({
-  remedy: msg`Sync the config, so that all files have the same password. Then restart weave on ${listHosts(lockedOut)}.`,
+  remedy: msg`${SYNC_ADVICE}, so that all files have the same password. Then restart weave on ${listHosts(lockedOut)}.`,
   suggestedChange: SUGGEST_SYNC,
 });
 

@@ -2,7 +2,7 @@ import { majorityOf } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, messageKey, msg } from '../../base/text/message.ts';
 import { allHosts } from '../../cluster/cluster-view.ts';
-import { lockMembers } from '../../cluster/members/change-hosts.ts';
+import { lockMembers } from '../../cluster/members/queries.ts';
 import { activePeerListRule, peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext, failedResults, type Rule } from '../../cluster/rules/rule.ts';
 import type { HostAddress } from '../../host/inventory.ts';

@@ -4,6 +4,7 @@ import { currentContainerCount } from '../../cluster/containers.ts';
 import { renderForView } from '../../cluster/describe/names.ts';
 import { listGaps } from '../../cluster/gaps.ts';
 import { addressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
+import { stageOf } from '../../cluster/members/stages.ts';
 import { changedSinceTest } from '../../cluster/traffic/path-faults.ts';
 import { trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import { endsOf } from '../../cluster/transport.ts';
@@ -86,6 +87,8 @@ function peerDocument(view: ClusterView, peer: PeerView, now: Millis): StatusDoc
     nickname: peer.nickname,
     name: peer.name,
     state: peer.state,
+    stage: stageOf(view, peer.id).stage,
+    observer: view.roster.observers.has(peer.id),
     hostname: facts?.hostname || null,
     reach: poll?.kind ?? 'silent',
     facts: facts ? 'read' : whyNoFacts,

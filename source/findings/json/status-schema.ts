@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { hostStages } from '../../cluster/members/stages.ts';
 import { driftRules } from '../../cluster/rules/consistency-rules.ts';
 import { problemKinds } from '../../host/connection-problem.ts';
 import { gapCauses } from '../../host/gaps.ts';
@@ -22,6 +23,8 @@ const peer = z.object({
   nickname: z.string().nullable(),
   name: z.string().nullable().describe('The weave peer name'),
   state: z.enum(peerStates).describe('How the peer stands, in one word'),
+  stage: z.enum(hostStages).describe('How far it has come into the cluster, or out of it'),
+  observer: z.boolean().describe('It is linked with the peers, and meant to be in no PEERS'),
   hostname: z.string().nullable(),
   // The result of the last poll: weave's report, no answer, or an unreadable answer.
   reach: z.enum(['report', 'silent', 'garbled']),

@@ -1,10 +1,14 @@
 import { groupsBy } from '../../base/majority.ts';
-import { listHosts } from '../../base/text/formatting.ts';
+import { listHosts, plural } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { commandOfChange, type NextChange } from '../../change/history/next-change.ts';
+import { removePeer } from '../../change/procedures/remove.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
+import { formatCommandLine } from '../../cli/options.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
+import { isRemovedAddress } from '../../cluster/members/decisions.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import {
   lastRemovalPerPeer,
@@ -12,13 +16,16 @@ import {
   type RemovedPeer,
   type ReturnedPeer,
 } from '../../cluster/members/removed-peers.ts';
+import { hasJoined } from '../../cluster/members/signs.ts';
+import { stageOf } from '../../cluster/members/stages.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
-import { ADOPT_COMMAND } from '../../host/startup/peer-list-obstacles.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
-import { hasRing } from '../../weave/peer-report.ts';
+import { SYNC_ADVICE } from '../../host/sync-advice.ts';
+import { countOwnedAddresses, hasRing } from '../../weave/peer-report.ts';
 import {
+  adviceWithCommands,
   type FindingContext,
   findingAbout,
   type Member,
@@ -41,12 +48,37 @@ import {
  */
 export const reportStalePeers = (context: FindingContext) => {
   const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
-  return lastRemovalPerPeer(context.removed).flatMap((removal) => {
+  const marked = lastRemovalPerPeer(context.removed).flatMap((removal) => {
     const returned = context.returned.find(({ name }) => name === removal.name);
     if (returned) return reportReturnedPeer(returned, (id) => hosts.has(id));
     return reportStartAtBoot(removal, hosts.get(removal.address));
   });
+  const unmarked = context.spares.filter(
+    ({ id }) =>
+      stageOf(context, id).stage === 'removed' &&
+      !marked.some(({ peers, culprits = peers }) => culprits.includes(id)),
+  );
+  return [...marked, ...unmarked.flatMap((host) => reportUnmarkedReturn(context, host))];
 };
+
+/** Reports a removed host whose addresses nobody took by force: it had none, or has handed them over. */
+function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spare) {
+  if (!runsWeave(host) || findMoves(context).some((move) => move.host === id)) return [];
+  const agrees = hasJoined(context, id);
+  const hasAddresses = agrees && report !== null && countOwnedAddresses(report, report.name) > 0;
+  const takeOut: NextChange = { kind: hasAddresses ? removePeer.kind : resetPeer.kind, target: id };
+  return findingAbout([id], {
+    id: 'removed-came-back',
+    severity: agrees ? 'warning' : 'critical',
+    title: msg`${hostRef(id)} was removed, and runs weave again`,
+    because: agrees
+      ? 'It has linked with the peers by its old PEERS, and agrees with them on the addresses.'
+      : 'It has not joined the peers, and can hand out addresses that belong to them.',
+    remedy: msg`Take it out again: ${commandOfChange(takeOut)}.`,
+    finish: takeOut,
+    suggestedChange: suggestChange(resetPeer.kind, hasAddresses ? undefined : id),
+  });
+}
 
 /** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
 const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) => {
@@ -83,7 +115,7 @@ const reportReturnedPeer = (
       severity: 'warning',
       title: msg`${who} is marked as removed`,
       because: msg`The mark is out of date: ${who} agrees with all other peers (${removalRun}).`,
-      remedy: msg`Sync the config, which deletes the mark on ${listHosts(hostsWithMark)}.`,
+      remedy: msg`${SYNC_ADVICE}, which deletes the mark on ${listHosts(hostsWithMark)}.`,
       suggestedChange: SUGGEST_SYNC,
     };
   const day = removedAt === null ? '' : ` on ${new Date(removedAt).toISOString().slice(0, 10)}`;
@@ -118,35 +150,62 @@ export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
       }),
     );
 
-/** Reports hosts of the config on which weave runs although no PEERS names them. */
-export const reportUnlistedHosts = (context: FindingContext) => {
-  const { spares, removed, peers, changing } = context;
-  // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
-  const running = spares.filter(
-    ({ id, host }) =>
-      !changing.includes(id) &&
-      runsWeave(host) &&
-      !removed.some(({ address }) => address === id) &&
-      !findMoves(context).some((move) => move.host === id),
-  );
-  if (running.length === 0) return [];
-  const nicknames = running.flatMap(({ host: { lastReport, lastReading } }) => [
-    lastReport?.report.nickname,
-    lastReading?.facts.hostname,
-  ]);
-  const isLinked = peers.some(({ report }) =>
-    report?.peers.some(({ nickname }) => nicknames.includes(nickname)),
-  );
-  const [first] = running;
-  return findingAbout(running, {
+/** Reports a host that was launched alone, and has divided the range by itself. */
+function reportLoneCluster({ quorum, missingInConfig, reports }: FindingContext, { id }: Spare) {
+  // A change needs all peers, which the console finds from any one of them.
+  const command = (name: string) =>
+    missingInConfig.count > 0
+      ? formatCommandLine([name, id], { peers: [reports[0]?.id ?? ''] })
+      : consoleCommand(name, hostRef(id));
+  return findingAbout([id], {
     id: 'not-in-peers',
     severity: 'critical',
-    title: msg`Weave runs on ${listHosts(running)}, which is no peer`,
-    because: 'It is not listed in PEERS on any host. It can hand out addresses that belong to others.',
-    remedy: isLinked
-      ? msg`Remove it, so that the others get its addresses: ${consoleCommand('remove', hostRef(first?.id))}. To keep it as a peer: ${ADOPT_COMMAND}.`
-      : msg`Stop weave there and disable its unit. To make it a peer: ${consoleCommand('add', hostRef(first?.id))}.`,
+    title: msg`${hostRef(id)} made a cluster of its own`,
+    because: `It was seeded apart from the ${plural(quorum.mesh.configured, 'peer')} in PEERS, so weave refuses a link. Both sides hand out the same addresses.`,
+    remedy: adviceWithCommands(
+      'Reset it, which takes its containers off the network. Then add it, if it is to be a peer:',
+      [command('reset'), command('add')],
+    ),
+    suggestedChange: suggestChange(resetPeer.kind, missingInConfig.count > 0 ? undefined : id),
   });
+}
+
+/** Reports hosts of the config on which weave runs although no PEERS names them. */
+export const reportUnlistedHosts = (context: FindingContext) => {
+  const { spares, changing } = context;
+  // `reportStalePeers` covers the removed hosts, and `reportFailedJoin` the one that is being added.
+  const running = spares.filter(
+    ({ id }) =>
+      !changing.includes(id) &&
+      ['joining', 'unclear'].includes(stageOf(context, id).stage) &&
+      !findMoves(context).some((move) => move.host === id),
+  );
+  const {
+    alone = [],
+    joined = [],
+    apart = [],
+  } = Object.groupBy(running, ({ id }) => {
+    if (stageOf(context, id).evidence === 'own-ring') return 'alone';
+    return hasJoined(context, id) ? 'joined' : 'apart';
+  });
+  const add = (hosts: readonly Spare[]) => consoleCommand('add', ...hosts.map(({ id }) => hostRef(id)));
+  const isHalfAdded = joined.every(({ id }) => stageOf(context, id).stage === 'joining');
+  return [
+    ...alone.flatMap((host) => reportLoneCluster(context, host)),
+    ...findingAbout(apart, {
+      id: 'not-in-peers',
+      severity: 'critical',
+      title: msg`Weave runs on ${listHosts(apart)}, which is no peer`,
+      because: 'It is not listed in PEERS on any host. It can hand out addresses that belong to others.',
+      remedy: msg`Stop weave there and disable its unit. To make it a peer: ${add(apart)}.`,
+    }),
+    ...findingAbout(joined, {
+      id: 'not-in-peers',
+      title: msg`Weave runs on ${listHosts(joined)}, which PEERS lacks`,
+      because: `It is linked with the peers, and agrees with them on the addresses. ${isHalfAdded ? 'Its adding was not finished.' : 'It is unclear whether it is to join or to leave.'}`,
+      remedy: msg`To make it a peer: ${add(joined)}. To take it out: ${consoleCommand('remove', hostRef(joined[0]?.id))}.`,
+    }),
+  ];
 };
 
 /** Whether the peer name of a member is not known, so that any peer in the mesh may be that member. */
@@ -189,9 +248,34 @@ const areListedByJoinedPeers = ({ peers }: FindingContext, found: readonly Unkno
 };
 
 /** Reports live peers in the mesh that this console's config lacks. That is critical if PEERS surely lacks them too. */
-export const reportUnknownPeers = (context: FindingContext): RawFinding<'not-in-config'> | [] => {
+export const reportUnknownPeers = (context: FindingContext) => {
+  const { removed = [], unknown = [] } = Object.groupBy(findUnexplainedPeers(context), ({ address }) =>
+    isRemovedAddress(context.roster.decisions, address ?? '') ? 'removed' : 'unknown',
+  );
+  return [...removed.map(reportRemovedStranger), reportStrangers(context, unknown)].flat();
+};
+
+const reportRemovedStranger = ({
+  name,
+  nickname,
+  address,
+  share,
+}: UnknownPeer): RawFinding<'removed-came-back'> => ({
+  id: 'removed-came-back',
+  severity: 'warning',
+  peers: [],
+  subject: [name],
+  aliases: [name, nickname, address ?? []].flat(),
+  title: `${nickname || name} was removed, and runs weave again`,
+  because: `It has linked with the peers from ${address}.`,
+  remedy: msg`Take it out again: ${consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address))}.`,
+});
+
+const reportStrangers = (
+  context: FindingContext,
+  found: readonly UnknownPeer[],
+): RawFinding<'not-in-config'> | [] => {
   const { missingInConfig } = context;
-  const found = findUnexplainedPeers(context);
   if (found.length === 0) return [];
   // `missingInConfig` goes by the PEERS of most hosts. Those hosts may not have joined yet, so ask the joined ones too.
   const areAllListed = areListedByJoinedPeers(context, found);

@@ -14,19 +14,19 @@ import { createCluster } from '../../change/procedures/create.ts';
 import { healSplit } from '../../change/procedures/heal.ts';
 import { describeChangeKind, isChangeKind, procedures } from '../../change/procedures/index.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
-import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
-import { hasJoined, listingPeers } from '../../cluster/members/joining.ts';
+import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
+import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { isInstalled, isReset, runsWeave } from '../../host/peer-state.ts';
+import { isReset, runsWeave } from '../../host/peer-state.ts';
 import { FORCE_UNLOCK, type LockNote, parseAuditLog } from '../../lock/note.ts';
 import { type FindingContext, findMember, fixKinds, type Member, type RawFinding } from '../finding.ts';
 
-// Findings about what a change has left half done. The state of a host tells most of it, to every console. The peers'
+// Findings about what a change has left half done. The stage of a host tells most of it, to every console. The whole
 // audit logs, which only an open console reads, tell who ended the change, and know of changes that leave no trace.
 
 type Finding = RawFinding<'unfinished-change'>;
@@ -89,63 +89,69 @@ function unfinished(
   return { id: 'unfinished-change', severity: 'warning', finish, suggestedChange, ...given };
 }
 
-const isEnabled = ({ unit }: Member): boolean => unit !== null && startsAtBoot(unit.enabled) === true;
-
-/** Whether a member without data may just not have been started yet, as the last peers of a new cluster. */
-function mayBeUnstarted({ space, reports, identities }: FindingContext, peer: Member): boolean {
-  if (space.rings.length === 0) return reports.length > 0 || isEnabled(peer);
-  const mayHaveBeenPeer = identities.peerOf(peer.id) !== null || identities.unclaimedOwners().length > 0;
-  return isEnabled(peer) && !mayHaveBeenPeer;
-}
-
-/** Whether a member has weave's unit, but has lost its container and its data. */
+/** Whether a member has weave's unit but no data, and must not simply be started. */
 export const isResetPeer = (context: FindingContext, peer: Member): boolean =>
-  peer.state === 'stopped' &&
-  isReset(peer) &&
-  isInstalled(peer.host) !== false &&
-  !mayBeUnstarted(context, peer);
+  isReset(peer) && stageOf(context, peer.id).evidence in reportsByEvidence;
 
-/** Reports a member whose weave is reset. A removal disables the unit first, and a reset leaves it enabled. */
-function reportResetPeer(
-  context: FindingContext,
-  peer: Member,
-  abandoned: readonly AbandonedChange[],
-): Finding {
+const addition = (target: HostAddress): NextChange => ({ kind: addPeer.kind, target });
+
+/** Without weave's data, a host can't hand its addresses over. */
+const removal = ({ id, ipam }: Member): NextChange =>
+  ipam.owned ? removalOfDead(id) : { kind: removePeer.kind, target: id };
+
+type Report = (context: FindingContext, peer: Member) => Finding;
+
+const reportHalfAdded: Report = (context, peer) =>
+  unfinished(context, addition(peer.id), {
+    peers: [peer.id],
+    title: msg`${hostRef(peer.id)} is half added`,
+    because: 'It has its files, but weave was never started there.',
+    remedy: msg`To finish that: ${commandOfChange(addition(peer.id))}. To take it out: ${commandOfChange(removal(peer))}.`,
+  });
+
+const reportLostData: Report = (context, peer) => {
   const { id, ipam } = peer;
-  const host = hostRef(id);
-  const wasToJoin = abandoned.some(
-    (change) => change.kind === addPeer.kind && changedHosts(change).includes(id),
-  );
-  if (wasToJoin && !ipam.owned) {
-    const add = { kind: addPeer.kind, target: id };
-    return unfinished(context, add, {
-      peers: [id],
-      title: msg`${host} is half added`,
-      because: 'It has its files, but weave was never started there.',
-      remedy: msg`To finish that: ${commandOfChange(add)}. To take it out: ${commandOfChange({ kind: removePeer.kind, target: id })}.`,
-    });
-  }
-  if (isEnabled(peer)) {
-    // Without its data, it would hand out its used addresses again.
-    const finish: NextChange = ipam.owned
-      ? { kind: replacePeer.kind, target: id, newHosts: [id] }
-      : { kind: resetPeer.kind, target: id };
-    const removal = commandOfChange({ kind: ipam.owned ? removeDeadPeer.kind : removePeer.kind, target: id });
-    return unfinished(context, finish, {
-      peers: [id],
-      title: msg`Weave is reset on ${host}`,
-      because: 'Its data is deleted, and it has not joined again. It is still in PEERS.',
-      remedy: msg`To make it a peer again: ${commandOfChange(finish)}. To take it out: ${removal}.`,
-    });
-  }
-  const finish = ipam.owned ? removalOfDead(id) : { kind: removePeer.kind, target: id };
+  // Without its data, it would hand out its used addresses again.
+  const finish: NextChange = ipam.owned
+    ? { kind: replacePeer.kind, target: id, newHosts: [id] }
+    : { kind: resetPeer.kind, target: id };
   return unfinished(context, finish, {
     peers: [id],
-    title: msg`${host} is half removed`,
-    because: `Its weave is reset and disabled, but it is still in PEERS${ipam.owned ? ' and owns addresses' : ''}.`,
+    title: msg`Weave is reset on ${hostRef(id)}`,
+    because: 'Its data is deleted, and it has not joined again. It is still in PEERS.',
+    remedy: msg`To make it a peer again: ${commandOfChange(finish)}. To take it out: ${commandOfChange(removal(peer))}.`,
+  });
+};
+
+const reportHalfRemoved: Report = (context, peer) => {
+  const finish = removal(peer);
+  return unfinished(context, finish, {
+    peers: [peer.id],
+    title: msg`${hostRef(peer.id)} is half removed`,
+    because: `Its weave is reset, but it is still in PEERS${peer.ipam.owned ? ' and owns addresses' : ''}.`,
     remedy: msg`Don't start it. Finish the removal: ${commandOfChange(finish)}.`,
   });
-}
+};
+
+const reportListedAgain: Report = (context, peer) =>
+  unfinished(context, removal(peer), {
+    peers: [peer.id],
+    title: msg`${hostRef(peer.id)} was removed, and is in PEERS again`,
+    because:
+      "Weave doesn't run there. It is unclear whether a person has listed it, or old files were written back.",
+    remedy: msg`To keep it out: ${commandOfChange(removal(peer))}. If it is meant to join again: ${commandOfChange(addition(peer.id))}.`,
+  });
+
+/** No key is offered, since only a person knows the way. */
+const reportUnclear: Report = (_, peer) => ({
+  id: 'unfinished-change',
+  severity: 'warning',
+  peers: [peer.id],
+  title: msg`${hostRef(peer.id)} is listed, but runs no weave`,
+  because:
+    'It is in PEERS, has no weave data, and its unit is disabled. It is unclear whether it is to join or to leave.',
+  remedy: msg`To let it join: ${commandOfChange(addition(peer.id))}. To take it out: ${commandOfChange(removal(peer))}.`,
+});
 
 /** Returns the member that is down, and that may have run rmpeer for a host without telling the others. */
 const findSilentExecutor = (context: FindingContext, id: HostAddress): HostAddress | undefined =>
@@ -169,16 +175,20 @@ function reportMarkedPeer(context: FindingContext, { id, ipam }: Member): Findin
   });
 }
 
-/** Reports what the members themselves show to be half done. */
-const reportHalfChangedPeers = (
-  context: FindingContext,
-  abandoned: readonly AbandonedChange[],
-): readonly Finding[] =>
+const reportsByEvidence: Partial<Record<Standing['evidence'], Report>> = {
+  marked: reportMarkedPeer,
+  reset: reportHalfRemoved,
+  'listed-again': reportListedAgain,
+  'not-started': reportHalfAdded,
+  'data-lost': reportLostData,
+  'no-data': reportUnclear,
+};
+
+/** Reports the peers that are halfway in or out. One that runs with stale data has a finding of its own. */
+const reportHalfChangedPeers = (context: FindingContext): readonly Finding[] =>
   context.peers.flatMap((peer) => {
-    if (context.changing.includes(peer.id)) return [];
-    const isMarked = context.removed.some(({ address }) => address === peer.id);
-    if (isMarked && !runsWeave(peer.host) && peer.seenBy.length === 0) return reportMarkedPeer(context, peer);
-    return !context.isFresh && isResetPeer(context, peer) ? reportResetPeer(context, peer, abandoned) : [];
+    if (context.changing.includes(peer.id) || runsWeave(peer.host) || peer.seenBy.length > 0) return [];
+    return reportsByEvidence[stageOf(context, peer.id).evidence]?.(context, peer) ?? [];
   });
 
 /** Whether a host is not as either a finished change or none would have left it. */
@@ -189,6 +199,7 @@ function showsUnfinishedWork(
 ): boolean {
   const member = findMember(context, id);
   const isJoining = procedures[kind].effect === 'adds' || id !== target;
+  if (stageOf(context, id).stage === 'removed') return false;
   if (member === undefined) return isJoining || listingPeers(context, id).listing.length > 0;
   const isDisabled = member.unit !== null && !startsAtBoot(member.unit.enabled);
   return member.state !== 'ready' || isDisabled || listingPeers(context, id).lacking.length > 0;
@@ -240,7 +251,7 @@ function reportAbandonedChange(context: FindingContext, change: AbandonedChange)
 /** Reports what changes have left half done, each with the change that finishes it. */
 export function reportUnfinishedChanges(context: FindingContext): readonly Finding[] {
   const abandoned = context.change === null ? findAbandonedChanges(context) : [];
-  const byState = reportHalfChangedPeers(context, abandoned);
+  const byState = reportHalfChangedPeers(context);
   const isAbout = (change: AbandonedChange, { peers }: Finding) => peers.includes(change.target ?? '');
   return [
     ...byState.map((finding) => {

@@ -1,6 +1,7 @@
-import { changeRef, type Message, msg } from '../../base/text/message.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import { describeHiddenNames } from '../files/redaction.ts';
 import type { FileFlaw, HostFacts } from '../host-facts.ts';
+import { SYNC_ADVICE } from '../sync-advice.ts';
 import type { Obstacle } from './obstacle.ts';
 import { analyzeStartup } from './startup.ts';
 
@@ -13,7 +14,7 @@ const COMMENTS_END_SINCE = 254;
 const FLAWS: Readonly<Record<FileFlaw['kind'], { readonly what: string; readonly remedy: Message }>> = {
   'byte-order-mark': {
     what: 'begins with a byte order mark',
-    remedy: msg`${changeRef('Sync the config')}: that removes the mark.`,
+    remedy: msg`${SYNC_ADVICE}: that removes the mark.`,
   },
   'continued-comment': {
     what: `is a comment that ends with \\, so systemd before ${COMMENTS_END_SINCE} skips the next line`,

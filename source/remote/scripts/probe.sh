@@ -158,6 +158,16 @@ emit_tombstones() {
   else emit_unknown reclaimed unreadable "$file"; fi
 }
 
+changes_awk=$(cat ./probe/changes.awk)
+
+# Prints what changes have meant to do, and how they ended. If the folder can't be read, the tombstones say so.
+emit_changes() {
+  file=$state_dir/lock.log
+  path_exists "$file" || return 0
+  text=$($sudo tail -c 1048576 -- "$file" | awk "$changes_awk")
+  if [ -n "$text" ]; then emit change "$text"; fi
+}
+
 # Prints the time of the host. It pads the nanoseconds itself: `date` of uutils 0.8 ignores a width and drops
 # leading zeros, and busybox may have no `%N`.
 emit_clock() {
@@ -206,6 +216,7 @@ main() {
     if is_for_change || ! is_running; then emit_leftovers; fi
   fi
   emit_tombstones
+  emit_changes
   for tool in flock curl docker systemctl timeout sha256sum awk sudo journalctl; do
     if has $tool; then emit tool $tool; fi
   done

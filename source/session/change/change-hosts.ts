@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/time.ts';
 import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
-import { hostsForChange } from '../../cluster/members/change-hosts.ts';
+import { hostsForChange } from '../../cluster/members/queries.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import { type HostAddress, type HostConfig, withHostConfig } from '../../host/inventory.ts';
 import { isPeerName } from '../../remote/weave.ts';

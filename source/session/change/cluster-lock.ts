@@ -2,7 +2,7 @@ import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
 import { sightingsOf } from '../../cluster/identity/sightings.ts';
-import { lockMembers } from '../../cluster/members/change-hosts.ts';
+import { lockMembers } from '../../cluster/members/queries.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
 import { isPeerName } from '../../remote/weave.ts';

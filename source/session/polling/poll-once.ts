@@ -2,7 +2,7 @@ import type { Clock, Millis } from '../../base/time.ts';
 import { buildView } from '../../cluster/build-view.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { hostsInDoubt } from '../../cluster/identity/sightings.ts';
-import { hostsForChange } from '../../cluster/members/change-hosts.ts';
+import { hostsForChange } from '../../cluster/members/queries.ts';
 import { isIp } from '../../host/address.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import { type HostState, newHostState, type PollResult, updateHost } from '../../host/host-state.ts';

@@ -4,7 +4,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { formatHosts } from '../../cluster/describe/names.ts';
 import { describePeer, describeQuorum, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { describeJoining } from '../../cluster/members/joining.ts';
-import { spareHosts } from '../../cluster/members/spare-hosts.ts';
+import { outsidersIn } from '../../cluster/members/queries.ts';
 import type { PeerTableContent } from '../body.ts';
 import { firstLines, frameHeight, minFramedHeight, textWidth, thinPane } from '../pane-content.ts';
 import type { ScreenContext } from '../screen-context.ts';
@@ -31,7 +31,7 @@ function tableTitle({ model: { view }, state: { filter } }: ScreenContext): stri
 
 /** Returns the text that lists the hosts that could be added. */
 function describeSpares(view: ClusterView, room: number): string {
-  const ids = spareHosts(view);
+  const ids = outsidersIn(view, 'spare').map(({ peer }) => peer.address);
   if (ids.length === 0) return '';
   const nameAndAddress = (id: string) => {
     const name = hostDisplayName(view, id);

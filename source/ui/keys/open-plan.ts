@@ -6,7 +6,7 @@ import { type ChangeKind, chooseKind, procedures } from '../../change/procedures
 import { replacePeer } from '../../change/procedures/replace.ts';
 import { hostWithLabel } from '../../cluster/describe/labels.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
-import { spareHosts } from '../../cluster/members/spare-hosts.ts';
+import { outsidersIn } from '../../cluster/members/queries.ts';
 import { parseDestination, withUserOf } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
@@ -96,7 +96,7 @@ export const askReplacement = (ui: Ui): void => {
   if (cursor === null) return;
   const { view } = ui.session.snapshot();
   const name = displayName(view, cursor);
-  const spares = spareHosts(view).map((id) => hostDisplayName(view, id));
+  const spares = outsidersIn(view, 'spare').map(({ peer }) => hostDisplayName(view, peer.address));
   ui.ask({
     about: [
       `Replace ${name} with which host? If ${name} was reinstalled, name it again.`,

@@ -14,6 +14,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, peerStatus } from '../../cluster/describe/peer-status.ts';
 import { needsSync } from '../../cluster/describe/sync-sources.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
+import { staysOut } from '../../cluster/members/stages.ts';
 import { isPartition } from '../../findings/addresses/unreachable-owners.ts';
 import { collectFindings } from '../../findings/index.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -80,8 +81,8 @@ const suggestions = (view: ClusterView, kind: ChangeKind) =>
     .filter((change) => change !== undefined)
     .filter((change) => change.kind === kind);
 
-const isHalfRemoved = ({ context, target }: KeyContext): boolean =>
-  suggestions(context.model.view, removePeer.kind).some((change) => change.target === target);
+const isOnItsWayOut = ({ context, target }: KeyContext): boolean =>
+  target !== null && staysOut(context.model.view, target);
 
 /** Returns a host whose stale data must be reset, preferring `target`. It may no longer be a peer. */
 const staleHost = (view: ClusterView, target: HostAddress | null): HostAddress | null => {
@@ -135,7 +136,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     label: (where) => {
       const isStopped = selectedPeer(where)?.state === 'stopped';
       const label = peerChangeLabel(isStopped ? 'start' : 'restart', restartRefusals)(where);
-      return isHalfRemoved(where) ? hideFromBar(label) : label;
+      return isOnItsWayOut(where) ? hideFromBar(label) : label;
     },
     ...planKeyFields(restartPeer.kind),
   },
@@ -158,7 +159,7 @@ const stateDependentKeys: readonly KeyBinding[] = [
     on: ['dashboard', 'peer'],
     help: 'remove a peer',
     label: (where) => {
-      const label = peerChangeLabel('remove', isHalfRemoved(where) ? {} : removalRefusals)(where);
+      const label = peerChangeLabel('remove', isOnItsWayOut(where) ? {} : removalRefusals)(where);
       // The finding of a split says to remove no peer, so the bar doesn't offer it. The plan tells why.
       const isSplit = collectFindings(where.context.model.view).some(isPartition);
       return isSplit ? hideFromBar(label) : label;

@@ -12,7 +12,7 @@ import {
 } from '../../change/engine/stages.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
-import { joiningHosts } from '../../cluster/members/joining.ts';
+import { outsidersIn } from '../../cluster/members/queries.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { troubleFirst } from '../dashboard/peer-list.ts';
@@ -121,7 +121,7 @@ function checklistPane(
  */
 function peersPane(view: ClusterView, width: number, height: number): PaneContent {
   const room = height - frameHeight;
-  const joining = joiningHosts(view).map(({ peer }) => peer.address);
+  const joining = outsidersIn(view, 'joining').map(({ peer }) => peer.address);
   const hasLinePerPeer = view.peers.length + joining.length <= room;
   const groups = hasLinePerPeer
     ? groupsBy(view.peers, ({ id }) => id)

@@ -4,6 +4,7 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { formatHosts } from '../../cluster/describe/names.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { syncSources } from '../../cluster/describe/sync-sources.ts';
+import { stageOf } from '../../cluster/members/stages.ts';
 import { currentReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { polledLiveness } from '../../host/peer-state.ts';
@@ -37,19 +38,18 @@ const joinDistinct = (...parts: readonly string[]): string => [...new Set(parts)
 
 /**
  * Returns the items of the menu that adds hosts: first the spare hosts, then an item for typing addresses. Hosts that
- * are silent or were removed as dead come last, so that a quick Enter never picks one.
+ * are silent or were removed come last, so that a quick Enter never picks one.
  */
 const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
   // `outside` has the known hosts that are no peers.
   const candidates = view.outside.map(({ peer }) => peer.address);
   const tombstone = (id: HostAddress) => view.removed.find(({ address }) => address === id);
-  const wasRemovedAsDead = (id: HostAddress) => tombstone(id) !== undefined;
-  // A dead peer that owned no addresses leaves no tombstone, so hosts that don't answer count as gone, too.
+  const wasRemoved = (id: HostAddress) => stageOf(view, id).stage === 'removed';
   const silent = view.outside
     .filter((host) => currentReading(host)?.kind === 'none' && polledLiveness(host, []).state === 'dead')
     .map((host) => host.peer.address)
-    .filter((id) => !wasRemovedAsDead(id));
-  const spares = candidates.filter((id) => !wasRemovedAsDead(id) && !silent.includes(id));
+    .filter((id) => !wasRemoved(id));
+  const spares = candidates.filter((id) => !wasRemoved(id) && !silent.includes(id));
   const item = (id: HostAddress, ...notes: readonly string[]): MenuItem => ({
     label: joinDistinct(tombstone(id)?.nickname || hostDisplayName(view, id), id, ...notes),
     run: (ui) => openPlanToAdd(ui, [id]),
@@ -63,7 +63,7 @@ const hostsToAdd = (view: ClusterView): readonly MenuItem[] => {
     ...(spares.length > 1 ? [all] : []),
     { label: 'other hosts: type one address or several', run: askAddressToAdd },
     ...silent.map((id) => item(id, "doesn't answer")),
-    ...candidates.filter(wasRemovedAsDead).map((id) => item(id, 'removed as dead')),
+    ...candidates.filter(wasRemoved).map((id) => item(id, tombstone(id) ? 'removed as dead' : 'removed')),
   ];
 };
 
@@ -104,8 +104,12 @@ export function menuItems(
     case 'add':
       return hostsToAdd(view);
     case 'sync':
-      return syncSources(view).map(({ id, differences }) => ({
-        label: joinDistinct(hostDisplayName(view, id), id, differences.join(', ') || 'looks right'),
+      return syncSources(view).map(({ id, differences, hasMissedChange }) => ({
+        label: joinDistinct(
+          hostDisplayName(view, id),
+          id,
+          [...(hasMissedChange ? ['missed a change'] : []), ...differences].join(', ') || 'looks right',
+        ),
         host: id,
         run: (ui) => void openChangePlan(ui, { kind: syncConfig.kind, target: id }),
       }));

@@ -15,7 +15,10 @@ const simulate = (...args: string[]) =>
 
 /** Each search starts shortly before its first find. With another generator it only takes longer. */
 const searches: Record<
-  Exclude<keyof typeof plants, 'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back'>,
+  Exclude<
+    keyof typeof plants,
+    'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back' | 'no-way-on'
+  >,
   readonly [invariant: string, seed: number]
 > = {
   'half-lock': ['locked', 25],
@@ -61,6 +64,7 @@ it('notices the planted fault rest-after-fault', async () => {
 });
 
 it.each([
+  ['no-way-on', '0s die h3,h4,h5', 'has a wrong PEERS'],
   ['dead-end', '0s die h3; 70s remove-dead anna h3; sent:weave-rmpeer#1 die receiver', 'has a wrong PEERS'],
   [
     'removed-comes-back',

@@ -1,8 +1,9 @@
 import { seededRandom } from '../../../source/demo/world/random.ts';
+import { namingTraits } from '../generate.ts';
 import { EVENING, plots } from '../plots.ts';
 import { parseSchedule, type Schedule } from '../schedule.ts';
 
-/** Draws a change, and one or two faults that stay, each at some moment of it. */
+/** Draws a change, and one or two faults that stay, each at some moment of it. On some days the lost hosts come back. */
 export const generateBadDay = (seed: number): Schedule => {
   const random = seededRandom(seed ^ 0x0bad0da1);
   const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
@@ -34,12 +35,18 @@ export const generateBadDay = (seed: number): Schedule => {
     (when) => `${when} write-back ${victim(when)}`,
     (when) => `${when} crash anna`,
   ];
+  const returns = () =>
+    Array.from({ length: peers + spares }, (_, at) => {
+      const when = pick('calm#1', 'calm#1', 'calm#1+20s', 'calm#2', `step#${12 + random.below(40)}`);
+      return `seen:${when} come-back h${at + 1}`;
+    });
   return parseSchedule(
     [
-      `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`} literal`,
+      `seed ${seed} peers ${peers} spares ${spares}${traits && ` ${traits}`}${namingTraits(seed)} literal`,
       ...before,
       `${EVENING}s ${verb} anna ${hosts}`,
       ...Array.from({ length: pick(1, 2, 2) }, () => pick(...faults)(moment())),
+      ...(random.below(2) === 0 ? returns() : []),
     ].join(';'),
   );
 };

@@ -15,6 +15,7 @@ import type {
   ActiveChange,
   ChangeRequest,
   ChangeState,
+  Refusal,
   StartResult,
   TypedConsent,
 } from '../../../source/session/change/model.ts';
@@ -45,8 +46,11 @@ const panelText = ({ title, lines, actions }: Panel): string =>
     .filter(Boolean)
     .join('\n');
 
+/** Names the hosts of a change as the person does, who knows by which address to log in. */
+export type InOwnWords = (offer: Offer) => Offer;
+
 /**
- * An operator who does only what the screens offer, and answers truthfully. They never override a check, unlock by force
+ * An operator who does only what the screens offer, and answers truthfully. They never override a check
  * or touch a host. Of the world they know only which hosts are dead for good, and whether a fault is still passing.
  */
 export class LiteralOperator {
@@ -57,13 +61,15 @@ export class LiteralOperator {
   readonly #console: Console;
   readonly #site: Site;
   readonly #truth: Truth;
+  readonly #inOwnWords: InOwnWords;
   #waived: readonly string[] = [];
   readonly #onTurn: (turn: Turn) => void;
   /** The changes that were tried, each with the state of the hosts at that time. */
   readonly #tried = new Set<string>();
   #begun = 0;
 
-  constructor(console: Console, site: Site, onTurn: (turn: Turn) => void) {
+  constructor(console: Console, site: Site, inOwnWords: InOwnWords, onTurn: (turn: Turn) => void) {
+    this.#inOwnWords = inOwnWords;
     this.#console = console;
     this.#site = site;
     this.#truth = new Truth(site);
@@ -94,7 +100,7 @@ export class LiteralOperator {
   #choosePeer(plan: ActiveChange): Offer | null {
     const { procedure, context } = plan.snapshot().run;
     const choice = context && procedure.choice?.(context);
-    const host = this.#site.hosts.find(({ address }) => address === procedure.target);
+    const host = this.#site.hosts.find(({ words }) => words.includes(procedure.target ?? ''));
     if (!context || !choice || !('prompt' in choice) || !host) return null;
     const line = choice.prompt
       .about(context.view)
@@ -125,20 +131,23 @@ export class LiteralOperator {
       for (const { check } of warnings) plan.send({ kind: 'acknowledged', check });
       const advised = currentUnresolvedChecks(plan.snapshot().run).flatMap(resultTexts).flatMap(offersIn);
       const waited = process.now() - openedAt;
-      if (warnings.length === 0 && waited > 15_000 && advised.some((offer) => this.#mayFollow(offer)))
+      if (
+        warnings.length === 0 &&
+        waited > 15_000 &&
+        advised.some((offer) => this.#mayFollow(this.#inOwnWords(offer)))
+      )
         return advised;
       if (this.#isOutOfPatience(waited)) return advised;
     }
   }
 
-  /** Starts a change. If only dead hosts keep the living majority from its lock, the console offers to go on without them. */
-  async #withConsent(start: (consent?: TypedConsent) => Promise<StartResult>): Promise<StartResult> {
+  /** Starts a change. If only dead hosts keep it from its lock, the console offers to go on without them. */
+  async #withConsent<Done extends { ok: true }>(start: (consent?: TypedConsent) => Promise<Done | Refusal>) {
     this.#waived = [];
     const first = await start();
     const seen = first.ok || first.shortage?.whyNot ? undefined : first.shortage?.seen;
-    if (!seen || ![...seen.missing.keys()].every(this.#truth.staysOff) || !this.#truth.hasMajority())
-      return first;
-    this.#waived = [...seen.missing.keys()];
+    if (!seen || ![...seen.missing.keys()].every(this.#truth.staysOff)) return first;
+    this.#waived = [...seen.missing.keys()].map((word) => addressOf(this.#site.hosts, word));
     return start({ seen, typed: this.#console.session.snapshot().view.cluster });
   }
 
@@ -213,7 +222,7 @@ export class LiteralOperator {
 
   /** Plans and runs the first of these changes that is true and new. Resolves with false if there is none. */
   async #follow(all: readonly Offer[]): Promise<boolean> {
-    const offer = all.find((one) => this.#mayFollow(one));
+    const offer = all.map(this.#inOwnWords).find((one) => this.#mayFollow(one));
     if (offer === undefined || this.#begun >= MOST_CHANGES) return false;
     this.#tried.add(this.#attemptOf(offer));
     const { service, session } = this.#console;
@@ -224,7 +233,7 @@ export class LiteralOperator {
     const spec = procedures[offer.kind];
     const target = offer.target ?? (spec.scope === 'cluster' ? null : (spec.defaultTarget?.(view) ?? null));
     const wish = this.#truth.wishFor({ ...offer, target });
-    const kind = chooseKind(wish.kind, wish, view);
+    const kind = chooseKind(wish.kind, { ...wish, target, newHosts }, view);
     // The title of this plan calls the host dead.
     if (kind === 'replace-dead-peer' && !this.#truth.staysOff(target ?? '')) return true;
     log.say(`${this.#console.who} plans ${kind} ${target ?? ''} ${newHosts}`);
@@ -275,12 +284,21 @@ export class LiteralOperator {
         `${finding.title}: ${finding.because} ${say(adviceGivenLock(lock, finding, lockCommands))} ${finding.blocked ?? ''}`,
     );
     this.#look([`[dashboard, lock ${lock.kind}] ${firstStep}`, ...lines].join('\n'));
-    if (lock.kind === 'free') return this.#follow(findings.flatMap(offersOf));
-    const attempt = `resume ${this.#truth.fingerprint()}`;
-    if (lock.kind !== 'left-behind' || !firstStep.startsWith('Resume') || this.#tried.has(attempt))
-      return false;
+    if (lock.kind === 'free' || lock.kind === 'too-few') return this.#follow(findings.flatMap(offersOf));
+    if (lock.kind !== 'left-behind') return false;
+    const attempt = `${firstStep} ${lock.record.id} ${this.#truth.fingerprint()}`;
+    if (this.#tried.has(attempt)) return false;
     this.#tried.add(attempt);
-    await this.#drive(await this.#withConsent((consent) => service.resume(lock.record, consent)));
+    if (firstStep.startsWith('Resume'))
+      await this.#drive(await this.#withConsent((consent) => service.resume(lock.record, consent)));
+    else if (firstStep.includes('force unlock') && !this.#truth.isFaultPassing()) {
+      const typed = lock.record.id.slice(0, 6);
+      const answer = await this.#withConsent((consent) =>
+        service.breakLock(lock, typed, 'as advised', consent),
+      );
+      if (answer.ok) this.#site.log.count('people', 'unlocked by force');
+      else this.#look(`[refused] ${answer.why}`);
+    }
     return true;
   }
 

@@ -27,9 +27,6 @@ export class Truth {
     return host.isDead || isOldName || (host.weaver === null && isKeptOff);
   };
 
-  hasMajority = (): boolean =>
-    this.#site.history.isMajority(this.#site.hosts.filter(({ isDead }) => !isDead));
-
   /** For how long no reboot or partition has been under way. */
   calmFor = (): number => this.#site.world.now - this.#site.calmAt();
 
@@ -51,12 +48,14 @@ export class Truth {
     ]);
 
   /** Returns what the operator means by an offer. A change that is run again gets its earlier arguments. */
-  wishFor(offer: Offer | Wish): Wish {
+  wishFor(given: Offer | Wish): Wish {
     const { hosts, history } = this.#site;
+    const offer = { ...given, target: given.target && addressOf(hosts, given.target) };
     const { command, effect, scope } = procedures[offer.kind];
     if ('isDoneOn' in offer || 'joining' in offer) return offer;
     const earlier = [...history.wishes.values()].find(({ kind }) => kind === offer.kind);
-    if (scope === 'cluster' && earlier && !('hasOption' in offer)) return { ...earlier };
+    if (scope === 'cluster' && earlier && !('hasOption' in offer))
+      return { ...earlier, ...(offer.args?.host !== undefined && { args: offer.args }) };
     const named = hosts.find(({ peerNames }) => peerNames.has(offer.target ?? ''));
     const [target = '', ...more] = [offer.target ?? '', ...(offer.newHosts ?? [])].map((word) =>
       addressOf(hosts, word),

@@ -42,7 +42,7 @@ export class History {
   readonly halfway = new Set<string>();
   /** Hosts that a person has reset for a removal, or declared dead. */
   readonly removed = new Set<string>();
-  /** Hosts that have left for good: by `weave reset` or `weave rmpeer`, and were not added again. */
+  /** Hosts that have left for good: by `weave reset`, `weave rmpeer` or a finished removal. No advice may undo that. */
   readonly gone = new Set<string>();
   /** Hosts whose addresses `weave rmpeer` has taken. */
   readonly reclaimed = new Set<string>();
@@ -78,7 +78,6 @@ export class History {
     if (this.#ended.has(change.id)) return;
     this.inFlight.set(change.id, change);
     const { joining = [], leaving = [] } = change.wish;
-    for (const host of joining) this.gone.delete(host);
     for (const host of [...joining, ...leaving]) {
       this.members.delete(host);
       this.halfway.add(host);
@@ -90,6 +89,7 @@ export class History {
     this.granted.add(wish);
     const { joining = [], leaving = [] } = wish;
     for (const host of [...joining, ...leaving]) this.halfway.delete(host);
+    for (const host of leaving) if (!joining.includes(host)) this.gone.add(host);
     for (const host of joining) {
       this.members.add(host);
       this.removed.delete(host);

@@ -5,6 +5,7 @@ import { isIp } from '../../../source/host/address.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { parsePeers } from '../../../source/weave/launch-arguments.ts';
+import type { LockPeer } from '../../support/lock/lock-peer.ts';
 import { bridgeFields } from './bridge-script.ts';
 import { modeOf } from './files.ts';
 import { call, passwordIn, sha256 } from './programs.ts';
@@ -149,9 +150,10 @@ const inspect = (machine: Machine, [deep = '', ...rest]: readonly string[], logi
 export const hostScript = async (
   machine: Machine,
   args: readonly string[],
-  isBusy: boolean,
+  lock: LockPeer,
   login?: string,
 ): Promise<string> => {
+  const [isBusy, changes] = [lock.running !== null, lock.changes()];
   const { host, files, world, system } = machine;
   const [, path = '', script = '', , , , stateDir, salt = '', ...questions] = args;
   const marks = files.read(`${stateDir}/reclaimed`);
@@ -191,6 +193,7 @@ export const hostScript = async (
     resolvedPeers(machine, path),
     ...lines.map((line) => `= ${line}\n`),
     flag('reclaimed-known', true) + (marks ? is('reclaimed', marks) : ''),
+    changes ? is('change', changes) : '',
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
     isDeep ? flag('running', isBusy) + inspect(machine, questions, login) : '',
     job ? is('job', job) : '',

@@ -187,10 +187,7 @@ export class Host {
     switch (name) {
       case 'probe':
       case 'inspect':
-        return result(
-          0,
-          this.#tell(args.join(), await hostScript(machine, args, lock.running !== null, this.aliases.login)),
-        );
+        return result(0, this.#tell(args.join(), await hostScript(machine, args, lock, this.aliases.login)));
       case 'stamps':
         return result(0, now < this.#lie.until ? '' : this.#stamps(args.slice(1)));
       case 'lock-notice':
@@ -215,7 +212,7 @@ export class Host {
   #stamps(paths: readonly string[]): string {
     const { files, host } = this.machine;
     const contentOf = (path: string) =>
-      path.endsWith(hostPaths.stateDir) ? this.lock.record : files.read(path);
+      path.endsWith(hostPaths.stateDir) ? `${this.lock.record} ${this.lock.log.length}` : files.read(path);
     const lines = paths.map((path) => `stamp 9999999999 1 1 ${sha256(contentOf(path) ?? '')}`);
     return [`${STAMPS_WORD} ${host.bootId}`, ...lines].join('\n');
   }

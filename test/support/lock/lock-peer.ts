@@ -45,6 +45,11 @@ export class LockPeer {
       lines.push('lease busy', `token ${token}`, `beat ${beat}`, `beat-age ${age(at)}`);
     }
     if (this.running !== null) lines.push(`running ${this.running}`);
+    const ended = this.log.flatMap(
+      (note) => /^{"did":"released","id":"(.*?)","epoch":(\d+)/.exec(note)?.slice(1).join(':') ?? [],
+    );
+    if (ended.length > 0 && (this.lease === null || this.file?.token === ours))
+      lines.push(`ended ${ended.join(' ')}`);
     if (this.record !== null)
       lines.push(
         ...(this.lease === null || this.file?.token === ours ? [`sum ${sumOf(this.record)}`] : []),
@@ -55,6 +60,25 @@ export class LockPeer {
       );
     lines.push(`${LOCK_WORD} end`, '');
     return lines.join('\n');
+  }
+
+  /** Models `probe/changes.awk`. */
+  changes(): string {
+    const changes = new Map<string, string[]>();
+    for (const line of this.log) {
+      const { id, procedure, outcome, target, newHosts, targetAddresses } = JSON.parse(line);
+      if (!changes.has(id) && !/^(restart|upgrade|prime|wipe|break-lock)/.test(procedure))
+        changes.set(id, [
+          id,
+          procedure,
+          '',
+          target ?? '-',
+          `${newHosts ?? '-'}`,
+          `${targetAddresses ?? '-'}`,
+        ]);
+      changes.get(id)?.splice(2, 1, procedure === 'break-lock' ? 'given-up' : (outcome ?? '-'));
+    }
+    return [...changes.values()].map((words) => words.join(' ')).join('\n');
   }
 
   /** Returns the first line of the lease channel. */

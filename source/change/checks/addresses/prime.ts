@@ -1,12 +1,25 @@
 import { majorityOf } from '../../../base/majority.ts';
 import { hostsWithVerb, listHosts } from '../../../base/text/formatting.ts';
 import { msg } from '../../../base/text/message.ts';
-import { configuredConsensus, findWrongQuorum } from '../../../cluster/ipam/election.ts';
+import {
+  configuredConsensus,
+  describeLackOfElectors,
+  findWrongQuorum,
+} from '../../../cluster/ipam/election.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../../cluster/ipam/owners.ts';
+import { primeElectors } from '../../../cluster/members/queries.ts';
 import { isSameList } from '../../../host/files/environment-edit.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { hasFault, hasRing, ipamPhase } from '../../../weave/peer-report.ts';
-import { type Check, type CheckContext, check, inconclusive, mandatoryCheck, warn } from '../check.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  check,
+  inconclusive,
+  mandatoryCheck,
+  warn,
+} from '../check.ts';
 import { lookUpHost, resolvePeerList, UNKNOWN_HOST, weavePeerName } from '../host-lookup.ts';
 import { answeringPeerReports, checkAvailableReports, noAnswerIssue, reportsCheck } from '../reports.ts';
 import { sameRing, unownedAddressesIssue } from './addresses.ts';
@@ -66,6 +79,16 @@ export const noPeerPrimed = (ids: readonly HostAddress[]): Check =>
 const peerCountSetOn = (context: CheckContext, id: HostAddress): number | null =>
   configuredConsensus(lookUpHost(context, id).lastFacts);
 
+const answeringElectors = (context: CheckContext, ids: readonly HostAddress[]) => {
+  const electors = primeElectors(context.view);
+  return answeringPeerReports(context, ids).filter(({ id }) => electors.includes(id));
+};
+
+function lackOfElectorsIssue({ view }: CheckContext): CheckIssue {
+  const lack = describeLackOfElectors(view);
+  return lack && msg`${lack.because} ${lack.remedy}`;
+}
+
 /** Checks that enough peers answer for prime to reach its quorum. */
 export const enoughPeersForQuorum = (ids: readonly HostAddress[]): Check =>
   check('electors', 'Enough peers run for a quorum', (context) => {
@@ -85,7 +108,7 @@ export const describeAbsenceForPrime = (
   ids: readonly HostAddress[],
 ): string => {
   const reports = answeringPeerReports(context, ids);
-  const up = reports.length;
+  const up = answeringElectors(context, ids).length;
   const needed = majorityOf(peerCountSetOn(context, id) ?? ids.length);
   if (up >= needed || reports.some(({ report }) => hasRing(report)))
     return "Prime doesn't count it. It joins when it is up.";
@@ -137,6 +160,8 @@ export const peersKnowOwnAddress = (ids: readonly HostAddress[]): Check =>
  */
 export const quorumIsMajority = (id: HostAddress, ids: readonly HostAddress[]): Check =>
   check('quorum-fits', 'Prime needs more than half of the peers', (context) => {
+    const lack = lackOfElectorsIssue(context);
+    if (lack !== null) return lack;
     if (lookUpHost(context, id).report === null) return noAnswerIssue(context, id, inconclusive);
     const peerCount = Math.max(ids.length, context.view.quorum.mesh.configured);
     // An elector is a peer on which a prime has begun.

@@ -1,6 +1,7 @@
 import { memoize } from '../../../base/memoize.ts';
 import { correspondingPath, findFile, pathOnHost, withDetectedSetup } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { fixedPeers } from '../../../cluster/members/queries.ts';
 import { isIpv4, shortName } from '../../../host/address.ts';
 import {
   type CopyRules,
@@ -39,7 +40,7 @@ const namedHost = (context: CheckContext, id: HostAddress): NamedHost | null => 
 /** Returns the members whose unit and environment file were both read, so that they can be compared. */
 const completeMembers = memoize((context: CheckContext): ReadonlyMap<HostAddress, NamedHost> => {
   const members = new Map<HostAddress, NamedHost>();
-  for (const { id } of context.view.peers) {
+  for (const { id } of fixedPeers(context.view)) {
     const host = namedHost(context, id);
     if (host?.facts.unitFile.content && host.facts.file.content) members.set(id, host);
   }
@@ -95,7 +96,7 @@ export const prepareConfigCopy = (
 export const peerListOmitsSelf = (context: CheckContext, id: HostAddress): boolean | null => {
   const hosts = new Set(resolvePeerList(context, launchPeers(lookUpHost(context, id).lastFacts) ?? []));
   if (hosts.has(id)) return false;
-  const namesAllOthers = context.view.peers.every((peer) => peer.id === id || hosts.has(peer.id));
+  const namesAllOthers = fixedPeers(context.view).every((peer) => peer.id === id || hosts.has(peer.id));
   return namesAllOthers ? true : null;
 };
 

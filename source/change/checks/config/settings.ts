@@ -1,13 +1,6 @@
 import { groupsBy } from '../../../base/majority.ts';
 import { listHosts, listNames } from '../../../base/text/formatting.ts';
-import {
-  changeRef,
-  consoleCommand,
-  hostRef,
-  type Message,
-  messageKey,
-  msg,
-} from '../../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, messageKey, msg } from '../../../base/text/message.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { portSuffix } from '../../../host/address.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
@@ -24,6 +17,7 @@ import {
   nextPassword,
 } from '../../../host/startup/settings-edit.ts';
 import { analyzeStartup, launchOption, launchPeers, passedVariables } from '../../../host/startup/startup.ts';
+import { SYNC_ADVICE } from '../../../host/sync-advice.ts';
 import { nearestSetting, weaveSettings } from '../../../weave/settings.ts';
 import {
   type Check,
@@ -121,7 +115,7 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
   const before = withSecretsRevealed(facts);
   const after = factsAfterEdit(facts, assignVariables(values));
   if (after === null || facts.file.state !== 'there')
-    return msg`the environment file is missing or can't be read. ${changeRef('Sync the config')} first.`;
+    return msg`the environment file is missing or can't be read. ${SYNC_ADVICE} first.`;
   const setsPeerListVariable = values.has(facts.file.variable);
   if (setsPeerListVariable || `${launchPeers(before)}` !== `${launchPeers(after)}`)
     return msg`this changes the list of peers. Use ${consoleCommand('add')}, remove or replace.`;

@@ -4,6 +4,7 @@ import { hostRef, type Message, messageKey, msg } from '../../../base/text/messa
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { pathOnHost } from '../../../cluster/host-layout.ts';
+import { fixedPeers } from '../../../cluster/members/queries.ts';
 import { isPartialMesh } from '../../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import { isSameRange } from '../../../host/address.ts';
@@ -63,7 +64,7 @@ export const peersComeFromFile = (
       ({ id, facts }) => [id, manualFixObstacle(facts) ?? adoptionObstacle(facts)] as const,
     );
     const issue = mergeIssues(obstaclesToIssues(obstacles));
-    const members = context.view.peers.map(({ id }) => id);
+    const members = fixedPeers(context.view).map(({ id }) => id);
     if (issue !== null || !needsFullList) return issue;
     if (isPartialMesh(toRuleContext(context), members))
       return 'This cluster is a partial mesh, by --no-discovery, and this change would link every peer with all others. Make it by hand, or list all peers in PEERS on every host first.';

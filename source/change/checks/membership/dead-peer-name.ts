@@ -172,6 +172,18 @@ function warnOfOverruledRecord(context: CheckContext, id: HostAddress, found: De
   return null;
 }
 
+function warnOfNoRmpeer({ view, saved }: CheckContext, id: HostAddress): CheckIssue {
+  const peer = removalState.read(saved).chosenName === null ? view.identities.peerOf(id) : null;
+  const ownsAddresses = findUnreachableOwners(view.reports).some(({ name }) => name === peer?.name);
+  if (peer === null || peer.evidence.source === 'guess' || !ownsAddresses)
+    return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
+  const record = describeDeadPeerName(id, { kind: 'known', ref: peer, evidence: peer.evidence });
+  return warnUnless(
+    'that is no longer true',
+    msg`You chose "${NO_PEER}", so no addresses are reclaimed. But ${record} That peer owns addresses.`,
+  );
+}
+
 /**
  * Checks that the dead host's peer name is known, and that no other peer has that name as its nickname, because rmpeer
  * looks for nicknames first. A finding offers the removal even if this fails, since the plan lets a person choose.
@@ -185,8 +197,7 @@ export const deadPeerNameKnown = (id: HostAddress, others: readonly HostAddress[
         const found = findDeadPeerName(context, id);
         const refusal = refusedChoice(context, id, found);
         if (refusal !== null) return refusal;
-        if (found.kind === 'none')
-          return warn(msg`${hostRef(id)} owns no addresses, so rmpeer is not needed. Only PEERS is updated.`);
+        if (found.kind === 'none') return warnOfNoRmpeer(context, id);
         if (found.kind === 'unknown') return unknownNameIssue(context, id);
         return (
           whyRmpeerCannotUse(found.ref, reports) ??

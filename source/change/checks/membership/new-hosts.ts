@@ -1,6 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
-import { hasJoined } from '../../../cluster/members/joining.ts';
+import { hasJoined } from '../../../cluster/members/signs.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NEWER_API_SINCE, NEWEST_VERSION } from '../../../host/release.ts';

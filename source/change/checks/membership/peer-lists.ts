@@ -1,12 +1,5 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import {
-  allHostRefs,
-  changeRef,
-  hostRef,
-  joinMessages,
-  type Message,
-  msg,
-} from '../../../base/text/message.ts';
+import { allHostRefs, hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
@@ -21,6 +14,7 @@ import type { FileState } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NO_FULL_LIST } from '../../../host/startup/peer-list-obstacles.ts';
 import { analyzeStartup, launchPeers } from '../../../host/startup/startup.ts';
+import { SYNC_ADVICE } from '../../../host/sync-advice.ts';
 import { changeState } from '../../saved-state.ts';
 import {
   type Check,
@@ -209,7 +203,7 @@ export const peerListEditable = (id: HostAddress, isAlone = false): Check =>
       if (host.facts === null) return unreadableHostIssue(host);
       const { file } = host.facts;
       if (file.state !== 'unreadable' && file.peers === null && !isAlone)
-        return msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${changeRef('Sync the config')} first.`;
+        return msg`${file.path} on ${hostRef(id)} sets no ${file.variable}. ${SYNC_ADVICE} first.`;
       return whyNotEditable(context, id, file);
     }),
   );

@@ -4,6 +4,7 @@ import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { hasStaleRing, isProvenConflict } from '../../../cluster/ipam/ring-conflicts.ts';
 import { hasStaleData } from '../../../cluster/members/removed-peers.ts';
+import { stageOf } from '../../../cluster/members/stages.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { hasRouterDied, lastFailureObstacle } from '../../../host/startup/port-obstacles.ts';
@@ -17,11 +18,12 @@ import {
   check,
   inconclusive,
   mandatoryCheck,
+  pass,
   warn,
   warnUnless,
   wrongChange,
 } from '../check.ts';
-import { isAddressOfHost, lookUpHost, weavePeerName } from '../host-lookup.ts';
+import { isAddressOfHost, isWeaveStopped, lookUpHost, weavePeerName } from '../host-lookup.ts';
 import { noPartition } from '../network/links.ts';
 import { answeringPeerReports, peerLabel } from '../reports.ts';
 import { adviceIfSeen, describeMove, startFirst } from './absent-peer.ts';
@@ -133,6 +135,8 @@ const differsPermanently = (
       return peer.name === other.report.name;
     });
   if (hasStaleRing(own.report, reference.report)) return true;
+  const { stage, evidence } = stageOf(context.view, id);
+  if (stage === 'removed' || evidence === 'own-ring') return true;
   const isLinkRefused = answeringPeerReports(context, others).some(
     (other) => refuses(own, other) || refuses(other, own),
   );
@@ -245,3 +249,26 @@ export const noAddressesOrphaned = (target: ResetTarget): Check =>
     const advice = msg`Stop weave there, then: ${consoleCommand('remove-dead', hostRef(target.id))}.`;
     return msg`${hostRef(target.id)} still owns ${ownedCount} addresses. ${advice}`;
   });
+
+/**
+ * Returns a check of the reset as one that doesn't keep the weave of a removed host running. To stop it can be undone,
+ * and the step that deletes its data checks again.
+ */
+export const allowingStop = (
+  { id, member }: ResetTarget,
+  original: Check,
+  level: 'warn' | 'pass',
+): Check => ({
+  ...original,
+  run: (context) => {
+    const result = original.run(context);
+    const isInTheWay = (result.level === 'block' || result.level === 'unknown') && !result.unread;
+    if (member || !isInTheWay || !isRunningAfterRemoval(context, id)) return result;
+    if (level === 'pass') return pass(msg`Weave on ${hostRef(id)} may be stopped, since it was removed.`);
+    const because = msg`Weave on ${hostRef(id)} can be stopped now, but its reset may have to wait. ${result.because}`;
+    return { ...warn(because), key: 'only-stop' };
+  },
+});
+
+const isRunningAfterRemoval = (context: CheckContext, id: HostAddress): boolean =>
+  ['leaving', 'removed'].includes(stageOf(context.view, id).stage) && isWeaveStopped(context, id) !== true;

@@ -31,6 +31,9 @@ const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tomb
   return marks?.known ? marks.value : null;
 };
 
+const isMarkOf = ({ view }: CheckContext, { address }: Tombstone, id: HostAddress): boolean =>
+  (view.identities.hostOf(address) ?? address) === id;
+
 /** Returns the peer names in the tombstones that the host `on` keeps for this address. */
 export const tombstonedNames = (
   context: CheckContext,
@@ -38,7 +41,7 @@ export const tombstonedNames = (
   address: HostAddress,
 ): readonly PeerName[] => {
   const marks = tombstonesOnHost(context, on) ?? [];
-  const names = marks.filter((mark) => mark.address === address).map(({ name }) => name);
+  const names = marks.filter((mark) => isMarkOf(context, mark, address)).map(({ name }) => name);
   return [...new Set(names)];
 };
 
@@ -57,10 +60,15 @@ const tombstoneCheck = checkFactory(checkTombstones, (on) => [on]);
 
 /** Checks that the host `on` keeps no tombstone for this address. */
 export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
-  tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) => {
-    if (!marks.some((mark) => mark.address === address)) return null;
-    return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
-  });
+  tombstoneCheck(
+    on,
+    `unmarked:${on}`,
+    msg`${hostRef(on)} has no mark of ${hostRef(address)}`,
+    (marks, context) => {
+      if (!marks.some((mark) => isMarkOf(context, mark, address))) return null;
+      return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
+    },
+  );
 
 /** Checks that the host `on` keeps no tombstone for these peer names. */
 export const namesUnmarked = (

@@ -10,7 +10,7 @@
 
 # The first line of the lease is its console's token, and the others are heartbeats. The record describes the change. A
 # fenced command is one that lock/fence.sh runs under the lock.
-runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running
+runtime=$1 lease=$1/lock foreign= record=$2/lock.json running=$2/lock.running log=$2/lock.log
 
 # Defines `is_safe FOLDER`: whether only this account can write there. If not, it sets $why to the reason.
 . ./lib/lock-folder.sh
@@ -70,6 +70,13 @@ fi
 # A fenced command holds a flock on this file while it runs. Another reader may hold it briefly, so try three times.
 if [ -e "$running" ]; then
   (flock -n 7 || flock -n 7 || flock -n 7) 7<"$running" || { IFS= read -r first <"$running"; emit running "$first"; }
+fi
+
+# The last changes that have ended here, as ID:EPOCH. A peer that was away may still have the record of one.
+if [ -z "$foreign" ] && [ -f "$log" ]; then
+  # shellcheck disable=SC2046 # The pattern lets only plain words through.
+  set -- $(tail -n 200 -- "$log" | sed -n 's/^{"did":"released","id":"\([A-Za-z0-9-]*\)","epoch":\([0-9]*\),.*/\1:\2/p')
+  [ $# = 0 ] || emit ended "$*"
 fi
 
 [ -e "$record" ] || finish

@@ -5,7 +5,7 @@ import { buildView } from '../../../../source/cluster/build-view.ts';
 import type { ClusterView } from '../../../../source/cluster/cluster-view.ts';
 import type { Lookup } from '../../../../source/cluster/identity/evidence.ts';
 import { sightingsOf } from '../../../../source/cluster/identity/sightings.ts';
-import { lockMembers } from '../../../../source/cluster/members/change-hosts.ts';
+import { lockMembers } from '../../../../source/cluster/members/queries.ts';
 import { asRecords } from '../../../../source/host/identity-record.ts';
 import {
   answersOf,

@@ -1,0 +1,85 @@
+import { withoutDefaultPort } from '../../host/address.ts';
+import type { HostState } from '../../host/host-state.ts';
+import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
+import { isObserver } from '../../host/startup/observer.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
+import { withMeshPeers } from './mesh-peers.ts';
+import { readSigns } from './signs.ts';
+import { type HostStage, stageOf, staysOut } from './stages.ts';
+
+// Who counts, for each purpose. The answers differ for good reasons, which is why they stand together.
+
+/** Returns the peers that changes work on, and whose files must be the same: all but the observers. */
+export const fixedPeers = <Peer extends PeerView>({
+  peers,
+  roster,
+}: { readonly peers: readonly Peer[] } & Pick<ClusterView, 'roster'>): readonly Peer[] =>
+  roster.observers.size === 0 ? peers : peers.filter(({ id }) => !roster.observers.has(id));
+
+/**
+ * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
+ * `linked`: the members, plus the hosts that their reports list as links, as peers or as owners of addresses.
+ * `staying`: the members, without those that a person has begun to remove.
+ */
+export type MemberSelection = 'new' | 'linked' | 'staying';
+
+/** Returns the hosts that a change works with: the members, unless `selection` names others. */
+export const hostsForChange = (
+  selection: MemberSelection | undefined,
+  { hosts }: Pick<Inventory, 'hosts'>,
+  view: ClusterView,
+): readonly HostConfig[] => {
+  if (selection === 'new') return hosts;
+  const isLeftOut = (id: HostAddress) => selection === 'staying' && staysOut(view, id);
+  const members = new Set(fixedPeers(view).flatMap(({ id }) => (isLeftOut(id) ? [] : id)));
+  const mayBeLinked = (id: HostAddress) => !['foreign', 'removed'].includes(stageOf(view, id).stage);
+  const candidates = allHosts(view).filter(
+    ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
+  );
+  const ids =
+    candidates.length > members.size ? withMeshPeers(candidates, view.identities.hostOf, members) : members;
+  return candidates.map(({ peer }) => peer).filter(({ address }) => ids.has(address));
+};
+
+/**
+ * Returns the hosts that count towards the majority for the maintenance lock: those that PEERS makes members, and every
+ * other entry in their PEERS, even if the config lacks it. A member that doesn't answer may have missed a removal, so its
+ * last PEERS doesn't give a vote to a host that is known to be no member.
+ *
+ * Stages have no say here. Earlier releases go by PEERS alone, and two consoles exclude each other only if they count alike.
+ */
+export const lockMembers = (view: ClusterView): readonly HostAddress[] => {
+  const { hostOf } = view.identities;
+  const members = allHosts(view).filter(
+    ({ peer: { address } }) => view.roster.listed.has(address) && !view.elsewhere.has(address),
+  );
+  const listed = members.flatMap(({ reading, lastReading }) =>
+    (launchPeers(lastReading?.facts) ?? [])
+      .filter((entry) => reading?.kind === 'facts' || hostOf(entry) === null)
+      .map((entry) => hostOf(entry) ?? withoutDefaultPort(entry)),
+  );
+  return [...new Set([...members.map(({ peer }) => peer.address), ...listed])];
+};
+
+/** Returns the peers that have a vote in prime. */
+export const primeElectors = ({ peers }: Pick<ClusterView, 'peers'>): readonly HostAddress[] =>
+  peers.flatMap(({ id, host }) => (isObserver(host) ? [] : id));
+
+/** Returns the peer that the shown quorum leaves out: a running change removes it, and it is stopped and owns nothing. */
+export const leavingPeer = (view: ClusterView): PeerView | undefined =>
+  view.peers.find(({ id, state, ipam }) => {
+    if (state !== 'stopped' || ipam.owned) return false;
+    const { stage, evidence } = stageOf(view, id);
+    return stage === 'leaving' && evidence === 'running-change';
+  });
+
+/** Returns the hosts in a stage that have no row among the peers. */
+export const outsidersIn = (view: ClusterView, stage: HostStage): readonly HostState[] =>
+  view.outside.filter(({ peer }) => stageOf(view, peer.address).stage === stage);
+
+/** Whether `add` has work left on a host that PEERS names: it has no data yet, or runs and is missing in some PEERS. */
+export function isLeftToAdd(view: ClusterView, { host }: PeerView): boolean {
+  const { isReset, lacksWeave, ownsAddresses, isPartlyListed } = readSigns(view, host);
+  return isPartlyListed() || ((isReset || lacksWeave) && !ownsAddresses);
+}

@@ -1,0 +1,71 @@
+import { majorityOf } from '../../base/majority.ts';
+import { currentReport, type HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isObserver } from '../../host/startup/observer.ts';
+import { areLinked } from '../../weave/peer-report.ts';
+import { changedHosts, type Roster, type RunningChange } from '../cluster-view.ts';
+import type { EntryResolver } from '../identity/locate-hosts.ts';
+import { isFresh } from './fresh-cluster.ts';
+import { peerListOf } from './peer-lists.ts';
+import type { RemovedPeer } from './removed-peers.ts';
+
+// The part of the stages that decides who has a row in the view. The rest of them needs the view: see `stages.ts`.
+
+type Evidence = Pick<Roster, 'listed' | 'decisions'> & {
+  readonly hosts: readonly HostState[];
+  readonly hostOf: EntryResolver;
+  readonly marks: readonly RemovedPeer[];
+  readonly change: RunningChange | null;
+};
+
+const isListedOn = (host: HostState, id: HostAddress, hostOf: EntryResolver): boolean =>
+  peerListOf(host)?.some((entry) => hostOf(entry) === id) === true;
+
+/**
+ * Only the peers that saw a removal have a say. One that isn't finished counts once none of them lists the host, and
+ * a finished one until most of them list it again, as after an edit by hand.
+ */
+function wasRemoved(id: HostAddress, { hosts, hostOf, marks, decisions }: Evidence): boolean {
+  const decision = decisions.byHost.get(id);
+  if (decision?.intent === 'join') return false;
+  const witnesses =
+    decision?.witnesses ?? marks.flatMap(({ address, marked }) => (address === id ? marked : []));
+  if (witnesses.length === 0) return false;
+  const asked = hosts.filter(
+    (host) => host.peer.address !== id && witnesses.includes(host.peer.address) && peerListOf(host)?.length,
+  );
+  const listing = asked.filter((host) => isListedOn(host, id, hostOf));
+  if (decision?.isFinished) return listing.length < majorityOf(asked.length);
+  return asked.length > 0 && listing.length === 0;
+}
+
+/** Weave refuses a link between peers whose rings can't be merged, so a link proves that they share one. */
+function isLinkedObserver(host: HostState, { hosts, hostOf, listed, marks, decisions }: Evidence): boolean {
+  const id = host.peer.address;
+  const own = currentReport(host);
+  if (own === null || marks.some(({ name }) => name === own.name)) return false;
+  // Weave's option only matters before prime, so a host may dial the members in the same way without it.
+  const onlyDials = !listed.has(id) && !decisions.byHost.has(id) && !isListedOn(host, id, hostOf);
+  if (!onlyDials && !isObserver(host)) return false;
+  const members = hosts.filter((other) => other !== host && listed.has(other.peer.address));
+  if (members.some((other) => isListedOn(other, id, hostOf))) return false;
+  return members.flatMap((other) => currentReport(other) ?? []).some((other) => areLinked(own, other));
+}
+
+export function buildRoster(evidence: Evidence): Roster {
+  const { hosts, listed, decisions, change } = evidence;
+  // A running change edits the lists one by one, and says itself when its hosts are in or out.
+  const changing = change?.effect === 'resets' ? [] : changedHosts(change);
+  const removed = new Set<HostAddress>();
+  const observers = new Set<HostAddress>();
+  for (const host of isFresh(hosts) ? [] : hosts) {
+    const id = host.peer.address;
+    if (changing.includes(id)) continue;
+    if (isLinkedObserver(host, evidence)) observers.add(id);
+    else if (wasRemoved(id, evidence)) removed.add(id);
+  }
+  return { listed, removed, observers, decisions };
+}
+
+export const hasRow = ({ listed, removed, observers }: Roster, id: HostAddress): boolean =>
+  observers.has(id) || (listed.has(id) && !removed.has(id));

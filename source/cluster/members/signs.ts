@@ -1,0 +1,81 @@
+import { startsAtBoot } from '../../host/host-facts.ts';
+import { currentHost, currentReport, type Host, type HostState } from '../../host/host-state.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { isInstalled, isReset, runsWeave } from '../../host/peer-state.ts';
+import { launchPeers } from '../../host/startup/startup.ts';
+import { areLinked, ringEntries } from '../../weave/peer-report.ts';
+import { addedHosts, allHosts, type ClusterView } from '../cluster-view.ts';
+import { currentReports, groupByOwnership } from '../ipam/owners.ts';
+import { hasStaleData } from './removed-peers.ts';
+
+// What can be seen of a host's membership. Nothing here concludes anything: the table in `stages.ts` does.
+
+/** Whether weave on a host is linked with a peer, and agrees with it on the addresses. PEERS may still lack the host. */
+export function hasJoined(view: ClusterView, id: HostAddress): boolean {
+  const own = currentReports(allHosts(view)).find((host) => host.id === id);
+  if (own === undefined || view.removed.some(({ name }) => name === own.report.name)) return false;
+  const linked = view.reports.filter((other) => other.id !== id && areLinked(own.report, other.report));
+  return linked.length > 0 && groupByOwnership([own, ...linked]).sides.length === 1;
+}
+
+/** Returns the other members whose PEERS could be read, by whether it names this host. */
+export function listingPeers({ peers, identities }: ClusterView, id: HostAddress) {
+  const lists = peers.flatMap((peer) => {
+    const list = peer.id === id ? null : launchPeers(currentHost(peer.host).facts);
+    return list ? { id: peer.id, isListed: list.some((entry) => identities.hostOf(entry) === id) } : [];
+  });
+  const where = (wanted: boolean) => lists.flatMap((list) => (list.isListed === wanted ? list.id : []));
+  return { listing: where(true), lacking: where(false) };
+}
+
+/** Whether weave on a host has made a cluster of its own: its ring has no owner in common with that of the members. */
+export function hasOwnRing({ space }: Pick<ClusterView, 'space'>, host: HostState): boolean {
+  const report = currentReport(host);
+  const entries = report ? ringEntries(report) : [];
+  const owners = new Set(space.rings.flatMap((ring) => ring.entries.map(({ owner }) => owner)));
+  return entries.length > 0 && owners.size > 0 && !entries.some(({ owner }) => owners.has(owner));
+}
+
+/** Whether a host without data may just not have been started yet, as the last peers of a new cluster. */
+function awaitsFirstStart(view: ClusterView, id: HostAddress, isEnabled: boolean): boolean {
+  const { space, reports, identities, isFresh } = view;
+  if (space.rings.length === 0) return isFresh || reports.length > 0 || isEnabled;
+  return isEnabled && identities.peerOf(id) === null && identities.unclaimedOwners().length === 0;
+}
+
+/** The signs that take longer to find are functions. */
+export function readSigns(view: ClusterView, host: HostState, seen: Host = currentHost(host)) {
+  const { change, roster, relistedHosts = [] } = view;
+  const id = host.peer.address;
+  const peer = view.peers.find((one) => one.id === id);
+  const { intent, isFinished } = roster.decisions.byHost.get(id) ?? {};
+  const isEnabled = seen.unit !== null && startsAtBoot(seen.unit.enabled) === true;
+  const lacksWeave = isInstalled(host) === false;
+  const isAdded = addedHosts(change).includes(id);
+  const isTakenOut = change?.effect === 'removes' ? change.target === id : relistedHosts.includes(id);
+  const isVerified = change?.isPeer !== undefined;
+  return {
+    isElsewhere: view.elsewhere.has(id),
+    isBeingAdded: isAdded && !isVerified,
+    isBeingRemoved: isTakenOut && !isVerified,
+    isObserver: roster.observers.has(id),
+    wasRemoved: roster.removed.has(id) || (isTakenOut && isVerified),
+    isMarked: view.removed.some(({ address }) => address === id),
+    isToJoin: intent === 'join' && !isFinished,
+    isToLeave: intent === 'leave' && !isFinished,
+    hasLeft: intent === 'leave' && isFinished === true,
+    isListed: peer !== undefined,
+    isPartlyListed: () => hasJoined(view, id) && listingPeers(view, id).lacking.length > 0,
+    runs: runsWeave(host),
+    showsLife: runsWeave(host) || Boolean(peer?.seenBy.length),
+    isStale: hasStaleData(view, id),
+    hasOwnRing: () => hasOwnRing(view, host),
+    ownsAddresses: Boolean(peer?.ipam.owned),
+    lacksWeave,
+    isReset: isReset(seen) && !lacksWeave,
+    startsAtBoot: isEnabled,
+    awaitsFirstStart: () => awaitsFirstStart(view, id, isEnabled),
+  };
+}
+
+export type Signs = ReturnType<typeof readSigns>;
