@@ -24,6 +24,7 @@ import type { SavedState } from './saved-state.ts';
 import { withJobs } from './steps/job.ts';
 import { createStepPlanner, foreseeWarnings, laterStepsPass } from './steps/look-ahead.ts';
 import { captureManagedFiles, warnOfManagedFiles } from './steps/managed-files.ts';
+import { warningOfObservers } from './steps/observers.ts';
 import { type TrafficScope, withTrafficTests } from './steps/prove-traffic.ts';
 import { probeOptionsFor } from './steps/reads.ts';
 import { commandOf, hostAddresses, relyingOn, requireHost, type Step } from './steps/step.ts';
@@ -105,6 +106,7 @@ type BuildOptions = {
   readonly knownHosts?: readonly HostConfig[];
   /** The hosts that the change adds, apart from its target. */
   readonly newHosts?: readonly HostConfig[];
+  readonly observers?: readonly HostAddress[];
 };
 
 /**
@@ -172,7 +174,12 @@ export const buildProcedure = (
   runId: string,
   options: BuildOptions = {},
 ): Procedure => {
-  const { params: storedParams = { saved: {} }, knownHosts = members, newHosts = [] } = options;
+  const {
+    params: storedParams = { saved: {} },
+    knownHosts = members,
+    newHosts = [],
+    observers = [],
+  } = options;
   const { kind } = spec;
   const params = spec.params?.restore(storedParams);
   if (spec.params && params === undefined) throw new RangeError(`${kind} needs parameters`);
@@ -185,7 +192,10 @@ export const buildProcedure = (
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
-  const steps = withSharedSteps(spec, checklist, hosts, testedHosts, subjects, runId);
+  const steps = warningOfObservers(
+    withSharedSteps(spec, checklist, hosts, testedHosts, subjects, runId),
+    spec.effect === 'restarts-all' ? observers : [],
+  );
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
   const readHost: Procedure['readHost'] = (host, position = {}) => {

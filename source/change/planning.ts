@@ -213,6 +213,7 @@ export const buildProcedureForCluster = (
   return buildProcedure(procedures[kind], withDetectedSetups(view, members), hostOrPeerName, id, {
     params,
     knownHosts: hosts,
+    observers: [...view.roster.observers],
     newHosts: newHosts.map((address) => requireHost(hosts, address)),
   });
 };

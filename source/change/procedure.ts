@@ -72,7 +72,7 @@ export type Checklist = {
   /** The change that undoes this one if it is given up, as long as the step `before` has not begun. */
   readonly wayBack?: { readonly kind: 'remove-peer'; readonly target: HostAddress; readonly before?: string };
   /** What a person must remember when the change is done. */
-  readonly afterwards?: Message;
+  readonly afterwards?: Message | ((saved: SavedState) => Message | undefined);
   /** How to undo the finished change, if that is not done by undoing each step. */
   readonly undo?: Message;
   /** The host that the change is about, if that is not the target of the input. */

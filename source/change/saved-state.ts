@@ -123,6 +123,8 @@ export const removalState = defineState({
   executor: textField('executor'),
   /** Its address, if it already refused SSH at the pre-check. */
   refusedSsh: listField('refused'),
+  /** Its address, if the pre-check has read the host, and found weave reset. */
+  resetHost: textField('was-reset'),
 });
 
 /** The saved state of each host, which is read and written with that host's address. */

@@ -262,8 +262,10 @@ export const suggestRestart = (target: HostAddress | undefined) => suggestChange
 export const SUGGEST_SYNC: Fix = { kind: syncConfig.kind, target: null };
 
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
-export const fixCommand = ({ kind, target, args = [] }: Fix) => {
-  const { command, variant } = procedures[kind];
+export const fixCommand = ({ kind, target: given, args = [] }: Fix, view?: ClusterView) => {
+  const spec = procedures[kind];
+  const { command, variant } = spec;
+  const target = given ?? (view && spec.scope !== 'cluster' ? spec.defaultTarget?.(view) : null);
   const flags = variant ? [`--${variant.flag}`] : [];
   return consoleCommand(command, ...flags, ...(target ? [hostRef(target)] : []), ...args);
 };

@@ -159,7 +159,7 @@ export const describeLikelyCause = (
     return [heading, msg`To see the evidence and what to do: ${consoleCommand('status')}`];
   // `fix` is the suggested change, and is set only if its own checks allow it now.
   if (!fix) return [heading, remedy];
-  const command = fixCommand(fix);
+  const command = fixCommand(fix, view);
   const isInRemedy = partsOf(remedy).some((part) => messageKey({ parts: [part] }) === messageKey(command));
   return isInRemedy ? [heading, remedy] : [heading, remedy, commandLines([command])];
 };

@@ -5,6 +5,31 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'the record of a change that was given up does not start a removed host',
+    'seed 3615 peers 3 apart literal; 70s heal anna; ran:weave-wipe#1+2s die h2; ran:weave-wipe#1 reboot receiver 90s',
+    'plans reclaim-peer',
+  ],
+  [
+    'a removed host is reset, although a peer that was away still lists it',
+    'seed 1 peers 5 literal; 0s die h4; 0s reboot h1 600s; 70s remove-dead anna h4; 605s come-back h4',
+    'sends weave-wipe to h4',
+  ],
+  [
+    'the marks on a removed host are ignored',
+    'seed 220 peers 5 literal; 0s reinstall h5; 70s replace anna h5; ran:weave-rmpeer#1+0.3s die receiver; seen:step#13 split h3 90s; seen:calm#1 come-back h1',
+    'sends weave-wipe to h1',
+  ],
+  [
+    'a removed host that the config lacks is known when it links again',
+    'seed 82 peers 3 literal; 70s remove anna h2; seen:calm#1 come-back h2',
+    'h2 was removed, and runs weave again',
+  ],
+  [
+    'a dead peer whose login nobody knows is removed by its entry in PEERS',
+    'seed 110 peers 3 names two-networks literal; 70s upgrade anna; seen:step#14 crash anna; ran:unit-stop#1+0.3s die receiver',
+    'dora sends weave-rmpeer',
+  ],
+  [
     'a replacement that was given up is finished after a sync has put its new host into PEERS',
     'seed 417 peers 5 literal; 70s replace anna h2,h6; sent:weave-reset#1 reboot h2 180s; ran:weave-reset#1+2s split receiver 90s',
     'anna sends weave-rmpeer',

@@ -19,19 +19,9 @@ const advisedChange = (text: string): string[] | undefined =>
 
 /** The harmless change that a finding offers or advises. */
 const offeredChange = ({ fix, remedy }: Finding): string[] | undefined => {
-  if (fix?.kind === 'align') return fix.target ? ['sync', fix.target] : ['sync'];
+  if (fix?.kind === 'align')
+    return ['sync', /Sync the config from (\w[\w.-]*\w)/.exec(remedy)?.[1] ?? fix.target ?? ''];
   return fix?.kind === 'adopt' ? ['adopt'] : advisedChange(remedy);
-};
-
-/** Runs an advised change. `sync` needs a source, for which a person takes the first peer that doesn't differ. */
-const runAdvised = (
-  site: Site,
-  change: readonly string[],
-  differing: readonly string[] = [],
-): Promise<void> => {
-  const source =
-    site.runningPeers.find((host) => !differing.includes(site.peerAddress(host))) ?? site.firstPeer;
-  return runChange(site.operator, change.join(' ') === 'sync' ? ['sync', source.name] : change);
 };
 
 /** The hosts that a text names, by name or by any address. */
@@ -58,7 +48,7 @@ export const makeOfferedChange = async (site: Site): Promise<void> => {
   const { findings } = await site.operator.findings('status');
   const finding = findings.find(offeredChange);
   const change = finding && offeredChange(finding);
-  if (change) await runAdvised(site, change, finding.peers);
+  if (change) await runChange(site.operator, change);
 };
 
 /** Boots the peers that are down, and makes the change that a finding then offers for them. */
@@ -72,10 +62,9 @@ export const bringPeersBack = async (site: Site): Promise<void> => {
 /** Works on the site as the advice says. Throws if that is nothing that this site should need. */
 const repairSite = async (site: Site, blocking: readonly Check[], advice: string): Promise<void> => {
   const change = advisedChange(advice);
-  if (change) return runAdvised(site, change);
+  if (change) return runChange(site.operator, change);
   const isBlockedBy = (check: string) => blocking.some(({ id }) => id === check);
   if (site.peersDown.length > 0 && isBlockedBy('majority')) return bringPeersBack(site);
-  if (isBlockedBy('same-lists')) return makeOfferedChange(site);
   const commands = firewallCommands(site, advice);
   for (const { host, script } of commands) await host.run(script);
   if (commands.length > 0) return;

@@ -79,12 +79,13 @@ export class Person {
     args: typeof args?.host === 'string' ? { ...args, host: this.#wordFor(args.host) } : args,
   });
 
-  /** Returns the hosts of this person's config. Whoever takes over on a bad day has none, and names one running peer. */
+  /** Returns the hosts of this person's config. Whoever takes over on a bad day has none, and names one running peer, unless PEERS has no address to log in at. */
   #knownAddresses(): readonly string[] {
     const { hosts, history, isStrict, isLiteral } = this.#site;
     if (isStrict) return [...history.members];
     const named = hosts.find(({ weaver, address }) => weaver && history.members.has(address));
-    if (!isLiteral || this.name !== 'dora' || named === undefined) return hosts.map(({ address }) => address);
+    if (!isLiteral || this.name !== 'dora' || this.#style === 'login' || named === undefined)
+      return hosts.map(({ address }) => address);
     const linked = hosts.filter(
       ({ weaver }) => weaver && [...weaver.ends].some(({ link }) => link.established),
     );

@@ -28,7 +28,8 @@ const renderPart = (part: Part, { host, argument, path, clusterOptions }: Names)
       return part.text;
     case 'command': {
       const words = part.words.map((word) => renderPart(word, { host: argument }));
-      if (clusterOptions) words.push(clusterOptions);
+      // A command may name its own way into the cluster.
+      if (clusterOptions && !part.words.includes('--peers')) words.push(clusterOptions);
       return ['weave-console', ...words].join(' ');
     }
   }

@@ -105,7 +105,7 @@ export const checkRule = (
     const results = rule.check(toRuleContext(context), asked);
     if (failedResults(results).length > 0)
       return level(
-        msg`${joinMessages(describeProblems(rule, results))} ${withSyncSource(context.view, rule.action)}`,
+        msg`${joinMessages(describeProblems(rule, results))} ${withSyncSource(context.view, rule.action, { withCommand: true })}`,
       );
     const unknown = results.filter(({ state }) => state === 'unknown').map(({ host }) => host);
     if (unknown.length === 0) return null;

@@ -77,7 +77,8 @@ const finishedDetails = (run: Run, { log }: EntryContext) => {
   const problems = remainingProblems(run);
   const effect = findProcedure(procedure.kind)?.effect;
   const changesOnlyPeerList = effect === 'adds' || effect === 'removes';
-  const remember = isRolledBack ? undefined : procedure.afterwards;
+  const afterwards = isRolledBack ? undefined : procedure.afterwards;
+  const remember = typeof afterwards === 'function' ? afterwards(run.saved) : afterwards;
   const undo = wholeUndo(run, log);
   const { unproved, unreadEdits = [], gaps = [] } = endState.read(run.saved);
   // A problem with the traffic already says why there is no proof.

@@ -59,8 +59,14 @@ export function commandOfChange(change: NextChange): Message {
 /** Says how to finish a change that was given up. */
 export function describeFinishing(view: ClusterView, change: NextChange, isLost: IsLost): Message {
   const next = finishingChange(view, change, isLost);
-  if (lostSubjects(change, isLost).length > 0)
-    return msg`If ${hostRef(next.target)} is dead for good: ${commandOfChange(next)}. If it comes back: ${commandOfChange(change)}.`;
+  if (lostSubjects(change, isLost).length > 0) {
+    // Only the host itself can show whether it has handed its addresses over.
+    const wasLeaving = procedures[change.kind].effect === 'removes' && next.target === change.target;
+    const ifBack = wasLeaving
+      ? msg`, see what is left: ${consoleCommand('status')}`
+      : msg`: ${commandOfChange(change)}`;
+    return msg`If ${hostRef(next.target)} is dead for good: ${commandOfChange(next)}. If it comes back${ifBack}.`;
+  }
   const { scope, params } = procedures[next.kind];
   const sameArguments = scope === 'cluster' && params ? ', with the same arguments' : '';
   return msg`To do what is left${sameArguments}: ${commandOfChange(next)}.`;

@@ -8,8 +8,9 @@ import { peerNamesUnique } from '../checks/membership/peers.ts';
 import { fullMesh } from '../checks/network/links.ts';
 import type { Checklist, ProcedureInput, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
-import { changeState } from '../saved-state.ts';
+import { changeState, removalState } from '../saved-state.ts';
 import { reclaimDeadPeer } from '../steps/dead-peer.ts';
+import { retireEnvironmentFileStep } from '../steps/files.ts';
 import { forgetSteps, unlistSteps } from '../steps/peer-lists.ts';
 import {
   addTombstoneStep,
@@ -38,7 +39,10 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
     aboutHosts: dead.describe,
     initialState: dead.initialState,
     choice: peerNameChoice(id),
-    afterwards: msg`${dead.reminder} To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
+    afterwards: (saved) =>
+      removalState.read(saved).resetHost
+        ? undefined
+        : msg`${dead.reminder} To put another host in its place, add that one. Next time, one change does both: ${consoleCommand('replace', 'OLD', 'NEW')}.`,
     steps: (saved) => [
       preCheck({
         why: msg`Nobody may see ${hostRef(id)} any more, and all other peers must agree on its addresses.`,
@@ -53,8 +57,11 @@ const buildChecklist = (plan: TargetedInput): Checklist => {
       ...unlistSteps(plan, saved),
       ...forgetSteps(plan, saved),
       dead.disableAgain,
+      ...(removalState.read(saved).resetHost ? [retireEnvironmentFileStep(plan)] : []),
       finalCheck({
-        why: msg`If ${hostRef(id)} ever comes back, reset it first: ${consoleCommand('reset', hostRef(id))}.`,
+        why: removalState.read(saved).resetHost
+          ? 'Changes nothing.'
+          : msg`If ${hostRef(id)} ever comes back, reset it first: ${consoleCommand('reset', hostRef(id))}.`,
         preconditions: [
           ...dead.nameIsGone(plan.others),
           ...dead.hostStaysOut,

@@ -1,8 +1,10 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { HostConfig } from '../../host/inventory.ts';
+import { isReset } from '../../host/peer-state.ts';
 import { addressesTakenOver, safeToRunRmpeer } from '../checks/addresses/rmpeer.ts';
 import type { Check, CheckContext } from '../checks/check.ts';
 import { peersComeFromFile } from '../checks/config/startup.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import {
   deadHostNotBack,
   noPeerSeesDeadHost,
@@ -58,6 +60,7 @@ export const reclaimDeadPeer = (
     saveState: (context: CheckContext): SavedState => ({
       ...captureDeadPeer(context, remaining, id),
       ...removalState.write({ refusedSsh: refusesSsh(context, id) ? [id] : [] }),
+      ...(isReset(lookUpHost(context, id)) && !isReinstalled && removalState.write({ resetHost: id })),
       ...captureConnectTargets(context, id, remaining),
     }),
     /**

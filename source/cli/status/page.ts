@@ -12,6 +12,7 @@ import { withLabels } from '../../cluster/describe/labels.ts';
 import { formatHosts, viewNames } from '../../cluster/describe/names.ts';
 import { describeQuorum, describeRow } from '../../cluster/describe/peer-status.ts';
 import { describeAddressUse, peerAddressUse } from '../../cluster/ipam/address-use.ts';
+import { stageOf } from '../../cluster/members/stages.ts';
 import { describeLastTest, describeStaleness } from '../../cluster/traffic/describe-last-test.ts';
 import { type Fix, fixCommand } from '../../findings/finding.ts';
 import { describeHealth, type Finding, findingsInWorkOrder } from '../../findings/index.ts';
@@ -58,8 +59,9 @@ export const findingLines = (
   // No change can start while the cluster is locked, so no command is offered.
   if (isLocked(lock)) return lines;
   if (fix) {
-    const label = fixLabels[fix.kind] ?? 'fix';
-    lines.push(...detail(msg`${label}: ${fixCommand(fix)}`, { clusterOptions: view.naming }));
+    const isSeenReset = stageOf(view, fix.target ?? '').evidence === 'reset';
+    const label = (!isSeenReset && fixLabels[fix.kind]) || 'fix';
+    lines.push(...detail(msg`${label}: ${fixCommand(fix, view)}`, { clusterOptions: view.naming }));
   }
   if (blockReason) lines.push(...detail(msg`blocked now: ${blockReason}`));
   return lines;

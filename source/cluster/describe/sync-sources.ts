@@ -64,8 +64,8 @@ export const syncSources = memoize((view: ClusterView): readonly SyncSource[] =>
   return sources.sort((a, b) => a.rank - b.rank || a.differences.length - b.differences.length);
 });
 
-/** Names the source in each advice to sync, and adds the command. */
-export function withSyncSource(view: ClusterView, advice: Message): Message {
+/** Names the source in each advice to sync. */
+export function withSyncSource(view: ClusterView, advice: Message, { withCommand = false } = {}): Message {
   const isSync = (part: Part) => partsOf(SYNC_ADVICE).includes(part);
   const [source] = partsOf(advice).some(isSync) ? syncSources(view) : [];
   if (source === undefined) return advice;
@@ -75,5 +75,5 @@ export function withSyncSource(view: ClusterView, advice: Message): Message {
   const parts = partsOf(advice).flatMap((part) =>
     isSync(part) ? partsOf(msg`${SYNC_ADVICE} from ${from}`) : part,
   );
-  return msg`${{ parts }} To sync: ${consoleCommand('sync', from)}`;
+  return withCommand ? msg`${{ parts }} Run: ${consoleCommand('sync', from)}` : { parts };
 }

@@ -31,16 +31,18 @@ export function classifyHosts(
   const marks = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
   const listed = findMembers(ours, hostOf, marks, previous?.memory.members ?? null, change);
   // The console that wrote a mark may know the host by another address.
-  const removed = marks.map((mark) => ({ ...mark, address: hostOf(mark.address) ?? mark.address }));
+  const locatedMarks = marks.map((mark) => ({ ...mark, address: hostOf(mark.address) ?? mark.address }));
   const decisions = readDecisions(ours, hostOf);
   const roster = buildRoster({
     hosts: ours,
     hostOf,
     listed: listed.members,
-    marks: removed,
+    marks: locatedMarks,
     decisions,
     change,
   });
+  // Nobody deletes the outdated marks of a host that was itself removed.
+  const removed = locatedMarks.filter(({ marked }) => marked.some((id) => !roster.removed.has(id)));
   const members = ours.filter(({ peer }) => hasRow(roster, peer.address));
   const outside = trusted.filter(({ peer }) => elsewhere.has(peer.address) || !hasRow(roster, peer.address));
   const identities = buildIdentities(located, members, previous?.identities);

@@ -65,8 +65,6 @@ export function readDecisions(hosts: readonly HostState[], hostOf: EntryResolver
   return { byHost, upToDate: new Set(lastFinished.flatMap(({ witnesses }) => witnesses)) };
 }
 
-/** Whether a host that the config lacks was removed, by its address. */
+/** Whether a host that neither PEERS nor the config has was removed, by its address. */
 export const isRemovedAddress = ({ byHost }: Decisions, address: string): boolean =>
-  [...byHost.values()].some(
-    ({ intent, isFinished, leaving }) => intent === 'leave' && isFinished && leaving.includes(address),
-  );
+  [...byHost.values()].some(({ intent, leaving }) => intent === 'leave' && leaving.includes(address));

@@ -33,7 +33,8 @@ export const hostsForChange = (
   if (selection === 'new') return hosts;
   const isLeftOut = (id: HostAddress) => selection === 'staying' && staysOut(view, id);
   const members = new Set(fixedPeers(view).flatMap(({ id }) => (isLeftOut(id) ? [] : id)));
-  const mayBeLinked = (id: HostAddress) => !['foreign', 'removed'].includes(stageOf(view, id).stage);
+  const mayBeLinked = (id: HostAddress) =>
+    !['member', 'foreign', 'removed'].includes(stageOf(view, id).stage);
   const candidates = allHosts(view).filter(
     ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
   );

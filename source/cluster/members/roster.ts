@@ -44,12 +44,19 @@ function isLinkedObserver(host: HostState, { hosts, hostOf, listed, marks, decis
   const id = host.peer.address;
   const own = currentReport(host);
   if (own === null || marks.some(({ name }) => name === own.name)) return false;
-  // Weave's option only matters before prime, so a host may dial the members in the same way without it.
-  const onlyDials = !listed.has(id) && !decisions.byHost.has(id) && !isListedOn(host, id, hostOf);
-  if (!onlyDials && !isObserver(host)) return false;
+  const isLinkedWith = (other: HostState) => {
+    const report = currentReport(other);
+    return report !== null && areLinked(own, report);
+  };
+  // Weave's option only matters before prime, and not every account can read it. So the way of dialling counts, too.
+  const dialled = listed.has(id) || decisions.byHost.has(id) ? [] : (peerListOf(host) ?? []).map(hostOf);
+  const dialsOnlyOthers =
+    dialled.length > 0 &&
+    dialled.every((to) => hosts.some((other) => other.peer.address === to && isLinkedWith(other)));
+  if (!dialsOnlyOthers && !isObserver(host)) return false;
   const members = hosts.filter((other) => other !== host && listed.has(other.peer.address));
   if (members.some((other) => isListedOn(other, id, hostOf))) return false;
-  return members.flatMap((other) => currentReport(other) ?? []).some((other) => areLinked(own, other));
+  return members.some(isLinkedWith);
 }
 
 export function buildRoster(evidence: Evidence): Roster {
@@ -64,6 +71,8 @@ export function buildRoster(evidence: Evidence): Roster {
     if (isLinkedObserver(host, evidence)) observers.add(id);
     else if (wasRemoved(id, evidence)) removed.add(id);
   }
+  // Two sides that have removed each other are a conflict for a person, and not an empty cluster.
+  if ([...listed].every((id) => removed.has(id))) removed.clear();
   return { listed, removed, observers, decisions };
 }
 

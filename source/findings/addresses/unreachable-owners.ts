@@ -134,7 +134,7 @@ const alreadyRemovedAdvice = ({ address, name }: RemovedPeer): Message =>
  * `possibleHosts` are members that never answered, and so may be the other owners.
  */
 const adviseOnDownOwners = (
-  { removed, peers, quorum }: FindingContext,
+  { removed, peers, quorum, missingInConfig }: FindingContext,
   owners: readonly UnreachableOwner[],
   { ownerHosts, possibleHosts }: Record<'ownerHosts' | 'possibleHosts', readonly HostAddress[]>,
 ): Advice => {
@@ -155,6 +155,11 @@ const adviseOnDownOwners = (
       suggestedChange,
     };
   const hosts = [...ownerHosts, ...possibleHosts];
+  const [entry, ...moreEntries] = hosts.length === 0 ? missingInConfig.hosts : [];
+  if (entry !== undefined && moreEntries.length < owners.length)
+    return {
+      remedy: msg`Fix the host or its network. If ${entry} is dead for good: ${consoleCommand('remove-dead', hostRef(entry))}.`,
+    };
   if (hosts.length > 1 && majorityState === 'held')
     return {
       remedy: msg`Fix the hosts or their network. If they are dead for good, remove one after the other: ${consoleCommand('remove-dead', hostRef(hosts[0]))}.`,

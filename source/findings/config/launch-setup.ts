@@ -3,6 +3,7 @@ import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
+import { fixedPeers } from '../../cluster/members/queries.ts';
 import { isPartialMesh } from '../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
@@ -54,14 +55,16 @@ export const reportUnsupportedPlatforms = ({ peers }: FindingContext) =>
  * other peers. Returns false if too few lists are known to tell.
  */
 export const lacksFullList = memoize((context: FindingContext): boolean => {
-  const { peers, directory, changing, isFresh: hasWeaveNeverRun } = context;
+  const { changing, isFresh: hasWeaveNeverRun } = context;
+  const peers = fixedPeers(context);
+  const ids = peers.map(({ id }) => id);
   const members = peers.map(({ host }) => host);
   const cluster = createRuleContext(members, context.identities.hostOf, changing);
   // In a partial mesh, hosts have discovery turned off and leave each other out, so short lists are intended.
-  if (isPartialMesh(cluster, directory.ids)) return false;
+  if (isPartialMesh(cluster, ids)) return false;
   if (hasWeaveNeverRun) return false;
   const isAnySetupKnown = peers.some(({ facts }) => facts?.setup);
-  return isAnySetupKnown && hasNoFullList(cluster, directory.ids);
+  return isAnySetupKnown && hasNoFullList(cluster, ids);
 });
 
 /** Reasons why the console can't edit a list of peers, each with the hosts to which it applies. */

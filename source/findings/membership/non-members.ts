@@ -4,7 +4,6 @@ import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
 import { commandOfChange, type NextChange } from '../../change/history/next-change.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
-import { formatCommandLine } from '../../cli/options.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
@@ -153,10 +152,8 @@ export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
 /** Reports a host that was launched alone, and has divided the range by itself. */
 function reportLoneCluster({ quorum, missingInConfig, reports }: FindingContext, { id }: Spare) {
   // A change needs all peers, which the console finds from any one of them.
-  const command = (name: string) =>
-    missingInConfig.count > 0
-      ? formatCommandLine([name, id], { peers: [reports[0]?.id ?? ''] })
-      : consoleCommand(name, hostRef(id));
+  const wayIn = missingInConfig.count > 0 && reports[0] ? ['--peers', reports[0].id] : [];
+  const command = (name: string) => consoleCommand(name, wayIn.length > 0 ? id : hostRef(id), ...wayIn);
   return findingAbout([id], {
     id: 'not-in-peers',
     severity: 'critical',

@@ -110,7 +110,8 @@ export const pollOnce = async (
     const hasUnknownName = wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
     const linked = hostsForChange('linked', { hosts }, current).map(({ address }) => address);
     const needed = [...states].filter(
-      ([id]) => hasUnknownName || wantedHosts.includes(id) || linked.includes(id),
+      ([id]) =>
+        hasUnknownName || wantedHosts.includes(id) || linked.includes(id) || current.roster.observers.has(id),
     );
     return needed.every(([, { reading }]) => reading !== null);
   };

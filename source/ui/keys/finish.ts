@@ -3,6 +3,7 @@ import { describeChangeKind, procedures } from '../../change/procedures/index.ts
 import { removeDeadPeer } from '../../change/procedures/remove-dead.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { stageOf } from '../../cluster/members/stages.ts';
 import { type Finding, findingsInWorkOrder } from '../../findings/index.ts';
 import { argumentsPrompt, askArguments } from './ask-arguments.ts';
 import { DISABLED, type KeyBinding, type Ui } from './key-binding.ts';
@@ -21,7 +22,8 @@ export const findChangeToFinish = (view: ClusterView): Finding | undefined =>
 export function describeFinishKey(view: ClusterView, { kind, target, newHosts }: NextChange): string {
   const nameOf = (id: string) => hostDisplayName(view, id);
   const what = describeChangeKind(kind, target && nameOf(target), newHosts?.map(nameOf));
-  return kind === removeDeadPeer.kind ? `${what}: only if it is gone for good` : `${what}: do what is left`;
+  const mayBeAlive = kind === removeDeadPeer.kind && stageOf(view, target ?? '').evidence !== 'reset';
+  return mayBeAlive ? `${what}: only if it is gone for good` : `${what}: do what is left`;
 }
 
 function openFinishingPlan(ui: Ui): void {

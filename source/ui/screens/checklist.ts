@@ -10,6 +10,7 @@ import {
   stagePosition,
   stagesToConfirm,
 } from '../../change/engine/stages.ts';
+import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { outsidersIn } from '../../cluster/members/queries.ts';
@@ -131,12 +132,12 @@ function peersPane(view: ClusterView, width: number, height: number): PaneConten
     const who = peers.length === 1 ? displayName(view, peers[0].id) : plural(peers.length, 'peer');
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
-  const joiningState = span(`${severityGlyph.info} joining`, 'info');
-  const joiningRows = (
-    hasLinePerPeer || joining.length < 2
-      ? joining.map((id) => hostDisplayName(view, id))
-      : [plural(joining.length, 'host')]
-  ).map((who) => ({ who, state: joiningState }));
+  const joiningRows = groupsBy(joining, (id) => (hasLinePerPeer ? id : seemsDead(view, id))).map((ids) => ({
+    who: ids.length === 1 ? hostDisplayName(view, ids[0]) : plural(ids.length, 'host'),
+    state: seemsDead(view, ids[0])
+      ? span(`${severityGlyph.warning} down`, 'warning')
+      : span(`${severityGlyph.info} joining`, 'info'),
+  }));
   const allRows = hasLinePerPeer ? [...rows, ...joiningRows] : [...joiningRows, ...rows];
   const lines = drawRows(
     [{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }],

@@ -781,7 +781,7 @@ const textOf = (worlds: Readonly<Record<string, ClusterView>>): string =>
       ...collectFindings(built).flatMap(({ id, severity, title, because, remedy, fix, blocked }) => [
         `  ${severity} ${id}: ${title}`,
         `    ${because}`,
-        `    ${renderForView(built, remedy)}${fix ? ` [${render(fixCommand(fix))}]` : ''}`,
+        `    ${renderForView(built, remedy)}${fix ? ` [${render(fixCommand(fix, built))}]` : ''}`,
         ...(blocked ? [`    blocked: ${blocked}`] : []),
       ]),
     ])

@@ -43,6 +43,8 @@ it('has all that is known of a cluster', () => {
     nickname: 'h1',
     name: '12:e0:96:5c:ff:26',
     state: 'ready',
+    stage: 'member',
+    observer: false,
     hostname: 'h1',
     reach: 'report',
     facts: 'read',

@@ -27,7 +27,6 @@ const reset = (enabled: string) => ({ ...bareHost, unit: known(unitFacts({ activ
 
 describe('a peer that a change has left half done', () => {
   it.each([
-    ['is reset and disabled', 'disabled', false, 'c is half removed', 'remove-peer'],
     [
       'is reset and disabled, and has lost its addresses',
       'disabled',
@@ -49,9 +48,11 @@ describe('a peer that a change has left half done', () => {
   });
 
   it('is not to be enabled again by a sync', () => {
-    const given = withLook(withThirdGone({ 2: reset('disabled') }, false), 2, down);
+    const changes = [{ id: 'abc123', isFinished: false, joining: [], leaving: [address(2)] }];
+    const given = withLook(withThirdGone({ 0: { changes }, 2: reset('disabled') }, false), 2, down);
     const findings = findingsInWorkOrder(buildView('c', given, { now: 1000 }));
     expect(findings.map(({ title }) => title)).toEqual(['c is half removed']);
+    expect(findings[0]?.finish).toEqual({ kind: 'remove-peer', target: address(2) });
   });
 
   it('is marked as removed, and still in PEERS', () => {

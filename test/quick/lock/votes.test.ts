@@ -261,3 +261,17 @@ it('shows lease, record, age and running command of each peer as evidence', () =
     { ...none, peer: 'p4', problem: 'no route to host' },
   ]);
 });
+
+const sawEnd = (epoch: number) => ({ ...free, ended: new Map([[begun.id, epoch]]) });
+it.each([
+  ['is void beside a peer that saw its change end', [left(begun), sawEnd(begun.epoch), gone], 'take'],
+  ['holds beside a peer that knows nothing of it', [left(begun), free, gone], 'left-behind'],
+  ['holds if it was resumed after that end', [left(begun), sawEnd(begun.epoch - 1), gone], 'left-behind'],
+  [
+    'holds on a majority, whatever one peer says',
+    [left(begun), left(begun), sawEnd(begun.epoch)],
+    'left-behind',
+  ],
+])('an old record %s', (_, peerLocks, kind) => {
+  expect(decideOn(peerLocks).kind).toBe(kind);
+});

@@ -69,7 +69,9 @@ export class LiteralOperator {
   #begun = 0;
 
   constructor(console: Console, site: Site, inOwnWords: InOwnWords, onTurn: (turn: Turn) => void) {
-    this.#inOwnWords = inOwnWords;
+    // Nobody needs a login for a dead host, so that advice is typed as it stands.
+    this.#inOwnWords = (offer) =>
+      offer.kind === 'reclaim-peer' && !('leaving' in offer) ? offer : inOwnWords(offer);
     this.#console = console;
     this.#site = site;
     this.#truth = new Truth(site);

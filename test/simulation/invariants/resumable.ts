@@ -42,7 +42,7 @@ const needsRepair = ({ kind, wish }: Change, site: Site): string | null => {
   return ['reclaim-peer', 'replace-dead-peer'].includes(kind) && host?.weaver ? 'a dead peer is back' : null;
 };
 
-/** What the console advises if a peer stopped before its reset was complete. */
+/** A peer that stopped before its reset was complete must run again, if this same change is to finish. */
 const startForReset = ({ kind, wish: { target } }: Change, { hosts }: Site): void => {
   const machine = hosts.find(({ address }) => address === target)?.machine;
   if (!['remove-peer', 'replace-peer'].includes(kind) || !machine?.host.up) return;

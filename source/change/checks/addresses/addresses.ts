@@ -183,7 +183,7 @@ function adviseOnLostHandover(context: CheckContext, id: HostAddress): Message {
     return ' Weave there still answers: see its log, then try again.';
   const { leftOutHosts = [] } = changeState.read(context.saved);
   if (leftOutHosts.length === 0)
-    return ' Start weave there again (systemctl start): it gets them back. Then repeat this step.';
+    return msg` If this step fails, give the change up, and reclaim them: ${consoleCommand('remove-dead', hostRef(id))}.`;
   // A second handover would give the same addresses to another peer.
   return msg` ${listHosts(leftOutHosts)} may have got them. Bring it back, or if it is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
 }

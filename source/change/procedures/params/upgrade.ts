@@ -4,6 +4,7 @@ import { consoleCommand, msg } from '../../../base/text/message.ts';
 import { Secret } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
+import { fixedPeers } from '../../../cluster/members/queries.ts';
 import type { HostState } from '../../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import {
@@ -128,7 +129,7 @@ const DOWNLOAD_ATTEMPTS = 3;
 const fromDownload = async (
   version: string,
   { view, fetchScript, scripts }: Lookups,
-  hosts: readonly HostState[] = view.peers.map(({ host }) => host),
+  hosts: readonly HostState[] = fixedPeers(view).map(({ host }) => host),
 ): Promise<ReleaseSource> => {
   const address = downloadUrl(version);
   const readable = hosts.filter(({ reading }) => reading?.kind === 'facts');
@@ -226,7 +227,7 @@ const outdatedVersion = (view: ClusterView): string | null => {
  * operator answered the prompt with Enter alone, which falls back to the newest known release.
  */
 const fromPausedUpgrade = async (lookups: Lookups, orNewest: boolean): Promise<ReleaseSource> => {
-  const { peers } = lookups.view;
+  const peers = fixedPeers(lookups.view);
   const hosts = peers.map(({ host }) => host.peer);
   const source = await fromHosts(hosts, nextRelease, lookups);
   if (source && peers.some(({ version }) => version !== source.release.version)) return source;
@@ -323,7 +324,7 @@ export const rollbackParams: ParamsSpec<UpgradeTarget> = {
     const { view, findHost } = lookups;
     const word = textArgument(args.peer);
     const only = word && findHost(word).address;
-    const peers = view.peers
+    const peers = fixedPeers(view)
       .filter(({ id }) => only === undefined || id === only)
       .map(({ host }) => host.peer);
     if (only && peers.length === 0) throw new UsageProblem(`${only} is not a peer of ${view.cluster}.`);

@@ -111,6 +111,11 @@ describe('a choice', () => {
     );
   });
 
+  it('is warned of if it is none, and the peer on record owns addresses', async () => {
+    const { issue } = await planRemoval(viewWith([h4, h5], remembered), h4.id, 'none');
+    expect(issue).toMatch(new RegExp(`^warn: You chose "none".* ${h4.name} .* That peer owns addresses`));
+  });
+
   it('is warned of if the peer has the name of another host', async () => {
     const view = viewWith([h4, named(5, 'h5.example.org', { hostname: 'h5.example.org' })]);
     expect((await planRemoval(view, h4.id, 'h5.example.org')).issue).toMatch(

@@ -155,7 +155,7 @@ describe('after its reset', () => {
     expect(missing(remove, 'reset', context, saved)).toBe(expected);
   });
 
-  it('a new start is advised only if weave does not answer there', () => {
+  it('to reclaim its addresses is advised only if weave does not answer there', () => {
     const advice = [old[host('h3')] ?? null, null].map((own) => {
       const context = reset({
         saved,
@@ -164,7 +164,7 @@ describe('after its reset', () => {
         hosts: { h3: { ...clean, at: 99_000 } },
       });
       return runChecks(stepOf(remove, 'reset').postconditions, context).some(({ because }) =>
-        render(because).includes('Start weave there again'),
+        render(because).includes('reclaim them'),
       );
     });
     expect(advice).toEqual([false, true]);

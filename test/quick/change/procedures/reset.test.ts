@@ -180,7 +180,10 @@ describe('before stale data is reset', () => {
 
   it('no address may get lost, also if nobody knows the name of the peer', () => {
     expect(issues(stranger, 'preflight', back({}, asSpare))).toBe('');
-    const owning = { reports: toFour(ringOf(healthy().view.peers[0]?.host.lastReport?.report.ipam)) };
+    const owning = {
+      hosts: { h5: { file: memberFileOf([]) } },
+      reports: toFour(ringOf(healthy().view.peers[0]?.host.lastReport?.report.ipam)),
+    };
     expect(issues(stranger, 'preflight', back(owning, asSpare))).toContain('block orphans !');
     const unseen = (report: PeerReport): PeerReport => {
       const blind = blindTo('h5')(report);
