@@ -96,8 +96,8 @@ const imageVerbs: Readonly<Record<string, StandIn>> = {
  */
 const dockerExec: StandIn = (machine, args) => {
   const { host } = machine;
-  // `weave busybox nsenter -t PID -n -- sh -c SCRIPT connection ...`, from connection.sh.
-  if (args[10] === 'connection') return insideContainer(machine, args.slice(11));
+  // `weave busybox nsenter -n/proc/PID/ns/net -- sh -c SCRIPT connection ...`, from connection.sh.
+  if (args[8] === 'connection') return insideContainer(machine, args.slice(9));
   // `weave weaveutil container-addrs ...`
   if (args[2] === 'container-addrs') {
     const rows = host.containers.map(

@@ -13,4 +13,5 @@ pid=${pid##* }
 [ "$pid" != 0 ] || { echo gone; exit 0; }
 shift
 # $container is weave's container. $slowness, the factor for time limits, is passed on if the console has set it.
-exec docker exec "$container" busybox nsenter -t "$pid" -n -- sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"
+# The busybox of weave 2.5 can't parse `nsenter -t`.
+exec docker exec "$container" busybox nsenter "-n/proc/$pid/ns/net" -- sh -c "${slowness:+slowness=$slowness; }$inside" connection "$pid" "$@"

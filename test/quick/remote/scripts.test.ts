@@ -133,3 +133,11 @@ it('keeps shell and awk programs of more than a few lines out of template string
   });
   expect(withPrograms).toEqual([]);
 });
+
+it("gives nsenter in weave's image no process, since the busybox of weave 2.5 can't parse -t", () => {
+  expect(
+    Object.values(scripts)
+      .join('\n')
+      .match(/busybox nsenter.* -t .*/g),
+  ).toBeNull();
+});

@@ -149,7 +149,7 @@ describe('an endpoint', needs('bash'), () => {
         --list) printf '%s\\n' ${applets} ;;
         'unshare -pfn '*) shift 2; exec "$@" ;;
         *' 127.0.0.1') ;;
-        'nsenter -t 1 -n -- '*) shift 5; exec "$@" ;;
+        'nsenter -n/proc/1/ns/net -- '*) shift 3; exec "$@" ;;
         'ping -c 1 -W 1 -s '*' 10.40.0.2') size=$7; ${ping} ;;
         *) exit 64 ;;
       esac`,

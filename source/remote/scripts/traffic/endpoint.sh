@@ -51,7 +51,8 @@ gateway=''
 
 # on_host COMMAND...: runs a command in the host's network namespace.
 # Before busybox 1.33, nsenter takes the options of the command for its own unless `--` comes first.
-on_host() { busybox nsenter -t 1 -n -- "$@"; }
+# That of weave 2.5 can't parse `-t`.
+on_host() { busybox nsenter -n/proc/1/ns/net -- "$@"; }
 ask_weave() { on_host curl -q -gsf --noproxy '*' -m $((2 * slowness)) "http://$control$1"; }
 
 # end_with WORD: prints why this host can take no part in the test, and ends the script.

@@ -21,7 +21,8 @@ rules_awk=$(cat ./lib/rules.awk)
 trace_awk=$(cat ./traffic/trace.awk)
 ends=$1 tcp_port=$2 asker=$3 dns_port=$4 peers=$5 weave_port=$6 slowness=${slowness:-1}
 # The command prefix that leaves weave's container for the host's file system and network.
-host='busybox nsenter -t 1 -m -n --'
+# The busybox of weave 2.5 can't parse `nsenter -t`.
+host='busybox nsenter -m/proc/1/ns/mnt -n/proc/1/ns/net --'
 table=weave_console_$(tr -d - </proc/sys/kernel/random/uuid | cut -c 1-8)
 exec 2>/dev/null
 
