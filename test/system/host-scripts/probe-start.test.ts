@@ -227,3 +227,25 @@ it.each([
     facts: { sudo: true, file: { writable: true } },
   });
 });
+
+it.each([
+  ['one failure', []],
+  ['a restart', ['weave.service holdoff time over, scheduling restart.']],
+  ['a restart at once', ['weave.service has no holdoff time, scheduling restart.']],
+  ['the start limit', ['start request repeated too quickly for weave.service']],
+])('finds the cause among the lines of systemd 219 about %s', (_, more) => {
+  const stubs = {
+    systemctl: systemctl('ActiveState=failed'),
+    docker: prints('panic: invalid page type'),
+    journalctl: prints(
+      'Starting Weave Network...',
+      'The weave container has died. Consult the container logs.',
+      'weave.service: control process exited, code=exited status=1',
+      'Failed to start Weave Network.',
+      'Unit weave.service entered failed state.',
+      'weave.service failed.',
+      ...more,
+    ),
+  };
+  expect(read(stubs).lastLine).toBe('panic: invalid page type');
+});

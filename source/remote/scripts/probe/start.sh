@@ -137,6 +137,8 @@ emit_failure_log() {
     'Starting '*) last= ;;
     # Routine messages of journalctl and systemd.
     '-- '* | 'Started '* | Stopp* | 'Failed to start '* | *': Failed with result '* | *' process exited, '* | *': Consumed '*) ;;
+    # The same of systemd 219, which puts no colon after the unit's name.
+    'Unit '*' entered failed state.' | *'.service failed.' | *' holdoff time'* | *'start request repeated too quickly'*) ;;
     # General hints that Docker and weave print after the real error.
     *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
     # The cause is then the last line of the container's log.
