@@ -1,6 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { withWeaveScript } from '../../host/predicted-facts.ts';
@@ -16,6 +17,7 @@ import { EXIT_HOST_UNCHANGED, installScript, type ScriptSource } from '../../rem
 import {
   type Check,
   type CheckContext,
+  check,
   combineChecks,
   mandatoryCheck,
   readsOn,
@@ -37,6 +39,7 @@ import { withPredictedFacts } from './look-ahead.ts';
 import { hostAddresses, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 import { copyImagesStep, donorReads, pullImagesStep, scriptFromDonor } from './upgrade-supply.ts';
+import { writeError } from './written-files.ts';
 
 // Installs weave on new hosts: the `weave` shell script, and the Docker images that it launches. The pre-check, which
 // is the first step of a change, saves what each host lacks (`Needs`). The later steps are built from these needs.
@@ -230,6 +233,17 @@ const installSteps = (needs: Needs, options: InstallOptions): readonly Step[] =>
   }));
 };
 
+/** Checks by the trial write that a host can take the script. The usual folder is read-only on Flatcar. */
+const scriptCanBeWritten = (host: HostConfig): Check =>
+  check('script-writable', 'The weave script can be written', (context) => {
+    const { facts } = lookUpHost(context, host.address);
+    // A unit may name another place than the one that was tried.
+    if (!facts || !scriptDestination(host, facts).endsWith(host.weave)) return null;
+    const error = writeError(facts, host.weave);
+    if (error === null) return null;
+    return msg`The weave script can't be installed as ${displayPath(host.weave)} on ${hostRef(host.address)}. A trial write failed: “${error}”. Fix that, or set "weave" in the config to another path, such as /opt/bin/weave.`;
+  });
+
 /** Returns the lines of the plan that say what is installed, and which scripts make way for it. */
 const describeNeeds = (context: CheckContext, needs: Needs): readonly Message[] => {
   const { release, needScript, needImages } = needs;
@@ -268,27 +282,33 @@ export const installWeave = (options: InstallOptions) => {
     }
     return withPredictedFacts(context, changed);
   });
-  const canGetImages = combineChecks('can-install', 'Missing images can be installed', (context) => {
+  const canInstall = combineChecks('can-install', 'What is missing of weave can be installed', (context) => {
     const needs = needsNow(context);
     if (needs === null) return [];
     // A Docker that doesn't answer has a check of its own.
     const withDocker = needs.needImages.filter((id) => lookUpHost(context, id).container !== null);
-    return withDocker.flatMap((id) => {
+    const imageChecks = withDocker.flatMap((id) => {
       const images = imagesFor(id, needs);
       const room = hasRoomForImages([id], images);
       return peers.length === 0 ? room : [room, warnOfPullOnly(context, id, images, peers)];
     });
+    const withoutScript = hosts.filter(({ address }) => needs.needScript.includes(address));
+    return [...withoutScript.map(scriptCanBeWritten), ...imageChecks];
   });
+  const reads = [
+    ...readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'),
+    ...hosts.map(({ address, weave }) => ({ host: address, writes: weave })),
+  ];
   return {
     /**
      * Makes `checks` judge the hosts as if the script were installed already, and adds the check that the missing
-     * images can be installed.
+     * script and images can be installed.
      */
     preconditions: (checks: readonly Check[]): readonly Check[] => [
       ...checks.map(
         (check): Check => ({ ...check, run: (context) => check.run(contextAfterInstall(context)) }),
       ),
-      withReads(readsOn(hostAddresses([...peers, ...hosts]), 'upgrade'), canGetImages),
+      withReads(reads, canInstall),
     ],
     /** Returns what the pre-check saves. After a resume, it replaces what was saved before. */
     saveState: (context: CheckContext): SavedState => {

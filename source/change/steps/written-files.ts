@@ -4,6 +4,7 @@ import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import { isReadAsRoot, NEEDS_ROOT } from '../../host/gaps.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
 import {
   type Check,
@@ -26,6 +27,12 @@ const fileSteps = (steps: readonly Step[]) =>
     return file && step.on !== null ? { step, on: step.on, file } : [];
   });
 
+/** Returns why the trial write beside a file has failed; null if none has. */
+export function writeError(facts: HostFacts | null, file: string): string | null {
+  const failure = facts?.start.writeErrors?.find(({ path }) => path === file);
+  return failure ? failure.error || 'it ran out of time' : null;
+}
+
 /** Checks by a trial that the files which these steps will replace can be written. */
 export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner): Check {
   const reads = fileSteps(steps).flatMap(({ on, file }) =>
@@ -42,9 +49,8 @@ export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner
       if (reads.every(({ host }) => !lookUpHost(now, host).facts?.start.writeErrors)) return untried;
       const { steps: planned, context } = planSteps(now);
       const issues = fileSteps(planned).map(({ on, file }) => {
-        const failure = lookUpHost(now, on).facts?.start.writeErrors?.find(({ path }) => path === file.path);
-        if (failure === undefined || file.diff?.(context)?.lines.length === 0) return null;
-        const error = failure.error || 'it ran out of time';
+        const error = writeError(lookUpHost(now, on).facts, file.path);
+        if (error === null || file.diff?.(context)?.lines.length === 0) return null;
         return msg`${displayPath(file.path)} on ${hostRef(on)} can't be replaced. A trial write beside it failed: “${error}”. Fix that first.`;
       });
       return mergeIssues([...issues, untried]);

@@ -313,7 +313,7 @@ it('reads from each host only what the step needs', () => {
     '6783',
   ]);
   expect([asked('h6').length, asked('h6', 'launch').length, asked('h1', 'write-file').length]).toEqual([
-    22, 0, 0,
+    24, 0, 0,
   ]);
 });
 

@@ -107,10 +107,13 @@ it.each<[string, Site, readonly string[]]>([
 });
 
 const disk = { folder: '/var/lib/docker', freeKib: 100_000 };
+const writeErrors = [{ path: '/usr/local/bin/weave', error: 'Read-only file system' }];
 const docker = { version: '28.5.2', oldestApi: '1.24' };
 
 it.each<[string, Site, string]>([
   ['a host with only Docker', { h6: bare }, ''],
+  ['a read-only folder for the script', { h6: bare, start: { writeErrors } }, 'block can-install'],
+  ['a read-only folder that has the script', { h6: {}, start: { writeErrors } }, ''],
   ['too little disk for the images', { h6: bare, start: { disk } }, 'block can-install'],
   ['little disk, and the images are there', { h6: { scripts: {} }, start: { disk } }, ''],
   ['another architecture', { h6: { ...bare, architecture: 'arm64' } }, 'warn can-install'],
@@ -135,4 +138,8 @@ it('keeps showing the approved steps while the hosts are read once more', () => 
   const [started] = openRun('run', add, 0, { ...openPlan(add, 0)[0], context });
   const { saved } = withPlannedState({ ...started, context: { ...context, readings: new Map() } });
   expect(add.steps(saved).map(({ id }) => id)).toContain(`script:${host('h6')}`);
+});
+
+it('tries a write beside the script of a new host', () => {
+  expect(add.readHost(host('h6')).args.join(' ')).toContain('--write /usr/local/bin/weave');
 });
