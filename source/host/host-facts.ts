@@ -186,6 +186,8 @@ export type StartFacts = {
   readonly isApiPassed: boolean;
   /** The file systems that a new container needs, and that are full. */
   readonly shortages?: readonly { readonly of: 'space' | 'inodes'; readonly folder: string }[];
+  /** The folders whose disk is full except for the reserve of root. */
+  readonly onReserve?: readonly string[];
   /** Set if one of these file systems could not be measured. */
   readonly isDiskUnknown?: true;
   readonly lacksDockerRules?: true;

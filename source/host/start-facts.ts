@@ -21,11 +21,13 @@ function readDisk(fields: ProbeFields): Disk | null {
   return fullest;
 }
 
-const readShortages = (fields: ProbeFields): StartFacts['shortages'] =>
-  fields
-    .all('short-of')
-    .map(splitFirstWord)
-    .flatMap(([of, folder]) => (of === 'space' || of === 'inodes' ? { of, folder: clean(folder, 300) } : []));
+function readShortages(fields: ProbeFields): Pick<StartFacts, 'shortages' | 'onReserve'> {
+  const rows = fields.all('short-of').map((line) => splitFirstWord(clean(line, 300)));
+  return {
+    shortages: rows.flatMap(([of, folder]) => (of === 'space' || of === 'inodes' ? { of, folder } : [])),
+    onReserve: rows.flatMap(([of, folder]) => (of === 'user-space' ? folder : [])),
+  };
+}
 
 /** The exit codes of a command that `timeout` has ended. */
 const TIMED_OUT = [124, 137, 143];
@@ -78,7 +80,7 @@ export function readStartFacts(fields: ProbeFields): StartFacts {
     disk: readDisk(fields),
     iptables: readIptables(fields.first('iptables')),
     ...(fields.first('needs-weave-rules') === 'yes' && { needsWeaveRules: true }),
-    ...(fields.first('short-of') && { shortages: readShortages(fields) }),
+    ...(fields.first('short-of') && readShortages(fields)),
     ...(fields.first('firewall-lacks-docker') === 'yes' && { lacksDockerRules: true }),
     ...(fields.why('disk') && { isDiskUnknown: true }),
     ...(trial && { trial }),

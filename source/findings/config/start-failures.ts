@@ -4,7 +4,11 @@ import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
 import { hasByteOrderMark, leftoverNames } from '../../host/host-facts.ts';
 import { isRunning } from '../../host/peer-state.ts';
-import { dockerRulesObstacle, roomObstacle } from '../../host/startup/container-obstacles.ts';
+import {
+  dockerRulesObstacle,
+  reserveObstacle,
+  roomObstacle,
+} from '../../host/startup/container-obstacles.ts';
 import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
 import { fileObstacle } from '../../host/startup/file-obstacles.ts';
 import { nameObstacle, routeObstacle } from '../../host/startup/network-obstacles.ts';
@@ -55,6 +59,7 @@ const reportObstacles = (
   { peers, spares }: FindingContext,
   id: keyof typeof TITLES,
   obstacleOn: (host: AnyHost) => Obstacle | null,
+  title = TITLES[id],
 ) =>
   [peers, spares].flatMap((hosts) => {
     const all = groupObstacles(hosts.map((host) => [host.id, obstacleOn(host)]));
@@ -63,7 +68,7 @@ const reportObstacles = (
     return findingAbout(found, {
       id,
       severity: hosts === peers ? 'warning' : 'info',
-      title: TITLES[id](listHosts(found)),
+      title: title(listHosts(found)),
       because: joinMessages(explained.map(({ because }) => because)),
       remedy: joinMessages(uniqueMessages(explained.map(({ remedy }) => remedy || INSTALL_DOCKER))),
     });
@@ -135,15 +140,20 @@ const reportUnresolvableNames = (context: FindingContext) => {
   });
 };
 
+const containerObstacle = ({ facts }: AnyHost): Obstacle | null =>
+  facts && (roomObstacle(facts) ?? dockerRulesObstacle(facts));
+
 /** Reports what would stop weave from starting on a host, or make it start wrongly. */
 export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
+    ...reportObstacles(context, 'no-new-containers', containerObstacle),
     ...reportObstacles(
       context,
       'no-new-containers',
-      ({ facts }) => facts && (roomObstacle(facts) ?? dockerRulesObstacle(facts)),
+      (host) => (host.facts && !containerObstacle(host) ? reserveObstacle(host.facts) : null),
+      (who) => msg`A disk is nearly full on ${who}`,
     ),
     ...reportMisreadFiles(context),
     ...reportUnresolvableNames(context),

@@ -21,6 +21,16 @@ export function roomObstacle({ start: { shortages = [] } }: HostFacts): Obstacle
       );
 }
 
+/** Returns a possible obstacle if only root can still write to such a file system. A trial shows whether that is enough. */
+export const reserveObstacle = ({ start: { onReserve = [] } }: HostFacts): Obstacle | null =>
+  onReserve.length === 0
+    ? null
+    : possibleObstacle(
+        (on) =>
+          msg`The disk of ${listNames(onReserve)} on ${on} is full, except for what it reserves for root.`,
+        'Free some space there soon.',
+      );
+
 /** Returns an obstacle if Docker's own firewall rules were flushed. Weave puts its rules back, and Docker doesn't. */
 export const dockerRulesObstacle = ({ start }: HostFacts): Obstacle | null =>
   start.lacksDockerRules

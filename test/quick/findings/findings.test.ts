@@ -652,6 +652,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
     { start: startFacts({ shortages: [{ of: 'space', folder: '/run' }] }) },
     {},
   ),
+  'no-new-containers: only root has room': files(
+    {},
+    { start: startFacts({ onReserve: ['/var/lib/docker'] }) },
+    {},
+  ),
   "no-new-containers: Docker's rules are gone": files(
     {},
     { start: startFacts({ lacksDockerRules: true }) },

@@ -113,6 +113,15 @@ it.each([
   expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(expected.length > 0);
 });
 
+it.each([
+  ['root has its reserve', '1000000 950000 0', [0, 2]],
+  ['root has filled ext4, too', '1000000 983616 0', [2, 0]],
+])('a poll tells of a full disk whether %s', (_, blocks, expected) => {
+  const df = `[ $1 = -Pi ] && echo a 9000 1 9000 || echo a ${blocks}`;
+  const { start } = probe({ stat: 'echo 0 4096 9000 9000', df }, {});
+  expect([start.shortages?.length, start.onReserve?.length]).toEqual(expected);
+});
+
 describe("Docker's own rules", () => {
   const rules = (filter: string, nat: string) => ({
     'iptables-save': `printf '%s\\n' '*nat' '${nat}' COMMIT '*filter' ':FORWARD ACCEPT [0:0]' '${filter}' COMMIT`,

@@ -7,7 +7,7 @@ import { isIp } from '../../../host/address.ts';
 import { gapIn, unsupported } from '../../../host/gaps.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
-import { roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
+import { reserveObstacle, roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
 import { dockerObstacle, releaseObstacle } from '../../../host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../host/startup/docker-update.ts';
@@ -135,7 +135,7 @@ const imagesPresent = obstacleCheck('images', 'The images of weave are there', i
 const hasDiskSpace = obstacleCheck(
   'disk',
   'Docker has free disk space',
-  (facts) => roomObstacle(facts) ?? gapIn(facts, 'disk'),
+  (facts) => roomObstacle(facts) ?? reserveObstacle(facts) ?? gapIn(facts, 'disk'),
 );
 const portsFree = obstacleCheck('ports-free', 'No other program has a port of weave', portObstacle);
 const noFailureKnown = obstacleCheck(

@@ -79,10 +79,14 @@ list_docker_folders() {
 emit_disk() {
   free_kib=unknown folder=$1 least=$2
   table=$($sudo $timeout df -Pk "$folder") || { emit_unknown disk failed df; return; }
-  # The fourth column of df's last line is what is free, and the second the total.
+  # From the second column, df's last line has the total, what is used, and what is free for ordinary users.
   set -- ${table##*"$nl"}
   free_kib=$4
-  if [ "$4" -lt "$least" ]; then emit short-of "space $folder"; fi
+  if [ "$4" -lt "$least" ]; then
+    # Docker runs as root, for which a file system may keep a reserve.
+    if [ "$2" -gt "$3" ] && [ $(($2 - $3 - unusable_kib)) -ge "$least" ]; then emit short-of "user-space $folder"
+    else emit short-of "space $folder"; fi
+  fi
   table=$($sudo $timeout df -Pi "$folder")
   set -- ${table##*"$nl"}
   # A file system that makes its inodes as it needs them has a total of 0.
@@ -91,6 +95,8 @@ emit_disk() {
 
 # What a few new containers need. They are small, so only a full disk counts.
 least_docker_kib=16384 least_run_kib=512 least_inodes=64
+# What ext4 counts as free, but keeps even from root.
+unusable_kib=16384
 
 # Whether /run or a disk of Docker may be full. `docker info` is too slow for every poll, so this looks at the usual
 # places, and at the root and the volume of weave's container.

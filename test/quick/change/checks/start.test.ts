@@ -340,3 +340,11 @@ it.each([
   const context = world({ h1: withLines(), h2: withLines(...lines) });
   expect(runChecks([launchesLikeSource('10.77.0.11', '10.77.0.12')], context)).toMatchObject([{ level }]);
 });
+
+it.each<[string, StartFacts['trial'], string]>([
+  ['passes', { kind: 'passed', hasAskedRouter: true }, 'warn disk'],
+  ['fails', { kind: 'timed-out', command: 'weave status' }, 'warn disk, block trial'],
+])('a disk with room only for root leaves a removal to the trial, which %s', (_, trial, expected) => {
+  const h2 = start({ trial, onReserve: ['/var/lib/docker'] });
+  expect(issues(changeOf('remove-peer', five, 'h2'), 'preflight', world({ h2 }))).toBe(expected);
+});
