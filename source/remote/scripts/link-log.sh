@@ -3,7 +3,7 @@
 # Arguments: unit, how many lines of the log to read, and the name of weave's container if it has another than `weave`.
 # Output:    between a first and a last line, `= link TIME IP:PORT NAME(NICKNAME)` for the first and the last mention
 #            of each peer at each address.
-# Exit code: 0. If Docker fails or runs out of time, the last line is missing.
+# Exit code: 0. If Docker fails, runs out of time or leaves out the end of the log, the last line is missing.
 #
 # shellcheck disable=SC2086 # $timeout is split into words on purpose.
 
@@ -23,9 +23,13 @@ if command -v timeout >/dev/null; then timeout="timeout $((4 * ${slowness:-1}))"
 
 export_settings "$unit" ''
 printf '\n%s\n' 'weave-console-links 1'
+read_log() { $timeout docker logs -t --tail "$1" "$container" 2>&1; }
+# From 27.4, Docker stops at a damaged entry and reports success. So the log must reach the time of its newest line.
 # A line is `TIME INFO: DATE TIME ->[IP:PORT|NAME(NICKNAME)]: TEXT`. Other peers can write into TEXT, so only the start
 # of a line counts.
-{ $timeout docker logs -t --tail "$lines" "$container" 2>&1 && echo complete; } | awk '
+{ read_log 1 && echo begin && read_log "$lines" && echo complete; } | awk '
+  !hasBegun { hasBegun = $0 == "begin"; if (/^[0-9]+-/) awaited = $1; next }
+  /^[0-9]+-/ && $1 >= awaited { awaited = "" }
   { isComplete = $0 == "complete" }
   match($0, /^[^ ]+ [A-Z]+: [0-9\/]+ [0-9:.]+ ->\[[^ |]+\|[0-9a-f:]+\(/) {
     address = substr($5, 4, index($5, "|") - 4)
@@ -39,5 +43,5 @@ printf '\n%s\n' 'weave-console-links 1'
   }
   END {
     for (at = count > 500 ? count - 499 : 1; at <= count; at++) print "= link " first[keys[at]] "\n= link " last[keys[at]]
-    if (isComplete) print "weave-console-links 1 end"
+    if (isComplete && awaited == "") print "weave-console-links 1 end"
   }'

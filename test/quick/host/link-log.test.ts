@@ -12,10 +12,13 @@ const line = (minute: number, text: string) =>
 const at = (minute: number) => Date.UTC(2026, 2, 1, 11, minute);
 
 /** Runs the real script on a host whose weave has logged these lines. */
-const read = (lines: readonly string[], { code = 0, skew = 0 } = {}) => {
-  const host = stubHost({ docker: `echo "$@" >{}/arguments; cat {}/log >&2; exit ${code}` });
+const read = (lines: readonly string[], { code = 0, skew = 0, newest = lines.at(-1) } = {}) => {
+  const host = stubHost({
+    docker: `if [ $4 = 1 ]; then cat {}/newest; else cat {}/log; fi >&2; exit ${code}`,
+  });
   onTestFinished(host.remove);
   host.write('log', `${lines.join('\n')}\n`);
+  host.write('newest', `${newest}\n`);
   const { stdout } = host.run(readLinkLogCommand(inventoryPeer(), false));
   return readLinkLog(stdout, { wall: NOON, skew, facts: hostFacts() });
 };
@@ -64,4 +67,12 @@ it('asks for a limited number of lines, of the container that the unit names', (
     '50000',
     'router',
   ]);
+});
+
+it.each([
+  ['ends early, at a damaged entry', 3, undefined],
+  ['has grown while it was read', 1, 1],
+])('holds a log against its newest line if it %s', (_, minute, count) => {
+  const lines = [line(2, `->[10.0.0.5:6783|${NAME}(h5)]: connection added`)];
+  expect(read(lines, { newest: line(minute, 'Discovered remote MAC') })?.length).toBe(count);
 });
