@@ -198,3 +198,20 @@ it.each([
   );
   expect(answer.kind === 'facts' && answer.facts.isSudoLimited).toBe(isLimited);
 });
+
+describe('an error beside a password that is made of words', () => {
+  const FATAL = 'FATA: 2026/01/02 03:04:05.678901';
+
+  it.each([
+    ["keeps its year and weave's paths", 'Unable to open /weavedb/weavedata.db', null],
+    ['keeps a usual word that stands alone', 'weave needs docker', null],
+    ['loses the password', 'bad docker weave-prod-2026 here', 'bad (removed) here'],
+    ['loses usual words that stand as in the password', 'bad docker weave here', 'bad (removed) here'],
+    ['loses them with escaped punctuation', 'bad docker%20weave here', 'bad (removed) here'],
+    ['loses any other piece', 'lookup prod: no such host', 'lookup (removed) no such host'],
+  ])('%s', (_, line, expected) => {
+    const stubs = { systemctl: systemctl('ActiveState=failed'), journalctl: `echo '${FATAL} ${line}'` };
+    const { lastLine } = probe(stubs, { env: 'WEAVE_PASSWORD="docker weave-prod-2026"\n' });
+    expect(lastLine).toBe(`${FATAL} ${expected ?? line}`);
+  });
+});
