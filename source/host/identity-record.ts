@@ -42,10 +42,20 @@ export const usableRows = <Row>(row: z.ZodType<Row>): z.ZodType<readonly Row[]> 
 /** How far a date may be ahead of the clock, in ms. One from the future would outrank all that is seen until then. */
 const CLOCK_TOLERANCE = 60_000;
 
-/** Returns stored sightings as records, without those that are dated after `wall`. */
+/** A peer has one row for each way to log in to it. Its rows are all compared with each other. */
+const MAX_ROWS_OF_PEER = 10;
+
+/** Returns the newest stored sightings of each peer as records, without those that are dated after `wall`. */
 export const asRecords = (
   sightings: readonly Sighting[],
   source: RecordSource,
   wall: number,
-): readonly IdentityRecord[] =>
-  sightings.filter((one) => one.wall < wall + CLOCK_TOLERANCE).map((one) => ({ ...one, source }));
+): readonly IdentityRecord[] => {
+  const past = sightings.filter((one) => one.wall < wall + CLOCK_TOLERANCE);
+  const newest = new Set(
+    [...Map.groupBy(past, ({ name }) => name).values()].flatMap((rows) =>
+      rows.sort((a, b) => b.wall - a.wall).slice(0, MAX_ROWS_OF_PEER),
+    ),
+  );
+  return past.filter((one) => newest.has(one)).map((one) => ({ ...one, source }));
+};

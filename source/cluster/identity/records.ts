@@ -52,8 +52,9 @@ function createContradictionTest(all: readonly Placed[]) {
   return ({ name, places, wall, since = wall }: Placed): boolean => {
     // Two peers that came from one address at the same time share a gateway, and the address tells nothing.
     const aloneSince = Math.min(wall, since + LINK_TIMEOUT);
-    const rivals = places.flatMap((place) => byPlace.get(place) ?? []);
-    if (rivals.some(({ peer }) => peer.name !== name && peer.wall >= aloneSince)) return true;
+    const hasRival = (place: string) =>
+      byPlace.get(place)?.some(({ peer }) => peer.name !== name && peer.wall >= aloneSince);
+    if (places.some(hasRival)) return true;
     const later = byName.get(name)?.filter((other) => other.wall > wall) ?? [];
     const newest = Math.max(...later.map((other) => other.wall));
     const lastPlaces = later.filter((other) => other.wall === newest).flatMap((other) => other.places);

@@ -73,3 +73,11 @@ it('writes a file that only its owner can read, and does without one where it ca
   store.save(broken, DAY);
   expect([statSync(file).mode & 0o777, store.load(broken, DAY)]).toEqual([0o600, []]);
 });
+
+it('takes only the newest of thousands of rows about one peer', () => {
+  const { known, file } = openStore();
+  const stored = JSON.parse(readFileSync(file, 'utf8'));
+  const peers = [...Array(4900).fill({ ...stored.peers[2], wall: 0 }), ...stored.peers];
+  writeFileSync(file, JSON.stringify({ ...stored, peers }));
+  expect(known()).toEqual([...Array(9).fill('03 10.0.0.3 0'), ...firstDay]);
+});

@@ -215,3 +215,11 @@ describe('an error beside a password that is made of words', () => {
     expect(lastLine).toBe(`${FATAL} ${expected ?? line}`);
   });
 });
+
+it('cuts an error of 300 kB on the host', () => {
+  const files = { weave: weave('cat {}/error; exit 1'), error: `docker: bad ${'x'.repeat(300_000)}\n` };
+  const stubs = { systemctl: systemctl('ActiveState=failed'), journalctl: 'cat {}/error' };
+  const { start, lastLine } = probe(stubs, files, { trial: true });
+  const cut = expect.stringMatching(/^docker: bad ?$/);
+  expect([start.trial, lastLine]).toMatchObject([{ error: cut }, cut]);
+});

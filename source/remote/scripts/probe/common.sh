@@ -126,6 +126,11 @@ emit_secret() {
   emit "$1" "$name $digest"
 }
 
+# A filter that cuts long lines, since a shell's patterns take quadratic time. A cut word goes: it may begin a secret.
+cut_lines() {
+  if has awk; then awk 'length($0) > 2000 { $0 = substr($0, 1, 2000); sub(/[^ ]+$/, "") } { print }'; else cat; fi
+}
+
 # Whether a line is an error of weave's router, of the weave script's curl, or of Docker. Others may be a site's own.
 is_from_known_program() {
   case $1 in

@@ -17,7 +17,7 @@ try_weave() {
 
 # emit_trial_of WORD: prints `trial WORD EXIT-CODE`, and after a failure the line that names its cause.
 emit_trial_of() {
-  said=$(try_weave "$1")
+  said=$(try_weave "$1" | cut_lines)
   emit trial "$1 ${said##*"$nl"}"
   [ "${said##*"$nl"}" != 0 ] || return
   cause=
