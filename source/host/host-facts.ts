@@ -172,8 +172,8 @@ export type Disk = { readonly folder: string; readonly freeKib: number };
 export type Trial =
   | { readonly kind: 'passed'; readonly hasAskedRouter: boolean }
   | { readonly kind: 'skipped'; readonly why: Known<never> }
-  | { readonly kind: 'timed-out'; readonly command: string }
-  | { readonly kind: 'failed'; readonly command: string; readonly error: string | null };
+  | { readonly kind: 'timed-out'; readonly subcommand: string }
+  | { readonly kind: 'failed'; readonly subcommand: string; readonly error: string | null };
 
 /** The facts that decide whether weave can start on a host. Null means not known. */
 export type StartFacts = {

@@ -38,12 +38,12 @@ function readTrial(fields: ProbeFields): Trial | null {
     return fields.why('trial') ? { kind: 'skipped', why: fields.unknown('trial') } : null;
   const [word, code] = runs.find(([, exitCode]) => exitCode !== '0') ?? [];
   if (word === undefined) return { kind: 'passed', hasAskedRouter: runs.some(([one]) => one === 'status') };
-  const command = `weave ${clean(word, 40)}`;
-  if (TIMED_OUT.includes(Number(code))) return { kind: 'timed-out', command };
+  const subcommand = clean(word, 40);
+  if (TIMED_OUT.includes(Number(code))) return { kind: 'timed-out', subcommand };
   // Each trial has another container. With its id, no two errors would be the same, and an override would not last.
   const error =
     readError(fields, 'trial-said')?.replace(/\b[0-9a-f]{64}\b|weave-console-trial-[\w-]+/g, 'ID') ?? null;
-  return { kind: 'failed', command, error };
+  return { kind: 'failed', subcommand, error };
 }
 
 /** Reads lines such as `No space left on device:/etc/sysconfig/weave`. */

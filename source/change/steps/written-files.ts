@@ -63,9 +63,6 @@ type FileStep = ReturnType<typeof fileSteps>[number];
 const fileChecks = ({ step }: FileStep): readonly Check[] =>
   step.postconditions.filter(({ predictable }) => predictable);
 
-const addedLines = ({ file }: FileStep, context: CheckContext): readonly string[] =>
-  (file.diff?.(context)?.lines ?? []).flatMap((line) => (line.startsWith('+ ') ? line.slice(2) : []));
-
 /** Whether the file of an edit can't be read, so that nobody knows whether the edit is still there. */
 function isUnreadable(edit: FileStep, context: CheckContext): boolean {
   const { facts } = lookUpHost(context, edit.on);
@@ -89,7 +86,7 @@ function describeUndoneEdits(made: readonly FileStep[], context: CheckContext): 
   const intact = made.findLast(({ on }) => undone.every((edit) => edit.on !== on));
   return [
     ...groupsBy(undone, ({ file }) => file.path).map((same) => {
-      const lines = addedLines(same[0], context);
+      const lines = same[0].file.diff?.(context)?.added ?? [];
       const hosts = listHosts(same.map(({ on }) => on));
       const fact = msg`Somebody has undone the edit of ${displayPath(same[0].file.path)} on ${hosts}.`;
       return lines.length === 0

@@ -44,6 +44,8 @@ const diffParts = (before: readonly FilePart[], after: readonly FilePart[]): rea
 export type FileDiff = {
   /** The lines to show. Each starts with `- ` or `+ `, and has its secrets redacted. */
   readonly lines: readonly string[];
+  /** The added ones of these lines, without their sign. */
+  readonly added: readonly string[];
   /** The edits of lists of peers. Each sums up `lines.slice(first, first + count)`, and can be shown instead. */
   readonly peerLists: readonly (PeerListChange & { readonly first: number; readonly count: number })[];
   /** The complete diff with its secrets, to compare it with another diff. */
@@ -107,7 +109,7 @@ const detectManagingTool = (parts: readonly FilePart[]): string | null => {
 const partsWithSign = (changes: readonly Change[], wanted: Change['sign']): readonly FilePart[] =>
   changes.filter(({ sign }) => sign === wanted).flatMap(({ part }) => part ?? []);
 
-/** Returns the redacted diff lines of a change. `removedTexts` are the redacted texts of all removed parts. */
+/** Returns the redacted lines of a change. `removedTexts` are the redacted texts of all removed parts. */
 const formatChange = ({ sign, part }: Change, removedTexts: ReadonlySet<string>): readonly string[] => {
   if (sign === '  ') return [];
   let text = part?.shown ?? '';
@@ -118,7 +120,7 @@ const formatChange = ({ sign, part }: Change, removedTexts: ReadonlySet<string>)
     // The usual placeholder is "(removed)", which in a diff would read as deleted.
     text = text.replaceAll(REDACTED, '(hidden)');
   }
-  return text.split('\n').map((line) => `${sign}${toPrintable(line)}`);
+  return text.split('\n').map(toPrintable);
 };
 
 /** Whether a part is the last assignment to its variable in a file. Only that one has an effect. */
@@ -152,7 +154,8 @@ export const fileDiff = (before: readonly FilePart[], after: readonly FilePart[]
   const names = (parts: readonly FilePart[]) => [...new Set(parts.map(({ sets }) => clean(sets ?? '', 80)))];
   const formatted = changes.map((change) => ({ ...change, lines: formatChange(change, removedTexts) }));
   return {
-    lines: formatted.flatMap(({ lines }) => lines),
+    lines: formatted.flatMap(({ sign, lines }) => lines.map((line) => `${sign}${line}`)),
+    added: formatted.flatMap(({ sign, lines }) => (sign === '+ ' ? lines : [])),
     peerLists: findPeerListEdits(formatted, before, after),
     whole: new Secret(JSON.stringify(changes.map(({ sign, part }) => [sign, part?.text]))),
     managedBy: detectManagingTool(before),

@@ -68,9 +68,9 @@ export function trialObstacle(facts: HostFacts): ObstacleResult {
       ? 'ran out of time.'
       : endSentence(`failed${trial.error ? `: “${trial.error}”` : ''}`);
   return fatalObstacle(
-    (on) => msg`The weave script doesn't work on ${on}. A trial of ${trial.command} ${result}`,
-    clientProxy && trial.command === 'weave status'
+    (on) => msg`The weave script doesn't work on ${on}. A trial of weave ${trial.subcommand} ${result}`,
+    clientProxy && trial.subcommand === 'status'
       ? proxyRemedy(clientProxy)
-      : `Fix that first. To try it there as root: ${trial.command}`,
+      : `Fix that first. To try it there as root: weave ${trial.subcommand}`,
   );
 }

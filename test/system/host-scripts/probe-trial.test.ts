@@ -61,7 +61,7 @@ describe('the trial of the weave script', () => {
       'echo cannot use Zq81x; exit 1',
       { error: 'cannot use (removed)' },
     ],
-    ['a time limit', 'exit 124', { kind: 'timed-out', command: 'weave docker-bridge-ip' }],
+    ['a time limit', 'exit 124', { kind: 'timed-out', subcommand: 'docker-bridge-ip' }],
   ])('reports %s, and removes its container', (_, body, trial) => {
     const { start, lines } = probe({}, { weave: weave(body) }, { trial: true });
     expect(start.trial).toMatchObject(trial);

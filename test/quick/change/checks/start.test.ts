@@ -80,7 +80,7 @@ it.each<[string, string, Given]>([
   expect(issues(reset, 'wipe', world({ h2 }))).toContain(`block ${id}`);
 });
 
-const failedTrial = start({ trial: { kind: 'failed', command: 'weave status', error: 'docker: quux' } });
+const failedTrial = start({ trial: { kind: 'failed', subcommand: 'status', error: 'docker: quux' } });
 
 it.each<[string, Procedure, string]>([
   ['restart', restart, 'stop'],
@@ -97,7 +97,7 @@ it.each<[string, Procedure, string]>([
 it.each<[string, StartFacts['trial'], string]>([
   ['the router was asked', { kind: 'passed', hasAskedRouter: true }, ''],
   ['it could not be asked', { kind: 'passed', hasAskedRouter: false }, 'warn trial'],
-  ['it gave no answer', { kind: 'timed-out', command: 'weave status' }, 'block trial'],
+  ['it gave no answer', { kind: 'timed-out', subcommand: 'status' }, 'block trial'],
 ])("a proxy in Docker's client config, where %s", (_, trial, expected) => {
   const h2 = start({ trial, clientProxy: '/root/.docker/config.json' });
   expect(issues(restart, 'preflight', world({ h2 })).match(/\w+ trial/)?.[0] ?? '').toBe(expected);
@@ -343,7 +343,7 @@ it.each([
 
 it.each<[string, StartFacts['trial'], string]>([
   ['passes', { kind: 'passed', hasAskedRouter: true }, 'warn disk'],
-  ['fails', { kind: 'timed-out', command: 'weave status' }, 'warn disk, block trial'],
+  ['fails', { kind: 'timed-out', subcommand: 'status' }, 'warn disk, block trial'],
 ])('a disk with room only for root leaves a removal to the trial, which %s', (_, trial, expected) => {
   const h2 = start({ trial, onReserve: ['/var/lib/docker'] });
   expect(issues(changeOf('remove-peer', five, 'h2'), 'preflight', world({ h2 }))).toBe(expected);

@@ -547,6 +547,7 @@ describe('the confirmation of a group', () => {
       whole: new Secret(text()[1] ?? ''),
       hidden: [],
       hiddenLines: [],
+      added: [],
       runs: [],
       peerLists: [],
       managedBy: null,
