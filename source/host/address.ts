@@ -45,19 +45,38 @@ export const isHostIp = (word: string): boolean => {
   return isUnicast && rest.every((octet) => octet < 256) && !isLoopback(word);
 };
 
-/** Splits `[USER@]HOST` at its last `@`, as ssh does, also behind `ssh://`. A URL with another port than 22 stays whole, and is no valid host. */
-export const parseDestination = (given: string): { readonly user?: string; readonly host: string } => {
-  const [, inUrl] = /^ssh:\/\/((?:[^:/]+@)?(?:[^@:/]+|\[[\da-f:]+\]))(?::22)?\/?$/i.exec(given) ?? [];
-  if (inUrl === undefined && given.includes('://')) return { host: given };
-  const word = inUrl ?? given;
-  const [, user, host = word] = /^(.+)@(.+)$/.exec(word) ?? [];
-  return user === undefined ? { host } : { user, host };
+/** Decodes the user of an `ssh://` URL as ssh does; null if it is malformed. */
+export function decodeUrlUser(user: string): string | null {
+  try {
+    return decodeURIComponent(user.replaceAll('+', ' '));
+  } catch {
+    return null;
+  }
+}
+
+type Destination = { readonly user?: string; readonly host: string; readonly port?: number };
+
+/**
+ * Splits `[USER@]HOST` at its last `@`, as ssh does, also behind `ssh://`. A URL that is malformed, or has another port
+ * than 22, stays whole, and is no valid host.
+ */
+export const parseDestination = (given: string): Destination => {
+  if (!given.includes('://')) {
+    const [, user, host = given] = /^(.+)@(.+)$/.exec(given) ?? [];
+    return user === undefined ? { host } : { user, host };
+  }
+  const [, encoded = '', host, port] =
+    /^ssh:\/\/(?:([^:/]+)@)?([^@:/]+|\[[\da-f:]+\])(?::(22))?\/?$/i.exec(given) ?? [];
+  const user = decodeUrlUser(encoded);
+  if (host === undefined || user === null) return { host: given };
+  return { host, ...(user && { user }), ...(port && { port: Number(port) }) };
 };
 
-/** Returns `host` with the user that `[USER@]HOST` names, if it names one. */
-export const withUserOf = (destination: string, host: string): string => {
-  const { user } = parseDestination(destination);
-  return user === undefined ? host : `${user}@${host}`;
+/** Returns `host` with the user and the port that a destination names, if it names any. */
+export const withLoginOf = (destination: string, host: string): string => {
+  const { user, port } = parseDestination(destination);
+  if (port === undefined) return user === undefined ? host : `${user}@${host}`;
+  return `ssh://${user === undefined ? '' : `${encodeURIComponent(user)}@`}${host}:${port}`;
 };
 
 /** Returns a host name without its domain. An IP address stays as it is. */

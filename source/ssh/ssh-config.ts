@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { createQueue } from '../base/queue.ts';
 import { UsageProblem } from '../base/text/usage-problem.ts';
+import { decodeUrlUser } from '../host/address.ts';
 import type { Jump } from '../host/inventory.ts';
 import { localUserName } from './local-identity.ts';
 import { busyTime, createSshQuery, type SshQuery } from './ssh-query.ts';
@@ -17,7 +18,9 @@ export type SshTarget = {
 
 /** Parses `[ssh://][user@]host[:port]`. */
 const parseJump = (text: string): SshTarget => {
-  const [, user, host = text, port] = /^(?:ssh:\/\/)?(?:(.*)@)?(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text) ?? [];
+  const [, scheme, given, host = text, port] =
+    /^(ssh:\/\/)?(?:(.*)@)?(\[.*\]|[^:]*)(?::(\d+))?$/.exec(text) ?? [];
+  const user = scheme && given ? (decodeUrlUser(given) ?? given) : given;
   return { host: host.replace(/^\[|\]$/g, ''), user, port: port === undefined ? undefined : Number(port) };
 };
 

@@ -7,7 +7,7 @@ import type { NamedHosts, Procedure } from '../../change/procedure.ts';
 import { type ChangeKind, chooseKind, procedures } from '../../change/procedures/index.ts';
 import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
-import { withUserOf } from '../../host/address.ts';
+import { withLoginOf } from '../../host/address.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
 import type { RemoteShell } from '../../ports.ts';
 import { addressChangeOf, withAddressChange } from '../../session/change/address-change.ts';
@@ -40,7 +40,7 @@ export type PlanWithLock = Plan & {
  */
 const withAddresses = (typedHosts: readonly string[], { target, newHosts = [] }: NamedHosts) => {
   if (target === null) return typedHosts;
-  return [target, ...newHosts].map((address, index) => withUserOf(typedHosts[index] ?? address, address));
+  return [target, ...newHosts].map((address, index) => withLoginOf(typedHosts[index] ?? address, address));
 };
 
 /**

@@ -6,7 +6,7 @@ import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
 import { type ConfigEntries, type ConfigEntry, loadConfigEntries, noSuchCluster } from '../../disk/config.ts';
 import { isAddress } from '../../disk/config-schema.ts';
 import type { Overrides } from '../../disk/inventory.ts';
-import { parseDestination } from '../../host/address.ts';
+import { parseDestination, withLoginOf } from '../../host/address.ts';
 import { withHostConfig } from '../../host/inventory.ts';
 import { pollHostOnce } from '../../session/polling/poll-once.ts';
 import { findHostsNamed } from '../find/find-host.ts';
@@ -183,7 +183,7 @@ const addOrUpdateHost = async (cluster: Cluster, destination: string): Promise<C
 
 /** Like `addOrUpdateHost`, but also recognises a listed host by another name, such as `h1` for 10.0.0.11. */
 const addHostUnlessAlias = async (cluster: Cluster, word: string): Promise<Cluster> => {
-  const { host, user } = parseDestination(word);
+  const { host, user, port } = parseDestination(word);
   const extended = await addOrUpdateHost(cluster, word);
   const wasAlreadyListed = extended.inventory.hosts.length === cluster.inventory.hosts.length;
   if (wasAlreadyListed) return extended;
@@ -191,8 +191,8 @@ const addHostUnlessAlias = async (cluster: Cluster, word: string): Promise<Clust
   if (existingHost === undefined) return extended;
   // The word is an alias, so no host is added. `admin@h1` still changes the login user of 10.0.0.11.
   const isAmbiguous = secondMatch !== undefined;
-  if (user === undefined || isAmbiguous) return cluster;
-  return addOrUpdateHost(cluster, `${user}@${existingHost.address}`);
+  if ((user ?? port) === undefined || isAmbiguous) return cluster;
+  return addOrUpdateHost(cluster, withLoginOf(word, existingHost.address));
 };
 
 const filterHosts = ({ inventory, ...cluster }: Cluster, isKept: (address: string) => boolean): Cluster => ({

@@ -46,8 +46,8 @@ export const withNamedTarget = <Options extends CommonOptions>(
   const options = typedOptions(given);
   if (options.peers !== undefined) throw new UsageProblem(`Name either ${word} or --peers, not both.`);
   if (isClusterName(word, options)) return { ...options, cluster: word };
-  const { user = options.user, host } = parseDestination(word);
-  return { ...options, peers: [host], user };
+  const { user = options.user, host, port } = parseDestination(word);
+  return { ...options, peers: [host], user, ...(port && { port: options.port ?? port }) };
 };
 
 const hasHost = (entry: ConfigEntry | undefined, word: string): boolean =>

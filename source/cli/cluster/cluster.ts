@@ -3,7 +3,7 @@ import { listedMembers } from '../../cluster/members/listed-members.ts';
 import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../../disk/inventory.ts';
 import { addCluster, addHost, moveHost } from '../../disk/save-config.ts';
-import { parseDestination } from '../../host/address.ts';
+import { parseDestination, withLoginOf } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import {
   type AddressChange,
@@ -168,14 +168,19 @@ export const clusterFromPeers = async (
     naming: (host: string) =>
       formatClusterOptions({
         ...options,
-        peers: [named.user === undefined ? host : `${named.user}@${host}`],
+        peers: [withLoginOf(peers[0] ?? '', host)],
       }),
   };
   // A single named host stands for its whole cluster, so the peers that it lists replace it in `config`.
   const discover = async (host: HostState) => {
     const listed = listedMembers(host);
     if (listed === null) return null;
-    discovery = await planLogins(host, listed, { user: config.user, port: overrides.port, jump }, sshConfig);
+    discovery = await planLogins(
+      host,
+      listed,
+      { user: config.user, port: overrides.port ?? named.port, jump },
+      sshConfig,
+    );
     config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
     return { ...reading.inventory, entry, hosts: await resolvePlanned(config, discovery.hosts, overrides) };
   };

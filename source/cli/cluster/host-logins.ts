@@ -66,9 +66,9 @@ const entryLikeOthers = ({ hosts }: ClusterConfig, address: string): HostEntry =
   return { ...example, host: undefined, address };
 };
 
-const withUser = ({ entry, routes }: PlannedHost, user: string): PlannedHost => ({
-  entry: { ...entry, user },
-  routes: routes?.map((route) => ({ ...route, entry: { ...route.entry, user } })),
+const withLogin = ({ entry, routes }: PlannedHost, login: Pick<HostEntry, 'user' | 'port'>): PlannedHost => ({
+  entry: { ...entry, ...login },
+  routes: routes?.map((route) => ({ ...route, entry: { ...route.entry, ...login } })),
 });
 
 /**
@@ -91,11 +91,10 @@ export const hostFinders = (
   return {
     /** Returns the config for `[USER@]HOST`, and remembers its routes for `newEntry`. */
     hostAt: async (destination: string) => {
-      const { address, user } = requireDestination(destination);
-      const usual = await planLogin(address);
-      const planned = user === undefined ? usual : withUser(usual, user);
+      const { address, ...login } = requireDestination(destination);
+      const planned = withLogin(await planLogin(address), login);
       plannedByAddress.set(address, planned);
-      return resolveOne(planned, user === undefined ? overrides : { ...overrides, user });
+      return resolveOne(planned, { ...overrides, ...login });
     },
     /** Returns the config of a host, and of its routes, at its new address. */
     movedHost: (change: AddressChange) => {

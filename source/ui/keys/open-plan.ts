@@ -7,7 +7,7 @@ import { replacePeer } from '../../change/procedures/replace.ts';
 import { hostWithLabel } from '../../cluster/describe/labels.ts';
 import { displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { spareHosts } from '../../cluster/members/spare-hosts.ts';
-import { parseDestination, withUserOf } from '../../host/address.ts';
+import { parseDestination, withLoginOf } from '../../host/address.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { isWeaveAddress } from '../../remote/weave.ts';
@@ -48,7 +48,7 @@ const typedHosts = ({ session }: Ui, answer: string): readonly HostAddress[] => 
     .filter(Boolean)
     .map((word) => {
       const { host } = parseDestination(word);
-      return withUserOf(word, hostOf(host) ?? hostWithLabel(view, host) ?? host);
+      return withLoginOf(word, hostOf(host) ?? hostWithLabel(view, host) ?? host);
     });
 };
 
