@@ -120,8 +120,11 @@ const arrived = entrySchema('arrived', {
   notes: z.record(text, lines),
 });
 
+/** The title of a step at its end, if it has changed: it counts hosts, and one may have dropped out. */
+const finalTitle = text.optional();
+
 /** The result of a step was seen on the hosts. With `already`, it was there before, and nothing had to run. */
-const verified = entrySchema('verified', { step, already: z.boolean(), because });
+const verified = entrySchema('verified', { step, already: z.boolean(), because, title: finalTitle });
 /** A step failed. */
 const notVerified = entrySchema('not-verified', {
   step,
@@ -146,6 +149,7 @@ const decision = entrySchema(['acknowledged', 'override', 'skipped'], {
   fellBack: z.boolean().optional(),
   /** What the host of a skipped step still needs, if it was away. */
   remaining: text.optional(),
+  title: finalTitle,
 });
 /**
  * The state of the lock changed.

@@ -56,12 +56,11 @@ const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
 };
 
 /** Returns the rows for a finished change: what was changed, and what was skipped. */
-const doneFacts = ({ steps, opened, doneElsewhere }: ChangeRecord): readonly LabeledValue[] => {
-  const wasSentElsewhere = (title: string) => opened.handover?.mayHaveRun.includes(title) === true;
-  const changed = steps.filter(({ title, hosts, confirmed, wasDone, wasSkipped }) => {
+const doneFacts = ({ steps, doneElsewhere }: ChangeRecord): readonly LabeledValue[] => {
+  const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped, wasUncertain }) => {
     const wasSent = hosts.length > 0;
     // A step that only checks is done, too, but has changed nothing.
-    if (wasDone) return wasSent || confirmed.length > 0 || wasSentElsewhere(title);
+    if (wasDone) return wasSent || confirmed.length > 0 || wasUncertain;
     return wasSent && !wasSkipped;
   });
   const leftOut = steps

@@ -2,6 +2,7 @@ import { formatDuration } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { StepPosition } from '../../lock/record.ts';
+import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { commandOf, isAlreadyDone, type Step, stepHosts } from '../steps/step.ts';
 import { isLeftOut } from './absence.ts';
 import type { Run, StepPhase } from './run.ts';
@@ -66,8 +67,11 @@ export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
 /** Returns one title for steps of the same group: that of the group, or else that of the first. */
 export const stepsTitle = (run: Run, steps: readonly Step[]): Message => {
   const [first] = steps;
-  if (hasGroupTitle(run, steps)) return first?.group?.title(hostCount(steps)) ?? '';
-  return first?.title ?? '';
+  const all = [...new Set(steps.flatMap(stepHosts))];
+  // A step for several hosts at once stays in its stage if one of them is left out.
+  const present = steps.some(({ on }) => on === null) ? withoutLeftOutHosts(run, all) : all;
+  if (hasGroupTitle(run, steps)) return first?.group?.title(present.length) ?? '';
+  return (present.length < all.length && first?.titleFor?.(present)) || (first?.title ?? '');
 };
 
 /** Returns the `note` of a stage with these steps and phases. */
@@ -212,6 +216,15 @@ export const stagesToConfirm = (stages: readonly Stage[]): readonly Stage[] =>
 export const stageNumber = (stages: readonly Stage[], stage: Stage): number | null => {
   const index = stagesToConfirm(stages).indexOf(stage);
   return index < 0 ? null : index + 1;
+};
+
+/** Returns the stage of a step. One that was left out is in none, and gets that of its group. */
+export const stageOf = (run: Run, step: Step): Stage | undefined => {
+  const stages = buildStages(run);
+  return (
+    stages.find(({ steps }) => steps.includes(step)) ??
+    stages.find(({ steps }) => step.group && steps[0]?.group?.id === step.group.id)
+  );
 };
 
 /** Returns the stage that contains the current step, if there is one. */

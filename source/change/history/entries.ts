@@ -9,11 +9,18 @@ import type { JournalEntry } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
 import { describeLostAdditions } from '../additions/describe.ts';
-import { currentStageTitle, fullTitle, hostNamePairs, runNames } from '../describe/titles.ts';
+import {
+  currentStageTitle,
+  fullTitle,
+  hostNamePairs,
+  renderForRun,
+  runNames,
+  withFullNames,
+} from '../describe/titles.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
-import { currentStage } from '../engine/stages.ts';
+import { currentStage, stageOf } from '../engine/stages.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
 import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
@@ -133,6 +140,19 @@ const withDetails = (entry: RunJournalEntry, run: Run): RunJournalEntry => {
   return { ...entry, problem: loggedText(run, problem), parts: entryParts({ problem }) };
 };
 
+/** Gives the entry that ends a step the title of its stage, if that is no longer the logged one. */
+const withFinalTitle = (entry: RunJournalEntry, run: Run, { log }: EntryContext): RunJournalEntry => {
+  if (!((entry.kind === 'verified' && !entry.already) || (entry.kind === 'skipped' && entry.leftOut)))
+    return entry;
+  const step = allSteps(run).find(({ id }) => id === entry.step);
+  const stage = step && (step.group || step.titleFor) && stageOf(run, step);
+  if (!stage) return entry;
+  const title = renderForRun(withFullNames(run), stage.title);
+  if (title === log.findLast((one) => one.kind === 'arrived' || one.kind === 'uncertain')?.title)
+    return entry;
+  return { ...entry, title, parts: { ...entry.parts, ...entryParts({ title: stage.title }) } };
+};
+
 /** Builds the log entry for an effect, with `parts` not yet in their stored form. */
 const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext): JournalEntry => {
   // Each host's name is logged only once.
@@ -157,7 +177,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         notes: effect.saved,
       };
     case 'journal':
-      return { ...stamp, ...withDetails(effect.entry, run) };
+      return { ...stamp, ...withFinalTitle(withDetails(effect.entry, run), run, entryContext) };
     // A command is logged as an intent before it is sent. Its outcome gets an entry of its own.
     case 'run': {
       const { step, attempt, on, command, confirmed } = effect;

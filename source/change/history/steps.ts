@@ -20,6 +20,8 @@ export type RecordedStep = {
   readonly wasDone: boolean;
   /** Whether it was skipped on at least one host. */
   readonly wasSkipped: boolean;
+  /** Whether its result was once unknown, as after a command that another console has sent. */
+  readonly wasUncertain: boolean;
   /** When the step got this result, as ISO. */
   readonly at: string;
   /** The hosts that its commands were sent to. */
@@ -174,6 +176,7 @@ const buildRecordedStep = (
     fine,
     wasDone: !isUnfinished && latest.some(isDone),
     wasSkipped: latest.some(({ entry }) => entry.kind === 'skipped' && !entry.leftOut && !entry.fellBack),
+    wasUncertain: entries.some(({ kind }) => kind === 'uncertain'),
     at: (results.at(-1) ?? entries[0])?.at ?? '',
     hosts: hosts.map(host),
     confirmed: loggedConfirmations(entries, reader),
@@ -189,6 +192,9 @@ const buildRecordedStep = (
 /** Returns the steps in a log, except those that needed no change. */
 export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): readonly RecordedStep[] => {
   const steps: { readonly title: string; readonly entries: AttributedEntry[] }[] = [];
+  const continueWith = (title: string) => {
+    if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });
+  };
   let by = '';
   let currentStepId = '';
   for (const entry of log) {
@@ -199,9 +205,14 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
       // An old log has no titles. It shows the step id, with `stop:ADDRESS` as `stop:NAME`.
       const title =
         entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : reader.text(entry, 'title');
-      if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });
+      continueWith(title);
     }
     steps.at(-1)?.entries.push({ ...entry, by });
+    if ((entry.kind === 'verified' || entry.kind === 'skipped') && entry.title !== undefined) {
+      const entries = steps.pop()?.entries ?? [];
+      continueWith(reader.text(entry, 'title'));
+      steps.at(-1)?.entries.push(...entries);
+    }
   }
   // The plan leaves out what needs no change, too.
   return steps

@@ -77,10 +77,12 @@ export const restartTogetherStep = (
     const receivers = action.parallel?.commands(context)?.map(({ on }) => on) ?? restarting;
     return captureStarts(context, stepId, receivers);
   };
-  const who = restarting.length === 1 ? hostRef(restarting[0]) : `${restarting.length} peers together`;
+  const titleFor = (ids: readonly HostAddress[]) =>
+    msg`Restart weave on ${ids.length === 1 ? hostRef(ids[0]) : `${ids.length} peers together`}`;
   return step({
     id: stepId,
-    title: msg`Restart weave on ${who}`,
+    title: titleFor(restarting),
+    titleFor,
     label: 'restart together',
     why: 'Each host finishes its restart by itself, even if this console dies.',
     on: null,

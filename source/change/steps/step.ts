@@ -2,6 +2,7 @@ import { hostRef, type Message } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { allPass, type Check, type CheckContext, type HostRead, runChecks } from '../checks/check.ts';
+import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import type { Job } from '../checks/service/job.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { Action, HostCommand } from './action.ts';
@@ -59,6 +60,8 @@ export type Step = {
   readonly why: Message;
   /** The host that the step changes, or null if there is none, or if its action has several. */
   readonly on: HostAddress | null;
+  /** Returns the title of a step for several hosts at once, if the change goes on with only these. */
+  readonly titleFor?: (hosts: readonly HostAddress[]) => Message;
   /**
    * The group of steps that are shown and confirmed together. Its `title` and `label` get the number of their
    * hosts.
@@ -197,7 +200,7 @@ export const receivingHosts = (step: Step, context: CheckContext | null): readon
 /** Returns the heading of the question for a retry that leaves out some hosts of a parallel step; otherwise null. */
 export const partialRetryTitle = (step: Step, context: CheckContext | null): Message | null => {
   const hosts = receivingHosts(step, context);
-  const isPartial = hosts.length < stepHosts(step).length;
+  const isPartial = context !== null && hosts.length < withoutLeftOutHosts(context, stepHosts(step)).length;
   if (!isPartial) return null;
   return commandOf(step)?.parallel?.retryTitle?.(hosts) || null;
 };

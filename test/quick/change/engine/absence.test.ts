@@ -3,17 +3,24 @@ import { formatLine, render } from '../../../../source/base/text/render.ts';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { describeGivingUp, describeGoingOn } from '../../../../source/change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../../../source/change/engine/absence.ts';
+import { openPlan } from '../../../../source/change/engine/open-run.ts';
+import { stateToRecord } from '../../../../source/change/engine/record-state.ts';
+import { stepsTitle } from '../../../../source/change/engine/stages.ts';
+import { buildHandover } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
+import { changeState } from '../../../../source/change/saved-state.ts';
+import { partialRetryTitle } from '../../../../source/change/steps/step.ts';
 import { parseLockRecord, serializeRecord } from '../../../../source/lock/record.ts';
 import { header } from '../../../../source/ui/header.ts';
 import { plainText } from '../../../../source/ui/text/spans.ts';
-import { host, notInspected } from '../../../support/cluster/world.ts';
+import { host, notInspected, stepOf } from '../../../support/cluster/world.ts';
 import {
   lockRecord,
   type PlayedChange,
   playChange,
   procedureFor,
 } from '../../../support/plans/played-change.ts';
+import { changeOf, five, worldAt } from '../../../support/plans/steps.ts';
 import { models } from '../../../support/screens/samples.ts';
 import { screenContextFor } from '../../../support/screens/scenes.ts';
 
@@ -37,6 +44,10 @@ const panelOf = (change: PlayedChange) => {
   const { run, steps, now, log } = change.snapshot();
   return describeChange(run, steps, now, { log });
 };
+const textOfPanel = (change: PlayedChange) =>
+  panelOf(change)
+    .lines.map(({ text }) => text)
+    .join('\n');
 const actionsOf = (change: PlayedChange) => panelOf(change).actions.map(({ action }) => action);
 const goOnWithout = (change: PlayedChange, name: string) =>
   change.send({ kind: 'go-on-without', hosts: [host(name)] });
@@ -143,4 +154,62 @@ it('stores a record that earlier releases would misread under a procedure that t
   expect(JSON.parse(text)).toMatchObject({ schema: 2, procedure: 'add-peer.2' });
   expect(parseLockRecord(text)).toEqual({ kind: 'record', record: { ...lockRecord, step } });
   expect(JSON.parse(serializeRecord(lockRecord)).procedure).toBe('add-peer');
+});
+
+/** Continues a change on another machine. `sent` says whether the command of its step may have run. */
+function resumed(change: PlayedChange, sent: 'earlier' | 'this'): PlayedChange {
+  const { run, steps, log } = change.snapshot();
+  const id = steps[run.at]?.id ?? '';
+  const step = {
+    index: run.at,
+    of: steps.length,
+    id,
+    sent,
+    notes: stateToRecord(run),
+    handover: buildHandover(run, log),
+  };
+  return playChange(run.procedure, {
+    stage: change.stage,
+    resumes: { lock: { ...lockRecord, step }, log: [] },
+  });
+}
+
+describe('the titles of steps', () => {
+  const additionWithout = (name: string) => {
+    const change = lose(addition().until(`list:${host(name)}`, 'ready'), name);
+    goOnWithout(change.until(`list:${host(name)}`, 'blocked'), name);
+    return change;
+  };
+  const titlesOf = (change: PlayedChange) =>
+    recordOf(change.until('end', 'done'))
+      ?.steps.map(({ title }) => title)
+      .filter((title) => /^(Update|Connect)/.test(title));
+
+  it.each([
+    ['first', 'h1'],
+    ['third', 'h3'],
+    ['last', 'h5'],
+  ])('do not count the %s host if it dies', (_, name) => {
+    expect(titlesOf(additionWithout(name))).toEqual(['Update PEERS on 4 peers', 'Connect 4 peers to h6']);
+  });
+
+  it('do not count it after a resume', () => {
+    const change = resumed(additionWithout('h5').until(`connect:${host('h1')}`, 'ready'), 'earlier');
+    expect(titlesOf(lose(change, 'h5'))).toEqual(['Connect 4 peers to h6']);
+  });
+
+  it('do not count it in a restart of all, which is no retry', () => {
+    const procedure = changeOf('restart-together', five);
+    const saved = changeState.write({ leftOutHosts: [host('h5')] });
+    const step = stepOf(procedure, 'restart');
+    expect(partialRetryTitle(step, { ...worldAt('18-golden-add/0-before')(), saved })).toBeNull();
+    expect(stepsTitle({ ...openPlan(procedure, 0)[0], saved }, [step])).toBe(
+      'Restart weave on 4 peers together',
+    );
+  });
+
+  it('are listed as changed if a console that died has sent the command', () => {
+    const change = resumed(removal().until('reset', 'verifying'), 'this').until('end', 'done');
+    expect(textOfPanel(change)).toMatch(/reset weave on h3, Update PEERS/);
+  });
 });
