@@ -21,7 +21,7 @@ export type ConnectionProblem = {
   readonly kind: ConnectionProblemKind;
   /** What happened, on which host, and what to do. */
   readonly text: string;
-  /** `text` as a message, so that a finding can show the host by name. Set if weave didn't answer; never stored. */
+  /** `text` for a finding, which shows the host by name and has its own advice. It is never stored. */
   readonly message?: Message;
   /** A text without the host's address. Beside a list of hosts, it lets those with the same problem share a line. */
   readonly sharedText?: string;

@@ -1,3 +1,4 @@
+import type { ConnectionProblem } from '../host/connection-problem.ts';
 import type { HostReading, PollResult } from '../host/host-state.ts';
 import { FIELD_LINE, HOST_BEGIN, HOST_END } from '../host/probe-fields.ts';
 import { readHostFacts } from '../host/read-host-facts.ts';
@@ -22,12 +23,11 @@ const linesBetween = (stdout: string, first: string, last: string): readonly str
   return begin < 0 || end < begin ? [] : stdout.slice(begin, end).split('\n').slice(1);
 };
 
+const storedProblem = ({ message: _, ...problem }: ConnectionProblem) => ({ problem });
+
 /** Converts the result of a poll to the form that a snapshot stores. `json` is the raw report. */
 export const storedReport = (poll: PollResult, json: string): SnapshotHost['report'] => {
-  if (poll.kind === 'silent') {
-    const { message: _, ...problem } = poll.why;
-    return { problem };
-  }
+  if (poll.kind === 'silent') return storedProblem(poll.why);
   const { via } = poll;
   return poll.kind === 'garbled' ? { via, garbled: poll.why } : { via, took: Math.round(poll.took), json };
 };
@@ -43,7 +43,7 @@ export const restorePoll = ({ report }: SnapshotHost): PollResult => {
 /** Converts a reading to the form that a snapshot stores. `stdout` is the raw output of the probe. */
 export const storedFacts = (reading: HostReading, stdout: string): SnapshotHost['facts'] =>
   reading.kind === 'none'
-    ? { problem: reading.why }
+    ? storedProblem(reading.why)
     : { skew: reading.skew, lines: linesBetween(stdout, HOST_BEGIN, HOST_END) };
 
 /** Restores the reading from a host in a snapshot, by parsing the stored output of the probe. */
@@ -57,7 +57,7 @@ export const restoreReading = ({ facts, settings }: SnapshotHost): HostReading =
 
 /** Converts the outcome of the command that reads the lock to the form that a snapshot stores. */
 export const storedLock = (outcome: Outcome): SnapshotHost['lock'] => {
-  if ('why' in outcome) return { problem: outcome.why };
+  if ('why' in outcome) return storedProblem(outcome.why);
   const lines = linesBetween(outcome.stdout, LOCK_BEGIN, LOCK_END);
   if (lines.length === 0) return { problem: { kind: 'no-shell', layer: 'ssh', text: whyNoAnswer(outcome) } };
   const at = lines.indexOf(RECORD_FOLLOWS);

@@ -1,4 +1,5 @@
 import { clean } from '../base/text/clean.ts';
+import { msg } from '../base/text/message.ts';
 import type { ConnectionProblem, ConnectionProblemKind } from '../host/connection-problem.ts';
 import { formatHostPort, type HostConfig, type Jump } from '../host/inventory.ts';
 import { quote } from '../remote/quote.ts';
@@ -45,6 +46,7 @@ export const jumpProblem = (
 ): ConnectionProblem => ({
   ...why,
   text: `${where} was not asked: ${why.text}`,
+  ...(why.message && { message: msg`${where} was not asked: ${why.message}` }),
   unasked: true,
 });
 
@@ -82,19 +84,28 @@ const disconnectKinds: Readonly<Record<number, ErrorKind>> = {
   15: 'auth', // Illegal user name
 };
 
-const advice: Readonly<Record<ErrorKind, (where: string, detail: string) => string>> = {
-  refused: (where, detail) =>
-    `${where} refused the connection (${detail}). Is sshd running there, and are host and port right?`,
-  timeout: (where, detail) =>
-    `${where} did not answer (${detail}). Is the host up, and does a firewall drop the packets?`,
-  unreachable: (where, detail) =>
-    `There is no route to ${where} from here (${detail}). Check routes and VPN.`,
-  dns: (where, detail) =>
-    `The name of ${where} could not be looked up (${detail}). Check the host in the config, and DNS.`,
+const hints: Readonly<Partial<Record<ErrorKind, string>>> = {
+  refused: 'Is sshd running there, and are host and port right?',
+  timeout: 'Is the host up, and does a firewall drop the packets?',
+  unreachable: 'Check routes and VPN.',
+  dns: 'Check the host in the config, and DNS.',
+};
+
+const errorTexts: Readonly<Record<ErrorKind, (where: string, detail: string) => string>> = {
+  refused: (where, detail) => `${where} refused the connection (${detail}).`,
+  timeout: (where, detail) => `${where} did not answer (${detail}).`,
+  unreachable: (where, detail) => `There is no route to ${where} from here (${detail}).`,
+  dns: (where, detail) => `The name of ${where} could not be looked up (${detail}).`,
   closed: (where, detail) => `${where} closed the connection (${detail}).`,
   auth: (where, detail) => `${where} did not let us log in (${detail}).`,
   protocol: (where, detail) =>
     `${where} has no SSH version or algorithm in common with this console (${detail}).`,
+};
+
+const describeError = (kind: ErrorKind, where: string, detail: string): ConnectionProblem => {
+  const message = errorTexts[kind](where, detail);
+  const hint = hints[kind];
+  return hint ? { ...createProblem(kind, `${message} ${hint}`), message } : createProblem(kind, message);
 };
 
 const classifyError = ({ code, level }: SshError, phase: Phase): ErrorKind => {
@@ -113,7 +124,7 @@ export const problemFromError = (error: SshError, where: string, phase: Phase): 
   const kind = classifyError(cause, phase);
   const isSocketError = typeof code === 'string';
   const detail = isSocketError ? code : clean(message, 160) || 'no reason given';
-  const why = markRefusal(createProblem(kind, advice[kind](where, detail)), detail);
+  const why = markRefusal(describeError(kind, where, detail), detail);
   // Of the socket errors, only a closed connection shows that the host is up.
   if (isSocketError && kind !== 'closed') return why;
   return markAnsweredIn(phase, why);

@@ -1,5 +1,5 @@
 import { clean } from '../../base/text/clean.ts';
-import { hostRef, joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { hostRef, joinMessages, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -286,7 +286,8 @@ const markStepTimedOut = (
   // What was read before the command ran proves nothing.
   const missing = isRead ? checks.filter(({ level }) => level !== 'pass') : [];
   const how = describeHowStepRan(outcome, step);
-  const what = joinMessages(missing.map(({ because }) => because)) || 'its hosts could not be read.';
+  const what =
+    joinMessages(uniqueMessages(missing.map(({ because }) => because))) || 'its hosts could not be read.';
   const isUnknown = missing.every(({ level }) => level === 'unknown');
   const why = msg`${how} and its result ${isUnknown ? 'could not be checked in time' : 'is still missing'}: ${what}`;
   return isUnknown

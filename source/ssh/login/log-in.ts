@@ -75,9 +75,12 @@ const chooseFailure = (
 ): FailedLogin => {
   const { kind, text } = bySystemSsh.why;
   // A closed connection explains little, so ssh2's problem is reported, with the text from `ssh` appended.
-  // `sharedText`, the variant of the text for lists of hosts, is dropped because it would hide the appended part.
+  // The variants of the text are dropped, because they would hide the appended part.
   if (kind === 'closed')
-    return { ...bySsh2, why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined } };
+    return {
+      ...bySsh2,
+      why: { ...bySsh2.why, text: `${bySsh2.why.text} ${text}`, sharedText: undefined, message: undefined },
+    };
   // `ssh` may prompt for a key that ssh2 can't use, or for a one-time code after such a key.
   const sshHasPrompt = kind === 'auth' && bySystemSsh.needsPerson;
   // Many distributions enable Kerberos by default. If only that led to `ssh`, and ssh2 can ask for a password too,

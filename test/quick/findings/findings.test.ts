@@ -13,9 +13,9 @@ import {
   describeHealth,
   trackFindingTimes,
 } from '../../../source/findings/index.ts';
-
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
+import { problemFromError } from '../../../source/ssh/ssh-problems.ts';
 import type { ConnectionFault } from '../../../source/weave/peer-report.ts';
 import { readConnection } from '../../../source/weave/read-report.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../../support/cluster/containers.ts';
@@ -1067,4 +1067,13 @@ it('takes no member for an unknown peer while its first answer is on its way', (
 it('counts the clusters of peers that were each started alone', () => {
   const alone = (index: number) => ({ sees: [index], connections: [], ipam: firstOf(index) });
   expect(describeHealth(peers(3, { 0: alone(0), 1: alone(1), 2: alone(2) })).text).toBe('SPLIT: 3 clusters');
+});
+
+it('gives the advice for a refused connection once', () => {
+  const why = problemFromError(Object.assign(new Error(), { code: 'ECONNREFUSED' }), 'c:22', 'connect');
+  const [finding] = collectFindings(view(withLook(hosts(3), 2, silent(why))));
+  expect([finding?.because, finding?.remedy].map((text) => render(text ?? '').includes('sshd'))).toEqual([
+    false,
+    true,
+  ]);
 });

@@ -7,8 +7,10 @@ import { replaySnapshot } from '../../../source/cli/snapshot/replay.ts';
 import { loadSnapshot, saveSnapshot } from '../../../source/disk/snapshot-file.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import { anonymizeSnapshot } from '../../../source/snapshot/anonymize.ts';
+import { storedFacts, storedLock, storedReport } from '../../../source/snapshot/answers.ts';
 import { type Snapshot, snapshotText } from '../../../source/snapshot/format.ts';
 import { removeSecrets } from '../../../source/snapshot/remove-secrets.ts';
+import { problemFromError } from '../../../source/ssh/ssh-problems.ts';
 import { snapshotOf, deadPeerText as text } from '../../support/program/snapshots.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'snapshot-'));
@@ -128,4 +130,14 @@ it.each([
     events: [{ wall: 1, severity: 'info', text: said }],
   });
   expect(events[0]?.text).toMatch(kept);
+});
+
+it('stores only the text of a problem, which is what anonymizing replaces', () => {
+  const why = problemFromError(Object.assign(new Error(), { code: 'ECONNREFUSED' }), 'web:22', 'connect');
+  const stored = [
+    storedReport({ kind: 'silent', at: 0, why }, ''),
+    storedFacts({ kind: 'none', at: 0, why }, ''),
+    storedLock({ kind: 'unsent', why }),
+  ];
+  expect(stored).toEqual(Array(3).fill({ problem: { kind: 'refused', layer: 'ssh', text: why.text } }));
 });

@@ -33,6 +33,7 @@ import {
   checkOn,
   inconclusive,
   mandatoryCheck,
+  mergeIssues,
   unreadResult,
   warn,
 } from '../check.ts';
@@ -161,13 +162,11 @@ export const runsForHandover = (id: HostAddress): Check =>
   checkOn([id], 'runs', msg`Weave runs on ${hostRef(id)}`, (context) => {
     const { problem, lastFacts } = lookUpHost(context, id);
     if (problem !== null) {
-      const advice =
-        adviceIfSeen(context, id) ??
-        msg`If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
-      return (
-        describeMove(context, id) ??
-        msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))} ${advice}`
-      );
+      const error = msg`${hostRef(id)} can't be reached: ${whyNotRead(lookUpHost(context, id))}`;
+      const ifDead = msg`${error} If the host is dead for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+      const ifSeen = adviceIfSeen(context, id);
+      // Apart from the advice, which names other hosts, the error counts as the same reason as that of other checks.
+      return describeMove(context, id) ?? (ifSeen ? mergeIssues([error, ifSeen]) : ifDead);
     }
     if (isReset(lookUpHost(context, id))) return lostHandoverIssue(context, id);
     const container = lastFacts?.container;

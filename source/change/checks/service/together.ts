@@ -41,13 +41,14 @@ export const noPeerIsAway = (ids: readonly HostAddress[], consequence: string): 
       ...withoutLeftOutHosts(context, ids).map((id) => {
         const host = lookUpHost(context, id);
         if (host.problem === null) return issueIfNotRead(context, id);
-        const advice =
-          adviceIfSeen(context, id) ??
-          msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
-        const because =
-          describeMove(context, id) ??
-          msg`${hostRef(id)} doesn't answer: ${whyNotRead(host)} ${consequence} ${advice}`;
-        return missingHosts([id], block(because));
+        const error = msg`${hostRef(id)} doesn't answer: ${whyNotRead(host)}`;
+        const ifSeen = adviceIfSeen(context, id);
+        const ifGone = msg`Bring it back first. If it is gone for good: ${consoleCommand('remove-dead', hostRef(id))}.`;
+        const reasons = ifSeen
+          ? [error, msg`${consequence} ${ifSeen}`]
+          : [msg`${error} ${consequence} ${ifGone}`];
+        const move = describeMove(context, id);
+        return mergeIssues((move ? [move] : reasons).map((because) => missingHosts([id], block(because))));
       }),
     ]);
   });

@@ -213,3 +213,9 @@ describe('the titles of steps', () => {
     expect(textOfPanel(change)).toMatch(/reset weave on h3, Update PEERS/);
   });
 });
+
+it('says once that a host does not answer, however many checks miss it', () => {
+  const { run } = lose(removal().until('reset', 'verifying'), 'h2').until('reset', 'uncertain').snapshot();
+  const phase = run.phases[run.at];
+  expect(phase?.phase === 'uncertain' && render(phase.why).match(/answer now/g)).toHaveLength(1);
+});

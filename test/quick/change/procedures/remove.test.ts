@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { render } from '../../../../source/base/text/render.ts';
 import { type CheckRecord, runChecks } from '../../../../source/change/checks/check.ts';
+import { planPage } from '../../../../source/change/describe/plan.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import { removalState, type SavedState } from '../../../../source/change/saved-state.ts';
 import { captureConnectTargets, connectTargetsForPeer } from '../../../../source/change/steps/peer-lists.ts';
@@ -272,3 +273,12 @@ function tracedNames(folder: string): Changes['reports'] {
   const reports = tracedAll(folder, ...five);
   return Object.fromEntries(five.map((name) => [name, reports[host(name)] ?? null]));
 }
+
+it('gives the error of a living host without SSH once', () => {
+  const context = worldAt('18-golden-add/0-before')({
+    hosts: { h5: notInspected('h5') },
+    reports: { h5: 'timeout' },
+  });
+  const page = planPage(changeOf('remove-peer', five, 'h5'), context).join(' ');
+  expect(page.match(/can't be reached|fix SSH first/g)).toEqual(["can't be reached", 'fix SSH first']);
+});
