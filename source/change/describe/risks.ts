@@ -1,10 +1,12 @@
-import { listHosts, plural } from '../../base/text/formatting.ts';
+import { hostsWithVerb, listHosts, plural } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
+import { addedHosts } from '../../cluster/cluster-view.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
 import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/network/containers.ts';
+import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
 import { commandOf, receivingHosts, type Step, stepHosts, stepUndo } from '../steps/step.ts';
@@ -87,4 +89,11 @@ export const describeUnfinishedStop = (steps: readonly Step[]): Message | null =
   const stops = withEffect(steps, 'stops').filter(({ job, staysStopped }) => !job && !staysStopped);
   if (stops.length === 0) return null;
   return msg`${listHosts(stops.flatMap(stepHosts))} can't finish alone: if this console is lost, weave stays stopped.`;
+};
+
+/** Says that a host which the change adds has stopped answering. The steps on other peers don't notice that. */
+export const describeLostNewHosts = ({ context }: Run): Message | null => {
+  const lost = context ? addedHosts(context.view.change).filter((id) => isUnreachable(context, id)) : [];
+  if (lost.length === 0) return null;
+  return msg`${hostsWithVerb(lost, "doesn't", "don't")} answer now. If you go on, the cluster may get a peer that is down.`;
 };

@@ -13,6 +13,7 @@ import {
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { joiningHosts } from '../../cluster/members/joining.ts';
+import type { HostState } from '../../host/host-state.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { troubleFirst } from '../dashboard/peer-list.ts';
@@ -115,13 +116,19 @@ function checklistPane(
   };
 }
 
+/** Returns the state of a host that is being added. Its weave need not run yet, but SSH must work. */
+const joiningState = ({ poll }: HostState) =>
+  poll?.kind === 'silent' && poll.why.layer === 'ssh' && poll.why.waitsFor === undefined
+    ? span(`${severityGlyph.warning} no answer`, 'warning')
+    : span(`${severityGlyph.info} joining`, 'info');
+
 /**
  * Returns the live states of the peers in at most `height` lines. If there are too many for a line each,
  * those in one state share it.
  */
 function peersPane(view: ClusterView, width: number, height: number): PaneContent {
   const room = height - frameHeight;
-  const joining = joiningHosts(view).map(({ peer }) => peer.address);
+  const joining = joiningHosts(view);
   const hasLinePerPeer = view.peers.length + joining.length <= room;
   const groups = hasLinePerPeer
     ? groupsBy(view.peers, ({ id }) => id)
@@ -131,12 +138,12 @@ function peersPane(view: ClusterView, width: number, height: number): PaneConten
     const who = peers.length === 1 ? displayName(view, peers[0].id) : plural(peers.length, 'peer');
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
-  const joiningState = span(`${severityGlyph.info} joining`, 'info');
-  const joiningRows = (
-    hasLinePerPeer || joining.length < 2
-      ? joining.map((id) => hostDisplayName(view, id))
-      : [plural(joining.length, 'host')]
-  ).map((who) => ({ who, state: joiningState }));
+  const joiningRows = groupsBy(joining, (host) =>
+    hasLinePerPeer ? host.peer.address : joiningState(host).text,
+  ).map((hosts) => ({
+    who: hosts.length === 1 ? hostDisplayName(view, hosts[0].peer.address) : plural(hosts.length, 'host'),
+    state: joiningState(hosts[0]),
+  }));
   const allRows = hasLinePerPeer ? [...rows, ...joiningRows] : [...joiningRows, ...rows];
   const lines = drawRows(
     [{ cell: ({ who }) => who, padding: [0, 2] }, { cell: ({ state }) => state }],

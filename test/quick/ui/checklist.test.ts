@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
+import { runningChange } from '../../../source/change/procedures/index.ts';
 import { frameHeight } from '../../../source/ui/pane-content.ts';
 import type { ScreenContext } from '../../../source/ui/screen-context.ts';
 import { progressBelow } from '../../../source/ui/screens/checklist.ts';
 import { plainText } from '../../../source/ui/text/spans.ts';
+import { hostState, silent } from '../../support/cluster/host-state.ts';
 import { host } from '../../support/cluster/world.ts';
 import { playChange, procedureFor } from '../../support/plans/played-change.ts';
 import { modelOf } from '../../support/screens/models.ts';
@@ -19,4 +21,17 @@ it('shows a wrapped step with its host or not at all, at any height', () => {
   const withStep = checklists.filter((text) => text.includes('Connect'));
   expect(withStep).not.toEqual([]);
   for (const text of withStep) expect(text).toMatch(/Connect 5 peers to +optional\n +h6/);
+});
+
+it.each([
+  ['whose weave does not run yet', 'weave', 'joining'],
+  ['that has died', 'ssh', 'no answer'],
+] as const)('shows the state of a new host %s', (_, layer, state) => {
+  const change = playChange(procedureFor('add-peer', host('h6')));
+  const model = modelOf([]);
+  const outside = [hostState(host('h6'), silent({ layer }))];
+  const view = { ...model.view, outside, change: runningChange('add-peer', host('h6')) };
+  const screen = { model: { ...model, view }, columns: 100 } as unknown as ScreenContext;
+  const [, peers] = progressBelow(screen, change.snapshot(), 20);
+  expect(peers?.lines.map(plainText).join()).toContain(state);
 });

@@ -219,3 +219,9 @@ it('says once that a host does not answer, however many checks miss it', () => {
   const phase = run.phases[run.at];
   expect(phase?.phase === 'uncertain' && render(phase.why).match(/answer now/g)).toHaveLength(1);
 });
+
+it('warns before it tells the peers of a new host that has died', () => {
+  const change = addition().until(`connect:${host('h1')}`, 'ready');
+  expect(textOfPanel(change)).not.toContain("doesn't answer");
+  expect(textOfPanel(lose(change, 'h6'))).toContain("h6 doesn't answer now. If you go on");
+});
