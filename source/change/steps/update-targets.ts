@@ -46,8 +46,7 @@ export const captureTargetChanges = (
     );
   const missing = wanted.filter((entry) => {
     const id = hostOf(entry);
-    const isAddedToList = id !== on && !oldList.has(id);
-    return isAddedToList && !currentTargets.has(id) && isSeen(id);
+    return id !== on && !currentTargets.has(id) && isSeen(id);
   });
   const stale = report.targets.filter((target) => {
     const id = hostOf(target);

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import { plannedState } from '../../../../source/change/engine/open-run.ts';
+import { skipReason } from '../../../../source/change/engine/step-groups.ts';
 import { isAlreadyDone, optionalReason, stepDiff, stepUndo } from '../../../../source/change/steps/step.ts';
 import { commandLine } from '../../../../source/remote/command.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
@@ -11,6 +12,7 @@ import {
   type Given,
   host,
   type Inspection,
+  inspectionOf,
   noFile,
   notInspected,
   noUnit,
@@ -21,6 +23,8 @@ import {
   unitOf,
 } from '../../../support/cluster/world.ts';
 import { plainLines, textOf } from '../../../support/plans/messages.ts';
+import { playChange } from '../../../support/plans/played-change.ts';
+import { addStage } from '../../../support/plans/recorded-changes.ts';
 import { changeOf, five, including, issues, worldAt } from '../../../support/plans/steps.ts';
 
 /** From h1 to the others. */
@@ -329,4 +333,23 @@ it('names in the end what was skipped, and what no file fixes', () => {
   expect(issues(sync, 'summary', given).replaceAll('warn same-', '')).toBe(
     'lists, password, unit, boot, version, clock, targets',
   );
+});
+
+it('connects a peer whose file is right, but whose weave runs with an older list', () => {
+  const { saved } = world({}, { h2: (report) => ({ ...report, targets: report.targets.slice(0, 2) }) });
+  const steps = sync.steps(saved).filter(({ group }) => group?.id === 'targets');
+  expect(steps.map(({ id }) => id)).toEqual([`connect:${host('h2')}`]);
+});
+
+it.each([
+  ['one host', ['h2'], `${host('h2')} stays as it is`],
+  ['several hosts', ['h2', 'h5'], 'each host stays as it is'],
+])('says whom a skip of the copy to %s leaves as it is', (_, names, expected) => {
+  const stage = addStage();
+  for (const name of names) stage.readings.set(host(name), inspectionOf(name, file(peersLine('h1'))));
+  const copy = sync.steps({}).find(({ on }) => on === host('h2'));
+  const { run } = playChange(sync, { stage })
+    .until(copy?.id ?? '', 'ready')
+    .snapshot();
+  expect(copy && textOf(skipReason(run, copy))).toBe(expected);
 });
