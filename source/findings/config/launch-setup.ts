@@ -126,6 +126,14 @@ const hasDockerRestartPolicy = ({ container }: Member): boolean =>
 const unitOmitsNoRestart = ({ facts }: Member): boolean =>
   facts !== null && launchOption(facts, 'no-restart') === null;
 
+/** Whether the unit has failed only because Docker had started weave already, as it does at each boot. */
+export const wasStartedByDockerFirst = (peer: Member): boolean =>
+  isHalfStarted(peer) &&
+  isRunning(peer) &&
+  hasDockerRestartPolicy(peer) &&
+  unitOmitsNoRestart(peer) &&
+  / is already running/.test(peer.facts?.lastLine ?? '');
+
 /** Whether somebody ran `weave launch` by hand, judging by weave running while its systemd unit is not active. */
 const wasLaunchedByHand = (peer: Member): boolean => {
   const { unit, facts } = peer;
@@ -183,9 +191,11 @@ const reportRestartsByUnit = (context: FindingContext) => {
 
 const reportRestartsByDocker = (context: FindingContext) => {
   const restartedByDocker = context.peers.filter((peer) => hasUnit(peer) && hasDockerRestartPolicy(peer));
-  // Hosts that still need adoption are left out, because `adopt` adds --no-restart when it edits their unit.
+  const failed = restartedByDocker.filter(wasStartedByDockerFirst);
+  // Other hosts that still need adoption are left out, because `adopt` adds --no-restart when it edits their unit.
   const unitLacksOption = restartedByDocker.filter(
-    (peer) => unitOmitsNoRestart(peer) && !(peer.facts && adoptionObstacle(peer.facts)),
+    (peer) =>
+      failed.includes(peer) || (unitOmitsNoRestart(peer) && !(peer.facts && adoptionObstacle(peer.facts))),
   );
   // Here the unit is right, but the container was launched without the option. A launch by hand has its own finding.
   const onlyContainerLacksOption = restartedByDocker.filter(
@@ -193,12 +203,17 @@ const reportRestartsByDocker = (context: FindingContext) => {
   );
   const facts = unitLacksOption[0]?.facts;
   const launch = facts && analyzeStartup(facts).launch?.directive;
+  const effect =
+    failed.length > 0
+      ? msg` That is why the unit has failed on ${listHosts(failed)}, although weave runs.`
+      : '';
   const common = { id: 'restart-policy', severity: 'info' } as const;
   return [
     ...findingAbout(unitLacksOption, {
       ...common,
+      severity: failed.length > 0 ? 'warning' : 'info',
       title: msg`Docker restarts weave on ${listHosts(unitLacksOption)}`,
-      because: `${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.`,
+      because: msg`${launch ? formatLocation(launch) : 'The unit'} launches weave without --no-restart. After a reboot Docker starts it with the list of its last launch.${effect}`,
       remedy: adviceWithCommands(
         'Add --no-restart after weave launch there by hand. Weave needs a restart afterwards. First run:',
         ['systemctl daemon-reload'],

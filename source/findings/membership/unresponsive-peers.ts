@@ -12,6 +12,7 @@ import { loginWaitsFor, type PollResult } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isBeingChecked, isHalfStarted, isInstalled, isRunning } from '../../host/peer-state.ts';
 import { hasRouterDied } from '../../host/startup/port-obstacles.ts';
+import { wasStartedByDockerFirst } from '../config/launch-setup.ts';
 import {
   adviceWithCommands,
   type FindingContext,
@@ -122,8 +123,11 @@ const reportStoppedDocker = (context: FindingContext) => {
 const reportFailedUnits = (context: FindingContext) => {
   const failed = membersWhere(context, (peer) => hasUnitFailed(peer) && !lacksDocker(peer));
   const first = findMember(context, failed[0]);
+  // It would exit again, so no key offers the start.
+  const hasDied = first?.facts && hasRouterDied(first.facts);
+  const start = hasDied ? msg`: ${consoleCommand('restart', hostRef(first.id))}` : '';
   const resetAdvice =
-    first?.facts && hasRouterDied(first.facts) && context.reports.length > 0
+    hasDied && context.reports.length > 0
       ? msg` If its data is damaged, delete that and let it join again: ${consoleCommand('reset', hostRef(first.id))}.`
       : '';
   return findingAbout(failed, {
@@ -131,13 +135,15 @@ const reportFailedUnits = (context: FindingContext) => {
     severity: 'critical',
     title: msg`Weave failed on ${listHosts(failed)}`,
     because: first?.unit ? describeUnitFailure(first.unit, first.facts?.lastLine ?? null) : '',
-    remedy: msg`Read the unit's log there and fix the cause, then start it.${resetAdvice}`,
-    suggestedChange: suggestRestart(failed[0]),
+    remedy: msg`Read the unit's log there and fix the cause, then start it${start}.${resetAdvice}`,
+    suggestedChange: hasDied ? undefined : suggestRestart(failed[0]),
   });
 };
 
 const reportHalfStartedPeers = (context: FindingContext) => {
-  const peers = context.peers.filter((peer) => isRunning(peer) && isHalfStarted(peer));
+  const peers = context.peers.filter(
+    (peer) => isRunning(peer) && isHalfStarted(peer) && !wasStartedByDockerFirst(peer),
+  );
   const [first] = peers;
   return findingAbout(peers, {
     id: 'unit-failed',

@@ -48,6 +48,7 @@ import {
 } from '../../support/cluster/mesh.ts';
 import { traceWatches } from '../../support/cluster/traces.ts';
 import { contradictionIn } from '../../support/cluster/verdict.ts';
+import { recordedWorld } from '../../support/setups/recordings.ts';
 
 const noDocker = { container: { known: false, because: 'docker is down', reason: 'docker-down' } } as const;
 
@@ -1076,4 +1077,27 @@ it('gives the advice for a refused connection once', () => {
     false,
     true,
   ]);
+});
+
+it.each([
+  [
+    'Docker has started weave first',
+    "weave is already running; you can stop it with 'weave stop'.",
+    ['warning restart-policy'],
+  ],
+  [
+    'its launch ran out of time',
+    'weave.service: start-pre operation timed out.',
+    ['warning unit-failed', 'info restart-policy'],
+  ],
+])('names the cause of a failed unit without --no-restart: %s', (_, lastLine, expected) => {
+  const states = recordedWorld('older-guide').view.peers.map(({ host }) => {
+    const read = host.lastReading;
+    if (!read?.facts.unit.known) return host;
+    const unit = known({ ...read.facts.unit.value, active: 'failed' });
+    const reading = { ...read, facts: { ...read.facts, unit, lastLine } };
+    return { ...host, reading, lastReading: reading };
+  });
+  const found = collectFindings(view(states)).filter(({ id }) => /unit-failed|restart-policy/.test(id));
+  expect(found.map(({ severity, id }) => `${severity} ${id}`)).toEqual(expected);
 });
