@@ -4,11 +4,13 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import { groupByOwnership } from '../../cluster/ipam/owners.ts';
 import { isProvenConflict, type RingConflict } from '../../cluster/ipam/ring-conflicts.ts';
 import type { LinkFault } from '../../cluster/link-states.ts';
+import { countContainers } from '../../host/containers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import {
   type Advice,
   excerpt,
   type FindingContext,
+  findMember,
   inConfigOrder,
   type RawFinding,
   suggestChange,
@@ -58,6 +60,22 @@ const suspectsOf = (
   return oldOwner === undefined ? [] : [oldOwner];
 };
 
+/** Of two equally large sides, returns the one that is known to have fewer containers. A larger side is never reset. */
+const cheaperSide = (context: FindingContext, { kind, token }: RingConflict) => {
+  const [one, other, third] = groupByOwnership(context.reports, token).sides;
+  if (kind !== 'two-owners' || !one || !other || third || one.length !== other.length) return null;
+  // A living peer that doesn't answer may make either side the larger one.
+  if (context.peers.some(({ report, seenBy }) => !report && seenBy.length > 0)) return null;
+  let surplus = 0;
+  for (const peer of [...one, ...other]) {
+    const containers = findMember(context, peer.id)?.facts?.containers;
+    if (!containers?.known) return null;
+    surplus += countContainers(containers.value) * (one.includes(peer) ? 1 : -1);
+  }
+  if (surplus === 0) return null;
+  return surplus < 0 ? one : other;
+};
+
 /** Advises a reset only once it is certain that there is a conflict, and which side is the smaller one. */
 const adviseOnConflict = (
   context: FindingContext,
@@ -73,6 +91,11 @@ const adviseOnConflict = (
     return {
       remedy:
         'Make no other change. Check again in a minute: the other peers may not know the new owner yet.',
+    };
+  const cheaper = conflict && cheaperSide(context, conflict);
+  if (cheaper)
+    return {
+      remedy: msg`Make no other change. Both sides are equally large. Reset weave only on ${listHosts(cheaper)}, where fewer containers lose the network.`,
     };
   return {
     remedy: 'Make no other change. Reset weave on the smaller side only. Its containers lose the network.',

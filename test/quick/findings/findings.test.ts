@@ -1101,3 +1101,19 @@ it.each([
   const found = collectFindings(view(states)).filter(({ id }) => /unit-failed|restart-policy/.test(id));
   expect(found.map(({ severity, id }) => `${severity} ${id}`)).toEqual(expected);
 });
+
+it.each([
+  ['the first has no containers', [], ['db'], 'only on 10.0.0.1,'],
+  ['the second has none', ['db'], [], 'only on 10.0.0.2,'],
+  ['those of one are not known', ['db'], null, 'on the smaller side only'],
+])('advises the cheaper reset of two equal owners: %s', (_, first, second, advice) => {
+  const has = (names: readonly string[] | null) => ({
+    containers: names ? containersOf(names.map((one) => container(one))) : undefined,
+  });
+  const owns = (id: number) => ({ ipam: { entries: taken(3, 2, id, 103) } });
+  const states = hosts(2, { 0: has(first), 1: has(second) }, [], { 0: owns(0), 1: owns(1) });
+  const finding = collectFindings(series(() => states, 1000, 45_000)).find(
+    ({ id }) => id === 'ring-divergence',
+  );
+  expect(render(finding?.remedy ?? '')).toContain(advice);
+});
