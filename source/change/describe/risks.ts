@@ -9,7 +9,7 @@ import { describeContainers, RESTART_SECONDS, unitResetsWeave } from '../checks/
 import { isUnreachable } from '../engine/absence.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { commandOf, receivingHosts, type Step, stepHosts, stepUndo } from '../steps/step.ts';
+import { commandOf, receivingHosts, type Step, startsWeave, stepHosts, stepUndo } from '../steps/step.ts';
 
 // Works out what the operator risks by confirming some steps: whether one can't be undone, and whose containers lose
 // the weave network for how long. A step's action declares what it does to weave: `stops`, `starts`, `restarts` or
@@ -18,7 +18,7 @@ import { commandOf, receivingHosts, type Step, stepHosts, stepUndo } from '../st
 /** A loss of the weave network for the containers of some hosts. */
 export type Outage = {
   readonly hosts: readonly HostAddress[];
-  /** An estimate in seconds, if the same confirmation also starts weave again. */
+  /** An estimate in seconds, if the same confirmation also starts weave again. `for-good` stands for any reset. */
   readonly lasts: number | 'until-started' | 'for-good';
 };
 
@@ -53,17 +53,33 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
   return outages.filter((outage) => outage.hosts.length > 0);
 };
 
+const areContainersKnown = (context: CheckContext, hosts: readonly HostAddress[]): boolean =>
+  hosts.every((id) => lookUpHost(context, id).facts?.containers?.known);
+
 function describeDuration(lasts: Outage['lasts'], slowness: number): string {
   if (lasts === 'for-good') return 'for good';
   if (lasts === 'until-started') return 'until weave is started again';
   return slowness > 1 ? `for about ${lasts} s, or longer on a slow host` : `for about ${lasts} s`;
 }
 
-const describeLoss = (context: CheckContext, outage: Outage): Message | null => {
+/** Says how long containers are cut off by a reset after which weave starts again. Its proxy attaches those that still run. */
+function describeReturn(context: CheckContext, hosts: readonly HostAddress[]): string {
+  const { containers, total } = describeContainers(context, hosts);
+  const proxied = containers.filter(({ method }) => method === 'proxy').length;
+  const areAllListed = containers.length === total && areContainersKnown(context, hosts);
+  if (areAllListed && proxied === total) return 'until weave is back, and may get another address';
+  return areAllListed && proxied === 0
+    ? 'until attached again by hand'
+    : "until attached again, by weave's proxy or by hand";
+}
+
+const describeLoss = (run: Run, context: CheckContext, outage: Outage): Message | null => {
   const { lasts } = outage;
   const hosts = outage.hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id));
-  const time = describeDuration(lasts, waitFactor(context.view));
-  if (hosts.some((id) => !lookUpHost(context, id).facts?.containers?.known))
+  const started = allSteps(run).filter(startsWeave).flatMap(stepHosts);
+  const rejoins = lasts === 'for-good' && hosts.every((id) => started.includes(id));
+  const time = rejoins ? describeReturn(context, hosts) : describeDuration(lasts, waitFactor(context.view));
+  if (!areContainersKnown(context, hosts))
     return msg`The containers on ${listHosts(hosts)} lose the weave network ${time}.`;
   const { total, occupied, names } = describeContainers(context, hosts);
   if (total === 0) return null;
@@ -79,7 +95,7 @@ export const describeOutage = (run: Run, steps: readonly Step[]): Message | null
   const { context } = run;
   if (context === null) return null;
   const losses = outagesOf(run, steps)
-    .map((outage) => describeLoss(context, outage))
+    .map((outage) => describeLoss(run, context, outage))
     .filter((loss) => loss !== null);
   return losses.length === 0 ? null : joinMessages(losses);
 };

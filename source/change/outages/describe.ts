@@ -14,7 +14,7 @@ function describeLength(outage: LoggedOutage): string {
 }
 
 function describeAnnounced({ announced }: LoggedOutage): string {
-  if (announced === 'for-good') return 'for good, for its containers';
+  if (announced === 'for-good') return 'a reset, which detaches its containers';
   return announced === 'until-started' ? 'until weave is started again' : `about ${announced} s`;
 }
 

@@ -47,7 +47,24 @@ describe('a restart of all peers together, of which one has a unit that resets w
 
   it('says which containers come back', () => {
     expect(plainLines(describeOutage(run, steps) ?? '')).toEqual([
-      '1 container on 10.77.0.12 loses the weave network for good: db. 1 container on 10.77.0.14 loses the weave network for about 6 s: web.',
+      '1 container on 10.77.0.12 loses the weave network until weave is back, and may get another address: db. 1 container on 10.77.0.14 loses the weave network for about 6 s: web.',
     ]);
   });
+});
+
+it.each([
+  [
+    'a container of the proxy at a reset',
+    'wipe-peer',
+    ['proxy'],
+    'until weave is back, and may get another address',
+  ],
+  ['an attached one', 'wipe-peer', ['attach'], 'until attached again by hand'],
+  ['both kinds', 'wipe-peer', ['proxy', 'plugin'], "until attached again, by weave's proxy or by hand"],
+  ['any container at a removal', 'remove-peer', ['proxy'], 'for good'],
+] as const)('says what becomes of %s', (_, kind, methods, time) => {
+  const containers = containersOf(methods.map((method) => container(method, { method })));
+  const procedure = changeOf(kind, five, 'h2');
+  const run = { procedure, context: healthy({ hosts: { h2: { containers } } }), saved: {} } as Run;
+  expect(plainLines(describeOutage(run, procedure.steps({})) ?? '').join()).toContain(`network ${time}:`);
 });

@@ -187,7 +187,7 @@ describe('containers', () => {
     const [resetting] = recordedWorld('reset-at-each-start').readings.values();
     const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
     expect(said('preflight', 'containers', context)).toBe(
-      'warn: 1 container on h2 will lose the weave network: c. No container on h2 gets it back, so start each on another host first.',
+      "warn: 1 container on h2 will lose the weave network: c. On h2 only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.",
     );
   });
 

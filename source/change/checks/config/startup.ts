@@ -93,7 +93,7 @@ export const warnOfRiskyStart = (ids: readonly HostAddress[]): Check =>
       const { resets, list } = analyzeStartup(facts);
       if (resets) {
         const effect =
-          'Weave forgets the addresses that it gave out there, and running containers lose the weave network for good.';
+          'Weave forgets the addresses that it gave out there, and running containers are detached from the weave network.';
         risks.push({
           id,
           describe: (on) => msg`${formatLocation(resets)} runs weave reset on ${on}. ${effect}`,

@@ -137,7 +137,7 @@ export const warnOfContainerOutage = (
       const { occupied } = describeContainers(context, ids);
       const resetHosts = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
       if (resetHosts.length > 0)
-        return msg`${loss}: ${names}. No container on ${listHosts(resetHosts)} gets it back, so start each on another host first.`;
+        return msg`${loss}: ${names}. On ${listHosts(resetHosts)} only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.`;
       if (isTogether) return msg`${loss} until weave is back: ${names}.`;
       const estimate = mayReboot ? 'at least' : 'about';
       const perHost = hostCount > 1 ? ' on each host' : '';
