@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import * as z from 'zod';
 import type { TrafficTest } from '../cluster/traffic/traffic-test.ts';
@@ -38,15 +38,17 @@ const sshRoutes = ({ hosts }: Cluster): readonly string[] =>
 const areMostAmong = (routes: readonly string[], others: readonly string[]): boolean =>
   routes.filter((route) => others.includes(route)).length * 2 > routes.length;
 
-/** Reads the valid files of all clusters with this name. */
-const readFiles = (folder: string, { cluster }: Cluster) =>
+const listFiles = (folder: string, { cluster }: Cluster) =>
   (attempt(() => readdirSync(folder)) ?? [])
     .filter((name) => name.endsWith('.json') && name.startsWith(`${digest(cluster)}-`))
-    .flatMap((name) => {
-      const path = join(folder, name);
-      const stored = attempt(() => storedFile.parse(JSON.parse(readBytes(path, MAX_BYTES).toString())));
-      return stored ? { ...stored, path } : [];
-    });
+    .map((name) => join(folder, name));
+
+/** Reads the valid files of all clusters with this name. */
+const readFiles = (folder: string, cluster: Cluster) =>
+  listFiles(folder, cluster).flatMap((path) => {
+    const stored = attempt(() => storedFile.parse(JSON.parse(readBytes(path, MAX_BYTES).toString())));
+    return stored ? { ...stored, path } : [];
+  });
 
 /**
  * Returns the last traffic test of a cluster from this machine; null if there is none, or it can't be read.
@@ -61,6 +63,19 @@ export const loadLastTraffic = (cluster: Cluster, folder?: string): TrafficTest 
     const [newest] = tests.sort((a, b) => b.wall - a.wall);
     return newest;
   }) ?? null;
+
+/** Returns a `loadLastTraffic` for repeated calls. A file can be large, so it is read again only once it is replaced. */
+export function createTrafficLoader(folder?: string): (cluster: Cluster) => TrafficTest | null {
+  let last: { readonly stamp?: string; readonly test: TrafficTest | null } = { test: null };
+  return (cluster) => {
+    const stamp = attempt(() => {
+      const files = listFiles(folder ?? trafficFolder(), cluster).map((path) => statSync(path));
+      return [...sshRoutes(cluster), ...files.map(({ ino, mtimeMs }) => `${ino} ${mtimeMs}`)].join();
+    });
+    if (stamp !== last.stamp) last = { stamp, test: loadLastTraffic(cluster, folder) };
+    return last.test;
+  };
+}
 
 /** Keeps a test as the last one of its cluster, atomically and with mode 0600, if that is possible. Never throws. */
 export const saveLastTraffic = (cluster: Cluster, test: TrafficTest, customFolder?: string): void =>

@@ -34,12 +34,16 @@ export type SessionParts = PollingParts & {
   readonly hasLabels?: true;
   /** The last traffic test from before this session. */
   readonly lastTraffic?: TrafficTest | null;
+  /** Returns the last traffic test that any console on this machine has saved. */
+  readonly loadTraffic?: (inventory: Inventory) => TrafficTest | null;
   /** Reads what the hosts tell of their past, for the timeline. No host is asked until `isWanted`. */
   readonly history?: { readonly read: HistoryReader; readonly isWanted: () => boolean };
 };
 
 /** How long `readAgain` waits for slow hosts. */
 const maxReadWait: Millis = 10_000;
+/** How often the session looks for a traffic test of another console. */
+const trafficLoadInterval: Millis = 5_000;
 const logLines = 40;
 
 /**
@@ -94,7 +98,8 @@ const areFilesRead = (
  */
 export const openSession = (parts: SessionParts): Session => {
   const { clock, inventory, readInterval = defaultReadInterval(inventory) } = parts;
-  let traffic = parts.lastTraffic ?? undefined;
+  let traffic = parts.loadTraffic?.(inventory) ?? parts.lastTraffic ?? undefined;
+  let trafficLoadedAt = clock.now();
   let isStopped = false;
   /** The lock's last known state, and how often it has changed. Each time, the hosts' audit logs are read again. */
   const lock = { state: null as string | null, changes: 0 };
@@ -126,8 +131,16 @@ export const openSession = (parts: SessionParts): Session => {
     return polling.isForChange() ? 'frozen' : 'current';
   };
 
+  const takeNewerTraffic = (now: Millis): void => {
+    if (now - trafficLoadedAt < trafficLoadInterval) return;
+    trafficLoadedAt = now;
+    const saved = parts.loadTraffic?.(snapshot().inventory);
+    if (saved && saved.wall > (traffic?.wall ?? 0)) traffic = saved;
+  };
+
   const rebuild = (): void => {
     const now = clock.now();
+    takeNewerTraffic(now);
     const previous = snapshot().view;
     const build = () =>
       buildView(snapshot().inventory.cluster, hosts.all(), {

@@ -2,7 +2,7 @@ import { consoleCommand } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import { buildChangeRecord } from '../../change/history/record.ts';
 import { journalFolder, lastJournal } from '../../disk/journal.ts';
-import { loadLastTraffic } from '../../disk/last-traffic.ts';
+import { createTrafficLoader } from '../../disk/last-traffic.ts';
 import { auditLogs } from '../../findings/timeline/changes.ts';
 import { type HostConfig, type Inventory, withHostConfig } from '../../host/inventory.ts';
 import type { Faults } from '../../ports.ts';
@@ -132,7 +132,7 @@ export const watchCluster = async (
   let needsHistory = false;
   const parts = {
     ...connections.parts,
-    ...(isReal && { lastTraffic: loadLastTraffic(inventory) }),
+    ...(isReal && { loadTraffic: createTrafficLoader() }),
     // A demo leaves nothing behind.
     ...(faults && { identityStore: undefined }),
     history: {

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { buildInventory } from '../../../source/disk/inventory.ts';
-import { loadLastTraffic, saveLastTraffic } from '../../../source/disk/last-traffic.ts';
+import { createTrafficLoader, loadLastTraffic, saveLastTraffic } from '../../../source/disk/last-traffic.ts';
 import { trafficTestOf } from '../../support/cluster/containers.ts';
 import { temporaryFolder } from '../../support/ssh/keys.ts';
 
@@ -56,4 +56,12 @@ it('goes on if the folder cannot be made', () => {
   const folder = join(saved().file, 'below-a-file');
   saveLastTraffic(cluster('abc'), test, folder);
   expect(loadLastTraffic(cluster('abc'), folder)).toBeNull();
+});
+
+it('reads a test again only after another was saved', () => {
+  const { folder } = saved();
+  const load = createTrafficLoader(folder);
+  expect(load(cluster('abc'))).toBe(load(cluster('abc')));
+  saveLastTraffic(cluster('abc'), { ...test, wall: 2000 }, folder);
+  expect(load(cluster('abc'))?.wall).toBe(2000);
 });

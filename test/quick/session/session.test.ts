@@ -4,7 +4,8 @@ import type { HostReading, PollResult } from '../../../source/host/host-state.ts
 import type { HostAddress, HostConfig } from '../../../source/host/inventory.ts';
 import { pollOnce } from '../../../source/session/polling/poll-once.ts';
 import type { HostPoller } from '../../../source/session/polling/polling.ts';
-import { openSession } from '../../../source/session/session.ts';
+import { openSession, type SessionParts } from '../../../source/session/session.ts';
+import { trafficTestOf } from '../../support/cluster/containers.ts';
 import { bareHost, file, known, unitFacts } from '../../support/cluster/host-facts.ts';
 import { facts, silent, told } from '../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
@@ -45,13 +46,14 @@ const manualHost = () => {
   return { poller, polls, readings, watching };
 };
 
-const open = (interval = inventory.interval) => {
+const open = (interval = inventory.interval, loadTraffic?: SessionParts['loadTraffic']) => {
   const time = fakeClock();
   const [one, two] = [manualHost(), manualHost()];
   const retried: unknown[] = [];
   let closed = 0;
   const session = openSession({
     inventory: { ...inventory, interval },
+    loadTraffic,
     clock: time.clock,
     pollerOf: (peer) => (peer === first ? one : two).poller,
     retryNow: (ids, options) => retried.push([ids, options]),
@@ -364,4 +366,15 @@ describe('a spare', () => {
     expect([peers.length, outside[0]?.reading]).toEqual([2, null]);
     expect(time.pending()).toBe(0);
   });
+});
+
+it.each([
+  ['takes a newer', 3000, 3000],
+  ['ignores an older', 1000, 2000],
+])('%s traffic test that another console saves', async (_, wall, shown) => {
+  let saved = { ...trafficTestOf([first.address]), wall: 2000 };
+  const { session, advance } = open(inventory.interval, () => saved);
+  saved = { ...saved, wall };
+  await advance(10_000);
+  expect(session.snapshot().view.traffic?.wall).toBe(shown);
 });
