@@ -132,9 +132,9 @@ function adviceLines(lock: LockView, options: CommonOptions): readonly string[] 
   if (lock.kind === 'left-behind')
     return [
       ...progressFacts(handoverFromLock(lock.record)).map(formatLabeledValue),
-      'To resume it:',
+      'To finish it, or to give it up with g, resume it:',
       `  ${formatCommandLine(['resume'], options)}`,
-      'To give it up, after you repaired the cluster by hand:',
+      "Only if it can't be resumed, repair the cluster by hand and force unlock:",
       `  ${formatCommandLine(['unlock', '--id', lock.record.id.slice(0, 6)], options)} --reason TEXT`,
     ];
   if (!lacksMajority(lock)) return [];

@@ -235,10 +235,7 @@ export const generalKeys: readonly KeyBinding[] = [
     keys: ['q'],
     on: browseScreens,
     help: 'quit',
-    label: (where) => {
-      const showsOpenChange = where.on === 'change' && !isShownChangeOver(where);
-      return where.on === 'dashboard' || showsOpenChange ? 'quit' : NOT_ON_BAR;
-    },
+    label: ({ on }) => (on === 'dashboard' || on === 'change' ? 'quit' : NOT_ON_BAR),
     run: askToQuit,
   },
   { keys: ['ctrl-c'], on: allScreens, help: 'quit', run: askToQuit },

@@ -5,13 +5,13 @@ import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import { lockPage } from '../../../source/cli/lock.ts';
 import { buildView } from '../../../source/cluster/build-view.ts';
 import { parsePeerLock } from '../../../source/lock/answers.ts';
-import { buildLockView } from '../../../source/session/change/lock-view.ts';
+import { buildLockView, type LockView } from '../../../source/session/change/lock-view.ts';
 import { readLockStatus } from '../../../source/session/lock/lock-client.ts';
 import { silent } from '../../support/cluster/host-state.ts';
 import { host, traced } from '../../support/cluster/world.ts';
 import { ids } from '../../support/demo/build.ts';
 import { WatchedBench } from '../../support/demo/watched-bench.ts';
-import { playChange, procedureFor } from '../../support/plans/played-change.ts';
+import { lockRecord, playChange, procedureFor } from '../../support/plans/played-change.ts';
 import { five } from '../../support/plans/recorded-changes.ts';
 import { changeOf, worldAt } from '../../support/plans/steps.ts';
 import { changes, locks, models } from '../../support/screens/samples.ts';
@@ -219,4 +219,11 @@ it('leaves the addresses out of the line of progress rather than its marks', () 
     ' Replace h3 with h6   step 1 of 5   ▸ · · · ·',
     ' Replace h3 (10.77.0.13) with h6 (10.77.0.16)   step 1 of 5   ▸ · · · ·',
   ]);
+});
+
+it('advises to give a paused change up by resuming it, and a force unlock only as the last way', () => {
+  const lock = { kind: 'left-behind', record: lockRecord, evidence: [] } as unknown as LockView;
+  expect(lockPage(lock, models.healthy().view, { color: false }).join('\n')).toMatch(
+    /give it up.*\n.* resume\nOnly if it can't be resumed.*\n.* unlock/,
+  );
 });
