@@ -1,9 +1,20 @@
+import { plural } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
+import { isReadAsRoot } from '../../host/gaps.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { isContainerId } from '../../host/unattached-containers.ts';
 import { additionsFile } from '../../remote/restore.ts';
 import { typedPath } from '../../remote/typed-line.ts';
-import { type Check, type CheckContext, checkOn, mergeIssues, readsOn, warn } from '../checks/check.ts';
+import {
+  type Check,
+  type CheckContext,
+  checkOn,
+  mergeIssues,
+  readsOn,
+  unchecked,
+  warn,
+} from '../checks/check.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import {
   type AddedName,
   type Additions,
@@ -15,7 +26,7 @@ import {
   NO_ADDITIONS,
 } from './additions.ts';
 import { listAdditions } from './describe.ts';
-import { keptOnHost } from './saved-additions.ts';
+import { countDamagedLines, keptOnHost } from './saved-additions.ts';
 
 // A change that ends early leaves its saved additions on the host, at any age. People may have moved or removed some
 // since, so a later change restores none of them without a word.
@@ -55,6 +66,18 @@ export function findLeftovers(context: CheckContext, id: HostAddress): Leftovers
   };
 }
 
+function unreadableFileIssue(context: CheckContext, id: HostAddress, file: string) {
+  const { facts } = lookUpHost(context, id);
+  const kept = facts?.keptAdditions;
+  if (!facts || !kept) return null;
+  const damaged = kept.known ? countDamagedLines(kept.value) : null;
+  if (damaged === 0) return null;
+  const what = msg`${damaged === null ? '' : `${plural(damaged, 'line')} of `}${file} on ${hostRef(id)} can't be read`;
+  // Without root, the file may not even exist.
+  if (!kept.known && !isReadAsRoot(facts)) return unchecked(msg`${what} without root.`);
+  return warn(msg`${what}. Names or addresses that an earlier change has saved there won't come back.`);
+}
+
 function leftoverIssues(context: CheckContext, host: HostConfig) {
   const { wanted, orphaned, superseded } = findLeftovers(context, host.address);
   const sentence = (additions: Additions, fate: string) =>
@@ -66,6 +89,7 @@ function leftoverIssues(context: CheckContext, host: HostConfig) {
     shared.length === 0 ? '' : `, although ${listAdditions(ofNames(shared))} also leads elsewhere`;
   const file = typedPath(host, additionsFile(host));
   return [
+    unreadableFileIssue(context, host.address, file),
     sentence(
       wanted,
       `Weave lacks that now, and gets it back${sharing}. If it is outdated, first delete its lines from ${file} there.`,

@@ -90,6 +90,13 @@ const parseKept = memoize((lines: readonly string[]): Additions => {
   return { names, exposed: valuesOf('expose').filter(isIpv4Range) };
 });
 
+/** Counts the lines of a host's own file that say nothing which could be restored. */
+export const countDamagedLines = memoize(
+  (lines: readonly string[]): number =>
+    lines.filter((line) => splitFirstWord(line)[0] !== 'sole' && countAdditions(parseKept([line])) === 0)
+      .length,
+);
+
 /** Returns the additions in a host's own file, whichever change has written it. Null if that was not read. */
 export const keptOnHost = (context: CheckContext, id: HostAddress): Additions | null => {
   const { facts } = lookUpHost(context, id);

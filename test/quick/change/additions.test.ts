@@ -320,3 +320,12 @@ it.each<[string, State, string]>([
   const found = issues(restart, 'preflight', contextOf(state));
   expect(/\w+ names-kept/.exec(found)?.[0] ?? '').toBe(expected);
 });
+
+it.each([
+  ['is unreadable', { known: false, because: 'it is unreadable' }, true],
+  ['is damaged', { known: true, value: ['name - \u0000'] }, true],
+  ['has nothing to restore', { known: true, value: ['sole db.weave.local'] }, false],
+] as const)('the plan tells whether saved names are lost if their file %s', (_, keptAdditions, warns) => {
+  const found = issues(restart, 'preflight', healthy({ hosts: { h2: { keptAdditions } } }));
+  expect(found.includes('warn saved-names')).toBe(warns);
+});
