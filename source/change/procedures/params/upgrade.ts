@@ -269,7 +269,7 @@ export const upgradeParams: ParamsSpec<UpgradeTarget> = {
     },
     download: {
       syntax: '--download <VERSION>',
-      description: 'upgrade to this release: each host downloads it',
+      description: 'upgrade to this release: one host downloads it for all',
     },
   },
   usage,
