@@ -5,13 +5,12 @@ import { fileURLToPath } from 'node:url';
 import { walk } from '../test/support/change/change-journey.ts';
 import { openScreen, type Screen } from '../test/support/program/pty.ts';
 import buildPrograms from '../test/support/runner/build-programs.ts';
-import { type Frame, movieOf, type Picture, palettes, pictureOf, svgOf } from './svg.ts';
+import { type Frame, movieOf, type Picture, pictureOf, svgOf } from './svg.ts';
 
 /** One console, of which one or several pictures are kept. */
 type Session = {
   readonly size: readonly [columns: number, rows: number];
   readonly demo: readonly string[];
-  readonly env?: Record<string, string>;
   /** Marks pictures that `--check` leaves out: they show ages and times all over, and golden screens cover their layout. */
   readonly isUnchecked?: true;
   readonly go: (screen: Screen) => Promise<unknown>;
@@ -82,16 +81,15 @@ const wholeAdd = async (screen: Screen): Promise<void> => {
   if (!check) keep('add.svg', movieOf(frames, still));
 };
 
-const dashboardSizes = [
-  [200, 50],
-  [140, 40],
-  [80, 24],
-] as const;
-
-/** Pictures of the dashboard at each size, dark and light, once it shows `text` and traffic was tested. */
-const dashboards = (name: string, text: RegExp, ...demo: readonly string[]): Session => ({
-  size: dashboardSizes[0],
-  demo,
+/** A picture of the dashboard with a dead peer, once it shows `text` and traffic was tested. */
+const dashboardSession = (
+  name: string,
+  size: Session['size'],
+  text: RegExp,
+  ...options: readonly string[]
+): Session => ({
+  size,
+  demo: ['dead-peer', '--containers', '12', ...options],
   isUnchecked: true,
   go: async (screen) => {
     await seen(screen, text);
@@ -99,33 +97,14 @@ const dashboards = (name: string, text: RegExp, ...demo: readonly string[]): Ses
     screen.type('t');
     await screen.until(/The test took/);
     screen.type('\u001B');
-    for (const [columns, rows] of dashboardSizes) {
-      screen.resize(columns, rows);
-      const isResized = () => screen.lines()[rows - 3]?.trimEnd().length === columns - 1;
-      await screen.until(
-        (now) => isResized() && /q quit/.test(screen.lines()[rows - 2] ?? '') && / live$/m.test(now),
-      );
-      for (const [theme, palette] of Object.entries(palettes))
-        keep(
-          `dashboard-${name}-${columns}x${rows}-${theme}.svg`,
-          svgOf(pictureOf(screen.terminal, maskPort, palette)),
-        );
-    }
+    await seen(screen, /q quit/);
+    keep(`dashboard-${name}-${size.join('x')}-dark.svg`, svgOf(pictureOf(screen.terminal, maskPort)));
   },
 });
 
 const sessions: readonly Session[] = [
-  dashboards('healthy', /quorum ok: 5 of 5.*lock free/, 'healthy', '--containers', '12'),
-  dashboards('broken', /worker-05 is down.*lock free/, 'dead-peer', '--names', 'site', '--containers', '12'),
-  dashboards(
-    '100-peers',
-    /quorum ok: 99 of 100.*lock free/,
-    'dead-peer',
-    '--peers',
-    '100',
-    '--containers',
-    '12',
-  ),
+  dashboardSession('broken', [140, 40], /worker-05 is down.*lock free/, '--names', 'site'),
+  dashboardSession('100-peers', [200, 50], /quorum ok: 99 of 100.*lock free/, '--peers', '100'),
   { size: [100, 30], demo: ['healthy', '--names', 'site', '--speed', '10'], go: wholeAdd },
   {
     size: [100, 25],
@@ -149,14 +128,6 @@ const sessions: readonly Session[] = [
       screen.type('\r');
       await seen(screen, /checks passed/, 'upgrade');
     },
-  },
-  {
-    size: [80, 24],
-    demo: ['partition'],
-    env: { NO_COLOR: '1' },
-    isUnchecked: true,
-    // A peer whose host is not read yet has no uptime.
-    go: shows('no-color', /^(?![\s\S]*2\.8\.1 +- +\?)[\s\S]*quorum ok: 3 of 5[\s\S]*h6[\s\S]*h7/),
   },
 ];
 
@@ -198,14 +169,14 @@ const state = mkdtempSync(join(tmpdir(), 'weave-screenshots-'));
 
 // `npm run screenshots drift`: only those of one scenario.
 const only = process.argv.slice(2).filter((word) => !word.startsWith('--'));
-for (const { size, demo, env, go, isUnchecked } of sessions) {
+for (const { size, demo, go, isUnchecked } of sessions) {
   if (check && isUnchecked) continue;
   if (only.length > 0 && !only.some((word) => demo.includes(word))) continue;
   const [columns, rows] = size;
   const screen = openScreen(
     ['demo', '--seed', '7', '--scenario', ...demo],
     { columns, rows },
-    { XDG_STATE_HOME: state, ...env },
+    { XDG_STATE_HOME: state },
   );
   try {
     await go(screen);

@@ -4,38 +4,20 @@ const cell = { width: 8.43, height: 16.3, font: 14, baseline: 13 };
 const margin = 12;
 
 /** The colours of a terminal: its text, dim text, background, and the sixteen that programs name. */
-export type Palette = {
-  readonly ink: string;
-  readonly dim: string;
-  readonly paper: string;
-  readonly sixteen: readonly string[];
-};
-
-/** A dark terminal, and a light one with the Tango colours of GNOME Terminal. */
-export const palettes = {
-  dark: {
-    ink: '#d5d9e0',
-    dim: '#7d8696',
-    paper: '#14171c',
-    sixteen: [
-      '#1b1f27', '#f0716e', '#8cc97c', '#e0b860', '#6ea8f5', '#c792ea', '#5fc7c9', '#d5d9e0',
-      '#7d8696', '#ff8b87', '#a6dd98', '#f0cf80', '#8dbdff', '#dcb3f5', '#82dfe0', '#ffffff',
-    ], // biome-ignore format: two rows of eight
-  },
-  light: {
-    ink: '#1c1f24',
-    dim: '#767b82',
-    paper: '#ffffff',
-    sixteen: [
-      '#000000', '#cc0000', '#4e9a06', '#c4a000', '#3465a4', '#75507b', '#06989a', '#d3d7cf',
-      '#555753', '#ef2929', '#8ae234', '#fce94f', '#729fcf', '#ad7fa8', '#34e2e2', '#eeeeec',
-    ], // biome-ignore format: two rows of eight
-  },
-} as const satisfies Record<string, Palette>;
+const palette = {
+  ink: '#d5d9e0',
+  dim: '#7d8696',
+  paper: '#14171c',
+  sixteen: [
+    '#1b1f27', '#f0716e', '#8cc97c', '#e0b860', '#6ea8f5', '#c792ea', '#5fc7c9', '#d5d9e0',
+    '#7d8696', '#ff8b87', '#a6dd98', '#f0cf80', '#8dbdff', '#dcb3f5', '#82dfe0', '#ffffff',
+  ], // biome-ignore format: two rows of eight
+} as const;
 
 const rgb = (value: number): string => `#${value.toString(16).padStart(6, '0')}`;
 
-const indexed = (index: number, { sixteen, ink }: Palette): string => {
+const indexed = (index: number): string => {
+  const { sixteen, ink } = palette;
   if (index < 16) return sixteen[index] ?? ink;
   if (index >= 232) return rgb((8 + (index - 232) * 10) * 0x010101);
   const level = (n: number) => (n === 0 ? 0 : 55 + n * 40);
@@ -51,11 +33,11 @@ type Style = {
   readonly underline: boolean;
 };
 
-const styleOf = (one: xterm.IBufferCell, palette: Palette): Style => {
+const styleOf = (one: xterm.IBufferCell): Style => {
   const { ink, dim, paper } = palette;
   const color = (isRgb: boolean, isPalette: boolean, value: number, fallback: string) => {
     if (isRgb) return rgb(value);
-    return isPalette ? indexed(value, palette) : fallback;
+    return isPalette ? indexed(value) : fallback;
   };
   const fore = color(one.isFgRGB(), one.isFgPalette(), one.getFgColor(), one.isDim() ? dim : ink);
   const back = color(one.isBgRGB(), one.isBgPalette(), one.getBgColor(), paper);
@@ -72,19 +54,14 @@ const styleOf = (one: xterm.IBufferCell, palette: Palette): Style => {
 /** Neighbouring cells that look alike. */
 type Run = { readonly column: number; readonly style: Style; columns: number; text: string };
 
-const runsOf = (
-  line: xterm.IBufferLine,
-  columns: number,
-  mask: (line: string) => string,
-  palette: Palette,
-): readonly Run[] => {
+const runsOf = (line: xterm.IBufferLine, columns: number, mask: (line: string) => string): readonly Run[] => {
   const masked = mask(line.translateToString(false));
   const plain = masked.length === columns ? masked : null;
   const runs: Run[] = [];
   for (let column = 0; column < columns; column += 1) {
     const one = line.getCell(column);
     if (one === undefined || one.getWidth() === 0) continue;
-    const style = styleOf(one, palette);
+    const style = styleOf(one);
     let run = runs.at(-1);
     if (run === undefined || JSON.stringify(run.style) !== JSON.stringify(style)) {
       run = { column, style, columns: 0, text: '' };
@@ -130,14 +107,13 @@ export type Picture = {
 export const pictureOf = (
   { buffer, cols, rows }: xterm.Terminal,
   mask: (line: string) => string,
-  palette: Palette = palettes.dark,
 ): Picture => ({
   paper: palette.paper,
   columns: cols,
   rows,
   parts: Array.from({ length: rows }, (_, row) => {
     const line = buffer.active.getLine(buffer.active.viewportY + row);
-    return line === undefined ? [] : runsOf(line, cols, mask, palette).flatMap((run) => drawn(run, row));
+    return line === undefined ? [] : runsOf(line, cols, mask).flatMap((run) => drawn(run, row));
   }).flat(),
 });
 
@@ -169,7 +145,7 @@ const KEY_SECONDS = 0.9;
 /** Plays the frames in a loop, by CSS alone. Where motion isn't wanted or possible, only `still` shows. */
 export const movieOf = (frames: readonly Frame[], still: Picture): string => {
   const { columns, rows } = still;
-  const { ink, paper, sixteen } = palettes.dark;
+  const { ink, paper, sixteen } = palette;
   const timeOf = (some: readonly Frame[]) => some.reduce((sum, { seconds }) => sum + seconds, 0);
   const total = timeOf(frames);
   const rules: string[] = [];

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { examples as manExamples } from '../../../scripts/reference/environment.ts';
@@ -37,6 +37,12 @@ describe('the manual', () => {
         .map(({ text }) => `${page}: ${text}`),
     );
     expect(broken).toEqual([]);
+  });
+
+  it('shows each screenshot', () => {
+    const shown = new Set(pages.flatMap(links).map(({ file }) => file));
+    const pictures = readdirSync('screenshots').filter((name) => name.endsWith('.svg'));
+    expect(pictures.filter((name) => !shown.has(`screenshots/${name}`))).toEqual([]);
   });
 
   it('lists each page in an index', () => {
