@@ -173,8 +173,8 @@ export type Disk = { readonly folder: string; readonly freeKib: number };
 export type Trial =
   | { readonly kind: 'passed'; readonly hasAskedRouter: boolean }
   | { readonly kind: 'skipped'; readonly why: Known<never> }
-  | { readonly kind: 'timed-out'; readonly command: string }
-  | { readonly kind: 'failed'; readonly command: string; readonly error: string | null };
+  | { readonly kind: 'timed-out'; readonly subcommand: string }
+  | { readonly kind: 'failed'; readonly subcommand: string; readonly error: string | null };
 
 /** The facts that decide whether weave can start on a host. Null means not known. */
 export type StartFacts = {
@@ -187,6 +187,8 @@ export type StartFacts = {
   readonly isApiPassed: boolean;
   /** The file systems that a new container needs, and that are full. */
   readonly shortages?: readonly { readonly of: 'space' | 'inodes'; readonly folder: string }[];
+  /** The folders whose disk is full except for the reserve of root. */
+  readonly onReserve?: readonly string[];
   /** Set if one of these file systems could not be measured. */
   readonly isDiskUnknown?: true;
   readonly lacksDockerRules?: true;

@@ -21,11 +21,13 @@ function readDisk(fields: ProbeFields): Disk | null {
   return fullest;
 }
 
-const readShortages = (fields: ProbeFields): StartFacts['shortages'] =>
-  fields
-    .all('short-of')
-    .map(splitFirstWord)
-    .flatMap(([of, folder]) => (of === 'space' || of === 'inodes' ? { of, folder: clean(folder, 300) } : []));
+function readShortages(fields: ProbeFields): Pick<StartFacts, 'shortages' | 'onReserve'> {
+  const rows = fields.all('short-of').map((line) => splitFirstWord(clean(line, 300)));
+  return {
+    shortages: rows.flatMap(([of, folder]) => (of === 'space' || of === 'inodes' ? { of, folder } : [])),
+    onReserve: rows.flatMap(([of, folder]) => (of === 'user-space' ? folder : [])),
+  };
+}
 
 /** The exit codes of a command that `timeout` has ended. */
 const TIMED_OUT = [124, 137, 143];
@@ -36,12 +38,12 @@ function readTrial(fields: ProbeFields): Trial | null {
     return fields.why('trial') ? { kind: 'skipped', why: fields.unknown('trial') } : null;
   const [word, code] = runs.find(([, exitCode]) => exitCode !== '0') ?? [];
   if (word === undefined) return { kind: 'passed', hasAskedRouter: runs.some(([one]) => one === 'status') };
-  const command = `weave ${clean(word, 40)}`;
-  if (TIMED_OUT.includes(Number(code))) return { kind: 'timed-out', command };
+  const subcommand = clean(word, 40);
+  if (TIMED_OUT.includes(Number(code))) return { kind: 'timed-out', subcommand };
   // Each trial has another container. With its id, no two errors would be the same, and an override would not last.
   const error =
     readError(fields, 'trial-said')?.replace(/\b[0-9a-f]{64}\b|weave-console-trial-[\w-]+/g, 'ID') ?? null;
-  return { kind: 'failed', command, error };
+  return { kind: 'failed', subcommand, error };
 }
 
 /** Reads lines such as `No space left on device:/etc/sysconfig/weave`. */
@@ -78,7 +80,7 @@ export function readStartFacts(fields: ProbeFields): StartFacts {
     disk: readDisk(fields),
     iptables: readIptables(fields.first('iptables')),
     ...(fields.first('needs-weave-rules') === 'yes' && { needsWeaveRules: true }),
-    ...(fields.first('short-of') && { shortages: readShortages(fields) }),
+    ...(fields.first('short-of') && readShortages(fields)),
     ...(fields.first('firewall-lacks-docker') === 'yes' && { lacksDockerRules: true }),
     ...(fields.why('disk') && { isDiskUnknown: true }),
     ...(trial && { trial }),

@@ -74,7 +74,7 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
         captureOutdatedMarks(context),
         captureUnadoptedPeers(context, from, hostAddresses(others)),
         // Save which peers each running weave must connect to or forget, to match its new PEERS.
-        ...hostAddresses(others).map((id) => captureTargetChanges(context, id, peerList)),
+        ...ids.map((id) => captureTargetChanges(context, id, peerList)),
       );
     },
   });
@@ -159,7 +159,7 @@ const buildChecklist = (input: TargetedInput): Checklist => {
         ),
         ...members.map((host) => enableUnitStep(host)),
         ...others.flatMap((host) => finishAdoptionSteps(host, from, copies, saved)),
-        ...others.flatMap((host) => updateTargetsSteps(host, saved)),
+        ...[source, ...others].flatMap((host) => updateTargetsSteps(host, saved)),
         ...deleteOutdatedMarksSteps(members, saved),
         finalCheck({
           why: 'Nothing was restarted: running peers keep their old settings until then.',

@@ -4,6 +4,7 @@ import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../
 import { formatLine, renderLines } from '../../base/text/render.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import { isReadAsRoot, NEEDS_ROOT } from '../../host/gaps.ts';
+import type { HostFacts } from '../../host/host-facts.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
 import {
   type Check,
@@ -26,6 +27,12 @@ const fileSteps = (steps: readonly Step[]) =>
     return file && step.on !== null ? { step, on: step.on, file } : [];
   });
 
+/** Returns why the trial write beside a file has failed; null if none has. */
+export function writeError(facts: HostFacts | null, file: string): string | null {
+  const failure = facts?.start.writeErrors?.find(({ path }) => path === file);
+  return failure ? failure.error || 'it ran out of time' : null;
+}
+
 /** Checks by a trial that the files which these steps will replace can be written. */
 export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner): Check {
   const reads = fileSteps(steps).flatMap(({ on, file }) =>
@@ -42,9 +49,8 @@ export function filesCanBeWritten(steps: readonly Step[], planSteps: StepPlanner
       if (reads.every(({ host }) => !lookUpHost(now, host).facts?.start.writeErrors)) return untried;
       const { steps: planned, context } = planSteps(now);
       const issues = fileSteps(planned).map(({ on, file }) => {
-        const failure = lookUpHost(now, on).facts?.start.writeErrors?.find(({ path }) => path === file.path);
-        if (failure === undefined || file.diff?.(context)?.lines.length === 0) return null;
-        const error = failure.error || 'it ran out of time';
+        const error = writeError(lookUpHost(now, on).facts, file.path);
+        if (error === null || file.diff?.(context)?.lines.length === 0) return null;
         return msg`${displayPath(file.path)} on ${hostRef(on)} can't be replaced. A trial write beside it failed: “${error}”. Fix that first.`;
       });
       return mergeIssues([...issues, untried]);
@@ -56,9 +62,6 @@ type FileStep = ReturnType<typeof fileSteps>[number];
 
 const fileChecks = ({ step }: FileStep): readonly Check[] =>
   step.postconditions.filter(({ predictable }) => predictable);
-
-const addedLines = ({ file }: FileStep, context: CheckContext): readonly string[] =>
-  (file.diff?.(context)?.lines ?? []).flatMap((line) => (line.startsWith('+ ') ? line.slice(2) : []));
 
 /** Whether the file of an edit can't be read, so that nobody knows whether the edit is still there. */
 function isUnreadable(edit: FileStep, context: CheckContext): boolean {
@@ -83,7 +86,7 @@ function describeUndoneEdits(made: readonly FileStep[], context: CheckContext): 
   const intact = made.findLast(({ on }) => undone.every((edit) => edit.on !== on));
   return [
     ...groupsBy(undone, ({ file }) => file.path).map((same) => {
-      const lines = addedLines(same[0], context);
+      const lines = same[0].file.diff?.(context)?.added ?? [];
       const hosts = listHosts(same.map(({ on }) => on));
       const fact = msg`Somebody has undone the edit of ${displayPath(same[0].file.path)} on ${hosts}.`;
       return lines.length === 0

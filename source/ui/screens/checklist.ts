@@ -10,10 +10,10 @@ import {
   stagePosition,
   stagesToConfirm,
 } from '../../change/engine/stages.ts';
-import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { outsidersIn } from '../../cluster/members/queries.ts';
+import type { HostState } from '../../host/host-state.ts';
 import { formatStepPosition } from '../../lock/record.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import { troubleFirst } from '../dashboard/peer-list.ts';
@@ -116,13 +116,19 @@ function checklistPane(
   };
 }
 
+/** Returns the state of a host that is being added. Its weave need not run yet, but SSH must work. */
+const joiningState = ({ poll }: HostState) =>
+  poll?.kind === 'silent' && poll.why.layer === 'ssh' && poll.why.waitsFor === undefined
+    ? span(`${severityGlyph.warning} no answer`, 'warning')
+    : span(`${severityGlyph.info} joining`, 'info');
+
 /**
  * Returns the live states of the peers in at most `height` lines. If there are too many for a line each,
  * those in one state share it.
  */
 function peersPane(view: ClusterView, width: number, height: number): PaneContent {
   const room = height - frameHeight;
-  const joining = outsidersIn(view, 'joining').map(({ peer }) => peer.address);
+  const joining = outsidersIn(view, 'joining');
   const hasLinePerPeer = view.peers.length + joining.length <= room;
   const groups = hasLinePerPeer
     ? groupsBy(view.peers, ({ id }) => id)
@@ -132,11 +138,11 @@ function peersPane(view: ClusterView, width: number, height: number): PaneConten
     const who = peers.length === 1 ? displayName(view, peers[0].id) : plural(peers.length, 'peer');
     return { who, state: span(`${severityGlyph[tone]} ${text}`, tone) };
   });
-  const joiningRows = groupsBy(joining, (id) => (hasLinePerPeer ? id : seemsDead(view, id))).map((ids) => ({
-    who: ids.length === 1 ? hostDisplayName(view, ids[0]) : plural(ids.length, 'host'),
-    state: seemsDead(view, ids[0])
-      ? span(`${severityGlyph.warning} down`, 'warning')
-      : span(`${severityGlyph.info} joining`, 'info'),
+  const joiningRows = groupsBy(joining, (host) =>
+    hasLinePerPeer ? host.peer.address : joiningState(host).text,
+  ).map((hosts) => ({
+    who: hosts.length === 1 ? hostDisplayName(view, hosts[0].peer.address) : plural(hosts.length, 'host'),
+    state: joiningState(hosts[0]),
   }));
   const allRows = hasLinePerPeer ? [...rows, ...joiningRows] : [...joiningRows, ...rows];
   const lines = drawRows(

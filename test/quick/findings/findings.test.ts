@@ -13,9 +13,9 @@ import {
   describeHealth,
   trackFindingTimes,
 } from '../../../source/findings/index.ts';
-
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
+import { problemFromError } from '../../../source/ssh/ssh-problems.ts';
 import type { ConnectionFault } from '../../../source/weave/peer-report.ts';
 import { readConnection } from '../../../source/weave/read-report.ts';
 import { container, containersOf, failing, pathOf, trafficTestOf } from '../../support/cluster/containers.ts';
@@ -48,6 +48,7 @@ import {
 } from '../../support/cluster/mesh.ts';
 import { traceWatches } from '../../support/cluster/traces.ts';
 import { contradictionIn } from '../../support/cluster/verdict.ts';
+import { recordedWorld } from '../../support/setups/recordings.ts';
 
 const noDocker = { container: { known: false, because: 'docker is down', reason: 'docker-down' } } as const;
 
@@ -652,6 +653,11 @@ const problems: Readonly<Record<string, ClusterView>> = {
     { start: startFacts({ shortages: [{ of: 'space', folder: '/run' }] }) },
     {},
   ),
+  'no-new-containers: only root has room': files(
+    {},
+    { start: startFacts({ onReserve: ['/var/lib/docker'] }) },
+    {},
+  ),
   "no-new-containers: Docker's rules are gone": files(
     {},
     { start: startFacts({ lacksDockerRules: true }) },
@@ -1062,4 +1068,52 @@ it('takes no member for an unknown peer while its first answer is on its way', (
 it('counts the clusters of peers that were each started alone', () => {
   const alone = (index: number) => ({ sees: [index], connections: [], ipam: firstOf(index) });
   expect(describeHealth(peers(3, { 0: alone(0), 1: alone(1), 2: alone(2) })).text).toBe('SPLIT: 3 clusters');
+});
+
+it('gives the advice for a refused connection once', () => {
+  const why = problemFromError(Object.assign(new Error(), { code: 'ECONNREFUSED' }), 'c:22', 'connect');
+  const [finding] = collectFindings(view(withLook(hosts(3), 2, silent(why))));
+  expect([finding?.because, finding?.remedy].map((text) => render(text ?? '').includes('sshd'))).toEqual([
+    false,
+    true,
+  ]);
+});
+
+it.each([
+  [
+    'Docker has started weave first',
+    "weave is already running; you can stop it with 'weave stop'.",
+    ['warning restart-policy'],
+  ],
+  [
+    'its launch ran out of time',
+    'weave.service: start-pre operation timed out.',
+    ['warning unit-failed', 'info restart-policy'],
+  ],
+])('names the cause of a failed unit without --no-restart: %s', (_, lastLine, expected) => {
+  const states = recordedWorld('older-guide').view.peers.map(({ host }) => {
+    const read = host.lastReading;
+    if (!read?.facts.unit.known) return host;
+    const unit = known({ ...read.facts.unit.value, active: 'failed' });
+    const reading = { ...read, facts: { ...read.facts, unit, lastLine } };
+    return { ...host, reading, lastReading: reading };
+  });
+  const found = collectFindings(view(states)).filter(({ id }) => /unit-failed|restart-policy/.test(id));
+  expect(found.map(({ severity, id }) => `${severity} ${id}`)).toEqual(expected);
+});
+
+it.each([
+  ['the first has no containers', [], ['db'], 'only on 10.0.0.1,'],
+  ['the second has none', ['db'], [], 'only on 10.0.0.2,'],
+  ['those of one are not known', ['db'], null, 'on the smaller side only'],
+])('advises the cheaper reset of two equal owners: %s', (_, first, second, advice) => {
+  const has = (names: readonly string[] | null) => ({
+    containers: names ? containersOf(names.map((one) => container(one))) : undefined,
+  });
+  const owns = (id: number) => ({ ipam: { entries: taken(3, 2, id, 103) } });
+  const states = hosts(2, { 0: has(first), 1: has(second) }, [], { 0: owns(0), 1: owns(1) });
+  const finding = collectFindings(series(() => states, 1000, 45_000)).find(
+    ({ id }) => id === 'ring-divergence',
+  );
+  expect(render(finding?.remedy ?? '')).toContain(advice);
 });

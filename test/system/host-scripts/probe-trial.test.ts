@@ -61,7 +61,7 @@ describe('the trial of the weave script', () => {
       'echo cannot use Zq81x; exit 1',
       { error: 'cannot use (removed)' },
     ],
-    ['a time limit', 'exit 124', { kind: 'timed-out', command: 'weave docker-bridge-ip' }],
+    ['a time limit', 'exit 124', { kind: 'timed-out', subcommand: 'docker-bridge-ip' }],
   ])('reports %s, and removes its container', (_, body, trial) => {
     const { start, lines } = probe({}, { weave: weave(body) }, { trial: true });
     expect(start.trial).toMatchObject(trial);
@@ -111,6 +111,15 @@ it.each([
   const { start, lines } = probe({ stat: `echo ${stat}`, df }, {});
   expect(start.shortages?.map(({ of }) => of) ?? []).toEqual(expected);
   expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(expected.length > 0);
+});
+
+it.each([
+  ['root has its reserve', '1000000 950000 0', [0, 2]],
+  ['root has filled ext4, too', '1000000 983616 0', [2, 0]],
+])('a poll tells of a full disk whether %s', (_, blocks, expected) => {
+  const df = `[ $1 = -Pi ] && echo a 9000 1 9000 || echo a ${blocks}`;
+  const { start } = probe({ stat: 'echo 0 4096 9000 9000', df }, {});
+  expect([start.shortages?.length, start.onReserve?.length]).toEqual(expected);
 });
 
 describe("Docker's own rules", () => {
@@ -188,4 +197,29 @@ it.each([
     host.run({ ...readHostCommand(inventoryPeer({ sudo: 'passwordless' }), 's', {}), variables }).stdout,
   );
   expect(answer.kind === 'facts' && answer.facts.isSudoLimited).toBe(isLimited);
+});
+
+describe('an error beside a password that is made of words', () => {
+  const FATAL = 'FATA: 2026/01/02 03:04:05.678901';
+
+  it.each([
+    ["keeps its year and weave's paths", 'Unable to open /weavedb/weavedata.db', null],
+    ['keeps a usual word that stands alone', 'weave needs docker', null],
+    ['loses the password', 'bad docker weave-prod-2026 here', 'bad (removed) here'],
+    ['loses usual words that stand as in the password', 'bad docker weave here', 'bad (removed) here'],
+    ['loses them with escaped punctuation', 'bad docker%20weave here', 'bad (removed) here'],
+    ['loses any other piece', 'lookup prod: no such host', 'lookup (removed) no such host'],
+  ])('%s', (_, line, expected) => {
+    const stubs = { systemctl: systemctl('ActiveState=failed'), journalctl: `echo '${FATAL} ${line}'` };
+    const { lastLine } = probe(stubs, { env: 'WEAVE_PASSWORD="docker weave-prod-2026"\n' });
+    expect(lastLine).toBe(`${FATAL} ${expected ?? line}`);
+  });
+});
+
+it('cuts an error of 300 kB on the host', () => {
+  const files = { weave: weave('cat {}/error; exit 1'), error: `docker: bad ${'x'.repeat(300_000)}\n` };
+  const stubs = { systemctl: systemctl('ActiveState=failed'), journalctl: 'cat {}/error' };
+  const { start, lastLine } = probe(stubs, files, { trial: true });
+  const cut = expect.stringMatching(/^docker: bad ?$/);
+  expect([start.trial, lastLine]).toMatchObject([{ error: cut }, cut]);
 });

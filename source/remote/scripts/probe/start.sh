@@ -79,10 +79,14 @@ list_docker_folders() {
 emit_disk() {
   free_kib=unknown folder=$1 least=$2
   table=$($sudo $timeout df -Pk "$folder") || { emit_unknown disk failed df; return; }
-  # The fourth column of df's last line is what is free, and the second the total.
+  # From the second column, df's last line has the total, what is used, and what is free for ordinary users.
   set -- ${table##*"$nl"}
   free_kib=$4
-  if [ "$4" -lt "$least" ]; then emit short-of "space $folder"; fi
+  if [ "$4" -lt "$least" ]; then
+    # Docker runs as root, for which a file system may keep a reserve.
+    if [ "$2" -gt "$3" ] && [ $(($2 - $3 - unusable_kib)) -ge "$least" ]; then emit short-of "user-space $folder"
+    else emit short-of "space $folder"; fi
+  fi
   table=$($sudo $timeout df -Pi "$folder")
   set -- ${table##*"$nl"}
   # A file system that makes its inodes as it needs them has a total of 0.
@@ -91,6 +95,8 @@ emit_disk() {
 
 # What a few new containers need. They are small, so only a full disk counts.
 least_docker_kib=16384 least_run_kib=512 least_inodes=64
+# What ext4 counts as free, but keeps even from root.
+unusable_kib=16384
 
 # Whether /run or a disk of Docker may be full. `docker info` is too slow for every poll, so this looks at the usual
 # places, and at the root and the volume of weave's container.
@@ -123,8 +129,9 @@ emit_shortages() {
 #   last-words  up to four lines with a known cause: an overlapping route, or a failed DNS lookup
 #   last-line   the last informative line of the unit's latest start
 emit_failure_log() {
-  journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat)
+  journal=$($sudo $timeout journalctl -u "$unit" -n 40 --no-pager -o cat | cut_lines)
   logs=$($docker logs --tail 20 "$container" 2>&1) || logs=
+  logs=$(printf '%s\n' "$logs" | cut_lines)
   causes=$(printf '%s\n' "$journal" "$logs" | sed -n -e '/overlaps with existing route/p' -e '/ lookup [^ ]*.*: /p' | head -n 4)
   if [ -n "$causes" ]; then emit last-words "$causes"; fi
 
@@ -137,6 +144,8 @@ emit_failure_log() {
     'Starting '*) last= ;;
     # Routine messages of journalctl and systemd.
     '-- '* | 'Started '* | Stopp* | 'Failed to start '* | *': Failed with result '* | *' process exited, '* | *': Consumed '*) ;;
+    # The same of systemd 219, which puts no colon after the unit's name.
+    'Unit '*' entered failed state.' | *'.service failed.' | *' holdoff time'* | *'start request repeated too quickly'*) ;;
     # General hints that Docker and weave print after the real error.
     *'docker run --help'* | 'Weave is not running'* | 'You must pick another range'*) ;;
     # The cause is then the last line of the container's log.
