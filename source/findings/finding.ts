@@ -27,6 +27,7 @@ import {
   type PeerView,
 } from '../cluster/cluster-view.ts';
 import type { Severity } from '../cluster/describe/peer-status.ts';
+import { advisedSyncSource } from '../cluster/describe/sync-sources.ts';
 import { withDetectedSetup } from '../cluster/host-layout.ts';
 import type { PeerDirectory } from '../cluster/identity/directory.ts';
 import type { LinkFault } from '../cluster/link-states.ts';
@@ -263,9 +264,8 @@ export const SUGGEST_SYNC: Fix = { kind: syncConfig.kind, target: null };
 
 /** Returns the command line that starts a fix, such as `weave-console restart 10.0.0.15`. */
 export const fixCommand = ({ kind, target: given, args = [] }: Fix, view?: ClusterView) => {
-  const spec = procedures[kind];
-  const { command, variant } = spec;
-  const target = given ?? (view && spec.scope !== 'cluster' ? spec.defaultTarget?.(view) : null);
+  const { command, variant } = procedures[kind];
+  const target = given ?? (view && kind === syncConfig.kind ? advisedSyncSource(view) : null);
   const flags = variant ? [`--${variant.flag}`] : [];
   return consoleCommand(command, ...flags, ...(target ? [hostRef(target)] : []), ...args);
 };

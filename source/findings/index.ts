@@ -141,11 +141,14 @@ function withoutRepairsOfLeavingPeers(
   view: ClusterView,
   findings: readonly RawFinding<FindingId>[],
 ): RawFinding<FindingId>[] {
+  const leaving = findings.flatMap(({ id, peers }) =>
+    id === 'unfinished-change' ? peers.filter((peer) => staysOut(view, peer)) : [],
+  );
   return findings.filter(
     ({ suggestedChange, peers, culprits = peers }) =>
       suggestedChange?.kind !== SUGGEST_SYNC.kind ||
       culprits.length === 0 ||
-      !culprits.every((id) => view.peers.some((peer) => peer.id === id) && staysOut(view, id)),
+      !culprits.every((id) => leaving.includes(id)),
   );
 }
 

@@ -219,7 +219,7 @@ export const stageNumber = (stages: readonly Stage[], stage: Stage): number | nu
 };
 
 /** Returns the stage of a step. One that was left out is in none, and gets that of its group. */
-export const stageOf = (run: Run, step: Step): Stage | undefined => {
+export const stageOfStep = (run: Run, step: Step): Stage | undefined => {
   const stages = buildStages(run);
   return (
     stages.find(({ steps }) => steps.includes(step)) ??

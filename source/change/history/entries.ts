@@ -20,7 +20,7 @@ import {
 import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
-import { currentStage, stageOf } from '../engine/stages.ts';
+import { currentStage, stageOfStep } from '../engine/stages.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
 import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
@@ -146,7 +146,7 @@ const withFinalTitle = (entry: RunJournalEntry, run: Run, { log }: EntryContext)
   if (!((entry.kind === 'verified' && !entry.already) || (entry.kind === 'skipped' && entry.leftOut)))
     return entry;
   const step = allSteps(run).find(({ id }) => id === entry.step);
-  const stage = step && (step.group || step.titleFor) && stageOf(run, step);
+  const stage = step && (step.group || step.titleFor) && stageOfStep(run, step);
   if (!stage) return entry;
   const title = renderForRun(withFullNames(run), stage.title);
   if (title === log.findLast((one) => one.kind === 'arrived' || one.kind === 'uncertain')?.title)

@@ -6,11 +6,11 @@ import type { HostAddress } from '../../host/inventory.ts';
 import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { fixedPeers } from '../members/queries.ts';
-import { staysOut } from '../members/stages.ts';
+import { stageOf, staysOut } from '../members/stages.ts';
 import { settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
 import { passwordRule } from '../rules/password-rules.ts';
 import { peerListRule } from '../rules/peer-list-rules.ts';
-import { createRuleContext, type Rule, type RuleResult } from '../rules/rule.ts';
+import { createRuleContext, hostsInState, type Rule, type RuleResult } from '../rules/rule.ts';
 import { hostDisplayName } from './peer-status.ts';
 
 // A sync copies weave's configuration from one peer, the source, to the others. This file ranks the possible sources.
@@ -54,24 +54,32 @@ export const syncSources = memoize((view: ClusterView): readonly SyncSource[] =>
       return differing.map((result) => describe(rule, result));
     });
   const { upToDate } = view.roster.decisions;
+  const withWrongList = hostsInState(checked.find(({ rule }) => rule === peerListRule)?.results, 'problem');
   const sources = fixedPeers(view).map(({ id, host }) => {
     const differences = differencesOn(id);
     const { facts } = currentHost(host);
-    const hasMissedChange = upToDate.size > 0 && !upToDate.has(id) && facts?.reclaimed.known === true;
-    const rank = facts === null || staysOut(view, id) ? 2 : Number(hasMissedChange);
+    const lacksLastChange = upToDate.size > 0 && !upToDate.has(id) && facts?.reclaimed.known === true;
+    const hasMissedChange = lacksLastChange && stageOf(view, id).stage !== 'joining';
+    const isUnfit = facts === null || staysOut(view, id) || withWrongList.includes(id);
+    const rank = 2 * Number(isUnfit) + Number(hasMissedChange);
     return { id, differences, hasMissedChange, rank };
   });
   return sources.sort((a, b) => a.rank - b.rank || a.differences.length - b.differences.length);
 });
 
+export function advisedSyncSource(view: ClusterView): HostAddress | undefined {
+  const [best] = syncSources(view);
+  return best?.hasMissedChange ? undefined : best?.id;
+}
+
 /** Names the source in each advice to sync. */
 export function withSyncSource(view: ClusterView, advice: Message, { withCommand = false } = {}): Message {
   const isSync = (part: Part) => partsOf(SYNC_ADVICE).includes(part);
-  const [source] = partsOf(advice).some(isSync) ? syncSources(view) : [];
-  if (source === undefined) return advice;
-  if (source.hasMissedChange)
-    return msg`${advice} Choose the source with care: no peer that can be read has seen the last change.`;
-  const from = hostRef(source.id);
+  if (!partsOf(advice).some(isSync)) return advice;
+  const source = advisedSyncSource(view);
+  if (source === undefined)
+    return msg`${advice} Compare the files first: no peer with the right PEERS took part in the last change.`;
+  const from = hostRef(source);
   const parts = partsOf(advice).flatMap((part) =>
     isSync(part) ? partsOf(msg`${SYNC_ADVICE} from ${from}`) : part,
   );

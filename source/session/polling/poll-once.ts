@@ -108,10 +108,15 @@ export const pollOnce = async (
     const wantedHosts = wanted.map(current.identities.hostOf);
     // A name that no host has reported yet may be that of any spare, so all hosts are needed then.
     const hasUnknownName = wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
-    const linked = hostsForChange('linked', { hosts }, current).map(({ address }) => address);
+    // A removed host that a peer still lists may be back.
+    const { listed, observers } = current.roster;
+    const linked = [
+      ...hostsForChange('linked', { hosts }, current).map(({ address }) => address),
+      ...listed,
+      ...observers,
+    ];
     const needed = [...states].filter(
-      ([id]) =>
-        hasUnknownName || wantedHosts.includes(id) || linked.includes(id) || current.roster.observers.has(id),
+      ([id]) => hasUnknownName || wantedHosts.includes(id) || linked.includes(id),
     );
     return needed.every(([, { reading }]) => reading !== null);
   };

@@ -47,7 +47,7 @@ const healthy = worldAt('18-golden-add/0-before');
 type Changes = NonNullable<Parameters<typeof healthy>[0]>;
 const back = ({ reports, ...given }: Changes = {}, world = healthy): CheckContext =>
   world({ ...given, reports: { ...toFour(ringOf(survivor)), h5: ringOf(returned), ...reports } });
-/** The same site, where no peer lists h5. Its own list names only the others. */
+/** The same site, where no peer lists h5. Its own list is empty. */
 const asSpare: typeof healthy = ({ reports, hosts, ...given } = {}) => {
   const own = reports?.h5;
   const recorded = traced('18-golden-add/0-before', 'h5');
@@ -58,7 +58,7 @@ const asSpare: typeof healthy = ({ reports, hosts, ...given } = {}) => {
     last: { [id]: recorded },
     ...given,
     reports: { ...reports, h5: typeof own === 'function' ? own(recorded) : (own ?? recorded) },
-    hosts: { ...hosts, h5: { file: memberFileOf(four), ...hosts?.h5 } },
+    hosts: { ...hosts, h5: { file: memberFileOf([]), ...hosts?.h5 } },
   });
 };
 const down = factsOf('h5', {
@@ -181,7 +181,6 @@ describe('before stale data is reset', () => {
   it('no address may get lost, also if nobody knows the name of the peer', () => {
     expect(issues(stranger, 'preflight', back({}, asSpare))).toBe('');
     const owning = {
-      hosts: { h5: { file: memberFileOf([]) } },
       reports: toFour(ringOf(healthy().view.peers[0]?.host.lastReport?.report.ipam)),
     };
     expect(issues(stranger, 'preflight', back(owning, asSpare))).toContain('block orphans !');

@@ -74,12 +74,16 @@ it.each<readonly [string, string, Site]>([
   ['is listed and dead', 'member listed', { weave: 'dead', listedOn }],
   ['nobody lists', 'spare not-listed', { weave: 'reset' }],
   ['only dials the peers', 'member observer', { weave: 'linked', listedOn: '' }],
-  ['is linked, and lists itself', 'unclear not-listed', { weave: 'linked' }],
+  [
+    'is linked, and was unlisted by hand',
+    'unclear not-listed',
+    { weave: 'linked', listedOn: '', changes: [added] },
+  ],
   ['was launched alone', 'unclear own-ring', { weave: 'alone', listedOn: '' }],
   ['a config manager has listed', 'unclear no-data', { weave: 'reset', listedOn }],
   ['has lost its data', 'member data-lost', { weave: 'reset, enabled', listedOn }],
   ['an add has not started', 'joining not-started', { weave: 'reset', listedOn, changes: [adding] }],
-  ['an add has not listed', 'joining not-listed-yet', { weave: 'linked', changes: [adding] }],
+  ['an add has not listed', 'joining not-listed-yet', { weave: 'linked', listedOn: '', changes: [adding] }],
   [
     'an add has listed in part',
     'joining partly-listed',
@@ -189,6 +193,12 @@ describe('a removed host that runs, and is listed by a peer that was away', () =
     const given = withLook(withLook(hostsOf(site), 0, silent()), 1, silent());
     expect(preCheckBlockReason(buildView('c', given, { now: 1000 }), 'wipe-peer', d)).toBeNull();
   });
+});
+
+it('advises no source for a sync if the only full PEERS is on a host that missed the last change', () => {
+  expect(said(viewOf({ weave: 'linked', changes: [sync] }))).toEqual([
+    expect.stringContaining('Sync the config. Compare the files first'),
+  ]);
 });
 
 it('offers both ways for an unclear host, and a key for neither', () => {
