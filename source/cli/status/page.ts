@@ -59,8 +59,10 @@ export const findingLines = (
   // No change can start while the cluster is locked, so no command is offered.
   if (isLocked(lock)) return lines;
   if (fix) {
-    const isSeenReset = stageOf(view, fix.target ?? '').evidence === 'reset';
-    const label = (!isSeenReset && fixLabels[fix.kind]) || 'fix';
+    // Nobody needs to vouch for the death of a host that is seen to be reset.
+    const isSeenReset =
+      fix.kind === removeDeadPeer.kind && stageOf(view, fix.target ?? '').evidence === 'reset';
+    const label = fixLabels[isSeenReset ? resetPeer.kind : fix.kind] ?? 'fix';
     lines.push(...detail(msg`${label}: ${fixCommand(fix, view)}`, { clusterOptions: view.naming }));
   }
   if (blockReason) lines.push(...detail(msg`blocked now: ${blockReason}`));
