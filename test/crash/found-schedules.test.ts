@@ -5,13 +5,18 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'a resumed add does not copy from a peer that it has gone on without',
+    'seed 1636 peers 3 two-networks; 70s add anna h4; sent:change#1 cut anna h1 40s; sent:change#1 cut ben h3,h2 40s; sent:change#1 remove-dead ben h3',
+    'anna goes on without',
+  ],
+  [
     'the record of a change that was given up does not start a removed host',
     'seed 3615 peers 3 apart literal; 70s heal anna; ran:weave-wipe#1+2s die h2; ran:weave-wipe#1 reboot receiver 90s',
     'plans reclaim-peer',
   ],
   [
     'a removed host is reset, although a peer that was away still lists it',
-    'seed 1 peers 5 literal; 0s die h4; 0s reboot h1 600s; 70s remove-dead anna h4; 605s come-back h4',
+    'seed 1 peers 5 literal; 0s die h4; 70s remove-dead ben h4; sent:write-environment#1 reboot h2 200s; 320s come-back h4',
     'sends weave-wipe to h4',
   ],
   [
@@ -37,7 +42,7 @@ it.each([
   [
     'the PEERS of a dead peer does not make a removed host a member again',
     'seed 164 peers 3 literal; 0s reinstall h1; 70s replace anna h1; sent:change#2 reboot h1 25s; seen:step#12 die heir',
-    '1 of 2 can be locked, 2 are needed. <go on without a majority>',
+    'No majority   10.0.0.2 did not answer',
   ],
   [
     'a reset waits for a peer that has died since the pre-check',

@@ -33,7 +33,7 @@ import {
 } from '../checks/config/new-cluster-files.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { factsOfHosts, readableHosts, UNKNOWN_HOST } from '../checks/host-lookup.ts';
+import { factsOfHosts, readableHosts, UNKNOWN_HOST, withoutLeftOutHosts } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable } from '../checks/hosts.ts';
 import {
   addressesValid,
@@ -103,7 +103,8 @@ function resolveCopySource(
 const buildChecklist = ({ id: run, members, params }: ProcedureInput<CreateChoice>): Checklist => {
   const ids = hostAddresses(members);
   const network = networkParts(ids, params);
-  const chooseCopySource = (context: CheckContext) => hostWithMostSettings(context, ids);
+  const chooseCopySource = (context: CheckContext) =>
+    hostWithMostSettings(context, withoutLeftOutHosts(context, ids));
   // `--from HOST` may name a host outside the new cluster, which only supplies weave.
   const { sourceHost } = params;
   const outsideSuppliers = sourceHost && !ids.includes(sourceHost.address) ? [sourceHost] : [];

@@ -21,7 +21,13 @@ import { hasHostSpecificValues } from '../checks/config/host-specific-values.ts'
 import { copyHasRunningSettings } from '../checks/config/running-settings.ts';
 import { copyHasClusterRange, hasUnitDependencies, peersComeFromFile } from '../checks/config/startup.ts';
 import { newUnitsCanStart, unitsReadEnvironmentFile } from '../checks/config/unit-files.ts';
-import { factsOfHosts, lookUpHost, resolvePeerList, UNKNOWN_HOST } from '../checks/host-lookup.ts';
+import {
+  factsOfHosts,
+  lookUpHost,
+  resolvePeerList,
+  UNKNOWN_HOST,
+  withoutLeftOutHosts,
+} from '../checks/host-lookup.ts';
 import { hostsReachable } from '../checks/hosts.ts';
 import { addressesValid, readyForWeave } from '../checks/membership/new-hosts.ts';
 import { allPeerListsEditable, firstPeerList, peerListsComplete } from '../checks/membership/peer-lists.ts';
@@ -69,7 +75,7 @@ type Join = {
 
 /** Returns the first member whose weave answers and that has an environment file. */
 const findCopySource = (context: CheckContext, memberIds: readonly HostAddress[]): HostAddress | null =>
-  memberIds.find((id) => {
+  withoutLeftOutHosts(context, memberIds).find((id) => {
     const { report, facts } = lookUpHost(context, id);
     return report !== null && facts?.file.state === 'there';
   }) ?? null;
