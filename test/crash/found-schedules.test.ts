@@ -5,6 +5,11 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'the mark of a removed host does not fall on a peer with the same short name',
+    'seed 361 peers 3 names literal; 70s restart-together anna; sent:unit-restart#1 die h3; ran:unit-restart#1 die receiver',
+    'plans reclaim-peer db1.b.example',
+  ],
+  [
     'a resumed add does not copy from a peer that it has gone on without',
     'seed 1636 peers 3 two-networks; 70s add anna h4; sent:change#1 cut anna h1 40s; sent:change#1 cut ben h3,h2 40s; sent:change#1 remove-dead ben h3',
     'anna goes on without',

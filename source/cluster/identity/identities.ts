@@ -40,6 +40,8 @@ export type Identities = {
   readonly byEntry: (entry: string) => Lookup;
   /** Like `byEntry`, for callers to whom a guess is as good as a proof. */
   readonly hostOf: EntryResolver;
+  /** Like `hostOf`, but never a guess. */
+  readonly hostOnRecord: EntryResolver;
   /** Finds the member that is this peer. */
   readonly byPeer: (peer: PeerRef) => Lookup;
   /** Finds the host that a person means by a word: a login, an entry, a nickname, a peer name or a host name. */
@@ -134,6 +136,7 @@ export function buildIdentities(
     peerOf,
     byEntry,
     hostOf,
+    hostOnRecord: located.hostOnRecord,
     byPeer,
     byWord: createWordLookup(located, members, names),
     unclaimedOwners: lazy(() =>

@@ -147,7 +147,12 @@ export function locateHosts(sources: Sources) {
     return lookup;
   };
   const hostOf: EntryResolver = (entry) => byEntry(entry).id;
-  return { sources, index, links, records, byEntry, hostOf };
+  /** For a word that a change has stored. Its host may be gone, so a namesake or a guess must not take its place. */
+  const hostOnRecord: EntryResolver = (word) => {
+    const { id, kind } = hosts.some(({ peer }) => peer.address === word) ? byEntry(word) : byAddress(word);
+    return kind === 'guessed' ? null : id;
+  };
+  return { sources, index, links, records, byEntry, hostOf, hostOnRecord };
 }
 
 export type LocatedHosts = ReturnType<typeof locateHosts>;

@@ -25,14 +25,17 @@ export function classifyHosts(
 ) {
   const { hosts: trusted, duplicates } = dropUntrustedAnswers(hosts);
   const located = locateHosts({ hosts: trusted, records });
-  const { hostOf } = located;
+  const { hostOf, hostOnRecord } = located;
   const elsewhere = findForeignHosts(trusted, hostOf);
   const ours = trusted.filter(({ peer }) => !elsewhere.has(peer.address));
   const marks = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
   const listed = findMembers(ours, hostOf, marks, previous?.memory.members ?? null, change);
   // The console that wrote a mark may know the host by another address.
-  const locatedMarks = marks.map((mark) => ({ ...mark, address: hostOf(mark.address) ?? mark.address }));
-  const decisions = readDecisions(ours, hostOf);
+  const locatedMarks = marks.map((mark) => ({
+    ...mark,
+    address: hostOnRecord(mark.address) ?? mark.address,
+  }));
+  const decisions = readDecisions(ours, hostOnRecord);
   const roster = buildRoster({
     hosts: ours,
     hostOf,

@@ -20,7 +20,7 @@ export const fixedPeers = <Peer extends PeerView>({
 /**
  * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
  * `linked`: the members, plus the hosts that their reports list as links, as peers or as owners of addresses.
- * `staying`: the members, without those that a person has begun to remove.
+ * `staying`: the members, without those whose removal the audit logs show as begun.
  */
 export type MemberSelection = 'new' | 'linked' | 'staying';
 
@@ -31,7 +31,8 @@ export const hostsForChange = (
   view: ClusterView,
 ): readonly HostConfig[] => {
   if (selection === 'new') return hosts;
-  const isLeftOut = (id: HostAddress) => selection === 'staying' && staysOut(view, id);
+  const isLeftOut = (id: HostAddress) =>
+    selection === 'staying' && view.roster.decisions.byHost.get(id)?.intent === 'leave' && staysOut(view, id);
   const members = new Set(fixedPeers(view).flatMap(({ id }) => (isLeftOut(id) ? [] : id)));
   const mayBeLinked = (id: HostAddress) =>
     !['member', 'foreign', 'removed'].includes(stageOf(view, id).stage);

@@ -25,7 +25,7 @@ const isListedOn = (host: HostState, id: HostAddress, hostOf: EntryResolver): bo
  * Only the peers that saw a removal have a say. One that isn't finished counts once none of them lists the host, and
  * a finished one until most of them list it again, as after an edit by hand.
  */
-function wasRemoved(id: HostAddress, { hosts, hostOf, marks, decisions }: Evidence): boolean {
+function wasRemoved(id: HostAddress, { hosts, hostOf, listed, marks, decisions }: Evidence): boolean {
   const decision = decisions.byHost.get(id);
   if (decision?.intent === 'join') return false;
   const witnesses =
@@ -35,8 +35,8 @@ function wasRemoved(id: HostAddress, { hosts, hostOf, marks, decisions }: Eviden
     (host) => host.peer.address !== id && witnesses.includes(host.peer.address) && peerListOf(host)?.length,
   );
   const listing = asked.filter((host) => isListedOn(host, id, hostOf));
-  if (decision?.isFinished) return listing.length < majorityOf(asked.length);
-  return asked.length > 0 && listing.length === 0;
+  if (asked.length === 0) return decision?.isFinished === true && !listed.has(id);
+  return listing.length < (decision?.isFinished ? majorityOf(asked.length) : 1);
 }
 
 /** Weave refuses a link between peers whose rings can't be merged, so a link proves that they share one. */

@@ -20,6 +20,7 @@ import { stageOf } from '../../cluster/members/stages.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
+import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import { countOwnedAddresses, hasRing } from '../../weave/peer-report.ts';
@@ -167,6 +168,21 @@ function reportLoneCluster({ quorum, missingInConfig, reports }: FindingContext,
   });
 }
 
+/** Without weave's option, a host that only dials the peers may also have been forgotten. */
+function noteUndeclaredObservers({ peers, roster }: FindingContext) {
+  const hosts = peers.filter(
+    ({ id, host, facts }) => roster.observers.has(id) && facts?.setup && !isObserver(host),
+  );
+  const first = hostRef(hosts[0]?.id);
+  return findingAbout(hosts, {
+    id: 'not-in-peers',
+    severity: 'info',
+    title: msg`Weave runs on ${listHosts(hosts)}, which PEERS lacks`,
+    because: 'It dials the peers and shares their addresses, as an observer does. Changes leave it out.',
+    remedy: msg`If it is to be a fixed peer: ${consoleCommand('add', first)}. If it was forgotten: ${consoleCommand('remove', first)}.`,
+  });
+}
+
 /** Reports hosts of the config on which weave runs although no PEERS names them. */
 export const reportUnlistedHosts = (context: FindingContext) => {
   const { spares, changing } = context;
@@ -188,6 +204,7 @@ export const reportUnlistedHosts = (context: FindingContext) => {
   const add = (hosts: readonly Spare[]) => consoleCommand('add', ...hosts.map(({ id }) => hostRef(id)));
   const isHalfAdded = joined.every(({ id }) => stageOf(context, id).stage === 'joining');
   return [
+    ...noteUndeclaredObservers(context),
     ...alone.flatMap((host) => reportLoneCluster(context, host)),
     ...findingAbout(apart, {
       id: 'not-in-peers',

@@ -64,7 +64,8 @@ const press = (shown: Shown, label: string): readonly string[] => {
       if (next.at !== at) did.push(`show ${next.at.screen}`);
       if (next.filter !== context.state.filter) did.push('filter');
     },
-    say: () => {},
+    // After a change, `q` says that it waits for the release of the lock.
+    say: () => key === 'q' && did.push('say'),
     ask: note('ask'),
     copy: () => String(did.push('copy')),
     save: () => String(did.push('save')),

@@ -32,15 +32,15 @@ it('a blocked plan names the finding that may be its cause, and the command for 
   site.close();
 });
 
-it('a plan that is blocked by a half removed peer names that as the cause', async () => {
+it('a plan that is blocked by a reset peer names that as the cause', async () => {
   const site = await openSite('healthy');
   await site.complete(
-    Promise.resolve(mistakes['a removal that ended after the reset']?.make(site.stage, site)),
+    Promise.resolve(mistakes['a peer that was reset and disabled by hand']?.make(site.stage, site)),
   );
   await site.pass(120_000);
   await site.findings();
   const plan = (await site.complete(readPlan(site, changeByCommand(site, 'restart --all')))) as Plan;
-  expect(plan.lines).toContain('The cause may be this finding: h2 is half removed.');
+  expect(plan.lines).toContain('The cause may be this finding: h2 is listed, but runs no weave.');
   site.close();
 });
 

@@ -175,7 +175,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ),
     row: ['version-skew: upgrade'],
   },
-  'weave started on the spare': { make: on('h4', install, restart), row: ['not-in-peers: remove h4'] },
+  'weave started on the spare': { make: on('h4', install, restart), row: ['not-in-peers: add h4'] },
   'weave tried on the spare, and stopped': {
     make: on(
       'h4',
@@ -319,7 +319,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     },
     row: ['not-in-config: move 10.0.0.5 127.78.0.15'],
   },
-  'a removal that ended after the reset': {
+  'a peer that was reset and disabled by hand': {
     make: on(
       'h2',
       ({ files }) => files.remove(hostPaths.wants),
@@ -328,7 +328,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
       (machine) => machine.stop(),
       ({ host, world }) => world.wipe(host.id),
     ),
-    row: ['unfinished-change: remove h2'],
+    row: ['unfinished-change: add h2'],
   },
   'a peer reinstalled': {
     make: on(

@@ -32,7 +32,7 @@ const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tomb
 };
 
 const isMarkOf = ({ view }: CheckContext, { address }: Tombstone, id: HostAddress): boolean =>
-  (view.identities.hostOf(address) ?? address) === id;
+  (view.identities.hostOnRecord(address) ?? address) === id;
 
 /** Returns the peer names in the tombstones that the host `on` keeps for this address. */
 export const tombstonedNames = (
