@@ -5,9 +5,12 @@ export type Lines = readonly string[];
 
 export const isAnyFrame = (lines: Lines): boolean => lines.some((line) => line !== '');
 
-/** Whether every peer has answered and is fine. Until then the header counts the answers: "checked 7 of 25". */
+/** Whether every peer has answered and is linked. Until then the header counts the answers: "checked 7 of 25". */
 export const isFullGrid = ([header = '']: Lines): boolean =>
-  header.includes('healthy') && !/checked \d+ of/.test(header);
+  /(healthy|checking).*quorum ok: (\d+) of \2\b/.test(header) && !/checked \d+ of/.test(header);
+
+/** Whether the header gives its verdict, for which it also waits for the readings of the hosts. */
+export const isHealthy = (lines: Lines): boolean => isFullGrid(lines) && /healthy/.test(lines[0] ?? '');
 
 /** Whether the lock was read, which comes after the hosts. */
 export const isLockKnown = ([header = '']: Lines): boolean => /healthy.*lock free/.test(header);

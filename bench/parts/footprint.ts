@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { subtractUsage, withBystanderUsage } from '../change/host-usage.ts';
 import { openOnLab, startRealCluster } from '../change/real-cluster.ts';
 import { figure, table } from '../markdown.ts';
-import { isLockKnown } from '../screen-signs.ts';
+import { isFullGrid } from '../screen-signs.ts';
 import type { Build, Part } from './part.ts';
 
 /** Measures what an open dashboard costs one real host, beyond what that host uses when nobody watches. */
@@ -16,7 +16,7 @@ export const footprint: Part = async ({ isQuick, builds, cleanup }) => {
   const idle = await sample();
   const measure = async ({ name, program }: Build) => {
     const screen = openOnLab(cluster, [...program, '--read-only'], cleanup);
-    await screen.until('the dashboard', isLockKnown);
+    await screen.until('the dashboard', isFullGrid);
     const used = await sample().finally(screen.stop);
     return { name, ...subtractUsage(used, idle) };
   };

@@ -1,6 +1,6 @@
 import { timeUntil } from '../console.ts';
 import { seconds, table } from '../markdown.ts';
-import { isFullGrid } from '../screen-signs.ts';
+import { isFullGrid, isHealthy } from '../screen-signs.ts';
 import type { Site } from '../site/site.ts';
 import { each, inTurns, median } from '../stats.ts';
 import { requireTools, timeBareLogins, timeTool, tools } from '../tools.ts';
@@ -10,9 +10,12 @@ import type { Bench, Part } from './part.ts';
 const STARTS_PER_ROUND = 3;
 
 const compare = async (site: Site, { builds, rounds }: Bench) => {
-  const consoles = builds.map(({ name, program }, index) => {
+  const consoles = builds.flatMap(({ name, program }, index) => {
     const env = { XDG_CACHE_HOME: `${site.folder}/cache-${index}` };
-    return { name, measure: () => timeUntil(site, isFullGrid, { program, env }) };
+    return [
+      { name, measure: () => timeUntil(site, isFullGrid, { program, env }) },
+      { name: `${name}, until healthy`, measure: () => timeUntil(site, isHealthy, { program, env }) },
+    ];
   });
   // One use leaves the compiled code.
   await inTurns(1, consoles);

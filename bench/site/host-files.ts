@@ -74,7 +74,7 @@ const writeModelHost = (folder: string, addresses: readonly string[]): void => {
     docker: `case $1 in inspect) ${container} ;; version) echo 20.10.24 1.12 1.41 ;; ps) ;; *) exit 1 ;; esac`,
     ip: `case $* in "-o link show") ${links} ;; "-o -4 addr show") echo "3: docker0 inet 172.17.0.1/16 scope global docker0" ;; "route list") ;; *) exit 1 ;; esac`,
     'iptables-save': printing(['*filter', ':INPUT ACCEPT [0:0]', ':FORWARD ACCEPT [0:0]', 'COMMIT']),
-    curl: 'exit 7',
+    curl: 'true',
     journalctl: 'true',
     weave: 'exit 1\nSCRIPT_VERSION="2.8.1"',
   };
