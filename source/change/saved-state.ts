@@ -56,13 +56,14 @@ export const defineState = <Fields extends Readonly<Record<string, Omit<Field<un
   const entries = Object.entries(fields) as [keyof Fields, Field<unknown>][];
   const keyFor = (key: string, host?: HostAddress) => (host === undefined ? key : `${key}:${host}`);
   return {
-    read: (saved: SavedState, host?: HostAddress) =>
-      Object.fromEntries(
-        entries.flatMap(([name, { key, decode }]) => {
-          const stored = saved[keyFor(key, host)];
-          return stored === undefined ? [] : [[name, decode(stored)]];
-        }),
-      ) as Values<Fields>,
+    read: (saved: SavedState, host?: HostAddress) => {
+      const values: Partial<Record<keyof Fields, unknown>> = {};
+      for (const [name, { key, decode }] of entries) {
+        const stored = saved[keyFor(key, host)];
+        if (stored !== undefined) values[name] = decode(stored);
+      }
+      return values as Values<Fields>;
+    },
     write: (values: Values<Fields>, host?: HostAddress): SavedState =>
       Object.fromEntries(
         entries.flatMap(([name, { key, encode }]) =>

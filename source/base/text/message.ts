@@ -25,19 +25,28 @@ const isHost = (part: Part): part is HostPart => typeof part !== 'string' && par
 export const partsOf = (message: Message): readonly Part[] =>
   typeof message === 'string' ? [message] : message.parts;
 
-/** Joins messages into one. */
-export const joinMessages = (messages: readonly Message[], separator = ' '): Message => {
-  const separated = messages.flatMap((message, at) =>
-    at > 0 ? [separator, ...partsOf(message)] : partsOf(message),
-  );
-  // Neighbouring strings become one, so that equal messages have equal parts.
-  const parts: Part[] = [];
-  for (const part of separated) {
+/** Neighbouring strings become one, so that equal messages have equal parts. */
+function append(parts: Part[], message: Message): void {
+  for (const part of partsOf(message)) {
     const last = parts.at(-1);
     if (typeof part === 'string' && typeof last === 'string') parts[parts.length - 1] = last + part;
     else if (part !== '') parts.push(part);
   }
-  return parts.every((part) => typeof part === 'string') ? parts.join('') : { parts };
+}
+
+function toMessage(parts: readonly Part[]): Message {
+  const [first = ''] = parts;
+  return parts.length <= 1 && typeof first === 'string' ? first : { parts };
+}
+
+/** Joins messages into one. */
+export const joinMessages = (messages: readonly Message[], separator = ' '): Message => {
+  const parts: Part[] = [];
+  messages.forEach((message, at) => {
+    if (at > 0) append(parts, separator);
+    append(parts, message);
+  });
+  return toMessage(parts);
 };
 
 /** Builds a message from a template, as in msg`Weave on ${hostRef(id)} is stopped.` A missing value adds nothing. */
@@ -45,11 +54,13 @@ export const msg = (
   texts: TemplateStringsArray,
   ...values: readonly (Message | number | null | undefined)[]
 ): Message => {
-  const pieces = texts.flatMap((text, at) => {
+  const parts: Part[] = [];
+  for (let at = 0; at < texts.length; at++) {
     const value = values[at] ?? '';
-    return [text, typeof value === 'number' ? String(value) : value];
-  });
-  return joinMessages(pieces, '');
+    append(parts, texts[at] ?? '');
+    append(parts, typeof value === 'number' ? String(value) : value);
+  }
+  return toMessage(parts);
 };
 
 /**
