@@ -23,6 +23,8 @@ type Parts = {
   readonly routes: readonly Route[];
   /** The addresses in its config. */
   readonly configured: readonly string[];
+  /** The `host` of each address, if its config has one. */
+  readonly loginOf?: (address: string) => string;
   /** Whether it is in the network for logins. It reaches only the addresses of one network. */
   readonly usesLogins?: boolean;
   /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
@@ -38,6 +40,7 @@ export const openConsole = ({
   random,
   routes,
   configured,
+  loginOf = (address) => address,
   usesLogins,
   readsAuditLogs = false,
   tapOf,
@@ -53,7 +56,7 @@ export const openConsole = ({
     routes.find(({ host }) => reachableAt(host).includes(logins.get(address) ?? address));
   const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
   const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
-  const hosts = configured.map((address) => inventoryPeer({ address }));
+  const hosts = configured.map((address) => inventoryPeer({ address, host: loginOf(address) }));
   // Slow polling costs less, and gives the checks older facts.
   const interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000;
   const session = openSession({
@@ -94,7 +97,7 @@ export const openConsole = ({
     lockClient: (ports) => createLockClient(ports, clock, newName),
     read: ssh,
     change: ssh,
-    hostAt: async (address) => inventoryPeer({ address }),
+    hostAt: async (address) => inventoryPeer({ address, host: loginOf(address) }),
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read: ssh }),
     openJournal: () => ({ earlier: [], append: onEntry, close: () => {} }),
     who,

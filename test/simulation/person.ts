@@ -37,6 +37,8 @@ export type Site = Cluster & {
   readonly onEntry: (person: Person, entry: JournalEntry) => void;
 };
 
+const BOTH_ADDRESSES = 'both "address" (as in PEERS) and "host" (for SSH)';
+
 /** Resolves with what stood in the way, if anything. */
 type Job = (console: Console) => Promise<string | null>;
 
@@ -53,6 +55,8 @@ export class Person {
   readonly #site: Site;
   readonly #style: Style;
   readonly #random: Random;
+  /** Whether the config has each host as in PEERS, beside its login. */
+  #hasBothAddresses = false;
   #jobs: Job[] = [];
   #change: ActiveChange | null = null;
 
@@ -65,18 +69,25 @@ export class Person {
   }
 
   /** Returns what this person's config calls the host that has or had this address. */
-  #wordFor(word: string): string {
+  #wordFor(word: string, style = this.#hasBothAddresses ? this.#site.naming.listStyle : this.#style): string {
     const address = addressOf(this.#site.hosts, word);
-    if (this.#style === 'address') return address;
+    if (style === 'address') return address;
     const host = this.#site.hosts.find((one) => formerAddress(one.address) === formerAddress(address));
-    return host?.calledBy(this.#style) ?? address;
+    return host?.calledBy(style) ?? address;
+  }
+
+  /** After a resume, an open console calls the hosts as the console did that began the change. */
+  #wordInUse(word: string): string {
+    const own = this.#wordFor(word);
+    const inUse = this.console?.session.snapshot().inventory.hosts.map(({ address }) => address) ?? [];
+    return this.#site.isLiteral && !inUse.includes(own) && inUse.includes(word) ? word : own;
   }
 
   #inOwnWords: InOwnWords = ({ target, newHosts, args, ...rest }) => ({
     ...rest,
-    target: target && this.#wordFor(target),
-    newHosts: newHosts?.map((address) => this.#wordFor(address)),
-    args: typeof args?.host === 'string' ? { ...args, host: this.#wordFor(args.host) } : args,
+    target: target && this.#wordInUse(target),
+    newHosts: newHosts?.map((address) => this.#wordInUse(address)),
+    args: typeof args?.host === 'string' ? { ...args, host: this.#wordInUse(args.host) } : args,
   });
 
   /** Returns the hosts of this person's config. Whoever takes over on a bad day has none, and names one running peer, unless PEERS has no address to log in at. */
@@ -106,6 +117,16 @@ export class Person {
     });
   }
 
+  /** Gives the hosts both of their addresses, if a screen has advised that. Returns whether the config has changed. */
+  editConfigAsAdvised(): boolean {
+    const screens = [...(this.operator?.screens ?? [])];
+    if (this.#hasBothAddresses || !screens.some((screen) => screen.includes(BOTH_ADDRESSES))) return false;
+    this.#site.log.say(`${this.name} edits the config`);
+    this.#site.log.count('bad days', 'needed an edit of the config');
+    this.#hasBothAddresses = true;
+    return true;
+  }
+
   async #do(job: Job): Promise<void> {
     this.#jobs.push(job);
     if (this.console !== null) return;
@@ -121,6 +142,7 @@ export class Person {
       random: this.#random,
       routes: this.routes,
       configured: (knowsMove ? addresses : addresses.map(formerAddress)).map((one) => this.#wordFor(one)),
+      ...(this.#hasBothAddresses && { loginOf: (word: string) => this.#wordFor(word, this.#style) }),
       usesLogins: this.#style === 'login',
       readsAuditLogs: isLiteral,
       tapOf: (host) => tap(this, host),

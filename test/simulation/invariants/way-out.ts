@@ -34,7 +34,11 @@ function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: strin
  * Following the screens has led to a healthy cluster, even if no majority of the peers lives. If the first console was
  * killed, a new one takes over.
  */
-export const demandWayOut = async (people: readonly Person[], site: Site, untilDone: () => Promise<void>) => {
+export const demandWayOut = async (
+  people: readonly Person[],
+  site: Site,
+  untilDone: () => Promise<void>,
+): Promise<void> => {
   const { hosts, history, log } = site;
   const dora = people.at(-1) as Person;
   dora.followScreens();
@@ -46,5 +50,6 @@ export const demandWayOut = async (people: readonly Person[], site: Site, untilD
   if (peers.length === 0) return log.count('bad days', 'without a living peer');
   const flaws = flawsOf(site, peers, screen);
   if (flaws.length === 0) return log.count('bad days', 'led to a healthy cluster');
+  if (dora.editConfigAsAdvised()) return demandWayOut(people, site, untilDone);
   log.violate('way-out', `${flaws.join('; ')}. The last screen:\n${screen}`);
 };
