@@ -8,13 +8,17 @@ import { allHosts, type ClusterView } from '../cluster/cluster-view.ts';
 import { hostDisplayName, nameWithAddress } from '../cluster/describe/peer-status.ts';
 import { withDetectedSetups } from '../cluster/host-layout.ts';
 import { findOldNames } from '../cluster/identity/old-names.ts';
-import { fixedPeers, hostsForChange, isLeftToAdd } from '../cluster/members/queries.ts';
-import { listingPeers } from '../cluster/members/signs.ts';
-import { currentHost, currentReading } from '../host/host-state.ts';
+import {
+  fixedPeers,
+  hasNoWeaveData,
+  hostsForChange,
+  isLeftToAdd,
+  isStillListed,
+} from '../cluster/members/queries.ts';
+import { currentReading } from '../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../host/inventory.ts';
 import { runsWeave } from '../host/peer-state.ts';
 import { describeUnsupportedPlatform } from '../host/startup/peer-list-obstacles.ts';
-import { launchPeers } from '../host/startup/startup.ts';
 import { buildProcedure } from './build-procedure.ts';
 import { type CheckContext, type CheckRecord, runChecks } from './checks/check.ts';
 import { assignWords, type StoredParams } from './params.ts';
@@ -28,31 +32,6 @@ import { requireHost } from './steps/step.ts';
 
 /** The configured hosts of a cluster, and its current state. */
 type KnownCluster = { readonly inventory: Pick<Inventory, 'cluster' | 'hosts'>; readonly view: ClusterView };
-
-/**
- * Whether nothing of weave is left of a host outside the cluster: it has neither weave's container nor its volume, and
- * it can't own addresses, since every share of the rings (the peers' tables of who owns which) is a current peer's.
- */
-const hasNoWeaveData = (id: HostAddress, { peers, outside, space }: ClusterView): boolean => {
-  const host = outside.find(({ peer }) => peer.address === id);
-  if (host?.reading?.kind !== 'facts') return false;
-  const peerNames = peers.map(({ name }) => name);
-  return (
-    currentHost(host).container?.status === 'absent' &&
-    host.reading.facts.leftovers.volume === false &&
-    space.rings.length > 0 &&
-    space.rings.every(({ shares }) => shares.every(({ name }) => peerNames.includes(name)))
-  );
-};
-
-/** Whether PEERS names a host that is no member: on some peer, or in the host's own file. */
-const isStillListed = (id: HostAddress, view: ClusterView): boolean => {
-  const ownList = launchPeers(view.outside.find(({ peer }) => peer.address === id)?.lastReading?.facts) ?? [];
-  const namesPeer = ownList.some((entry) =>
-    view.peers.some((peer) => peer.id === view.identities.hostOf(entry)),
-  );
-  return namesPeer || listingPeers(view, id).listing.length > 0;
-};
 
 /** Returns why a host can't be worked on from this config, or null if it can. */
 const foreignHostReason = (id: HostAddress, { inventory, view }: KnownCluster): Message | null => {
@@ -129,8 +108,8 @@ function membershipReason(
     return `${name} is an observer, which no PEERS names. This console only watches it.`;
   if (!isMember && scope === 'member')
     return msg`${name} is not a peer of ${cluster}. To add it: ${consoleCommand('add', hostRef(target))}`;
-  const isLeftToRemove = effect === 'removes' && isStillListed(target, view);
-  if (!isMember && effect !== undefined && hasNoWeaveData(target, view) && !isLeftToRemove) {
+  const isLeftToRemove = effect === 'removes' && isStillListed(view, target);
+  if (!isMember && effect !== undefined && hasNoWeaveData(view, target) && !isLeftToRemove) {
     const verb = effect === 'resets' ? 'reset' : 'remove';
     return `${name} is not a peer of ${cluster} and has no weave data. There is nothing to ${verb}.`;
   }

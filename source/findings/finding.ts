@@ -93,6 +93,8 @@ export type RawFinding<Id extends string = string> = {
   readonly because: Message;
   /** What the user should do. */
   readonly remedy: Message;
+  /** What to do by hand while a lock is in the way of `remedy`, if the harm can't wait. */
+  readonly firstAid?: Message;
   /** The commands that repair it, each with the host on which root runs it. `remedy` has them for people. */
   readonly repair?: readonly { readonly address: HostAddress; readonly command: string }[];
   /** Set if another finding has the cause of this one, and the repair. */

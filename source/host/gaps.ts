@@ -178,7 +178,8 @@ const ALWAYS_READ = {
   lookups: whyNoLookups,
   disk: (facts) => (facts.start.isDiskUnknown ? deniedOrFailed(facts, 'df failed') : null),
   clock: ({ clock }) => (clock.known ? null : { cause: 'failed', because: clock.because }),
-  removals: (facts) => whyUnknown(facts, facts.reclaimed),
+  removals: (facts) =>
+    whyUnknown(facts, facts.reclaimed) ?? (facts.changes ? whyUnknown(facts, facts.changes) : null),
 } satisfies Partial<Record<GapSubject, GapFinder>>;
 
 /** The subjects that matter only while weave runs. */

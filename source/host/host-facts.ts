@@ -248,8 +248,8 @@ export type HostFacts = {
   readonly job?: JobRecord | null;
   /** The tombstones on this host: the peers that were removed as dead. */
   readonly reclaimed: Known<readonly Tombstone[]>;
-  /** Oldest first. */
-  readonly changes?: readonly LoggedChange[];
+  /** Oldest first. It is missing if none is on record. */
+  readonly changes?: Known<readonly LoggedChange[]>;
   /** Destinations of all routes except those of weave. */
   readonly routes: Known<readonly string[]>;
   /**

@@ -146,11 +146,12 @@ const readTombstones = (fields: ProbeFields): Known<readonly Tombstone[]> => {
 const MAX_CHANGES = 100;
 
 const readChanges = (fields: ProbeFields): Pick<HostFacts, 'changes'> => {
+  if (fields.why('change')) return { changes: fields.unknown('change') };
   const changes = fields
     .all('change')
     .slice(-MAX_CHANGES)
     .flatMap((line) => readLoggedChange(line) ?? []);
-  return changes.length > 0 ? { changes } : {};
+  return changes.length > 0 ? { changes: knownFact(changes) } : {};
 };
 
 const REACHES: readonly PortReachability[] = ['open', 'refused', 'unreachable', 'timeout'];

@@ -58,7 +58,8 @@ export const syncSources = memoize((view: ClusterView): readonly SyncSource[] =>
   const sources = fixedPeers(view).map(({ id, host }) => {
     const differences = differencesOn(id);
     const { facts } = currentHost(host);
-    const lacksLastChange = upToDate.size > 0 && !upToDate.has(id) && facts?.reclaimed.known === true;
+    const isLogRead = facts?.reclaimed.known === true && facts.changes?.known !== false;
+    const lacksLastChange = upToDate.size > 0 && !upToDate.has(id) && isLogRead;
     const hasMissedChange = lacksLastChange && stageOf(view, id).stage !== 'joining';
     const isUnfit = facts === null || staysOut(view, id) || withWrongList.includes(id);
     const rank = 2 * Number(isUnfit) + Number(hasMissedChange);
@@ -69,7 +70,7 @@ export const syncSources = memoize((view: ClusterView): readonly SyncSource[] =>
 
 export function advisedSyncSource(view: ClusterView): HostAddress | undefined {
   const [best] = syncSources(view);
-  return best?.hasMissedChange ? undefined : best?.id;
+  return best && !best.hasMissedChange && !staysOut(view, best.id) ? best.id : undefined;
 }
 
 /** Names the source in each advice to sync. */

@@ -20,7 +20,10 @@ export type Decisions = {
   readonly upToDate: ReadonlySet<HostAddress>;
 };
 
-const logOf = ({ lastReading }: HostState) => lastReading?.facts.changes ?? [];
+function logOf({ lastReading }: HostState): readonly LoggedChange[] {
+  const changes = lastReading?.facts.changes;
+  return changes?.known ? changes.value : [];
+}
 
 function mergeLogs(hosts: readonly HostState[]): readonly WitnessedChange[] {
   const copies = hosts.flatMap((host) => logOf(host).map((change) => ({ change, on: host.peer.address })));

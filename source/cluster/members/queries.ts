@@ -1,11 +1,12 @@
 import { withoutDefaultPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
+import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import { withMeshPeers } from './mesh-peers.ts';
-import { readSigns } from './signs.ts';
+import { listingPeers, readSigns } from './signs.ts';
 import { type HostStage, stageOf, staysOut } from './stages.ts';
 
 // Who counts, for each purpose. The answers differ for good reasons, which is why they stand together.
@@ -85,3 +86,28 @@ export function isLeftToAdd(view: ClusterView, { host }: PeerView): boolean {
   const { isReset, lacksWeave, ownsAddresses, isPartlyListed } = readSigns(view, host);
   return isPartlyListed() || ((isReset || lacksWeave) && !ownsAddresses);
 }
+
+/**
+ * Whether nothing of weave is left of a host outside the cluster: it has neither weave's container nor its volume, and
+ * it can't own addresses, since every share of the rings (the peers' tables of who owns which) is a current peer's.
+ */
+export const hasNoWeaveData = ({ peers, outside, space }: ClusterView, id: HostAddress): boolean => {
+  const host = outside.find(({ peer }) => peer.address === id);
+  if (host?.reading?.kind !== 'facts') return false;
+  const peerNames = peers.map(({ name }) => name);
+  return (
+    currentHost(host).container?.status === 'absent' &&
+    host.reading.facts.leftovers.volume === false &&
+    space.rings.length > 0 &&
+    space.rings.every(({ shares }) => shares.every(({ name }) => peerNames.includes(name)))
+  );
+};
+
+/** Whether PEERS names a host that is no member: on some peer, or in the host's own file. */
+export const isStillListed = (view: ClusterView, id: HostAddress): boolean => {
+  const ownList = launchPeers(view.outside.find(({ peer }) => peer.address === id)?.lastReading?.facts) ?? [];
+  const namesPeer = ownList.some((entry) =>
+    view.peers.some((peer) => peer.id === view.identities.hostOf(entry)),
+  );
+  return namesPeer || listingPeers(view, id).listing.length > 0;
+};

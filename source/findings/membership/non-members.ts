@@ -1,6 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts, plural } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { commandOfChange, type NextChange } from '../../change/history/next-change.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
@@ -61,6 +61,8 @@ export const reportStalePeers = (context: FindingContext) => {
   return [...marked, ...unmarked.flatMap((host) => reportUnmarkedReturn(context, host))];
 };
 
+const stopByHand = (host: Message) => msg`Stop weave on ${host} now, and disable its unit.`;
+
 /** Reports a removed host whose addresses nobody took by force: it had none, or has handed them over. */
 function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spare) {
   if (!runsWeave(host) || findMoves(context).some((move) => move.host === id)) return [];
@@ -75,6 +77,7 @@ function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spa
       ? 'It has linked with the peers by its old PEERS, and agrees with them on the addresses.'
       : 'It has not joined the peers, and can hand out addresses that belong to them.',
     remedy: msg`Take it out again: ${commandOfChange(takeOut)}.`,
+    ...(!agrees && { firstAid: stopByHand(hostRef(id)) }),
     finish: takeOut,
     suggestedChange: suggestChange(resetPeer.kind, hasAddresses ? undefined : id),
   });
@@ -131,6 +134,7 @@ const reportReturnedPeer = (
     remedy: isInConfig(address)
       ? msg`Reset ${hostRef(address)} before any other change.`
       : msg`Make no other change. ${byHand}`,
+    firstAid: stopByHand(who),
     suggestedChange: suggestChange(resetPeer.kind, isInConfig(address) ? address : undefined),
   };
 };

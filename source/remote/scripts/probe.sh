@@ -164,7 +164,8 @@ changes_awk=$(cat ./probe/changes.awk)
 emit_changes() {
   file=$state_dir/lock.log
   path_exists "$file" || return 0
-  text=$($sudo tail -c 1048576 -- "$file" | awk "$changes_awk")
+  text=$($sudo tail -c 1048576 -- "$file") || { emit_unknown change unreadable "$file"; return; }
+  text=$(printf '%s\n' "$text" | awk "$changes_awk")
   if [ -n "$text" ]; then emit change "$text"; fi
 }
 

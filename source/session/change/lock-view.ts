@@ -280,27 +280,33 @@ const mayBeSideEffect = (record: LockRecord, { id, suggestedChange }: Finding): 
   return false;
 };
 
+function adviceWhileRunning(record: LockRecord, finding: Finding, { see }: LockAdvice): Message {
+  const { remedy, suggestedChange, firstAid } = finding;
+  const { target, who, procedure } = record;
+  const isAboutItsHost = isAboutChangedHost(record, finding);
+  const isBeingFixed = isAboutItsHost && procedure === suggestedChange?.kind;
+  if (firstAid && !isBeingFixed) return msg`${firstAid} ${remedy}`;
+  const subject = target === null ? 'the cluster' : hostRef(target);
+  const running = msg`${who} is changing ${subject} now: ${see} shows it.`;
+  if (isAboutItsHost) return running;
+  return mayBeSideEffect(record, finding) ? msg`Fix it afterwards. ${running}` : remedy;
+}
+
 /**
  * Returns the advice for a finding. While a change is unfinished, that begins with resuming it. If a running or
  * unfinished change may have caused the finding, its own remedy is left out: a manual repair would undo half of the
  * change.
  */
 export const adviceGivenLock = (lock: LockView | null, finding: Finding, commands: LockAdvice): Message => {
-  const { severity, remedy, suggestedChange } = finding;
+  const { severity, remedy, suggestedChange, firstAid } = finding;
   if (!hasKnownOwner(lock)) return remedy;
   const { record } = lock;
-  const { target, who } = record;
-  const isAboutItsHost = isAboutChangedHost(record, finding);
-  const isAffected = isAboutItsHost || mayBeSideEffect(record, finding);
-  if (lock.kind !== 'left-behind') {
-    if (!isAffected) return remedy;
-    const subject = target === null ? 'the cluster' : hostRef(target);
-    const running = msg`${who} is changing ${subject} now: ${commands.see} shows it.`;
-    return isAboutItsHost ? running : msg`Fix it afterwards. ${running}`;
-  }
+  if (lock.kind !== 'left-behind') return adviceWhileRunning(record, finding, commands);
+  const { target } = record;
   const change = target === null ? 'A change' : msg`A change of ${hostRef(target)}`;
   const resume = msg`${change} is unfinished. ${firstStepAdvice(lock, commands)}.`;
-  if (isAffected) return resume;
+  if (firstAid) return msg`${firstAid} ${resume}`;
+  if (isAboutChangedHost(record, finding) || mayBeSideEffect(record, finding)) return resume;
   const isOnlyNote = severity === 'info' && !suggestedChange;
   return isOnlyNote ? remedy : msg`${resume} If that doesn't help: ${remedy}`;
 };

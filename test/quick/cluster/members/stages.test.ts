@@ -17,7 +17,7 @@ import { down, silent, withLook } from '../../../support/cluster/host-state.ts';
 import { address, all, entry, hosts, live, name, others, ring } from '../../../support/cluster/mesh.ts';
 
 const d = address(3);
-const log = (...lines: string[]) => lines.flatMap((line) => readLoggedChange(line) ?? []);
+const log = (...lines: string[]) => known(lines.flatMap((line) => readLoggedChange(line) ?? []));
 const [added, adding] = [`a1 add-peer finished ${d} - -`, `a2 add-peer given-up ${d} - -`];
 const [removed, removing] = [`r1 reclaim-peer finished ${d} - -`, `r2 remove-peer - ${d} - -`];
 const mark = {

@@ -51,6 +51,9 @@ it('advises to wait for a change, or to resume it, before its effects are repair
     /^Fix it afterwards. anna@/,
   );
   expect(advice({ id: 'not-in-config', aliases: ['h6', `${record.target}`] })).toMatch(/Resume it first/);
+  expect(advice({ peers: [record.target], firstAid: 'Stop it.' })).toMatch(/^Stop it\. .*Resume it first/);
+  expect(advice({ firstAid: 'Stop it.' }, held)).toBe('Stop it. Fix it.');
+  expect(advice({ firstAid: 'Stop it.' }, free)).toBe('Fix it.');
   const afterwards = expect.stringMatching(/Resume it first: u\. If that doesn't help: Fix it\.$/);
   expect(advice({ id: 'not-in-config', aliases: ['h7', `${record.target}1`] })).toEqual(afterwards);
   const step = { index: 2, of: 9, id: 'swap:h1', sent: 'this' } as const;
