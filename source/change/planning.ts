@@ -174,7 +174,7 @@ export const impossibleReason = (
   newHosts: readonly HostAddress[] = [],
 ): string | null => {
   const why = findImpossibleReason(kind, target, knownCluster, newHosts);
-  return why && render(why, { clusterOptions: knownCluster.view.naming });
+  return why && render(why, { clusterOptions: knownCluster.view.naming, isShown: true });
 };
 
 /**

@@ -127,7 +127,7 @@ const removeFromConfig = (name: string, { config }: FileOption): readonly string
   const json = clean(`${JSON.stringify(name)}: ${JSON.stringify(entry)}`);
   return [
     clean(`Removed ${name} from ${path}. No host was changed, and its history stays.`),
-    `To get it back, paste this into "clusters" with ${formatCommandLine(['config', 'edit'], { config })}:`,
+    `To get it back, run ${formatCommandLine(['config', 'edit'], { config })} and paste this into "clusters":`,
     `  ${json}`,
   ];
 };

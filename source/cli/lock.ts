@@ -141,7 +141,7 @@ function adviceLines(lock: LockView, options: CommonOptions): readonly string[] 
   const lines = ['Too few peers can be locked, so no change can start. Fix that first.'];
   if (lock.kind === 'too-few' && lock.evidence.some(({ problem }) => problem === null)) {
     const removeDead = formatCommandLine(['remove-dead', 'PEER'], options);
-    lines.push(`If the missing peers are dead for good: ${removeDead}, then press o on the lock screen.`);
+    lines.push(`If the missing peers are dead for good: ${removeDead}`, 'Then press o on the lock screen.');
   }
   return lines;
 }
@@ -200,7 +200,7 @@ const unlock = async (given: UnlockOptions): Promise<number> => {
     if (answer.lock !== null) print(...lockPage(answer.lock, session.snapshot().view, options));
     const mayGoOnWithoutMajority = answer.shortage?.whyNot === null;
     if (mayGoOnWithoutMajority)
-      print(`If the missing peers are dead: open ${formatCommandLine([], options)}, then press l, x and o.`);
+      print(`If the missing peers are dead: open ${formatCommandLine([], options)} and press l, x and o.`);
     return answer.lock?.kind === 'free' ? exitCode.done : exitCode.locked;
   });
 };

@@ -1,6 +1,6 @@
 import { groupsBy } from '../base/majority.ts';
 import { hostsWithVerb, listHosts } from '../base/text/formatting.ts';
-import { allHostRefs, msg } from '../base/text/message.ts';
+import { allHostRefs, msg, shellRef } from '../base/text/message.ts';
 import type { Millis } from '../base/time.ts';
 import { describePeer, peerStatus } from '../cluster/describe/peer-status.ts';
 import { linkState } from '../cluster/link-states.ts';
@@ -65,7 +65,7 @@ const reportNotReady = (context: FindingContext): readonly Found[] => {
       id: 'not-ready',
       title: msg`Weave is still starting on ${listHosts(starting)}`,
       because: 'Its report says that it is not ready.',
-      remedy: 'If this stays, read its log: docker logs weave.',
+      remedy: msg`If this stays, read its log: ${shellRef('docker logs weave')}.`,
     }),
     ...findingAbout(withoutIpam, {
       id: 'not-ready',
@@ -79,7 +79,7 @@ const reportNotReady = (context: FindingContext): readonly Found[] => {
 
 const UNPRIMED = {
   because: 'Weave runs there, and has no address data yet.',
-  remedy: 'A linked peer gets the data within seconds. If this stays, read its log: docker logs weave.',
+  remedy: msg`A linked peer gets the data within seconds. If this stays, read its log: ${shellRef('docker logs weave')}.`,
 };
 
 /** The finding for a peer whose state no other finding explains. */
@@ -101,7 +101,7 @@ const BY_STATE: Partial<Record<PeerState, Pick<Found, 'id' | 'because' | 'remedy
 const UNEXPLAINED = {
   id: 'not-ready',
   because: 'The cause is not known yet.',
-  remedy: 'Check the host, and the log of weave there: docker logs weave.',
+  remedy: msg`Check the host, and the log of weave there: ${shellRef('docker logs weave')}.`,
 } as const;
 
 /** How long the finding for a stopped weave waits for the first reading of its host, which tells the cause. */

@@ -169,7 +169,7 @@ export const changedKeyAdvice = (name: string, files: readonly string[]): string
   const commands = [...new Set(files)].map((file) => `ssh-keygen -R ${quote(name)} -f ${quote(file)}`);
   return (
     'Nothing was sent. Somebody may be intercepting the connection, or the host was reinstalled. ' +
-    'Compare the fingerprint on the host: ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub. ' +
+    'Compare the fingerprint with what ssh-keygen -lf /etc/ssh/ssh_host_*_key.pub prints on the host. ' +
     `If it is the same: ${commands.join(' && ')}`
   );
 };

@@ -69,7 +69,7 @@ const LOSES_CONTAINER = 'With it, the stop of the unit would no longer find the 
 
 /** The variables that `set` refuses, each with the reason and what to do instead. */
 export const refusedSettings: readonly (readonly [name: RegExp, why: Message])[] = [
-  [/^(?:WEAVE_)?PEERS$/, msg`It says who is a peer. Use ${consoleCommand('add')}, remove or replace.`],
+  [/^(?:WEAVE_)?PEERS$/, msg`It says who is a peer. Use ${consoleCommand('add')} (or remove, or replace).`],
   [
     /^(?:WEAVE_)?(?:IPALLOC_(?:RANGE|DEFAULT_SUBNET)|IP_?RANGE)$/,
     'With another IP range, weave deletes its address data and every container needs a new address. ' +

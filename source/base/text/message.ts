@@ -11,8 +11,8 @@ export type Part =
   | { readonly kind: 'path'; readonly on: string; readonly path: string }
   /** A command of this program, without its name and the options that select the cluster. */
   | { readonly kind: 'command'; readonly words: readonly (string | HostPart)[]; readonly hasOwnLine?: true }
-  /** A command to paste into a shell on a host. It has a line of its own. */
-  | { readonly kind: 'shell'; readonly line: string }
+  /** A command to paste into a shell on a host. It has a line of its own, unless it `isInSentence`. */
+  | { readonly kind: 'shell'; readonly line: string; readonly isInSentence?: true }
   /** Advice in words to run a change, such as `Sync the config`. */
   | { readonly kind: 'change'; readonly text: string };
 
@@ -85,6 +85,9 @@ export const consoleCommand = (...given: readonly (string | ReturnType<typeof ho
   const words = given.map((word) => (typeof word === 'string' ? word : word.parts[0]));
   return { parts: [{ kind: 'command', words }] } as const;
 };
+
+/** Refers to a complete shell command within a sentence. */
+export const shellRef = (line: string): Message => ({ parts: [{ kind: 'shell', line, isInSentence: true }] });
 
 /** A command that a person can paste: one of this program, or a string for a shell on a host. */
 export type PastedCommand = string | ReturnType<typeof consoleCommand>;

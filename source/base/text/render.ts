@@ -10,10 +10,21 @@ export type Names = {
   readonly path?: (on: string, path: string) => string;
   /** The options that select the cluster, such as `--cluster prod`. */
   readonly clusterOptions?: string;
+  /**
+   * Whether the text is shown to a person, who may paste its commands. The punctuation after them is then left out.
+   * Stored texts keep it, because they are compared with those of earlier releases.
+   */
+  readonly isShown?: boolean;
 };
 
+/** The place of a command in a text. It `endsLine` if a line break has to do the work of its punctuation. */
+type CommandRange = { readonly start: number; readonly end: number; readonly endsLine: boolean };
+
+/** Rendered sentences, with the places of the commands that wrapping must keep whole. */
+export type Prose = { readonly text: string; readonly commands?: readonly CommandRange[] };
+
 /** A line of a rendered message. A command must not be wrapped between words, so that it can be pasted. */
-export type TextLine = { readonly text: string; readonly isCommand?: boolean };
+export type TextLine = Prose & { readonly isCommand?: boolean };
 
 const renderPart = (part: Part, { host, argument, path, clusterOptions }: Names): string => {
   if (typeof part === 'string') return part;
@@ -59,28 +70,77 @@ const withListsWritten = (parts: readonly Part[], { hosts }: Names): readonly Pa
   return written;
 };
 
+/** Returns prose without its first `count` characters, which hold no command. */
+export const dropStart = (prose: Prose, count: number): Prose => ({
+  text: prose.text.slice(count),
+  commands: movedCommands(prose, -count),
+});
+
+const movedCommands = ({ commands = [] }: Prose, by: number): readonly CommandRange[] =>
+  commands.map(({ start, end, endsLine }) => ({ start: start + by, end: end + by, endsLine }));
+
+/** Appends prose to other prose. */
+export const appendProse = (first: Prose, second: Prose): Prose => {
+  const text = first.text + second.text;
+  if (!second.commands) return { ...first, text };
+  return {
+    ...first,
+    text,
+    commands: [...(first.commands ?? []), ...movedCommands(second, first.text.length)],
+  };
+};
+
+const asCommand = (text: string, endsLine: boolean): Prose => ({
+  text,
+  commands: [{ start: 0, end: text.length, endsLine }],
+});
+
+const isCommandPart = (part: Part | undefined) =>
+  typeof part === 'object' && (part.kind === 'command' || part.kind === 'shell');
+
+const hasOwnLine = (part: Part): boolean =>
+  typeof part === 'object' && (part.kind === 'shell' ? !part.isInSentence : 'hasOwnLine' in part);
+
+const startsWithPunctuation = (part: Part | undefined): boolean =>
+  typeof part === 'string' && /^[.,;:](?:\s|$)/.test(part);
+
+/** Marks the text of the part `at` if it is a command, and drops its punctuation if it follows one. */
+const showPart = (text: string, parts: readonly Part[], at: number): Prose => {
+  if (isCommandPart(parts[at])) return asCommand(text, startsWithPunctuation(parts[at + 1]));
+  if (!isCommandPart(parts[at - 1]) || !startsWithPunctuation(parts[at])) return { text };
+  // Where the text stays on one line, a second space shows the end of the command.
+  return { text: text.length > 1 ? ` ${text.slice(1)}` : '' };
+};
+
 /** Renders a message as its sentences and the commands that have a line of their own. */
 export const renderLines = (message: Message, names: Names = {}): readonly TextLine[] => {
   const lines: TextLine[] = [];
-  for (const part of withListsWritten(partsOf(message), names)) {
+  const parts = withListsWritten(partsOf(message), names);
+  for (const [at, part] of parts.entries()) {
     const text = renderPart(part, names);
-    const isCommand = typeof part !== 'string' && (part.kind === 'shell' || 'hasOwnLine' in part);
+    const isCommand = hasOwnLine(part);
+    const prose = names.isShown && !isCommand ? showPart(text, parts, at) : { text };
     const last = lines.at(-1);
-    if (isCommand || last === undefined || last.isCommand) lines.push({ text, isCommand });
-    else lines[lines.length - 1] = { ...last, text: last.text + text };
+    if (isCommand || last === undefined || last.isCommand) lines.push({ ...prose, isCommand });
+    else lines[lines.length - 1] = appendProse(last, prose);
   }
   return lines;
 };
 
+/** Renders a message as one line that can be wrapped. */
+export const renderProse = (message: Message, names: Names): Prose =>
+  renderLines(message, names).reduce<Prose>(
+    (before, line, at, lines) => {
+      const separator = line.isCommand && lines[at - 1]?.isCommand ? '; ' : ' ';
+      const start = at === 0 ? before : appendProse(before, { text: separator });
+      return appendProse(start, line.isCommand ? asCommand(line.text, true) : line);
+    },
+    { text: '' },
+  );
+
 /** Renders a message as one line. Without `names`, hosts keep their addresses, as in logs. */
 export const render = (message: Message, names: Names = {}): string =>
-  renderLines(message, names)
-    .map(({ text, isCommand }, at, lines) => {
-      if (at === 0) return text;
-      const followsCommand = lines[at - 1]?.isCommand;
-      return isCommand && followsCommand ? `; ${text}` : ` ${text}`;
-    })
-    .join('');
+  typeof message === 'string' ? message : renderProse(message, names).text;
 
 /** Formats a line for plain output, in which a command is indented. */
 export const formatLine = ({ text, isCommand }: TextLine): string => (isCommand ? `  ${text}` : text);

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { type Message, type Part, partsOf } from './message.ts';
+import { joinMessages, type Message, type Part, partsOf } from './message.ts';
 import type { Names } from './render.ts';
 
 /** The schema of the parts of a message, as plans and logs store them beside its text. */
@@ -23,10 +23,14 @@ export const partsSchema: z.ZodType<readonly Part[]> = z.lazy(() => {
  * Returns the parts of a message for a file.
  * Paths and commands are complete, so a reader needs only the names of the hosts.
  */
-export const storedParts = (message: Message, { path, clusterOptions }: Names): readonly Part[] =>
-  partsOf(message).map((part) => {
+export const storedParts = (message: Message, { path, clusterOptions }: Names): readonly Part[] => {
+  const parts = partsOf(message).map((part) => {
     if (typeof part === 'string') return part;
+    // Earlier releases would give it a line of its own, in the middle of its sentence.
+    if (part.kind === 'shell' && part.isInSentence) return part.line;
     if (part.kind === 'path' && path) return { ...part, path: path(part.on, part.path) };
     if (part.kind === 'command' && clusterOptions) return { ...part, words: [...part.words, clusterOptions] };
     return part;
   });
+  return partsOf(joinMessages([{ parts }]));
+};

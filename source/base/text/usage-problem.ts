@@ -7,7 +7,7 @@ export class UsageProblem extends Error {
   readonly text: Message;
 
   constructor(text: Message) {
-    super(render(text));
+    super(render(text, { isShown: true }));
     this.text = text;
   }
 }

@@ -1,4 +1,5 @@
-import { formatLine, type TextLine } from '../../base/text/render.ts';
+import { type Message, shellRef } from '../../base/text/message.ts';
+import { appendProse, formatLine, type TextLine } from '../../base/text/render.ts';
 import { titleWithoutAddresses } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
 import {
@@ -10,6 +11,7 @@ import {
   type PanelAction,
   panel,
   panelAction,
+  pastedLine,
   verbatimLine,
 } from './panel.ts';
 import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
@@ -76,18 +78,22 @@ const doneFacts = ({ steps, doneElsewhere }: ChangeRecord): readonly LabeledValu
 /** The column at which the value of a `factLine` begins, after its indent and its label. */
 const VALUE_COLUMN = 16;
 
-const factLine = ([name, value]: LabeledValue): DraftLine =>
+const factLine = ([name, value]: readonly [string, Message]): DraftLine =>
   indentedLine(value, 'plain', formatLabeledValue([name, '']));
 
 /** Returns the row that says how to undo a change, with each command on a line of its own. */
 const undoLines = ({ undo }: ChangeRecord): readonly DraftLine[] =>
   undo.map((undoLine, index) => {
-    if (undoLine.isCommand) return verbatimLine(formatLine(undoLine));
-    return index === 0 ? factLine(['Undo', undoLine.text]) : line(undoLine.text, { indent: VALUE_COLUMN });
+    if (undoLine.isCommand) return pastedLine(formatLine(undoLine));
+    if (index > 0) return line(undoLine.text, { indent: VALUE_COLUMN, commands: undoLine.commands });
+    const row = factLine(['Undo', '']);
+    return { ...row, ...appendProse({ text: row.label ?? '' }, undoLine) };
   });
 
 const textLines = (lines: readonly TextLine[]) =>
-  lines.map((text) => (text.isCommand ? verbatimLine(formatLine(text)) : text.text));
+  lines.map((text) =>
+    text.isCommand ? pastedLine(formatLine(text)) : line(text.text, { commands: text.commands }),
+  );
 
 /** Returns the headline of an ended change, and the problems that it left. */
 function resultLines({
@@ -118,10 +124,12 @@ export const endedPanel = (
   const adviceLines = advice === undefined ? [] : ['', advice];
   const isDone = record.end === 'finished';
 
-  const facts = [...recordFacts(record)];
+  const facts: (readonly [string, Message])[] = [...recordFacts(record)];
   const wasEndedHere = record.endedBy === undefined;
   if (isDone && wasEndedHere) facts.push(...doneFacts(record));
-  const log = keepsLog ? `weave-console history show ${record.opened.run}` : 'not kept after the rehearsal';
+  const log = keepsLog
+    ? shellRef(`weave-console history show ${record.opened.run}`)
+    : 'not kept after the rehearsal';
   facts.push(['Log', log]);
 
   const lines = [...resultLines(record), ...record.notChecked.map((text) => line(text, { label: '· ' }))];
@@ -129,7 +137,7 @@ export const endedPanel = (
     lines.push('', ...textLines(record.stillStopped));
   if (record.next.length > 0) lines.push('', ...textLines(record.next));
   // How to resume comes first, because long names may push the end of the panel to a second page.
-  if (resume !== undefined) lines.push(...adviceLines, verbatimLine(resume));
+  if (resume !== undefined) lines.push(...adviceLines, pastedLine(resume));
   lines.push('', ...facts.map(factLine));
   if (isDone) lines.push(...undoLines(record));
   if (resume === undefined) lines.push(...adviceLines);

@@ -1,5 +1,5 @@
 import { hasPart, hostRef, type Message, msg } from '../../base/text/message.ts';
-import { formatLine, render, renderLines } from '../../base/text/render.ts';
+import { formatLine, type Prose, render, renderLines } from '../../base/text/render.ts';
 import type { StyledText } from '../../cluster/describe/peer-status.ts';
 import type { CheckRecord } from '../checks/check.ts';
 import { canRollBack } from '../engine/rollback.ts';
@@ -21,11 +21,15 @@ import { runNames } from './titles.ts';
 export type PanelLine<Text = string> = {
   readonly tone: StyledText['tone'];
   readonly text: Text;
+  /** The places of the commands in a rendered `text`. */
+  readonly commands?: Prose['commands'];
   /** The symbol or label at the start of `text`. The rest wraps beside it. */
   readonly label?: string;
   readonly indent?: number;
   /** Marks a command or a line of a file, which is never wrapped between words. */
   readonly keep?: true;
+  /** Marks a kept line as a command to paste, which is continued as in a shell. */
+  readonly isPasted?: true;
   /** Text at the right edge, such as the elapsed time. */
   readonly right?: string;
   /** What to show in its place where fewer than `columns` are free. */
@@ -53,11 +57,14 @@ export const verbatimLine = (text: string, tone: StyledText['tone'] = 'plain'): 
   keep: true,
 });
 
+/** Builds an indented panel line for a command to paste. */
+export const pastedLine = (text: string): PanelLine => ({ ...verbatimLine(text), isPasted: true });
+
 /** Renders panel lines with the names of the change's hosts. A command in one gets a line of its own. */
 export const renderPanelLines = (run: Run, lines: readonly DraftLine[]): readonly PanelLine[] =>
   lines.flatMap((draft) =>
-    renderLines(draft.text, runNames(run)).map((part) =>
-      part.isCommand ? verbatimLine(formatLine(part)) : { ...draft, text: part.text },
+    renderLines(draft.text, runNames(run)).map(({ isCommand, ...prose }) =>
+      isCommand ? pastedLine(formatLine({ ...prose, isCommand })) : { ...draft, ...prose },
     ),
   );
 

@@ -75,6 +75,7 @@ export const runNames = memoize((run: NamedRun): Names => {
     path: (on, path) =>
       pathOnHost(path, run.procedure.hosts.find(({ address }) => address === on)?.layout?.root),
     clusterOptions: cluster?.clusterOptions,
+    isShown: true,
   };
 });
 

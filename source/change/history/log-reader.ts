@@ -41,7 +41,7 @@ export const createLogReader = (log: readonly JournalEntry[]) => {
   const hostName = (id: HostAddress) => names.get(id) ?? id;
   // In a command, a name is used only if it is safe to paste, and means only one host.
   const hostInCommand = (id: HostAddress) => (isPlainName(names, names.get(id)) ? hostName(id) : id);
-  const naming = { host: hostName, argument: hostInCommand };
+  const naming = { host: hostName, argument: hostInCommand, isShown: true };
 
   /** Returns the messages in a field of an entry. Earlier releases stored no parts, so their plain text is parsed. */
   const messages = (entry: EntryWithTexts, field: MessageField): readonly Message[] => {

@@ -1,4 +1,4 @@
-import { consoleCommand, hostRef, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, msg, shellRef } from '../../base/text/message.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { downloadUrl, type Release } from '../../host/release.ts';
@@ -249,7 +249,7 @@ const firstStartStep = (host: HostConfig, ids: readonly HostAddress[]): Step => 
     ],
     postconditions: [unitRuns(id), weaveAnswers(id)],
     undo: undoByHand(
-      msg`On ${hostRef(id)}: systemctl disable --now ${unitName(host.unit)}, then weave reset --force.`,
+      msg`On ${hostRef(id)}: ${shellRef(`systemctl disable --now ${unitName(host.unit)}`)}, then ${shellRef('weave reset --force')}.`,
     ),
   });
 };

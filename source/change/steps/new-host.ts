@@ -1,4 +1,4 @@
-import { hostRef, msg } from '../../base/text/message.ts';
+import { hostRef, msg, shellRef } from '../../base/text/message.ts';
 import { bootTargets } from '../../cluster/host-layout.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitEnableNow, unitName } from '../../remote/unit.ts';
@@ -141,7 +141,9 @@ export const startNewHostSteps = (
         warningsAs('pass', peerNamesUnique(peersAndHost)),
       ],
       wait: { ...start.wait, stableFor: 5_000 },
-      undo: undoByHand(msg`On ${hostRef(id)}: systemctl disable ${unitName(host.unit)}, then weave reset.`),
+      undo: undoByHand(
+        msg`On ${hostRef(id)}: ${shellRef(`systemctl disable ${unitName(host.unit)}`)}, then ${shellRef('weave reset')}.`,
+      ),
       ...overrides,
     }),
     primeStep(host, peersAndHost, {

@@ -146,7 +146,7 @@ const comparePlan = (plan: PlanDocument, typed: TypedChange, cluster: Cluster, o
       return {
         code: exitCode.locked,
         lines: [
-          `The plan can't be compared now (see ${formatCommandLine(['lock'], options)}):`,
+          `The plan can't be compared now (see ${formatCommandLine(['lock'], options)} for details):`,
           `  ${lockLine(lock, viewNames(context.view))}`,
         ],
       };

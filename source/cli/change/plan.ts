@@ -144,7 +144,7 @@ function closingAdvice(
 ): { readonly advice: string; readonly line: string } {
   const { view } = context;
   if (isLocked(lock)) {
-    const advice = `This can't start now (see ${formatCommandLine(['lock'], options)}):`;
+    const advice = `This can't start now (see ${formatCommandLine(['lock'], options)} for details):`;
     return { advice, line: lockLine(lock, viewNames(view)) };
   }
 

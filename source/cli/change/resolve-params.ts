@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { decodeLossless } from '../../base/text/bytes.ts';
-import { render } from '../../base/text/render.ts';
 import { UsageProblem } from '../../base/text/usage-problem.ts';
+import { wrapMessage } from '../../base/text/wrap-message.ts';
 import type { Arguments, Lookups, ScriptReader, StoredParams } from '../../change/params.ts';
 import { type ChangeKind, procedures } from '../../change/procedures/index.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
@@ -41,7 +41,8 @@ export const resolveParams = (
   resolveArguments(kind, args, cluster).catch((error: unknown) => {
     if (!(error instanceof UsageProblem)) throw error;
     // Commands that the message suggests get the options that select this cluster, such as `--cluster prod`.
-    throw new UsageProblem(render(error.text, { clusterOptions: cluster.view.naming }));
+    const lines = wrapMessage(error.text, { clusterOptions: cluster.view.naming }, undefined);
+    throw new UsageProblem(lines.join('\n'));
   });
 
 const resolveArguments = async (

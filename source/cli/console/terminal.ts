@@ -62,7 +62,7 @@ export const print = (...lines: readonly OutputLine[]): void => {
  */
 export const wrapForTerminal = (lines: readonly OutputLine[], columns = process.stdout.columns) =>
   lines.flatMap((line) =>
-    wrapLine(outputText(line), typeof line !== 'string' && line.isCommand ? undefined : columns),
+    typeof line !== 'string' && line.isCommand ? formatLine(line) : wrapLine(line, columns),
   );
 
 /** The signals that end the program. */

@@ -1,7 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { formatNameRange } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
-import { type Names, render } from '../../base/text/render.ts';
+import { type Names, type Prose, render, renderProse } from '../../base/text/render.ts';
 import { foldNames } from '../../base/text/short-names.ts';
 import { isIp } from '../../host/address.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -66,12 +66,17 @@ export const viewNames = memoize((view: ClusterView): Required<Names> => {
     path: (on, path) =>
       pathOnHost(path, hosts.find(({ peer }) => peer.address === on)?.lastReading?.facts.setup?.root),
     clusterOptions: view.naming ?? '',
+    isShown: true,
   };
 });
 
 /** Renders a message about a cluster as one line, with the names of its hosts. */
 export const renderForView = (view: ClusterView, message: Message): string =>
   render(message, viewNames(view));
+
+/** Like `renderForView`, for a text that will be wrapped. */
+export const proseForView = (view: ClusterView, message: Message): Prose =>
+  renderProse(message, viewNames(view));
 
 /** Lists hosts in a table or the timeline, where even the shortest names are a range: `h1-h5`. */
 export const formatHostRange = (view: ClusterView, ids: readonly HostAddress[]): string => {

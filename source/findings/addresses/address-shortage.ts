@@ -1,5 +1,5 @@
 import { listHosts } from '../../base/text/formatting.ts';
-import { msg } from '../../base/text/message.ts';
+import { msg, shellRef } from '../../base/text/message.ts';
 import { currentWaits, isWaitPassing } from '../../cluster/containers.ts';
 import { addressUse } from '../../cluster/ipam/address-use.ts';
 import { describeWaits, FREE_SUBNET, isSubnetFull } from '../../cluster/ipam/address-waits.ts';
@@ -25,8 +25,7 @@ const explainWaits = (context: FindingContext, waiting: readonly Member[], range
   const noneFree = 'Weave has no free address there, and no other peer has given it one yet.';
   return {
     because: [...sentences, noneFree].join(' '),
-    remedy:
-      'If this stays, their subnet is full, or the peers with free addresses are unreachable: weave status ipam.',
+    remedy: msg`If this stays, their subnet is full, or the peers with free addresses are unreachable: ${shellRef('weave status ipam')}.`,
   };
 };
 

@@ -1,6 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts, plural } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../base/text/message.ts';
 import { commandOfChange, type NextChange } from '../../change/history/next-change.ts';
 import { removePeer } from '../../change/procedures/remove.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
@@ -150,7 +150,7 @@ export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
         severity: 'critical',
         title: msg`${hostRef(host)} made a cluster of its own`,
         because: STARTED_APART,
-        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: weave reset --force.`,
+        remedy: msg`Stop weave on ${hostRef(host)} now. Then correct PEERS there, and delete its data: ${shellRef('weave reset --force')}.`,
       }),
     );
 

@@ -6,6 +6,7 @@ import {
   joinMessages,
   type Message,
   msg,
+  shellRef,
   uniqueMessages,
 } from '../../base/text/message.ts';
 import type { MissingLink } from '../../cluster/missing-links.ts';
@@ -63,12 +64,12 @@ const REMEDIES: Partial<Record<ConnectionFault, (link: BrokenLink) => Message>> 
   'no-source': ({ from }) =>
     msg`Weave on ${hostRef(from)} dials from an address that the host doesn't have. Correct --host, then restart weave there.`,
   'not-weave': ({ to }) =>
-    msg`Another program answers on weave's port of ${hostRef(to)}. Find it there: ss -ltnp.`,
+    msg`Another program answers on weave's port of ${hostRef(to)}. Find it there: ${shellRef('ss -ltnp')}.`,
   flavour: () => 'These are different builds of weave. Install the same release on both.',
   'too-large': () =>
     'Check that both run the same release, and that no proxy changes the traffic between them.',
   other: ({ from, to }) =>
-    msg`Read the log of weave on ${hostRef(from)} and ${hostRef(to)}: docker logs weave.`,
+    msg`Read the log of weave on ${hostRef(from)} and ${hostRef(to)}: ${shellRef('docker logs weave')}.`,
 };
 
 /** How many links a title names. */

@@ -1,6 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
-import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
+import { consoleCommand, type Message, msg, shellRef } from '../../base/text/message.ts';
 import { findMissingLink } from '../../cluster/missing-links.ts';
 import { diagnoseDrops } from '../../cluster/traffic/diagnosis.ts';
 import { type Drop, describeDrops, describeSearch } from '../../cluster/traffic/drop.ts';
@@ -108,7 +108,7 @@ const describeSearchOn = ({ hosts }: TrafficTest, ids: readonly HostAddress[]): 
 };
 
 /** Returns the evidence and the advice for failed pairs on whose hosts no cause was found. */
-const generalAdvice = (context: FindingContext, group: FailureGroup): [because: string, remedy: string] => {
+const generalAdvice = (context: FindingContext, group: FailureGroup): [because: string, remedy: Message] => {
   switch (group.failure) {
     case 'none':
       return [
@@ -128,7 +128,7 @@ const generalAdvice = (context: FindingContext, group: FailureGroup): [because: 
     case 'no-tcp':
       return [
         `Pings pass, but TCP to port ${TEST_PORT} gets no answer.`,
-        'Look for rules that redirect TCP or match it elsewhere: iptables -t nat -S, nft list ruleset, tc filter show.',
+        msg`Look for rules that redirect TCP or match it elsewhere: ${shellRef('iptables -t nat -S')}, ${shellRef('nft list ruleset')}, ${shellRef('tc filter show')}.`,
       ];
   }
 };

@@ -222,7 +222,7 @@ export const lockLine = (view: LockView, names: Names & { readonly host: HostNam
       return `LOCK UNREADABLE, it counts as locked: ${view.why}`;
     default: {
       const cause = view.timedOut ? ': it ran out of time' : '';
-      return render(msg`lock not known${cause} (to see why: ${consoleCommand('lock')})`, names);
+      return render(msg`lock not known${cause} (${consoleCommand('lock')} shows why)`, names);
     }
   }
 };

@@ -1,8 +1,10 @@
 import { plural } from '../../base/text/formatting.ts';
+import { msg } from '../../base/text/message.ts';
+import { type Prose, renderProse } from '../../base/text/render.ts';
 import type { Panel } from '../../change/describe/panel.ts';
-import { fullTitle, renderForRun } from '../../change/describe/titles.ts';
+import { fullTitle, runNames } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { renderForView } from '../../cluster/describe/names.ts';
+import { proseForView } from '../../cluster/describe/names.ts';
 import { dangerDuringChange } from '../../findings/index.ts';
 import type { ChangeState } from '../../session/change/model.ts';
 import type { FocusBody, KeyHint } from '../body.ts';
@@ -41,7 +43,7 @@ function checkLines(change: ChangeState, columns: number): readonly Line[] {
   const passed = checks.filter(({ level }) => level === 'pass');
   const lines = [line(' CHECKS', 'strong')];
   for (const { level, title, because } of [...unresolved, ...passed]) {
-    const text = renderForRun(change.run, level === 'pass' ? title : because);
+    const text = renderProse(level === 'pass' ? title : because, runNames(change.run));
     lines.push(...wrapWithLabel(checkSigns[level], text, columns));
   }
   if (checks.length === 0) lines.push(line('   none now'));
@@ -49,14 +51,14 @@ function checkLines(change: ChangeState, columns: number): readonly Line[] {
 }
 
 /** Describes the finding that endangers the change, with its remedy; null if there is none. */
-function describeDanger({ model: { view } }: ScreenContext, run: Run): string | null {
+function describeDanger({ model: { view } }: ScreenContext, run: Run): Prose | null {
   const danger = dangerDuringChange(view);
   if (!danger) return null;
   // The usual remedy for a removed host that came back is a reset, which can't start before this change is finished.
   const isResetLockedOut =
     danger.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
   const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger.remedy;
-  return `✖ ${danger.title}. ${danger.because} ${renderForView(view, remedy)}`;
+  return proseForView(view, msg`✖ ${danger.title}. ${danger.because} ${remedy}`);
 }
 
 /** Counts the checks that have just passed for the step that waits for a decision. */
@@ -76,9 +78,9 @@ function linesBelowPane(context: ScreenContext, run: Run, panel: Panel): readonl
   if (danger !== null) lines.push(...wrapWithLabel(' ', danger, width, 'critical'));
   const passed = countPassedChecks(run);
   if (passed > 0) lines.push([checkSigns.pass, span(`${plural(passed, 'check')} passed just now (v)`)]);
-  for (const { text, keep: isCommand } of panel.below) {
+  for (const { text, commands, keep: isCommand } of panel.below) {
     if (isCommand) lines.push(...wrapCommand(text, width - 1).map((part) => line(` ${part}`)));
-    else lines.push(...wrapWithLabel(' ', text, width));
+    else lines.push(...wrapWithLabel(' ', { text, commands }, width));
   }
   return lines;
 }

@@ -33,9 +33,9 @@ export function commandScreen(
       lines.push(blank);
       add(section.title, wrap(section.title, columns - 2), 0, 'strong');
     }
-    for (const { text, keep: isVerbatim, tone, indent = 0 } of section.lines) {
+    for (const { text, commands, keep: isVerbatim, tone, indent = 0 } of section.lines) {
       const room = columns - indent - 2;
-      add(text, isVerbatim ? exactWrap(text, room) : wrap(text, room), indent, tone);
+      add(text, isVerbatim ? exactWrap(text, room) : wrap({ text, commands }, room), indent, tone);
     }
   }
   const found =

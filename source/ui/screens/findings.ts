@@ -1,8 +1,8 @@
 import { plural } from '../../base/text/formatting.ts';
-import { consoleCommand } from '../../base/text/message.ts';
+import { consoleCommand, msg } from '../../base/text/message.ts';
 import { renderLines } from '../../base/text/render.ts';
 import { describeUnchecked } from '../../cluster/describe/gaps.ts';
-import { renderForView, viewNames } from '../../cluster/describe/names.ts';
+import { proseForView, viewNames } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { shownSeverity } from '../../cluster/describe/shown-severity.ts';
 import { listGaps } from '../../cluster/gaps.ts';
@@ -61,11 +61,13 @@ function remedyLines(context: ScreenContext, finding: Finding, columns: number):
   // While the cluster is locked, the advice names the keys that show the lock (`l`) and resume its change (`u`).
   const resume = context.can.change ? 'u' : consoleCommand('resume');
   const remedy = adviceGivenLock(context.lock.view, finding, { see: 'l', resume });
-  const lines = renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, isCommand }) =>
-    isCommand ? wrapCommand(text, columns).map((part) => line(part)) : paragraph(text, columns),
+  const lines = renderLines(remedy, viewNames(context.model.view)).flatMap(({ text, commands, isCommand }) =>
+    isCommand ? wrapCommand(text, columns).map((part) => line(part)) : paragraph({ text, commands }, columns),
   );
-  if (finding.blocked && whyChangeCannotStart(context) === null)
-    lines.push(...paragraph(`Blocked now: ${finding.blocked}`, columns));
+  if (finding.blockReason && whyChangeCannotStart(context) === null)
+    lines.push(
+      ...paragraph(proseForView(context.model.view, msg`Blocked now: ${finding.blockReason}`), columns),
+    );
   return lines;
 }
 
@@ -122,7 +124,7 @@ export const firstFixTarget = (context: ScreenContext, findings: readonly Findin
 
 /** Draws the sentences that say what was not checked. No finding can come from there. */
 export const uncheckedLines = ({ model: { view } }: ScreenContext, columns: number): readonly Line[] =>
-  describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', renderForView(view, text), columns));
+  describeUnchecked(view).flatMap((text) => wrapWithLabel(' ', proseForView(view, text), columns));
 
 /** Formats the title of the screen: `FINDINGS: 2, and 1 note`. */
 const findingsTitle = (findings: readonly Finding[]): string => {

@@ -1,7 +1,7 @@
 import { width } from '../../base/text/width.ts';
 import type { ClusterView, PeerView } from '../../cluster/cluster-view.ts';
 import { describeBrokenLinks } from '../../cluster/describe/broken-links.ts';
-import { formatHosts, renderForView } from '../../cluster/describe/names.ts';
+import { formatHosts, proseForView } from '../../cluster/describe/names.ts';
 import { displayName } from '../../cluster/describe/peer-status.ts';
 import { describeTransports } from '../../cluster/describe/transport.ts';
 import { type LinkState, linkState } from '../../cluster/link-states.ts';
@@ -137,7 +137,7 @@ export function linksScreen(context: ScreenContext, at: ScreenOf<'links'>): Draw
   const table = peerMatrix(model, columns - 1, signOfLink, left).map(indented);
   const brokenLinks = brokenLinkLines(model.view, columns - 1).map(indented);
   const transports = describeTransports(model.view).flatMap((text) =>
-    wrapWithLabel(' ', renderForView(model.view, text), columns - 1),
+    wrapWithLabel(' ', proseForView(model.view, text), columns - 1),
   );
   const joining = describeJoining(model.view);
   const drawn = drawPage(context, {

@@ -1,3 +1,5 @@
+import { dropStart } from '../../base/text/render.ts';
+import { width } from '../../base/text/width.ts';
 import type { Panel, PanelLine } from '../../change/describe/panel.ts';
 import { keyLabelForAction } from '../keys/change.ts';
 import { mainPane, mainTextWidth, type PaneContent, separated } from '../pane-content.ts';
@@ -10,6 +12,7 @@ import {
   lineWidth,
   span,
   withRight,
+  wrapCommand,
   wrapWithLabel,
 } from '../text/spans.ts';
 
@@ -26,6 +29,13 @@ const frameTones: Readonly<Record<Panel['kind'], FrameTone>> = {
   good: 'good',
 };
 
+/** Wraps a command or a line of a file. A command to paste gives up its indent before it is broken. */
+function wrapVerbatim({ text, isPasted }: PanelLine, indent: string, room: number): readonly string[] {
+  if (isPasted) return width(indent + text) <= room ? [indent + text] : wrapCommand(text.trimStart(), room);
+  const [first = '', ...rest] = exactWrap(text, room - indent.length - 2);
+  return [indent + first, ...rest.map((part) => `${indent}  ${part}`)];
+}
+
 /**
  * Draws one line of a panel in lines of at most `room` columns. Nothing is cut: a person must see all that
  * they confirm.
@@ -35,18 +45,15 @@ function panelLines(source: PanelLine, index: number, room: number): readonly Li
   const isHeadline = index === 0 && (source.tone === 'plain' || source.tone === 'warning');
   const tone: Tone = isHeadline ? 'strong' : source.tone;
   const indent = ' '.repeat(source.indent ?? 0);
-  const isVerbatim = source.keep;
-  if (isVerbatim) {
+  if (source.keep) {
     const isRemovedInDiff = source.text.startsWith('-') && tone !== 'plain';
-    const [first = '', ...rest] = exactWrap(source.text, room - indent.length - 2);
-    const parts = [first, ...rest.map((part) => `  ${part}`)];
-    return parts.map((part) => line(indent + part, isRemovedInDiff ? 'removed' : tone));
+    return wrapVerbatim(source, indent, room).map((text) => line(text, isRemovedInDiff ? 'removed' : tone));
   }
 
   // Text after a label or a symbol wraps with a hanging indent. In a narrow pane a long label would leave it no room.
   const label = source.label && source.label.length <= room / 2 ? source.label : '';
   const head = span(indent + label, source.tone === 'warning' ? 'warning' : tone);
-  const textAfterLabel = source.text.slice(label.length);
+  const textAfterLabel = dropStart(source, label.length);
   const right = source.right ?? '';
   const hasRoomBeside = right.length < room / 2;
   const roomForText = right && hasRoomBeside ? room - right.length - 1 : room;

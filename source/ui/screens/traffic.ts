@@ -2,7 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { formatDuration, formatTimeAgo } from '../../base/text/formatting.ts';
 import type { Message } from '../../base/text/message.ts';
 import { describeUncheckedPaths } from '../../cluster/describe/gaps.ts';
-import { renderForView } from '../../cluster/describe/names.ts';
+import { proseForView } from '../../cluster/describe/names.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import {
   describeStandIns,
@@ -47,7 +47,7 @@ export function trafficScreen(context: ScreenContext): Drawing {
   const lastTest = view.traffic;
   const { traffic } = model;
   const sentences = (texts: readonly Message[]) =>
-    texts.flatMap((text) => [blank, ...wrapWithLabel(' ', renderForView(view, text), columns - 1)]);
+    texts.flatMap((text) => [blank, ...wrapWithLabel(' ', proseForView(view, text), columns - 1)]);
   const progressLines = traffic.isRunning
     ? [
         line(

@@ -1,6 +1,8 @@
 import wrapAnsi from 'wrap-ansi';
 import { isNarrow } from '../../base/text/narrow.ts';
+import type { Prose } from '../../base/text/render.ts';
 import { truncate, width } from '../../base/text/width.ts';
+import { fillLines } from '../../base/text/wrap-message.ts';
 import { toAscii } from './glyphs.ts';
 import { colorize, type Tone } from './palette.ts';
 
@@ -84,8 +86,17 @@ export const createPainter =
     return runs.map(({ text, tone }) => colorize(ascii ? toAscii(text) : text, tone, color)).join('');
   };
 
-/** Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken. */
-export const wrap = (text: string, columns: number): readonly string[] => {
+/**
+ * Wraps a text between words into lines of at most `columns`. A word that is longer than a line is broken.
+ * A command stays whole if it fits on a line, and is otherwise continued as in a shell.
+ */
+export const wrap = (text: string | Prose, columns: number): readonly string[] => {
+  if (typeof text !== 'string') {
+    if (!text.commands?.length) return wrap(text.text, columns);
+    return fillLines(text, columns).flatMap((filled) =>
+      (filled.isCommand ? wrapCommand : wrap)(filled.text.trim(), columns),
+    );
+  }
   // This is a fast path: in a narrow text, each character takes one column.
   if (isNarrow(text) && text.length <= columns) return [text.trim()];
   return wrapAnsi(text.trim(), Math.max(1, columns), { hard: true }).split('\n');
@@ -129,7 +140,7 @@ const withBackslashes = (lines: readonly string[]): readonly string[] =>
   lines.map((text, index) => (index < lines.length - 1 ? `${text}\\` : text));
 
 /** Wraps a text into lines of one tone. */
-export const paragraph = (text: string, columns: number, tone?: Tone): readonly Line[] =>
+export const paragraph = (text: string | Prose, columns: number, tone?: Tone): readonly Line[] =>
   wrap(text, columns).map((part) => line(part, tone));
 
 /** Indents a line by one space. */
@@ -141,7 +152,7 @@ export const indented = (parts: Line): Line => [span(' '), ...parts];
  */
 export const wrapWithLabel = (
   label: string | Span,
-  text: string,
+  text: string | Prose,
   columns: number,
   tone?: Tone,
 ): readonly Line[] => {

@@ -69,4 +69,4 @@ export const changeByCommand = (site: Site, command: string): ChangeRequest => {
 
 /** Returns the first command of this program in these lines that starts a change, without its `weave-console`. */
 export const printedCommand = (lines: readonly string[]): string | undefined =>
-  /weave-console (?!traffic|history|status)(.+?)(?:[.,;](?: |$)| Or |$)/m.exec(lines.join('\n'))?.[1];
+  /weave-console (?!traffic|history|status)(.+?)(?:[.,;](?: |$)| {2}| Or |$)/m.exec(lines.join('\n'))?.[1];

@@ -150,7 +150,7 @@ describe('two peers, one of them dead', () => {
     const { stdout, code } = await runCli(['lock', '--config', site.demo.configFile]);
     expect(stdout).toContain('Too few peers can be locked');
     expect(stdout).toContain(
-      `weave-console remove-dead PEER --config ${site.demo.configFile}, then press o on the lock screen`,
+      `weave-console remove-dead PEER --config ${site.demo.configFile}\nThen press o on the lock screen`,
     );
     expect(code).toBe(6);
   });

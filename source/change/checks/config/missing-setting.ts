@@ -1,5 +1,5 @@
 import { clean } from '../../../base/text/clean.ts';
-import { hostRef, msg } from '../../../base/text/message.ts';
+import { hostRef, msg, shellRef } from '../../../base/text/message.ts';
 import { correspondingPath } from '../../../cluster/host-layout.ts';
 import {
   isHostSpecificListener,
@@ -50,7 +50,7 @@ const issueForSettingInUnit = ({ from, to, sourceFacts }: ConfigCopy, setting: S
   const settingOnSource = msg`${name} in ${formatLocation(directive)} on ${hostRef(from.address)}`;
 
   if (isRequired(sourceFacts, setting)) {
-    const advice = msg`Copy that file to ${target} with its own value there, and run systemctl daemon-reload: this change keeps the value.`;
+    const advice = msg`Copy that file to ${target} with its own value there, and run ${shellRef('systemctl daemon-reload')}: this change keeps the value.`;
     return msg`${settingOnSource} differs on every host, and ${target} has none. ${advice}`;
   }
 

@@ -1,5 +1,5 @@
 import { listNames } from '../../../base/text/formatting.ts';
-import { consoleCommand, type Message, msg } from '../../../base/text/message.ts';
+import { consoleCommand, type Message, msg, shellRef } from '../../../base/text/message.ts';
 import { bridgeMtu } from '../../../cluster/traffic/path-faults.ts';
 import { isIpv4, isLoopback, rangesOverlap } from '../../../host/address.ts';
 import { referencedVariable } from '../../../host/files/unit-directives.ts';
@@ -95,7 +95,7 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
   if (newPorts.length > 0 && !after.inUse)
     return possibleObstacle(
       (on) => msg`Whether ${listNames(newPorts)} is free on ${on} is not known.`,
-      'Check it with ss -lntu.',
+      msg`Check it with ${shellRef('ss -lntu')}.`,
     );
   return null;
 };

@@ -1,5 +1,5 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import { hostRef, msg } from '../../../base/text/message.ts';
+import { hostRef, msg, shellRef } from '../../../base/text/message.ts';
 import type { Secret } from '../../../base/text/secret.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { hostPart, isIpv4Range, rangesOverlap } from '../../../host/address.ts';
@@ -47,8 +47,7 @@ export const passwordReachesWeave = (ids: readonly HostAddress[], wanted: Passwo
       (facts) => passwordAfter(facts) !== (password?.reveal() ?? ''),
     );
     if (unaffected.length === 0) return null;
-    const advice =
-      'By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run systemctl daemon-reload.';
+    const advice = msg`By hand on each, take --password and WEAVE_PASSWORD out of the unit, put WEAVE_PASSWORD into its environment file, and run ${shellRef('systemctl daemon-reload')}.`;
     return msg`Weave on ${listHosts(unaffected)} would not get the change: its unit sets or passes the password itself. ${advice}`;
   });
 

@@ -118,7 +118,7 @@ const findObstacle = (facts: HostFacts, values: Assignments): Message | undefine
     return msg`the environment file is missing or can't be read. ${SYNC_ADVICE} first.`;
   const setsPeerListVariable = values.has(facts.file.variable);
   if (setsPeerListVariable || `${launchPeers(before)}` !== `${launchPeers(after)}`)
-    return msg`this changes the list of peers. Use ${consoleCommand('add')}, remove or replace.`;
+    return msg`this changes the list of peers. Use ${consoleCommand('add')} (or remove, or replace).`;
   if (nextPassword(before) !== nextPassword(after))
     return msg`this changes the password. Use ${consoleCommand('password')}.`;
   for (const [name, value] of values) {

@@ -1,6 +1,6 @@
 import { groupsBy } from '../../../base/majority.ts';
 import { listHosts } from '../../../base/text/formatting.ts';
-import { hostRef, type Message, messageKey, msg } from '../../../base/text/message.ts';
+import { hostRef, type Message, messageKey, msg, shellRef } from '../../../base/text/message.ts';
 import { containerLaunch } from '../../../cluster/adoption.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { pathOnHost } from '../../../cluster/host-layout.ts';
@@ -148,7 +148,7 @@ export const unitReadsPeerList = (id: HostAddress): Check =>
       const why = whyPeerListNotRead(id, facts);
       const needsDaemonReload = unitFile.unread;
       if (!needsDaemonReload) return why;
-      if (isSentence(why)) return msg`${why} Then run systemctl daemon-reload.`;
+      if (isSentence(why)) return msg`${why} Then run ${shellRef('systemctl daemon-reload')}.`;
       // `withSecretsRevealed` parses the files anew, so this judges them as they are on disk.
       return whyPeerListNotRead(id, withSecretsRevealed(facts));
     }),

@@ -1,5 +1,5 @@
 import { clean } from '../../../base/text/clean.ts';
-import { hostRef, msg } from '../../../base/text/message.ts';
+import { hostRef, msg, shellRef } from '../../../base/text/message.ts';
 import { ADMIN_UNIT_DIR, pathOnHost } from '../../../cluster/host-layout.ts';
 import { unitRule } from '../../../cluster/rules/consistency-rules.ts';
 import { matchesFilePattern, parseEnvironmentPaths } from '../../../host/files/environment-paths.ts';
@@ -71,7 +71,7 @@ function hasStandardUnit(context: CheckContext, id: HostAddress): boolean {
 function differentUnitWarning(context: CheckContext, id: HostAddress): CheckIssue {
   const unit = lookUpHost(context, id).facts?.setup?.unit ?? 'weave';
   return warn(
-    msg`The unit file on ${hostRef(id)} differs from the others. Compare them with systemctl cat ${unit}.`,
+    msg`The unit file on ${hostRef(id)} differs from the others. Compare them with ${shellRef(`systemctl cat ${unit}`)}.`,
   );
 }
 

@@ -1,5 +1,5 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
 import { hasRmpeerNeverStarted } from '../../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
@@ -158,7 +158,7 @@ function earlierRmpeerIssue(
   const isExecutorDown = mark.executor !== null && lookUpHost(context, mark.executor).report === null;
   const advice = isExecutorDown
     ? msg`Bring ${executor} back, or if it is dead for good, remove it first: ${consoleCommand('remove-dead', executor)}.`
-    : `See weave-console history show ${mark.run}.`;
+    : msg`See ${shellRef(`weave-console history show ${mark.run}`)}.`;
   return msg`${problem}. rmpeer must never run twice. ${advice}`;
 }
 

@@ -1,5 +1,12 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import { consoleCommand, hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
+import {
+  consoleCommand,
+  hostRef,
+  joinMessages,
+  type Message,
+  msg,
+  shellRef,
+} from '../../../base/text/message.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { knownFact } from '../../../host/probe-fields.ts';
@@ -172,7 +179,7 @@ export const weaveContainerRemoved = (id: HostAddress): Check =>
     if (container === null)
       return inconclusive(msg`Whether the container weave is still on ${hostRef(id)} is not known.`);
     if (container.status === 'absent') return null;
-    return msg`The container weave is still on ${hostRef(id)}. Run docker rm weave there to see why.`;
+    return msg`The container weave is still on ${hostRef(id)}. Run ${shellRef('docker rm weave')} there to see why.`;
   });
 
 /** Checks that every host has the Docker images of the target release, for its own architecture. */

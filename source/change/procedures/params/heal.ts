@@ -69,7 +69,7 @@ const chooseSides = (view: ClusterView, keep?: HostAddress): StoredParams => {
   if (!kept?.[0]) {
     const problem =
       keep === undefined ? 'No side is clearly the largest' : msg`${hostRef(keep)} is on no known side`;
-    const commands = joinMessages(keepCommands(view), ', or ');
+    const commands = joinMessages(keepCommands(view), ' or ');
     throw refuse(msg`${problem}: ${formatSides(sides)}. Name a peer of the side to keep: ${commands}`);
   }
   return storeSides({ keep: keep ?? kept[0], reset: sides.filter((side) => side !== kept).flat() });

@@ -83,7 +83,7 @@ describe('a host that dies during a change', () => {
       accepted: ['h2 does not answer. A person decided to go on without it.'],
       remaining: [expect.stringMatching(/^When h2 is back, remove h3 from PEERS there/)],
     });
-    expect(nextOf(change)).toBe("h2 doesn't answer. If h2 is dead for good: weave-console remove-dead h2.");
+    expect(nextOf(change)).toBe("h2 doesn't answer. If h2 is dead for good: weave-console remove-dead h2");
   });
 
   it('may hold the addresses of the peer that was reset, and the question says so', () => {
@@ -102,7 +102,7 @@ describe('a host that dies during a change', () => {
     goOnWithout(change, 'h3');
     expect(change.ran).toEqual([]);
     expect(recordOf(change)).toMatchObject({ end: 'untouched' });
-    expect(nextOf(change)).toMatch(/^If h3 is dead for good: weave-console remove-dead h3\./);
+    expect(nextOf(change)).toMatch(/^If h3 is dead for good: weave-console remove-dead h3 /);
     expect(actionsOf(change)).toContain('remove-dead');
   });
 

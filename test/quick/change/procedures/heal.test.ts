@@ -102,14 +102,14 @@ describe('the side to reset', () => {
       'is not chosen in a tie',
       () => splitInto('h1 h2', 'h3 h4'),
       undefined,
-      'No side is clearly the largest: h1 h2 | h3 h4. Name a peer of the side to keep: weave-console heal --keep h1, or weave-console heal --keep h3',
+      'No side is clearly the largest: h1 h2 | h3 h4. Name a peer of the side to keep: weave-console heal --keep h1 or weave-console heal --keep h3',
     ],
     ['is chosen by a person in a tie', () => splitInto('h1 h2', 'h3 h4'), 'h4', 'h1 h2'],
     [
       'is not chosen if a peer that is down could make it a tie',
       () => later(splitInto('h1 h2', 'h3 h4'), ({ world }) => world.powerOff('h4')),
       undefined,
-      'No side is clearly the largest: h1 h2 | h3. Name a peer of the side to keep: weave-console heal --keep h1, or weave-console heal --keep h3',
+      'No side is clearly the largest: h1 h2 | h3. Name a peer of the side to keep: weave-console heal --keep h1 or weave-console heal --keep h3',
     ],
     [
       'is never one that only the network has cut off',

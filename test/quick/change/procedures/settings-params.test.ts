@@ -54,7 +54,7 @@ describe('the arguments of set', () => {
       { settings: [`A=${'x'.repeat(255)}`] },
       'The value of A has more than 255 characters',
     ],
-    ['the password', { settings: ['WEAVE_PASSWORD=hunter2'] }, 'use weave-console password.'],
+    ['the password', { settings: ['WEAVE_PASSWORD=hunter2'] }, 'use weave-console password  For'],
     ['no password', { unset: ['WEAVE_PASSWORD'] }, 'use weave-console password --off.'],
     [
       'a secret in a value',
@@ -62,7 +62,7 @@ describe('the arguments of set', () => {
       'may hold a secret',
     ],
     ['an account in a URL', { settings: ['HTTP_PROXY=http://me:hunter2@proxy'] }, 'may hold a secret'],
-    ['PEERS', { settings: ['PEERS=a b'] }, 'Use weave-console add, remove or replace'],
+    ['PEERS', { settings: ['PEERS=a b'] }, 'Use weave-console add (or remove, or replace)'],
     ['the range', { settings: ['IPALLOC_RANGE=10.1.0.0/16'] }, 'deletes its address data'],
     ['the version', { settings: ['WEAVE_VERSION=2.9.0'] }, 'Use weave-console upgrade'],
     ["one host's address", { settings: ['WEAVE_STATUS_ADDR=10.0.0.1:6782'] }, 'fits one host only'],
