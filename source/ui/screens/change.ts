@@ -54,10 +54,8 @@ function checkLines(change: ChangeState, columns: number): readonly Line[] {
 function describeDanger({ model: { view } }: ScreenContext, run: Run): Prose | null {
   const danger = dangerDuringChange(view);
   if (!danger) return null;
-  // The usual remedy for a removed host that came back is a reset, which can't start before this change is finished.
-  const isResetLockedOut =
-    danger.id === 'removed-came-back' && danger.suggestedChange && run.ended?.how !== 'finished';
-  const remedy = isResetLockedOut ? 'Stop weave there now, and reset it after this change.' : danger.remedy;
+  const isLockInTheWay = danger.firstAid && run.ended?.how !== 'finished';
+  const remedy = isLockInTheWay ? msg`${danger.firstAid} Reset it after this change.` : danger.remedy;
   return proseForView(view, msg`✖ ${danger.title}. ${danger.because} ${remedy}`);
 }
 

@@ -139,7 +139,7 @@ it('advises no reset while the lock of a change forbids it', () => {
   const change = playChange(procedureFor('add-peer', host('h6')));
   expect(
     textOf({ model: { ...model, view }, change, at: { screen: 'change' } }).replace(/\s+/g, ' '),
-  ).toContain('Stop weave there now, and reset it after this change.');
+  ).toContain('now, and disable its unit. Reset it after this change.');
 });
 
 it.each(['lab', 'demo-dead-peer', 'production-europe-west-1'])(
