@@ -87,18 +87,20 @@ const withContent = (file: FileState, text: string | null): FileState => ({
  * Returns the facts as they will be once the environment file `name` has this text, or is deleted if `text` is null. A
  * file that is not in `facts` yet is not added. The result has secrets in plain text.
  */
-export const withEnvironmentFile = (facts: HostFacts, name: string, text: string | null): HostFacts => {
-  const next = reparseFiles(
-    facts,
-    environmentFiles(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
-  );
-  const before = launchVariable(withSecretsRevealed(facts), DOCKER_ARGS_VARIABLE);
-  const after = launchVariable(next, DOCKER_ARGS_VARIABLE);
-  if (before === after) return next;
-  // `isApiPassed` was derived on the host from the old WEAVE_DOCKER_ARGS, so it is derived again from the new value.
-  const isApiPassed = after?.includes(API_VARIABLE) === true;
-  return { ...next, start: { ...next.start, isApiPassed } };
-};
+export const withEnvironmentFile = memoize(
+  (facts: HostFacts, name: string, text: string | null): HostFacts => {
+    const next = reparseFiles(
+      facts,
+      environmentFiles(facts).map((file) => (file.name === name ? withContent(file, text) : file)),
+    );
+    const before = launchVariable(withSecretsRevealed(facts), DOCKER_ARGS_VARIABLE);
+    const after = launchVariable(next, DOCKER_ARGS_VARIABLE);
+    if (before === after) return next;
+    // `isApiPassed` was derived on the host from the old WEAVE_DOCKER_ARGS, so it is derived again from the new value.
+    const isApiPassed = after?.includes(API_VARIABLE) === true;
+    return { ...next, start: { ...next.start, isApiPassed } };
+  },
+);
 
 /** Returns the facts with a changed state of the unit. An unknown state stays unknown. */
 export const withUnitState = (facts: HostFacts, change: Partial<UnitFacts>): HostFacts =>

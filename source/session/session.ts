@@ -30,6 +30,8 @@ export type SessionParts = PollingParts & {
   readonly close: () => Promise<void>;
   /** How often the facts of each host are read. By default see `defaultReadInterval`. */
   readonly readInterval?: Millis;
+  /** How often the view is rebuilt without news; by default every second. */
+  readonly idleInterval?: Millis;
   /** Set for the console, whose texts name hosts by their labels. */
   readonly hasLabels?: true;
   /** The last traffic test from before this session. */
@@ -97,7 +99,7 @@ const areFilesRead = (
  * the events up to date.
  */
 export const openSession = (parts: SessionParts): Session => {
-  const { clock, inventory, readInterval = defaultReadInterval(inventory) } = parts;
+  const { clock, inventory, idleInterval, readInterval = defaultReadInterval(inventory) } = parts;
   let traffic = parts.loadTraffic?.(inventory) ?? parts.lastTraffic ?? undefined;
   let trafficLoadedAt = clock.now();
   let isStopped = false;
@@ -181,7 +183,15 @@ export const openSession = (parts: SessionParts): Session => {
     isSuspect: (id: HostAddress) => mayShareAddress(snapshot().view, id),
   };
   const polling = startPolling(inventory.hosts, createPoller, pace, clock, onEvent);
-  const timer = startViewTimer({ clock, hosts, readInterval, model: snapshot, isOpening, rebuild });
+  const timer = startViewTimer({
+    clock,
+    hosts,
+    readInterval,
+    idleInterval,
+    model: snapshot,
+    isOpening,
+    rebuild,
+  });
 
   return {
     snapshot,

@@ -62,6 +62,8 @@ export const openConsole = ({
   const session = openSession({
     inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
+    // A bad day is mostly waiting, in which each view is like the last.
+    idleInterval: readsAuditLogs ? 4_000 : undefined,
     pollerOf: (peer) => {
       logins.set(peer.address, peer.host);
       return createHostPoller(

@@ -25,6 +25,7 @@ type ViewTimerParts = {
   readonly hosts: HostStates;
   /** The time between two scheduled readings of a host. */
   readonly readInterval: Millis;
+  readonly idleInterval?: Millis;
   readonly model: () => Model;
   /** Whether the first polls are still under way. */
   readonly isOpening: () => boolean;
@@ -45,7 +46,8 @@ const isRoutine = ({ poll, reading }: HostState, answer: Answer, readInterval: M
 };
 
 /** Decides when a session builds its next view, which is costly in a large cluster. */
-export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, rebuild }: ViewTimerParts) => {
+export const startViewTimer = (parts: ViewTimerParts) => {
+  const { clock, hosts, readInterval, idleInterval = tick, model, isOpening, rebuild } = parts;
   let cancelRebuild: (() => void) | null = null;
   let noRebuildBefore: Millis = 0;
   let answersRequestedAt = Number.NEGATIVE_INFINITY;
@@ -70,7 +72,7 @@ export const startViewTimer = ({ clock, hosts, readInterval, model, isOpening, r
 
   const onTick = (): void => {
     if (cancelRebuild === null || isOpening()) rebuildNow();
-    cancelTick = clock.after(tick, onTick);
+    cancelTick = clock.after(isOpening() ? tick : idleInterval, onTick);
   };
   let cancelTick = clock.after(tick, onTick);
 
