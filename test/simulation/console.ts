@@ -30,7 +30,12 @@ type Parts = {
   /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
   readonly readsAuditLogs?: boolean;
   readonly tapOf: (host: Host) => Tap;
-  readonly onEntry: (entry: JournalEntry) => void;
+  readonly onEntry?: (entry: JournalEntry) => void;
+  /** Opens a journal that is kept, in place of `onEntry`. */
+  readonly openJournal?: Parameters<typeof openChangeService>[0]['openJournal'];
+  readonly cluster?: string;
+  /** How often it polls, in ms. Default: by chance. */
+  readonly interval?: number;
 };
 
 /** The product's session, lock client and maintenance service on simulated ports. */
@@ -44,7 +49,11 @@ export const openConsole = ({
   usesLogins,
   readsAuditLogs = false,
   tapOf,
-  onEntry,
+  onEntry = () => {},
+  openJournal = () => ({ earlier: [], append: onEntry, close: () => {} }),
+  cluster = 'night',
+  // Slow polling costs less, and gives the checks older facts.
+  interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000,
 }: Parts) => {
   const clock = new Process(world, random);
   const links = new Map(routes.map((route) => [route, new Ssh(route, clock, tapOf(route.host))]));
@@ -57,10 +66,8 @@ export const openConsole = ({
   const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
   const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
   const hosts = configured.map((address) => inventoryPeer({ address, host: loginOf(address) }));
-  // Slow polling costs less, and gives the checks older facts.
-  const interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000;
   const session = openSession({
-    inventory: { cluster: 'night', color: null, readOnly: false, interval, quiet: 0, hosts },
+    inventory: { cluster, color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
     pollerOf: (peer) => {
       logins.set(peer.address, peer.host);
@@ -99,7 +106,7 @@ export const openConsole = ({
     change: ssh,
     hostAt: async (address) => inventoryPeer({ address, host: loginOf(address) }),
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read: ssh }),
-    openJournal: () => ({ earlier: [], append: onEntry, close: () => {} }),
+    openJournal,
     who,
     host: 'desk',
     version: '0.0.0',

@@ -13,6 +13,11 @@ export class MemoryFiles extends HostFiles {
   override path = (place: string) => (place[0] === '/' ? place : `/${place}`);
   override read = (place: string) => this.#files.get(key(place))?.text ?? null;
   override has = (place: string) => this.#files.has(key(place));
+  override list = (place: string) => {
+    const folder = `${key(place)}/`;
+    const below = [...this.#files.keys()].filter((path) => path.startsWith(folder));
+    return [...new Set(below.map((path) => path.slice(folder.length).replace(/\/.*/, '')))].sort();
+  };
   override write = (place: string, text: string, mode = 0o644) =>
     void this.#files.set(key(place), { text, mode });
   override remove = (place: string) => void this.#files.delete(key(place));

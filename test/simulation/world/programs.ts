@@ -7,9 +7,22 @@ import { parseEnvironmentFile } from '../../../source/host/files/environment-fil
 /** The model of a remote script. */
 export type Script = (machine: Machine, args: readonly string[], input: string) => Promise<Result> | Result;
 
+type Watcher = (name: string, args: readonly string[]) => void;
+const watchers = new WeakMap<Machine, Watcher>();
+
+/** Tells `watcher` of each program that a script starts on this machine. */
+export const watchPrograms = (machine: Machine, watcher: Watcher): void =>
+  void watchers.set(machine, watcher);
+
 /** Runs `weave`, `systemctl` or `docker` of the practice cluster. */
-export const call = (machine: Machine, name: string, ...args: readonly string[]): Promise<Result> | Result =>
-  standIns[name]?.(machine, args) ?? unknownCall(name, args);
+export const call = (
+  machine: Machine,
+  name: string,
+  ...args: readonly string[]
+): Promise<Result> | Result => {
+  watchers.get(machine)?.(name, args);
+  return standIns[name]?.(machine, args) ?? unknownCall(name, args);
+};
 
 export const sha256 = (text: string): string => hash('sha256', text);
 

@@ -21,12 +21,12 @@ import { createFleet } from '../../../source/ssh/fleet.ts';
 import { newUniqueId } from '../../../source/ssh/local-identity.ts';
 import type { Questions } from '../../../source/ssh/login/questions.ts';
 
-/** The clock of the machine, so many times faster; what it calls back is called that much sooner. */
-const fastClock = (speed: number): Clock => ({
-  now: () => systemClock.now() * speed,
-  wall: () => systemClock.wall(),
-  after: (delay, run) => systemClock.after(delay / speed, run),
-  random: () => systemClock.random(),
+/** A clock, so many times faster; what it calls back is called that much sooner. */
+export const scaledClock = (clock: Clock, speed: number): Clock => ({
+  now: () => clock.now() * speed,
+  wall: () => clock.wall(),
+  after: (delay, run) => clock.after(delay / speed, run),
+  random: () => clock.random(),
 });
 
 /** What one console of a test is told. */
@@ -50,6 +50,8 @@ export type ConsoleParts = {
 export type TestConsole = {
   readonly session: Session;
   readonly service: ChangeService;
+  /** The time by which its person waits. */
+  readonly personClock: Clock;
   readonly close: () => Promise<void>;
 };
 
@@ -70,7 +72,7 @@ export const inventoryAt = (config: string): Inventory => {
 /** Opens a console as the program wires it, but for its clock and its journal's place. */
 export const openConsole = (parts: ConsoleParts): TestConsole => {
   const { config, pace = LOCK_TIMING, speed = 1 } = parts;
-  const clock = speed === 1 ? systemClock : fastClock(speed);
+  const clock = speed === 1 ? systemClock : scaledClock(systemClock, speed);
   const inventory = inventoryAt(config);
   const fleet = createFleet(inventory, {
     clock: systemClock,
@@ -107,5 +109,5 @@ export const openConsole = (parts: ConsoleParts): TestConsole => {
     onAdded: () => {},
     onMoved: (change) => moveHost(config, inventory.cluster, change),
   });
-  return { session, service, close: () => session.stop() };
+  return { session, service, personClock: systemClock, close: () => session.stop() };
 };

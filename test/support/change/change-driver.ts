@@ -3,6 +3,7 @@ import type { CheckRecord } from '../../../source/change/checks/check.ts';
 import { hostsInTheWay } from '../../../source/change/engine/absence.ts';
 import { currentUnresolvedChecks, unresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
 import { optionalReason } from '../../../source/change/steps/step.ts';
+import { systemClock } from '../../../source/disk/clock.ts';
 import type { ActiveChange, ChangeState } from '../../../source/session/change/model.ts';
 import { waitUntil } from '../../../source/session/emitter.ts';
 import { textOf } from '../plans/messages.ts';
@@ -74,20 +75,24 @@ const is =
     [check, check.replace(/^[^/]*\//, '')].some((one) => one === id || one.startsWith(`${id}:`));
 
 /** How long (ms) nothing may move before that is a failure: it ends a hang, and measures nothing. */
-const patience = 150_000;
+export const patience = 150_000;
 
 /**
  * Resolves with the question's id once the step with this id asks, and accepts all warnings on the way. Throws, with the
  * whole checklist, if the change ends or stands still before that.
  */
-export async function asked(change: ActiveChange, id: string): Promise<number> {
+export async function asked(change: ActiveChange, id: string, clock = systemClock): Promise<number> {
   const gaveUp = Promise.withResolvers<'never'>();
-  const timer = setTimeout(() => gaveUp.resolve('never'), patience);
+  const startTimer = () => clock.after(patience, () => gaveUp.resolve('never'));
+  let cancelTimer = startTimer();
   let lastStep = change.snapshot().run.at;
   const question = () => {
     const { run, steps } = change.snapshot();
     if (run.ended !== null) return 'never';
-    if (run.at !== lastStep) timer.refresh();
+    if (run.at !== lastStep) {
+      cancelTimer();
+      cancelTimer = startTimer();
+    }
     lastStep = run.at;
     for (const { check, level } of currentUnresolvedChecks(run))
       if (level === 'warn') setImmediate(() => change.send({ kind: 'acknowledged', check }));
@@ -95,19 +100,40 @@ export async function asked(change: ActiveChange, id: string): Promise<number> {
     return steps[run.at]?.id === id && phase?.phase === 'ready' ? phase.confirmationId : null;
   };
   const answer = await waitUntil(change, question, gaveUp.promise);
-  clearTimeout(timer);
+  cancelTimer();
   if (answer === 'never') throw new Error(`The step ${id} never asked.\n${screenText(change.snapshot())}`);
   return answer;
 }
 
+export type Answer = { readonly group?: true; readonly rest?: true; readonly sabotage?: () => void };
+
+/**
+ * Confirms the step with this id. The engine ignores a confirmation while its readings are old or its lock is in doubt, as
+ * on a busy machine, so this repeats it as a person would. `sabotage` breaks a host just after the confirmation.
+ */
+export const confirm = async (
+  change: ActiveChange,
+  id: string,
+  { sabotage, ...how }: Answer = {},
+  clock = systemClock,
+) => {
+  for (;;) {
+    const confirmationId = await asked(change, id, clock);
+    const before = change.snapshot();
+    change.send({ kind: 'confirmed', confirmationId, ...how });
+    if (change.snapshot().run.phases[before.run.at]?.phase !== 'ready') return sabotage?.();
+    await waitUntil(change, () => change.snapshot().run !== before.run || null);
+  }
+};
+
 /** Drives a change to its end, one confirmed step after the other. Throws, with the whole checklist, where a human would be stuck. */
-export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Driven> =>
+export const drive = (maintenance: ActiveChange, human: Human = {}, clock = systemClock): Promise<Driven> =>
   new Promise((resolve, reject) => {
     const { expects = [], lookFor = 1_000, uncertain: onUncertain = 'retry' } = human;
     const uncertain = new Map<string, string>();
     const retried: string[] = [];
     let stuckAt = '';
-    let stuckSince = performance.now();
+    let stuckSince = clock.now();
     let told = '';
     let over = false;
     let unsent = 0;
@@ -115,7 +141,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
 
     const finish = (how: Driven['how']) => {
       over = true;
-      clearInterval(timer);
+      cancelTimer();
       unsubscribe();
       const last = maintenance.snapshot();
       const already = last.steps
@@ -135,7 +161,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
     };
     const fail = (why: string) => {
       over = true;
-      clearInterval(timer);
+      cancelTimer();
       unsubscribe();
       reject(new Error(`${why}\n${screenText(maintenance.snapshot())}`));
     };
@@ -149,9 +175,9 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
       const where = `${step.id} ${phase.phase}`;
       if (where !== stuckAt) {
         stuckAt = where;
-        stuckSince = performance.now();
+        stuckSince = clock.now();
       }
-      const stuck = performance.now() - stuckSince > patience;
+      const stuck = clock.now() - stuckSince > patience;
       const tell = (to: ((id: string) => void) | undefined) => {
         if (told !== where) to?.(step.id);
         told = where;
@@ -194,7 +220,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
             maintenance.send({ kind: 'overridden', check: first.check, reason: 'seen by eye', typed });
           } else if (first?.level === 'warn') {
             if (!expects.some((one) => is(one)(first))) {
-              if (performance.now() - stuckSince > 30_000)
+              if (clock.now() - stuckSince > 30_000)
                 fail(`Nobody expected this warning: ${textOf(first.because)}`);
             } else maintenance.send({ kind: 'acknowledged', check: first.check });
           } else if (first !== undefined && is(human.pausesAt)(first)) {
@@ -221,7 +247,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
             if (stuck) finish('uncertain');
             return;
           }
-          if (performance.now() - stuckSince > lookFor) {
+          if (clock.now() - stuckSince > lookFor) {
             retried.push(step.id);
             maintenance.send({ kind: 'retry' });
           }
@@ -244,7 +270,11 @@ export const drive = (maintenance: ActiveChange, human: Human = {}): Promise<Dri
       }
     };
 
-    const timer = setInterval(act, 50);
+    const tick = () => {
+      cancelTimer = clock.after(50, tick);
+      act();
+    };
+    let cancelTimer = clock.after(50, tick);
     const unsubscribe = maintenance.subscribe(() => setImmediate(act));
     void maintenance.ended.then(() => {
       if (!over) finish(maintenance.snapshot().run.ended?.how ?? 'failed');

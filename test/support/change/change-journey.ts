@@ -121,9 +121,8 @@ export const environmentFile = (demo: DemoCluster, address: string): string | nu
   return existsSync(path) ? readFileSync(path, 'utf8') : null;
 };
 
-/** The cluster as `status --json` tells it after the change. */
-export const statusAfter = async (demo: DemoCluster) => {
-  const { stdout } = await startCli(['status', '--once', '--json', '--config', demo.configFile]).ended;
+/** The cluster as the output of `status --json` tells it. */
+export const summarizeStatus = ({ stdout }: { readonly stdout: string }) => {
   const { peers, quorum, findings } = JSON.parse(stdout) as {
     peers: { address: string; state: string; ipam: { phase: string; owned: number } }[];
     quorum: { mesh: object };
@@ -138,6 +137,10 @@ export const statusAfter = async (demo: DemoCluster) => {
     findings: findings.map(({ id }) => id),
   };
 };
+
+/** The cluster after the change. */
+export const statusAfter = async (demo: DemoCluster) =>
+  summarizeStatus(await startCli(['status', '--once', '--json', '--config', demo.configFile]).ended);
 
 /** How many addresses the whole range of the demo has. */
 export const wholeRange = 1_048_576;

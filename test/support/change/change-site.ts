@@ -1,21 +1,13 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import {
-  existsSync,
-  type FSWatcher,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  watch,
-  writeFileSync,
-} from 'node:fs';
+import { type FSWatcher, mkdtempSync, readFileSync, rmSync, watch, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DemoCluster, type DemoOptions, startDemo } from '../../../source/demo/cluster.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { LOCK_TIMING } from '../../../source/lock/state.ts';
-import { rootOf } from '../demo/demo-root.ts';
+import { filesOf, rootOf } from '../demo/demo-root.ts';
+import { type Ran, runCli } from '../program/cli.ts';
 import { built } from '../runner/programs.ts';
 import type { ChildNews, ChildTask } from './change-child.ts';
 
@@ -28,20 +20,33 @@ export const quickPace = {
   retryInterval: 400,
 };
 
-/** A demo cluster with what its hosts were told, and a folder for journals. */
-export type Site = {
-  readonly demo: DemoCluster;
+/** A demo cluster, over SSH or in memory, with what its hosts have done, and a folder for journals. */
+export type AnySite = {
+  readonly demo: Pick<DemoCluster, 'stage' | 'cluster' | 'faults'>;
   readonly folder: string;
-  /** Command lines that came by SSH. */
-  readonly heard: { readonly on: string; readonly line: string }[];
   /** `weave` and `systemctl` commands that change something, as `ADDRESS weave reset`. */
   readonly done: string[];
+  /** What `status --json` says now. */
+  readonly status: () => Promise<Omit<Ran, 'signal'>>;
+};
+
+/** A site behind SSH servers, on which the real scripts run. */
+export type Site = AnySite & {
+  readonly demo: DemoCluster;
+  /** Command lines that came by SSH. */
+  readonly heard: { readonly on: string; readonly line: string }[];
   readonly onCommand: Set<(on: string, line: string) => void>;
   readonly stop: () => Promise<void>;
 };
 
 const changing =
   /^(?:weave (?:launch|reset|prime|connect|forget|rmpeer|stop)|systemctl (?:enable|disable|start|stop|restart))\b/;
+
+/** Adds the call of a program to `done`, if it changes something. */
+export const noteProgram = (done: string[], on: string, name: string, args: readonly string[]): void => {
+  const words = [name, ...args].join(' ');
+  if (changing.test(words)) done.push(`${on} ${words}`);
+};
 
 export const openSite = async (options: Partial<DemoOptions> = {}): Promise<Site> => {
   const folder = mkdtempSync(join(tmpdir(), 'weave-console-change-'));
@@ -58,10 +63,7 @@ export const openSite = async (options: Partial<DemoOptions> = {}): Promise<Site
       heard.push({ on, line });
       for (const listener of onCommand) listener(on, line);
     },
-    onProgram: (on, name, args) => {
-      const words = [name, ...args].join(' ');
-      if (changing.test(words)) done.push(`${on} ${words}`);
-    },
+    onProgram: (on, name, args) => noteProgram(done, on, name, args),
   });
   return {
     demo,
@@ -69,6 +71,7 @@ export const openSite = async (options: Partial<DemoOptions> = {}): Promise<Site
     heard,
     done,
     onCommand,
+    status: () => runCli(['status', '--once', '--json', '--config', demo.configFile]),
     stop: async () => {
       await demo.stop();
       rmSync(folder, { recursive: true, force: true });
@@ -147,10 +150,8 @@ export const dropWhileRunning = ({ demo, onCommand }: Site): readonly string[] =
 };
 
 /** A file on a host, by its place below the sandbox; null when it isn't there. */
-export const fileOn = (site: Site, address: string, place: string): string | null => {
-  const path = join(rootOf(site.demo, address), place);
-  return existsSync(path) ? readFileSync(path, 'utf8') : null;
-};
+export const fileOn = ({ demo }: AnySite, address: string, place: string): string | null =>
+  filesOf(demo, address).read(place);
 
 /** From now on this host has its own program of that name. */
 export const replaceProgram = ({ files }: Machine, name: string, script: string): void => {
@@ -171,7 +172,5 @@ export const reinstall = ({ demo: { stage } }: Site, id: string, machineId?: str
 };
 
 /** What lies in a folder of a host. */
-export const folderOn = (site: Site, address: string, place: string): readonly string[] => {
-  const path = join(rootOf(site.demo, address), place);
-  return existsSync(path) ? readdirSync(path).sort() : [];
-};
+export const folderOn = ({ demo }: AnySite, address: string, place: string): readonly string[] =>
+  filesOf(demo, address).list(place);

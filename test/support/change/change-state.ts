@@ -1,11 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect } from 'vitest';
 import { documentedUnit } from '../../../source/demo/machine/files.ts';
-import { rootOf } from '../demo/demo-root.ts';
-import { runCli } from '../program/cli.ts';
+import { filesOf } from '../demo/demo-root.ts';
 import { readStatus } from '../program/status.ts';
-import { fileOn, folderOn, type Site } from './change-site.ts';
+import { type AnySite, fileOn, folderOn } from './change-site.ts';
 
 /** The environment file of the demo with this list in it, byte for byte. */
 export const environmentOf = (addresses: readonly string[]): string =>
@@ -14,14 +11,8 @@ export const environmentOf = (addresses: readonly string[]): string =>
 const rangeSize = 2 ** 20;
 
 /** What the program's own `status --json` says, held against what a healthy cluster of these members is. */
-const expectHealthy = async (site: Site, members: readonly string[]): Promise<void> => {
-  const { code, stdout, stderr } = await runCli([
-    'status',
-    '--once',
-    '--json',
-    '--config',
-    site.demo.configFile,
-  ]);
+const expectHealthy = async (site: AnySite, members: readonly string[]): Promise<void> => {
+  const { code, stdout, stderr } = await site.status();
   expect(stderr).toBe('');
   const status = readStatus(stdout);
   expect(status.findings).toEqual([]);
@@ -40,11 +31,11 @@ const expectHealthy = async (site: Site, members: readonly string[]): Promise<vo
   expect(status.peers.reduce((sum, { ipam }) => sum + (ipam?.owned ?? 0), 0)).toBe(rangeSize);
 };
 
-const allHosts = (site: Site): string[] =>
-  [...site.demo.peers, ...site.demo.spares].map(({ address }) => address);
+const allHosts = ({ demo: { stage } }: AnySite): string[] =>
+  [...stage.peers, ...stage.spares].map(({ host }) => host.address);
 
 /** Nothing of the lock is left on these hosts, and no half-written file. */
-export const expectNoLock = (site: Site, hosts: readonly string[] = allHosts(site)): void => {
+export const expectNoLock = (site: AnySite, hosts: readonly string[] = allHosts(site)): void => {
   for (const host of hosts) {
     expect(
       folderOn(site, host, 'var/lib/weave-console').filter((name) => /^lock\.(json|new)$/.test(name)),
@@ -55,7 +46,7 @@ export const expectNoLock = (site: Site, hosts: readonly string[] = allHosts(sit
 
 /** A healthy cluster of these members, with no lock left on any host that can be looked at. */
 const expectCluster = async (
-  site: Site,
+  site: AnySite,
   members: readonly string[],
   hosts: readonly string[] = allHosts(site),
 ): Promise<void> => {
@@ -64,15 +55,19 @@ const expectCluster = async (
 };
 
 /** The one state in which adding `target` to `before` must end, whatever happened on the way. */
-export const expectAdded = async (site: Site, before: readonly string[], target: string): Promise<void> => {
+export const expectAdded = async (
+  site: AnySite,
+  before: readonly string[],
+  target: string,
+): Promise<void> => {
   const members = [...before, target];
   for (const host of members) expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
   // What was there before is kept beside it, once.
   for (const host of before) expect(folderOn(site, host, 'etc/sysconfig')).toHaveLength(2);
   expect(folderOn(site, target, 'etc/sysconfig')).toEqual(['weave']);
-  expect(
-    existsSync(join(rootOf(site.demo, target), 'etc/systemd/system/multi-user.target.wants/weave.service')),
-  ).toBe(true);
+  expect(filesOf(site.demo, target).has('etc/systemd/system/multi-user.target.wants/weave.service')).toBe(
+    true,
+  );
   const { world } = site.demo.stage;
   for (const weaver of world.weavers().filter(({ host }) => before.includes(host.address)))
     expect(weaver.direct).toContain(target);
@@ -80,7 +75,7 @@ export const expectAdded = async (site: Site, before: readonly string[], target:
 };
 
 /** Nobody dials, sees or calls an owner who is no member. */
-const expectForgotten = (site: Site, target: string): void => {
+const expectForgotten = (site: AnySite, target: string): void => {
   const { world } = site.demo.stage;
   for (const weaver of world.weavers()) {
     expect(weaver.direct.filter((one) => one.includes(target))).toEqual([]);
@@ -97,7 +92,7 @@ const expectForgotten = (site: Site, target: string): void => {
  * each of `kept` was written once. `gone` is the address of a peer that nobody may know any more.
  */
 export const expectMembers = async (
-  site: Site,
+  site: AnySite,
   members: readonly string[],
   { kept, gone }: { readonly kept: readonly string[]; readonly gone?: string },
 ): Promise<void> => {
@@ -109,7 +104,7 @@ export const expectMembers = async (
 
 /** The one state in which reclaiming the dead `target`, whose peer name is `name`, must end. */
 export const expectDeadRemoved = async (
-  site: Site,
+  site: AnySite,
   before: readonly string[],
   target: string,
   name: string,
@@ -128,7 +123,11 @@ export const expectDeadRemoved = async (
 };
 
 /** The one state in which wiping a member must end: it is there again, with the ring of all, and nothing else was touched. */
-export const expectReset = async (site: Site, members: readonly string[], target: string): Promise<void> => {
+export const expectReset = async (
+  site: AnySite,
+  members: readonly string[],
+  target: string,
+): Promise<void> => {
   const { world } = site.demo.stage;
   const rings = world
     .weavers()
@@ -144,7 +143,11 @@ export const expectReset = async (site: Site, members: readonly string[], target
 };
 
 /** The one state in which removing `target` from `before` must end. */
-export const expectRemoved = async (site: Site, before: readonly string[], target: string): Promise<void> => {
+export const expectRemoved = async (
+  site: AnySite,
+  before: readonly string[],
+  target: string,
+): Promise<void> => {
   const members = before.filter((address) => address !== target);
   for (const host of members) {
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
@@ -153,9 +156,7 @@ export const expectRemoved = async (site: Site, before: readonly string[], targe
   expect(fileOn(site, target, 'etc/sysconfig/weave')).toBe(null);
   const [kept, ...more] = folderOn(site, target, 'etc/sysconfig');
   expect(more).toEqual([]);
-  expect(readFileSync(join(rootOf(site.demo, target), 'etc/sysconfig', kept ?? ''), 'utf8')).toBe(
-    environmentOf(before),
-  );
+  expect(fileOn(site, target, `etc/sysconfig/${kept}`)).toBe(environmentOf(before));
   expect(folderOn(site, target, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);
   const { peers, spares } = site.demo.stage;
   const gone = [...peers, ...spares].find(({ host }) => host.address === target);
@@ -166,7 +167,7 @@ export const expectRemoved = async (site: Site, before: readonly string[], targe
 };
 
 /** The one state in which a bootstrap of these hosts must end. */
-export const expectCreated = async (site: Site, members: readonly string[]): Promise<void> => {
+export const expectCreated = async (site: AnySite, members: readonly string[]): Promise<void> => {
   for (const host of members) {
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(`PEERS="${members.join(' ')}"\n`);
     expect(fileOn(site, host, 'etc/systemd/system/weave.service')).toContain('launch --no-restart $PEERS');
@@ -176,14 +177,14 @@ export const expectCreated = async (site: Site, members: readonly string[]): Pro
 };
 
 /** Addresses are allocated on all peers. None has containers, so some may own nothing. */
-export const expectPrimed = async (site: Site, members: readonly string[]): Promise<void> => {
+export const expectPrimed = async (site: AnySite, members: readonly string[]): Promise<void> => {
   const weavers = site.demo.stage.world.weavers();
   expect(weavers.map(({ ring }) => ring.tokens.length > 0)).toEqual(members.map(() => true));
   expectNoLock(site);
 };
 
 /** The one state in which a restart must end: nothing differs from before but that weave was started anew. */
-export const expectRestarted = async (site: Site, members: readonly string[]): Promise<void> => {
+export const expectRestarted = async (site: AnySite, members: readonly string[]): Promise<void> => {
   for (const host of members) {
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(environmentOf(members));
     expect(folderOn(site, host, 'etc/sysconfig')).toEqual(['weave']);
@@ -199,7 +200,7 @@ export const unitPlace = 'etc/systemd/system/weave.service';
  * beside it.
  */
 export const expectSynced = async (
-  site: Site,
+  site: AnySite,
   members: readonly string[],
   kept: { readonly files: readonly string[]; readonly units: readonly string[] },
 ): Promise<void> => {

@@ -25,7 +25,7 @@ export const begin = async (
 
 /** Runs a change to its end. */
 export const run = async (console: TestConsole, request: ChangeRequest, human: Human = {}): Promise<Driven> =>
-  drive(await begin(console, request), human);
+  drive(await begin(console, request), human, console.personClock);
 
 /** Waits until the last holder of the lock is gone; returns what it left unfinished. */
 export const unfinished = async ({ service }: TestConsole): Promise<LockRecord> => {

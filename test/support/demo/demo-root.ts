@@ -1,8 +1,12 @@
 import type { DemoCluster } from '../../../source/demo/cluster.ts';
+import type { HostFiles } from '../../../source/demo/machine/files.ts';
 
-/** Returns the folder that is the root of a demo host's file system. */
-export const rootOf = ({ stage }: DemoCluster, address: string): string => {
+/** Returns the files of a demo host. */
+export const filesOf = ({ stage }: Pick<DemoCluster, 'stage'>, address: string): HostFiles => {
   const machine = [...stage.peers, ...stage.spares].find(({ host }) => host.address === address);
   if (machine === undefined) throw new Error(`no host ${address}`);
-  return machine.files.root;
+  return machine.files;
 };
+
+/** Returns the folder that is the root of a demo host's file system. */
+export const rootOf = (demo: DemoCluster, address: string): string => filesOf(demo, address).root;

@@ -1,11 +1,6 @@
 import { findSource, parseTarget, planConnection } from '../../../source/cluster/connection/request.ts';
-import { createFaultMenu } from '../../../source/demo/faults.ts';
-import { Machine } from '../../../source/demo/machine/machine.ts';
-import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { setUpScenario } from '../../../source/demo/scenarios.ts';
-import type { SshServer } from '../../../source/demo/ssh-server.ts';
-import { Stage } from '../../../source/demo/stage.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
 import { reportConnection } from '../../../source/findings/connection/report.ts';
 import { collectFindings, type Finding } from '../../../source/findings/index.ts';
@@ -15,9 +10,11 @@ import { createTrafficTester } from '../../../source/session/traffic/test-traffi
 import { openConsole } from '../../simulation/console.ts';
 import { firstAddress } from '../../simulation/world/addresses.ts';
 import { Route } from '../../simulation/world/connection.ts';
-import { MemoryFiles } from '../../simulation/world/files.ts';
+import { createMemoryFaults, createMemoryStage } from '../../simulation/world/memory-stage.ts';
 import { Ssh } from '../../simulation/world/ssh.ts';
 import { DefectiveHost } from './defects.ts';
+
+export { MUTE_LASTS } from '../../simulation/world/memory-stage.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
@@ -26,40 +23,21 @@ const noTap = () => ({ started: () => {}, ran: () => {}, answered: () => {} });
 /** Called from a promise, `nextTick` waits until no other promise can go on. */
 const settled = () => new Promise((resolve) => process.nextTick(resolve));
 
-/** Stands in for the demo's SSH server, as far as its faults need one. */
-const serverOf = (route: Route) =>
-  ({
-    dropConnections: () => route.cut(0),
-    frozen: () => route.mute.isShut,
-    freeze: (isFrozen: boolean) => isFrozen && route.mute.shut(MUTE_LASTS),
-  }) as unknown as SshServer;
-
-/** How long SSH to a host stays silent, in ms. */
-export const MUTE_LASTS = 300_000;
-
 /** A scenario of the demo and a console on it, in memory and in simulated time. Nothing reaches a disk, a shell or a socket. */
 export const openSite = async (
   scenario: ScenarioName,
   peers = 5,
   hostnames: Readonly<Record<string, string>> = {},
 ) => {
-  const stage = new Stage(seededRandom(8), Date.UTC(2026, 0, 1), '');
-  const { world } = stage;
-  const machines = Array.from({ length: peers + (scenario === 'fresh-hosts' ? 0 : 1) }, (_, at) => {
-    const machine = new Machine(
-      world,
-      world.addHost(`h${at + 1}`, firstAddress(at + 1)),
-      new MemoryFiles(''),
-      '2.8.1',
-    );
-    Object.assign(machine.host, { name: hostnames[machine.host.id] ?? machine.host.name });
-    machine.writeIds();
-    machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
-    (at < peers ? stage.peers : stage.spares).push(machine);
-    return machine;
+  const spares = scenario === 'fresh-hosts' ? 0 : 1;
+  const { stage, machines, configured } = createMemoryStage({
+    seed: 8,
+    peers,
+    spares,
+    addressOf: firstAddress,
+    hostnames,
   });
-  // The config has the addresses from before a move.
-  const configured = machines.map(({ host }) => host.address);
+  const { world } = stage;
   await setUpScenario(scenario, stage);
   const routes = machines.map((machine) => new Route(new DefectiveHost(machine)));
   const connect = () => {
@@ -128,11 +106,7 @@ export const openSite = async (
     changes: [] as ActiveChange[],
     /** The connection that is tested whenever the findings are asked for. */
     connection: null as { readonly from: string; readonly to: string } | null,
-    faults: createFaultMenu(
-      stage,
-      new Map(routes.map((route) => [route.host.machine, serverOf(route)])),
-      () => {},
-    ),
+    faults: createMemoryFaults(stage, routes),
     /** Ends the console, and starts another with the hosts that are `configured` now. */
     reopen: (): void => {
       site.close();
