@@ -3,16 +3,18 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loadJournal } from '../../source/disk/journal.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
-import { dropWhileRunning, quickPace, type Site } from '../support/change/change-site.ts';
+import { type AnySite, dropWhileRunning, quickPace } from '../support/change/change-site.ts';
 import { expectAdded, expectRemoved } from '../support/change/change-state.ts';
 import { addresses, changeTest, run } from '../support/change/change-test.ts';
+import { memoryTest } from '../support/change/memory-test.ts';
 
 const { openSite, openConsole } = changeTest();
+const inMemory = memoryTest();
 const three = addresses(3);
 const [h1, h2, h3, h4 = ''] = addresses(4);
 
 /** What the journal has for each step, in order. */
-const journalOf = ({ folder }: Site): Record<string, string> => {
+const journalOf = ({ folder }: AnySite): Record<string, string> => {
   const [name = ''] = readdirSync(join(folder, 'anna'));
   const read = loadJournal(join(folder, 'anna'), name.replace(/\.jsonl$/, ''));
   expect(read).toMatchObject({ problems: [] });
@@ -34,7 +36,7 @@ const changes = [
   {
     title: 'adding a peer',
     request: { kind: 'add-peer', target: h4, reason: 'T-1' },
-    expectState: (site: Site) => expectAdded(site, three, h4),
+    expectState: (site: AnySite) => expectAdded(site, three, h4),
     commands: [
       `${h4} systemctl enable --now -- weave.service`,
       ...three.map((address) => `${address} weave connect ${h4}`),
@@ -62,7 +64,7 @@ const changes = [
   {
     title: 'removing a peer',
     request: { kind: 'remove-peer', target: h2 ?? '', reason: 'T-2' },
-    expectState: (site: Site) => expectRemoved(site, three, h2 ?? ''),
+    expectState: (site: AnySite) => expectRemoved(site, three, h2 ?? ''),
     commands: [
       `${h2} systemctl disable -- weave.service`,
       `${h2} weave reset`,
@@ -91,8 +93,8 @@ const changes = [
 
 describe.each(changes)('$title', ({ request, expectState, commands, already, journal, fenced }) => {
   it('changes what it should, and writes it down', async () => {
-    const site = await openSite({ peers: 3 });
-    const done = await run(openConsole(), request);
+    const site = await inMemory.openSite({ peers: 3 });
+    const done = await run(inMemory.openConsole(), request);
     expect(done).toMatchObject({ how: 'finished', uncertain: [], retried: [], already });
     expect(site.done).toEqual(commands);
     expect(journalOf(site)).toEqual(journal);

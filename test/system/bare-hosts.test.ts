@@ -5,9 +5,11 @@ import { standInScript } from '../../source/demo/sandbox/scripts.ts';
 import type { Site } from '../support/change/change-site.ts';
 import { addresses, changeTest, run } from '../support/change/change-test.ts';
 import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
+import { memoryTest } from '../support/change/memory-test.ts';
 import { fullOnly } from '../support/runner/depth.ts';
 
 const { openSite, openConsole } = changeTest();
+const inMemory = memoryTest();
 const [, h2 = '', h3 = ''] = addresses(3);
 const add = { kind: 'add-peer', target: h3, reason: '' } as const;
 
@@ -70,10 +72,10 @@ it.each([
     says: 'WEAVE_DEBUG (unset now, set in the files)',
   },
 ])('tells that a new host would differ from the peers: $what', async ({ line, mtu, says }) => {
-  const site = await openSite({ peers: 2 });
+  const site = await inMemory.openSite({ peers: 2 });
   for (const { files, host } of site.demo.stage.peers) {
     files.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${line}\n`);
     host.path = { ...host.path, mtu };
   }
-  await expect(run(openConsole(), add, { givesUpAt: 'copy-runs-alike' })).rejects.toThrow(says);
+  await expect(run(inMemory.openConsole(), add, { givesUpAt: 'copy-runs-alike' })).rejects.toThrow(says);
 });

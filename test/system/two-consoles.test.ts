@@ -8,20 +8,22 @@ import { drive } from '../support/change/change-driver.ts';
 import { runConsole } from '../support/change/change-site.ts';
 import { environmentOf, expectRemoved } from '../support/change/change-state.ts';
 import { addresses, begin, changeTest, resume, unfinished } from '../support/change/change-test.ts';
+import { memoryTest } from '../support/change/memory-test.ts';
 import { aRecord } from '../support/lock/lock-record.ts';
 import { runCli } from '../support/program/cli.ts';
 import { fullOnly } from '../support/runner/depth.ts';
 
 const { openSite, openConsole } = changeTest();
+const inMemory = memoryTest();
 const three = addresses(3);
 const [, h2 = '', h3 = '', h4 = ''] = addresses(4);
 const removal = { kind: 'remove-peer', target: h2, reason: 'T-5' } as const;
 const addition = { kind: 'add-peer', target: h4, reason: '' } as const;
 
 it('refuses a second change and names who holds the lock; a paused change can be resumed', async () => {
-  const site = await openSite({ peers: 3 });
-  const change = await begin(openConsole('anna'), removal);
-  const ben = openConsole('ben');
+  const site = await inMemory.openSite({ peers: 3 });
+  const change = await begin(inMemory.openConsole('anna'), removal);
+  const ben = inMemory.openConsole('ben');
   const holder = {
     kind: 'held',
     record: {
@@ -31,7 +33,7 @@ it('refuses a second change and names who holds the lock; a paused change can be
       step: { index: 3, of: 10, id: 'disable', sent: 'nothing' },
     },
   };
-  await expect.poll(() => ben.service.lock()).toMatchObject(holder);
+  await inMemory.eventually(async () => expect(await ben.service.lock()).toMatchObject(holder));
   expect(await ben.service.begin(addition)).toMatchObject({
     ok: false,
     why: 'The cluster could not be locked.',
@@ -40,16 +42,16 @@ it('refuses a second change and names who holds the lock; a paused change can be
   const pause = (step: string) => {
     if (step === 'reset') change.send({ kind: 'pause' });
   };
-  expect(await drive(change, { onReady: pause })).toMatchObject({ how: 'paused' });
+  expect(await inMemory.drive(change, { onReady: pause })).toMatchObject({ how: 'paused' });
   // The command of this step was never sent, so its result isn't unknown.
-  const resumed = await resume(openConsole('dora'));
+  const resumed = await resume(inMemory.openConsole('dora'));
   const { run, steps } = resumed.snapshot();
   expect([steps[run.at]?.id, run.phases[run.at]?.phase]).toEqual(['reset', 'checking']);
   resumed.send({ kind: 'pause' });
   await resumed.ended;
   for (const machine of site.demo.stage.peers)
     machine.files.write('etc/sysconfig/weave', environmentOf([...three, h4]));
-  const carl = openConsole('carl');
+  const carl = inMemory.openConsole('carl');
   expect(await carl.service.resume(await unfinished(carl))).toMatchObject({
     ok: false,
     why: expect.stringMatching(/^127\.77\.0\.14 became a peer after \S+ started this/),
@@ -58,11 +60,11 @@ it('refuses a second change and names who holds the lock; a paused change can be
 });
 
 it('ignores an unfinished change that only one peer claims', async () => {
-  const site = await openSite({ peers: 3 });
+  const site = await inMemory.openSite({ peers: 3 });
   const step = { index: 2, of: 9, id: `list:${three[0]}`, sent: 'this' } as const;
   const invented = aRecord({ cluster: site.demo.cluster, peers: [h3], step, target: h4 });
   site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
-  const change = await begin(openConsole(), addition);
+  const change = await begin(inMemory.openConsole(), addition);
   change.send({ kind: 'pause' });
   await change.ended;
   expect(site.done).toEqual([]);

@@ -1,9 +1,13 @@
 import { describe, expect, it } from 'vitest';
-import { dropWhileRunning, fileOn, quickPace } from '../../support/change/change-site.ts';
+import { fileOn } from '../../support/change/change-site.ts';
 import { expectCreated } from '../../support/change/change-state.ts';
 import { addresses, changeTest, run } from '../../support/change/change-test.ts';
+import { dropWhileRunning } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 
-const { openSite, openConsole } = changeTest();
+const { openSite, openConsole } = memoryTest();
+/** For the password, which must be in no real command line. */
+const overSsh = changeTest();
 const create = { kind: 'bootstrap', target: null, reason: 'T-1' } as const;
 const smooth = { how: 'finished', uncertain: [], retried: [], already: [] };
 const [h1, h2, h3] = addresses(3);
@@ -22,11 +26,11 @@ describe('creating a cluster', () => {
   });
 
   it('copies the file of the host that has one, password and IP range included', async () => {
-    const site = await openSite({ scenario: 'fresh-hosts', peers: 2 });
+    const site = await overSsh.openSite({ scenario: 'fresh-hosts', peers: 2 });
     const { peers, world } = site.demo.stage;
     const rest = 'WEAVE_PASSWORD="correct-horse-battery"\nWEAVE_MTU=1350\n';
     peers[1]?.files.write('etc/sysconfig/weave', `PEERS="--ipalloc-range 10.40.0.0/16"\n${rest}`, 0o600);
-    expect(await run(openConsole(), create, { expects: ['hidden'] })).toMatchObject(smooth);
+    expect(await run(overSsh.openConsole(), create, { expects: ['hidden'] })).toMatchObject(smooth);
     for (const address of addresses(2))
       expect(fileOn(site, address, 'etc/sysconfig/weave')).toBe(
         `PEERS="--ipalloc-range 10.40.0.0/16 ${h1} ${h2}"\n${rest}`,
@@ -66,7 +70,7 @@ describe('creating a cluster', () => {
   it('repeats no command when each SSH connection breaks while it runs', async () => {
     const site = await openSite({ scenario: 'fresh-hosts', peers: 2 });
     const dropped = dropWhileRunning(site);
-    const created = await run(openConsole('anna', { pace: quickPace }), create, { lookFor: 60_000 });
+    const created = await run(openConsole(), create, { lookFor: 60_000 });
     expect(created).toMatchObject({ how: 'finished', retried: [] });
     const onBoth = (command: string) => addresses(2).map((address) => `${address} ${command}`);
     expect([...new Set(dropped)]).toEqual([
@@ -88,6 +92,6 @@ describe('creating a cluster', () => {
     await expect(run(openConsole(), create, { givesUpAt: 'no-ring-data' })).rejects.toThrow(
       /block nothing-runs: Weave runs on 127\.77\.0\.12 .*\n.*block no-ring-data: 127\.77\.0\.13 /,
     );
-    expect(site.heard.filter(({ line }) => line.includes('fenced-'))).toEqual([]);
+    expect(site.sent).toEqual([]);
   });
 });

@@ -1,9 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { fileOn, type Site } from '../../support/change/change-site.ts';
+import { fileOn } from '../../support/change/change-site.ts';
 import { environmentOf, expectReset } from '../../support/change/change-state.ts';
-import { addresses, changeTest, run } from '../../support/change/change-test.ts';
+import { addresses, run } from '../../support/change/change-test.ts';
+import type { MemorySite } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 
-const { openSite, openConsole } = changeTest();
+const { openSite, openConsole } = memoryTest();
 const [h1 = '', h2 = '', h3 = '', h4 = '', h5 = ''] = addresses(5);
 const heal = (keep?: string) =>
   ({ kind: 'heal-split', target: null, reason: 'T-9', args: { keep } }) as const;
@@ -13,7 +15,7 @@ const commands = (...side: readonly string[]) =>
     'weave reset --force',
     'systemctl enable --now -- weave.service',
   ].flatMap((command) => side.map((host) => `${host} ${command}`));
-const ringOf = ({ demo }: Site, id: string) =>
+const ringOf = ({ demo }: MemorySite, id: string) =>
   demo.stage.machine(id).host.weaver?.ring.tokens.map(({ owner }) => owner);
 
 describe('healing a split', () => {

@@ -5,23 +5,22 @@ import { listJournals, loadJournal } from '../../../source/disk/journal.ts';
 import { parseLockRecord, serializeRecord } from '../../../source/lock/record.ts';
 import type { ChangeRequest, Refusal, TypedConsent } from '../../../source/session/change/model.ts';
 import type { TestConsole } from '../../support/change/change-console.ts';
-import { drive } from '../../support/change/change-driver.ts';
-import { fileOn, folderOn, quickPace, type Site } from '../../support/change/change-site.ts';
+import { fileOn, folderOn } from '../../support/change/change-site.ts';
 import { expectDeadRemoved } from '../../support/change/change-state.ts';
 import { addresses, begin, changeTest, run, unfinished } from '../../support/change/change-test.ts';
+import type { MemorySite } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 import { aRecord } from '../../support/lock/lock-record.ts';
 import { runCli } from '../../support/program/cli.ts';
 
-const { openSite, openConsole, closeConsole } = changeTest();
+const { openSite, openConsole, drive, eventually } = memoryTest();
+/** For the program itself. */
+const overSsh = changeTest();
 const [h1 = '', h2 = ''] = addresses(2);
 const removeDead: ChangeRequest = { kind: 'reclaim-peer', target: h2, reason: 'T-9' };
 const lockFile = 'var/lib/weave-console/lock.json';
 
-let site: Site;
-beforeEach(async () => {
-  site = await openSite({ scenario: 'dead-peer', peers: 2 });
-});
-const consoleOf = (who: string) => openConsole(who, { pace: quickPace });
+let site: MemorySite;
 const recordOn = (host: string) => parseLockRecord(fileOn(site, host, lockFile));
 
 const refusal = async ({ service }: TestConsole, request = removeDead): Promise<Refusal> => {
@@ -37,8 +36,12 @@ const consent = async (console: TestConsole): Promise<TypedConsent> => {
 };
 
 describe('two peers, one of them dead', () => {
+  beforeEach(async () => {
+    site = await openSite({ scenario: 'dead-peer', peers: 2 });
+  });
+
   it('can be changed only after the cluster name was typed, by each console anew', async () => {
-    const anna = consoleOf('anna');
+    const anna = openConsole('anna');
     expect(await refusal(anna)).toMatchObject({
       why: 'The cluster could not be locked: 1 of 2 can be locked, 2 are needed.',
       lock: { kind: 'too-few' },
@@ -53,15 +56,15 @@ describe('two peers, one of them dead', () => {
     const change = await begin(anna, removeDead, agreed);
     expect(change.snapshot().run.lock).toEqual({ kind: 'held' });
     expect(recordOn(h1)).toMatchObject({ record: { peers: [h1, h2], survivors: [h1] } });
-    await expect.poll(() => fileOn(site, h1, lockFile)).toContain('"preflight"');
-    await closeConsole(anna);
+    await eventually(() => expect(fileOn(site, h1, lockFile)).toContain('"preflight"'));
+    await anna.close();
     const folder = join(site.folder, 'anna');
     expect(loadJournal(folder, listJournals(folder)[0] ?? '')?.entries[0]).toMatchObject({
       kind: 'opened',
       missing: [h2],
     });
     // No command was sent yet, so there is nothing to resume.
-    const ben = consoleOf('ben');
+    const ben = openConsole('ben');
     expect(await ben.service.lock()).toMatchObject({ kind: 'too-few' });
     const left = recordOn(h1);
     if (left.kind !== 'record' || left.record.step === null) throw new Error('There is no record.');
@@ -83,15 +86,15 @@ describe('two peers, one of them dead', () => {
     const { stage, faults } = site.demo;
     const { host } = stage.machine('h2');
     const name = host.bridge ?? '';
-    const anna = consoleOf('anna');
+    const anna = openConsole('anna');
     const change = await begin(anna, removeDead, await consent(anna));
-    expect(await drive(change, { expects: ['name', 'refused'] })).toMatchObject({ how: 'finished' });
+    expect(await drive(change, { expects: ['name'] })).toMatchObject({ how: 'finished' });
     await expectDeadRemoved(site, [h1, h2], h2, name);
-    await closeConsole(anna);
+    await anna.close();
     await faults.run('boot h2');
-    await expect.poll(() => runningWeaver(host)).not.toBeNull();
+    await eventually(() => expect(runningWeaver(host)).not.toBeNull());
     const reset = { kind: 'wipe-peer', target: h2, reason: 'T-10' } as const;
-    expect(await run(consoleOf('ben'), reset)).toMatchObject({ how: 'finished' });
+    expect(await run(openConsole('ben'), reset)).toMatchObject({ how: 'finished' });
     expect(site.done.slice(-3)).toEqual([
       `${h2} systemctl stop -- weave.service`,
       `${h2} systemctl disable -- weave.service`,
@@ -105,7 +108,7 @@ describe('two peers, one of them dead', () => {
   });
 
   it('are locked by one of two consoles that both have consent', async () => {
-    const two = [consoleOf('anna'), consoleOf('ben')];
+    const two = [openConsole('anna'), openConsole('ben')];
     const agreed = await consent(two[0] as TestConsole);
     const begun = await Promise.all(two.map(({ service }) => service.begin(removeDead, agreed)));
     expect(begun.filter(({ ok }) => ok)).toHaveLength(1);
@@ -118,7 +121,7 @@ describe('two peers, one of them dead', () => {
   });
 
   it('allow no other change, whatever is typed', async () => {
-    const anna = consoleOf('anna');
+    const anna = openConsole('anna');
     const agreed = await consent(anna);
     const why = 'To remove a peer, a majority of the peers must answer. Remove the dead peers first.';
     const removal: ChangeRequest = { kind: 'remove-peer', target: h1, reason: '' };
@@ -132,7 +135,7 @@ describe('two peers, one of them dead', () => {
     const peers = [h1, h2];
     const left = aRecord({ procedure: 'remove-peer', target: h2, step, peers, cluster: 'demo-dead-peer' });
     site.demo.stage.machine('h1').files.write(lockFile, serializeRecord(left), 0o600);
-    const { service } = consoleOf('anna');
+    const { service } = openConsole('anna');
     const shown = await service.lock();
     expect(shown).toMatchObject({ kind: 'left-behind', record: { id: left.id } });
     const whyNot =
@@ -145,13 +148,14 @@ describe('two peers, one of them dead', () => {
     expect(await unlock({ seen: refused.shortage.seen, typed: 'demo-dead-peer' })).toEqual({ ok: true });
     expect(recordOn(h1)).toEqual({ kind: 'absent' });
   });
+});
 
-  it('are explained by `lock`', async () => {
-    const { stdout, code } = await runCli(['lock', '--config', site.demo.configFile]);
-    expect(stdout).toContain('Too few peers can be locked');
-    expect(stdout).toContain(
-      `weave-console remove-dead PEER --config ${site.demo.configFile}\nThen press o on the lock screen`,
-    );
-    expect(code).toBe(6);
-  });
+it('`lock` explains two peers of which one is dead', async () => {
+  const { demo } = await overSsh.openSite({ scenario: 'dead-peer', peers: 2 });
+  const { stdout, code } = await runCli(['lock', '--config', demo.configFile]);
+  expect(stdout).toContain('Too few peers can be locked');
+  expect(stdout).toContain(
+    `weave-console remove-dead PEER --config ${demo.configFile}\nThen press o on the lock screen`,
+  );
+  expect(code).toBe(6);
 });

@@ -1,22 +1,20 @@
-import { readFileSync, watch } from 'node:fs';
-import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { TestConsole } from '../../support/change/change-console.ts';
-import { drive, type Human } from '../../support/change/change-driver.ts';
-import { fileOn, quickPace, type Site } from '../../support/change/change-site.ts';
+import type { Human } from '../../support/change/change-driver.ts';
+import { fileOn } from '../../support/change/change-site.ts';
 import { expectDeadRemoved } from '../../support/change/change-state.ts';
-import { addresses, begin, changeTest, run, unfinished } from '../../support/change/change-test.ts';
-import { rootOf } from '../../support/demo/demo-root.ts';
+import { addresses, begin, run, unfinished } from '../../support/change/change-test.ts';
+import type { MemorySite } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 
-const { openSite, openConsole } = changeTest();
+const { openSite, openConsole, drive, eventually } = memoryTest();
 const three = addresses(3);
 const [h1, h2, h3 = ''] = three;
 const request = { kind: 'reclaim-peer', target: h3, reason: 'T-1' } as const;
-/** The demo's hosts refuse connections when they are off, as loopback does. */
-const human: Human = { expects: ['name', 'refused', 'said'] };
+const human: Human = { expects: ['name', 'said'] };
 
-let site: Site;
+let site: MemorySite;
 let name = '';
 beforeEach(async () => {
   site = await openSite({ scenario: 'dead-peer', peers: 3 });
@@ -39,14 +37,14 @@ const abandonAt = async (paused: string, ben: TestConsole): Promise<void> => {
     },
   });
   await unfinished(ben);
-  await expect
-    .poll(async () => {
-      const shown = await ben.service.lock();
-      return 'record' in shown && shown.record !== null
+  await eventually(async () => {
+    const shown = await ben.service.lock();
+    expect(
+      'record' in shown && shown.record !== null
         ? (await ben.service.breakLock(shown, shown.record.id.slice(0, 6), 'given up')).ok
-        : null;
-    })
-    .toBe(true);
+        : null,
+    ).toBe(true);
+  });
 };
 
 describe('removing a dead peer', () => {
@@ -62,16 +60,10 @@ describe('removing a dead peer', () => {
   });
 
   it('never sends rmpeer twice, also when the SSH connection breaks while it runs', async () => {
-    site.onCommand.add((on, line) => {
-      if (!line.includes('fenced-weave-rmpeer')) return;
-      const running = join(rootOf(site.demo, on), 'var/lib/weave-console/lock.running');
-      const watcher = watch(running, () => {
-        if (readFileSync(running, 'utf8') === '') return;
-        watcher.close();
-        void site.demo.faults.run('drop h1');
-      });
+    site.onRunning.add((_, command) => {
+      if (command === 'weave-rmpeer') void site.demo.faults.run('drop h1');
     });
-    const done = await run(openConsole('anna', { pace: quickPace }), request, { ...human, lookFor: 60_000 });
+    const done = await run(openConsole(), request, { ...human, lookFor: 60_000 });
     expect(done).toMatchObject({ how: 'finished', retried: [] });
     expect(done.uncertain).toHaveLength(1);
     expect(site.done).toEqual(commands());
@@ -105,14 +97,14 @@ it('takes back the addresses of the old name of a reinstalled host, also if a co
   site.demo.stage.world.wipe('h3');
   machine.host.machineId = 'f'.repeat(32);
   site.demo.stage.world.boot('h3');
-  const [anna, ben] = [openConsole('anna', { pace: quickPace }), openConsole('ben', { pace: quickPace })];
+  const [anna, ben] = [openConsole(), openConsole('ben')];
   const titles = () => collectFindings(ben.session.snapshot().view).map(({ title }) => title);
-  await expect.poll(titles).toEqual(['An old name of h3 owns addresses']);
+  await eventually(() => expect(titles()).toEqual(['An old name of h3 owns addresses']));
   const change = await begin(anna, { ...request, target: name });
   await drive(change, { onReady: (step) => step === `mark:${h2}` && change.send({ kind: 'pause' }) });
   const resumed = await ben.service.resume(await unfinished(ben));
   if (!resumed.ok) throw new Error(resumed.why);
   expect((await drive(resumed.maintenance, human)).how).toBe('finished');
   expect(site.done).toEqual([`${h1} weave rmpeer ${name}`]);
-  await expect.poll(titles).toEqual([]);
+  await eventually(() => expect(titles()).toEqual([]));
 });

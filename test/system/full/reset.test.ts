@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { drive } from '../../support/change/change-driver.ts';
-import { dropWhileRunning, quickPace } from '../../support/change/change-site.ts';
 import { expectReset } from '../../support/change/change-state.ts';
-import { addresses, begin, changeTest, run } from '../../support/change/change-test.ts';
+import { addresses, begin, run } from '../../support/change/change-test.ts';
+import { dropWhileRunning } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 import { textOf } from '../../support/plans/messages.ts';
 
-const { openSite, openConsole } = changeTest();
+const { openSite, openConsole, drive, eventually } = memoryTest();
 const [h1, h2, h3 = '', h4 = '', h5 = ''] = addresses(5);
 const reset = (target: string) => ({ kind: 'wipe-peer', target, reason: 'T-8' }) as const;
 const stop = (host: string) => `${host} systemctl stop -- weave.service`;
@@ -19,14 +19,14 @@ describe('resetting a stale peer', () => {
     const site = await openSite({ scenario: 'seeded-apart' });
     const console = openConsole();
     const first = await begin(console, reset(h4));
-    await expect
-      .poll(() => {
-        const [phase] = first.snapshot().run.phases;
-        return phase?.phase === 'blocked'
+    await eventually(() => {
+      const [phase] = first.snapshot().run.phases;
+      expect(
+        phase?.phase === 'blocked'
           ? textOf(phase.checks.find(({ level }) => level === 'block')?.because)
-          : null;
-      })
-      .toMatch(/^127\.77\.0\.11 says h\d owns .* reset it after 127\.77\.0\.14\.$/);
+          : null,
+      ).toMatch(/^127\.77\.0\.11 says h\d owns .* reset it after 127\.77\.0\.14\.$/);
+    });
     await site.demo.faults.run('stop h5');
     expect(await drive(first, { expects: ['seen'] })).toMatchObject({ how: 'finished' });
     expect(await run(console, reset(h5))).toMatchObject({ how: 'finished' });
@@ -37,7 +37,7 @@ describe('resetting a stale peer', () => {
   it('repeats no command when each SSH connection breaks while it runs', async () => {
     const site = await openSite({ scenario: 'returned-peer', peers: 3 });
     const dropped = dropWhileRunning(site);
-    const done = await run(openConsole('anna', { pace: quickPace }), reset(h3), { lookFor: 60_000 });
+    const done = await run(openConsole(), reset(h3), { lookFor: 60_000 });
     expect(done).toMatchObject({ how: 'finished', retried: [] });
     expect([...new Set(dropped)]).toEqual([
       ...['unit-stop', 'weave-wipe', 'unit-enable-now'].map((command) => `${h3} ${command}`),

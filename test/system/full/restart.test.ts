@@ -1,13 +1,13 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
-import { type Driven, drive, type Human } from '../../support/change/change-driver.ts';
-import { dropWhileRunning, quickPace, type Site } from '../../support/change/change-site.ts';
+import type { Driven, Human } from '../../support/change/change-driver.ts';
 import { expectRestarted } from '../../support/change/change-state.ts';
-import { addresses, begin, changeTest, resume, run } from '../../support/change/change-test.ts';
+import { addresses, begin, resume, run } from '../../support/change/change-test.ts';
+import { dropWhileRunning, type MemorySite } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 
-const { openSite, openConsole } = changeTest();
+const { openSite, openConsole, drive } = memoryTest();
 const three = addresses(3);
 const [h1, h2 = ''] = three;
 const restart = { kind: 'restart-peer', target: h2, reason: 'T-1', args: { maintenance: true } } as const;
@@ -37,7 +37,7 @@ const runAndWatchLock = async (
 };
 
 /** Reboots a host as soon as the person has said that they did. */
-const reboot = (site: Site, host: string) => (step: string) => {
+const reboot = (site: MemorySite, host: string) => (step: string) => {
   if (step === 'work') void site.demo.faults.run(`reboot ${host}`);
 };
 
@@ -79,7 +79,7 @@ describe('restarting a peer', () => {
     const site = await openSite({ peers: 3 });
     const dropped = dropWhileRunning(site);
     const human = { expects: ['containers'], skips: /^work$/, lookFor: 60_000 };
-    const done = await run(openConsole('anna', { pace: quickPace }), restart, human);
+    const done = await run(openConsole(), restart, human);
     expect(done).toMatchObject({ how: 'finished' });
     expect(done.uncertain).toHaveLength(2);
     expect([...new Set(dropped)]).toEqual([`${h2} unit-stop`, `${h2} unit-start`]);
@@ -105,16 +105,12 @@ describe('restarting all peers', () => {
 
   it('leaves no peer out for a colleague whose config has another order', async () => {
     const site = await openSite({ peers: 3 });
-    const change = await begin(openConsole('anna', { pace: quickPace }), restartAll);
+    const change = await begin(openConsole(), restartAll);
     const isSecondPeer = (step: string) => step === `stop:${h2}`;
     const pause = (step: string) => isSecondPeer(step) && change.send({ kind: 'pause' });
     expect((await drive(change, { ...human, waits: isSecondPeer, onReady: pause })).how).toBe('paused');
 
-    const stored = JSON.parse(readFileSync(site.demo.configFile, 'utf8'));
-    for (const name of Object.keys(stored.clusters)) stored.clusters[name].hosts.reverse();
-    const config = `${site.folder}/reversed.json`;
-    writeFileSync(config, JSON.stringify(stored), { mode: 0o600 });
-    const resumed = await resume(openConsole('ben', { config, pace: quickPace }));
+    const resumed = await resume(openConsole('ben', { configured: addresses(5).toReversed() }));
     expect((await drive(resumed, human)).how).toBe('finished');
     expect(site.done).toEqual(three.flatMap(stopAndStart));
   });

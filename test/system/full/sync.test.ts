@@ -3,11 +3,15 @@ import { describe, expect, it } from 'vitest';
 import { commandOf } from '../../../source/change/steps/step.ts';
 import { documentedUnit } from '../../../source/demo/machine/files.ts';
 import { drive } from '../../support/change/change-driver.ts';
-import { dropWhileRunning, fileOn, quickPace, replaceProgram } from '../../support/change/change-site.ts';
+import { fileOn, replaceProgram } from '../../support/change/change-site.ts';
 import { environmentOf, expectSynced, unitPlace } from '../../support/change/change-state.ts';
 import { addresses, begin, changeTest, run } from '../../support/change/change-test.ts';
+import { dropWhileRunning } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 
-const { openSite, openConsole } = changeTest();
+const { openSite, openConsole } = memoryTest();
+/** For a host that lies to the real scripts. */
+const overSsh = changeTest();
 const five = addresses(5);
 const [h1 = '', h2 = '', h3 = '', h4 = '', h5 = ''] = five;
 const sync = { kind: 'align', target: h1, reason: 'T-1' } as const;
@@ -34,7 +38,7 @@ describe('syncing the config', () => {
     stage.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
     stage.machine('h3').files.write(unitPlace, withRestart);
     const dropped = dropWhileRunning(site);
-    const console = openConsole('anna', { pace: quickPace });
+    const console = openConsole();
     expect(await run(console, sync, { lookFor: 60_000 })).toMatchObject({ how: 'finished' });
     expect([...new Set(dropped)]).toEqual([
       `${h2} write-environment`,
@@ -60,7 +64,7 @@ describe('syncing the config', () => {
   });
 
   it('writes the bytes that were shown, even if the source host changes its file and lies about it', async () => {
-    const site = await openSite({ peers: 3 });
+    const site = await overSsh.openSite({ peers: 3 });
     const h1Machine = site.demo.stage.machine('h1');
     const { files } = h1Machine;
     site.demo.stage.machine('h3').files.write(unitPlace, withRestart);
@@ -74,7 +78,7 @@ describe('syncing the config', () => {
       );
     };
     let shown: readonly string[] = [];
-    const change = await begin(openConsole(), sync);
+    const change = await begin(overSsh.openConsole(), sync);
     const ended = drive(change, {
       onReady: (step) => {
         if (step !== `unit:${h3}`) return;
