@@ -56,10 +56,14 @@ const blockedPlans = async (site: Site): Promise<readonly Plan[]> =>
 
 const isWrongChange = ({ blocks }: Plan): boolean => blocks.some((one) => one.isWrongChange);
 
+/** The ids of the findings that a situation has shown at its start. None needs another cluster to prove that it occurs. */
+const produced = new Set<string>();
+
 /** Follows each different advice of a situation from its start, and then all that is left. */
 const keepsPromises = async (open: () => Promise<Site>, row: Row, withPlans = false): Promise<void> => {
   const first = await open();
   const findings = await first.findings();
+  for (const { id } of findings) produced.add(id);
   const names = findings.map((finding) => adviceName(first, finding));
   expect(findings.map(({ id }, at) => `${id}: ${names[at]}`)).toEqual(row);
   const plans = withPlans ? (await blockedPlans(first)).filter((plan) => !isWrongChange(plan)) : [];
@@ -223,9 +227,11 @@ describe('a cluster produces the finding', () => {
   it.each(Object.keys(findingTable).filter((id) => id !== 'unsupported-setup'))('%s', async (id) => {
     const situation = situations.find(({ row }) => row.some((one) => one.startsWith(`${id}:`)));
     if (situation === undefined) throw new Error(`No row of situations.ts or mishaps.ts has ${id}.`);
-    const site = await situation.open();
-    const findings = await site.findings();
-    site.close();
-    expect(findings.map((one) => one.id)).toContain(id);
+    if (!produced.has(id)) {
+      const site = await situation.open();
+      for (const finding of await site.findings()) produced.add(finding.id);
+      site.close();
+    }
+    expect(produced).toContain(id);
   });
 });
