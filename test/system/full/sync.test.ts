@@ -92,6 +92,7 @@ describe('syncing the config', () => {
     expect(shown).toEqual(['- Restart=always']);
     expect(fileOn(site, h3, unitPlace)).toBe(documentedUnit);
     files.write(unitPlace, documentedUnit);
+    change.send({ kind: 'pause' });
     await ended;
   });
 });
