@@ -7,42 +7,45 @@ import type { TestConsole } from '../../support/change/change-console.ts';
 import { drive } from '../../support/change/change-driver.ts';
 import { quickPace } from '../../support/change/change-site.ts';
 import { addresses, begin, changeTest, resume, unfinished } from '../../support/change/change-test.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 
 const { openSite, openConsole } = changeTest();
+const inMemory = memoryTest();
 const [, h2 = ''] = addresses(2);
 const patience = { timeout: 30_000 };
 
 /** What a console that has no logs of its own shows now. */
-const linesOf = async ({ session, service }: TestConsole): Promise<readonly string[]> => {
+const linesOf = async ({ session, service, personClock }: TestConsole): Promise<readonly string[]> => {
   const lock = await service.lock();
   const { view, events: seen } = session.snapshot();
-  const sources = { view, seen, lock, wall: Date.now(), firstSeen: new Map(), records: [] };
+  const sources = { view, seen, lock, wall: personClock.wall(), firstSeen: new Map(), records: [] };
   return buildTimeline(sources).map(({ severity, text }) => `${severity} ${text}`);
 };
 
 /** Lets anna begin to remove h2, and pause before its reset. */
-const pauseRemoval = async (): Promise<void> => {
-  const change = await begin(openConsole('anna', { pace: quickPace }), {
-    kind: 'remove-peer',
-    target: h2,
-    reason: 'T-5',
-  });
-  await drive(change, { onReady: (step) => void (step === 'reset' && change.send({ kind: 'pause' })) });
+const pauseRemoval = async (anna: TestConsole): Promise<void> => {
+  const change = await begin(anna, { kind: 'remove-peer', target: h2, reason: 'T-5' });
+  const onReady = (step: string) => void (step === 'reset' && change.send({ kind: 'pause' }));
+  await drive(change, { onReady }, anna.personClock);
 };
 
 it('follows a change of two colleagues to its end, without an alarm', async () => {
-  await openSite({ peers: 3 });
-  const watcher = openConsole('carl', { readsHistory: true });
-  await pauseRemoval();
-  await expect
-    .poll(() => linesOf(watcher), patience)
-    .toContainEqual(expect.stringMatching(/^warning Remove h2: paused at step \d of \d, anna@desk, T-5$/));
-  const resumed = await resume(openConsole('ben', { pace: quickPace }));
+  await inMemory.openSite({ peers: 3 });
+  const watcher = inMemory.openConsole('carl', { readsAuditLogs: true });
+  await pauseRemoval(inMemory.openConsole('anna'));
+  await inMemory.eventually(async () =>
+    expect(await linesOf(watcher)).toContainEqual(
+      expect.stringMatching(/^warning Remove h2: paused at step \d of \d, anna@desk, T-5$/),
+    ),
+  );
+  const resumed = await resume(inMemory.openConsole('ben'));
   await watcher.service.lock();
-  await drive(resumed);
-  await expect
-    .poll(() => linesOf(watcher), patience)
-    .toContain('good Remove h2: finished by ben@desk, started by anna@desk, T-5');
+  await inMemory.drive(resumed);
+  await inMemory.eventually(async () =>
+    expect(await linesOf(watcher)).toContain(
+      'good Remove h2: finished by ben@desk, started by anna@desk, T-5',
+    ),
+  );
   const alarms = (await linesOf(watcher)).filter((line) => /^(?:warning|critical) /.test(line));
   // This one is true during the pause, and the watcher sees it if it reads h2 then.
   expect(alarms.filter((line) => line !== "warning Weave doesn't start at boot on h2")).toEqual([]);
@@ -50,7 +53,7 @@ it('follows a change of two colleagues to its end, without an alarm', async () =
 
 it('tells who has removed the lock of a change, and why', async () => {
   await openSite({ peers: 3 });
-  await pauseRemoval();
+  await pauseRemoval(openConsole('anna', { pace: quickPace }));
   const ben = openConsole('ben', { pace: quickPace, readsHistory: true });
   const { id } = await unfinished(ben);
   await expect
