@@ -1,13 +1,14 @@
 import { clean } from '../base/text/clean.ts';
 
+/** `word` is what the console of the change called the host, and `address` where the peers dialled it. */
+export type LoggedHost = { readonly word: string; readonly address: string };
+
 /** A change of members or files in which a host took part, according to its audit log. */
 export type LoggedChange = {
   readonly id: string;
   readonly isFinished: boolean;
-  /** The hosts that it adds. */
-  readonly joining: readonly string[];
-  /** The addresses and names of the host that it removes. */
-  readonly leaving: readonly string[];
+  readonly joining: readonly LoggedHost[];
+  readonly leaving: readonly LoggedHost[];
 };
 
 /** What a change does to its target, by its stored kind. A test holds this against the procedures. */
@@ -33,10 +34,13 @@ export function readLoggedChange(line: string): LoggedChange | null {
   const [id = '', kind = '', outcome = '', target, newHosts, addresses] = clean(line, MAX_LINE).split(' ');
   if (addresses === undefined || outcome === 'untouched' || outcome === 'rolled-back') return null;
   const effect = targetEffects.get(kind);
+  const words = effect ? [...readList(target), ...readList(newHosts)] : [];
+  const hosts = words.map((word, at) => ({ word, address: readList(addresses)[at] ?? word }));
+  const leavingCount = effect === 'removes' ? 1 : 0;
   return {
     id,
     isFinished: finishedOutcomes.includes(outcome),
-    joining: [...(effect === 'adds' ? readList(target) : []), ...(effect ? readList(newHosts) : [])],
-    leaving: effect === 'removes' ? [...readList(target), ...readList(addresses)] : [],
+    joining: hosts.slice(leavingCount),
+    leaving: hosts.slice(0, leavingCount),
   };
 }

@@ -76,10 +76,8 @@ export const formatLockNote = (
     ...noteOfRecord(did, record),
     // The peers that went on without a majority. This is only logged: `parseLockNote` drops it.
     survivors: record.survivors ?? undefined,
-    // For the probe of a console that calls the host otherwise. They would crowd out the rest of a release's note.
-    ...(did !== 'released' && {
-      targetAddresses: record.identities?.find(({ id }) => id === record.target)?.addresses,
-    }),
+    // Only the probe reads them. They would crowd out the rest of a release's note.
+    ...(did !== 'released' && { addresses: record.addresses }),
     at: new Date(wall).toISOString(),
     ...(did === 'released' && ending),
   });

@@ -82,6 +82,8 @@ const record = z
     order: z.array(count).max(1000).readonly().optional(),
     /** Who the `peers` were when the lock was taken, for a console that never saw them. Missing up to 0.4.0. */
     identities: usableRows(sightingSchema.extend({ id: text(255) })).optional(),
+    /** The addresses of `target` and `newHosts` in the peers' network, for a console that calls them otherwise. Missing up to 0.5.0. */
+    addresses: z.array(text(255)).max(1000).readonly().optional().catch(undefined),
     /** Set if a person continued without a majority: the peers that hold the lock. */
     survivors: peers.nullable(),
   })

@@ -70,6 +70,7 @@ const anonymizeLockRecord = (alias: Alias, raw: string | null): string | null =>
     reason: REDACTED,
     peers: peers.map(alias),
     identities: undefined,
+    addresses: undefined,
     survivors: survivors?.map(alias) ?? null,
     step: step && { index: step.index, of: step.of, place: step.place, sent: step.sent, id: alias(step.id) },
   });

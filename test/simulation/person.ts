@@ -37,7 +37,7 @@ export type Site = Cluster & {
   readonly onEntry: (person: Person, entry: JournalEntry) => void;
 };
 
-const BOTH_ADDRESSES = 'both "address" (as in PEERS) and "host" (for SSH)';
+const CONFIG_ADVICE = /both "address" \(as in PEERS\) and "host"|correct its address in the config/;
 
 /** Resolves with what stood in the way, if anything. */
 type Job = (console: Console) => Promise<string | null>;
@@ -56,7 +56,7 @@ export class Person {
   readonly #style: Style;
   readonly #random: Random;
   /** Whether the config has each host as in PEERS, beside its login. */
-  #hasBothAddresses = false;
+  #hasEditedConfig = false;
   #jobs: Job[] = [];
   #change: ActiveChange | null = null;
 
@@ -69,7 +69,7 @@ export class Person {
   }
 
   /** Returns what this person's config calls the host that has or had this address. */
-  #wordFor(word: string, style = this.#hasBothAddresses ? this.#site.naming.listStyle : this.#style): string {
+  #wordFor(word: string, style = this.#hasEditedConfig ? this.#site.naming.listStyle : this.#style): string {
     const address = addressOf(this.#site.hosts, word);
     if (style === 'address') return address;
     const host = this.#site.hosts.find((one) => formerAddress(one.address) === formerAddress(address));
@@ -95,7 +95,13 @@ export class Person {
     const { hosts, history, isStrict, isLiteral } = this.#site;
     if (isStrict) return [...history.members];
     const named = hosts.find(({ weaver, address }) => weaver && history.members.has(address));
-    if (!isLiteral || this.name !== 'dora' || this.#style === 'login' || named === undefined)
+    if (
+      !isLiteral ||
+      this.name !== 'dora' ||
+      this.#style === 'login' ||
+      this.#hasEditedConfig ||
+      named === undefined
+    )
       return hosts.map(({ address }) => address);
     const linked = hosts.filter(
       ({ weaver }) => weaver && [...weaver.ends].some(({ link }) => link.established),
@@ -117,13 +123,13 @@ export class Person {
     });
   }
 
-  /** Gives the hosts both of their addresses, if a screen has advised that. Returns whether the config has changed. */
+  /** Writes the hosts into the config with their true addresses and logins, if a screen has advised that. Returns whether the config has changed. */
   editConfigAsAdvised(): boolean {
     const screens = [...(this.operator?.screens ?? [])];
-    if (this.#hasBothAddresses || !screens.some((screen) => screen.includes(BOTH_ADDRESSES))) return false;
+    if (this.#hasEditedConfig || !screens.some((screen) => CONFIG_ADVICE.test(screen))) return false;
     this.#site.log.say(`${this.name} edits the config`);
     this.#site.log.count('bad days', 'needed an edit of the config');
-    this.#hasBothAddresses = true;
+    this.#hasEditedConfig = true;
     return true;
   }
 
@@ -142,7 +148,7 @@ export class Person {
       random: this.#random,
       routes: this.routes,
       configured: (knowsMove ? addresses : addresses.map(formerAddress)).map((one) => this.#wordFor(one)),
-      ...(this.#hasBothAddresses && { loginOf: (word: string) => this.#wordFor(word, this.#style) }),
+      ...(this.#hasEditedConfig && { loginOf: (word: string) => this.#wordFor(word, this.#style) }),
       usesLogins: this.#style === 'login',
       readsAuditLogs: isLiteral,
       tapOf: (host) => tap(this, host),

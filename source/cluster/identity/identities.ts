@@ -20,7 +20,7 @@ export type Identity = {
   readonly logins: readonly string[];
   /** How PEERS names it. */
   readonly entries: readonly KnownAddress[];
-  /** The addresses of its interfaces, and those that its entries resolve to. */
+  /** The addresses that its entries resolve to, and then those of its interfaces. */
   readonly addresses: readonly KnownAddress[];
   readonly hostname: string | null;
   readonly peer: NamedPeer | null;

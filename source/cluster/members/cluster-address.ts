@@ -129,3 +129,12 @@ export const possibleIps = (address: ClusterAddress): readonly string[] => {
   if (address.kind === 'found') return [address.ip];
   return address.kind === 'several' ? address.ips : [];
 };
+
+/** Returns the address at which the peers dial a host, or will. It is the same for every console. The last resort is `id`. */
+export function addressInCluster(view: ClusterView, id: HostAddress): string {
+  const row = view.identities.rows().find((one) => one.id === id);
+  if (row?.entries.length) return (row.addresses[0] ?? row.entries[0])?.address ?? id;
+  const host = allHosts(view).find(({ peer }) => peer.address === id);
+  const address = host && findClusterAddress(view, host.peer);
+  return address?.kind === 'found' ? address.ip : id;
+}

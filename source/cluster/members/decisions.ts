@@ -1,7 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { LoggedChange } from '../../host/logged-change.ts';
+import type { LoggedChange, LoggedHost } from '../../host/logged-change.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
 
 // What people have decided, according to the audit logs of the hosts. No clock orders the changes. Each held the lock
@@ -16,6 +16,8 @@ export type Decision = WitnessedChange & { readonly intent: 'join' | 'leave' };
 export type Decisions = {
   /** It also has hosts that the config lacks. One is missing if the logs that were read don't tell whether it was last added or removed. */
   readonly byHost: ReadonlyMap<HostAddress, Decision>;
+  /** What this console calls the hosts that the logs name. */
+  readonly hostsByWord: ReadonlyMap<string, HostAddress>;
   /** The hosts that took part in the last finished change; empty if none is on record. */
   readonly upToDate: ReadonlySet<HostAddress>;
 };
@@ -52,9 +54,13 @@ function createOrder(hosts: readonly HostState[]) {
 export function readDecisions(hosts: readonly HostState[], hostOf: EntryResolver): Decisions {
   const changes = mergeLogs(hosts);
   const latest = createOrder(hosts);
+  const logged = changes.flatMap(({ joining, leaving }) => [...leaving, ...joining]);
+  const wordsByAddress = new Map(logged.map(({ word, address }) => [address, word]));
+  // A host that the config lacks gets one word, whichever console has named it.
+  const locate = ({ word, address }: LoggedHost) =>
+    hostOf(word) ?? hostOf(address) ?? wordsByAddress.get(address) ?? word;
   const all = changes.flatMap((change) => {
-    const leaving = [...change.leaving.flatMap((word) => hostOf(word) ?? []), ...change.leaving].slice(0, 1);
-    const joining = change.joining.map((word) => hostOf(word) ?? word);
+    const [leaving, joining] = [change.leaving.map(locate), change.joining.map(locate)];
     return [...new Set([...leaving, ...joining])].map(
       (host) => ({ ...change, host, intent: joining.includes(host) ? 'join' : 'leave' }) as const,
     );
@@ -65,9 +71,15 @@ export function readDecisions(hosts: readonly HostState[], hostOf: EntryResolver
     if (last && unordered.every(({ intent }) => intent === last.intent)) byHost.set(host, last);
   }
   const lastFinished = latest(changes.filter(({ isFinished }) => isFinished));
-  return { byHost, upToDate: new Set(lastFinished.flatMap(({ witnesses }) => witnesses)) };
+  return {
+    byHost,
+    hostsByWord: new Map(logged.map((host) => [host.word, locate(host)])),
+    upToDate: new Set(lastFinished.flatMap(({ witnesses }) => witnesses)),
+  };
 }
 
 /** Whether a host that neither PEERS nor the config has was removed, by its address. */
 export const isRemovedAddress = ({ byHost }: Decisions, address: string): boolean =>
-  [...byHost.values()].some(({ intent, leaving }) => intent === 'leave' && leaving.includes(address));
+  [...byHost.values()].some(
+    ({ intent, leaving }) => intent === 'leave' && leaving.some((host) => host.address === address),
+  );

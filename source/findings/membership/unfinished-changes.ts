@@ -49,9 +49,16 @@ function supersedes(other: LockNote, change: NextChange): boolean {
 }
 
 /** Returns the changes that have ended early, and that no later one has finished. */
-function findAbandonedChanges({ peers }: FindingContext): readonly AbandonedChange[] {
+function findAbandonedChanges({ peers, roster }: FindingContext): readonly AbandonedChange[] {
   const wall = Math.max(0, ...peers.map(({ host }) => host.history?.past?.readAt ?? 0));
-  const notes = peers.flatMap(({ host: { history } }) => (history ? parseAuditLog(history) : []));
+  const locate = (word: string) => roster.decisions.hostsByWord.get(word) ?? word;
+  const notes = peers
+    .flatMap(({ host: { history } }) => (history ? parseAuditLog(history) : []))
+    .map((note) => ({
+      ...note,
+      target: note.target && locate(note.target),
+      newHosts: note.newHosts?.map(locate),
+    }));
   const byChange = groupsBy(notes, ({ id }) => id);
   // The logs are read some seconds after a change has ended. Until then, only the note of its start is known.
   const lastNotes = byChange.flatMap((own) => {

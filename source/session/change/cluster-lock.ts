@@ -2,6 +2,7 @@ import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
 import { sightingsOf } from '../../cluster/identity/sightings.ts';
+import { addressInCluster } from '../../cluster/members/cluster-address.ts';
 import { lockMembers } from '../../cluster/members/queries.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { boundedIdentities } from '../../lock/record.ts';
@@ -90,11 +91,12 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
     hosts: readonly HostConfig[],
     { target, newHosts, reason }: TargetAndReason,
   ): LockRequest => {
+    const { view } = session.snapshot();
     const order = hosts.map(({ address }) => address);
     const membersAndHosts = [...new Set([...members(), ...order])];
     const mainHost = findHostConfig(session, target) ?? hosts[0];
     return {
-      cluster: session.snapshot().view.cluster,
+      cluster: view.cluster,
       who: me,
       // The SSH user. A forced unlock names no host, and so has none.
       user: mainHost?.user ?? '',
@@ -106,7 +108,10 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
       peers: [...membersAndHosts, ...targetHosts({ target, newHosts })],
       members: membersAndHosts,
       order,
-      identities: identitiesToCarry(session.snapshot().view, target, clock.wall()),
+      identities: identitiesToCarry(view, target, clock.wall()),
+      ...(target !== null && {
+        addresses: [target, ...(newHosts ?? [])].map((id) => addressInCluster(view, id)),
+      }),
     };
   };
 

@@ -30,7 +30,16 @@ export type LockStatus = {
 /** A request for the lock: who wants it for which change, which peers vote, and what a person consented to. */
 export type LockRequest = Pick<
   LockRecord,
-  'cluster' | 'who' | 'user' | 'version' | 'procedure' | 'target' | 'newHosts' | 'reason' | 'identities'
+  | 'cluster'
+  | 'who'
+  | 'user'
+  | 'version'
+  | 'procedure'
+  | 'target'
+  | 'newHosts'
+  | 'reason'
+  | 'identities'
+  | 'addresses'
 > & {
   /** The peers that vote: those from before the change, and those after it. */
   readonly peers: readonly HostAddress[];

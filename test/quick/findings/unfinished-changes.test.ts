@@ -48,7 +48,9 @@ describe('a peer that a change has left half done', () => {
   });
 
   it('is not to be enabled again by a sync', () => {
-    const changes = known([{ id: 'abc123', isFinished: false, joining: [], leaving: [address(2)] }]);
+    const changes = known([
+      { id: 'abc123', isFinished: false, joining: [], leaving: [{ word: address(2), address: address(2) }] },
+    ]);
     const given = withLook(withThirdGone({ 0: { changes }, 2: reset('disabled') }, false), 2, down);
     const findings = findingsInWorkOrder(buildView('c', given, { now: 1000 }));
     expect(findings.map(({ title }) => title)).toEqual(['c is half removed']);

@@ -11,6 +11,7 @@ import { named } from './history.ts';
 const NOTICED_WITHIN = 60_000;
 /** A console may show nothing for so long: it has just opened, or reads a host that has just booted. */
 export const FIRST_LOOK = 2_500;
+const TICK = 1_000;
 
 const TWO_OWNERS = ['ring-divergence', 'removed-came-back', 'seeded-apart', 'not-in-peers'];
 const NO_OWNER = ['owner-unreachable', 'all-owners-unreachable', 'ring-divergence'];
@@ -43,7 +44,7 @@ export const troublesOf = (hosts: readonly Host[]) => {
 export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
   let rings: readonly (Ring | undefined)[] = [];
   let troubles: readonly (ReturnType<typeof troublesOf>[number] & { readonly since: number })[] = [];
-  const looks = new WeakMap<Console, { readonly view: object; readonly rightAt: number }>();
+  const looks = new WeakMap<Console, { readonly view: object; readonly wrongSince?: number }>();
 
   const judge = (console: Console): void => {
     const { view } = console.session.snapshot();
@@ -62,9 +63,10 @@ export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
         isShared ? TWO_OWNERS.includes(id) : NO_OWNER.includes(id) || peers.some(isSupposed),
       );
     });
-    const rightAt = untold && last ? last.rightAt : world.now;
-    looks.set(console, { view, rightAt });
-    if (untold && world.now - rightAt > FIRST_LOOK)
+    // However old the last view is, the product's own is at most a tick old.
+    const wrongSince = last ? (last.wrongSince ?? world.now - TICK) : world.now;
+    looks.set(console, { view, ...(untold && { wrongSince }) });
+    if (untold && world.now - wrongSince > FIRST_LOOK)
       log.violate(
         'one-owner',
         `${untold.text}. ${console.who} sees: ${findings.map(({ title }) => title).join('; ') || 'no finding'}.`,

@@ -26,14 +26,12 @@ const sumUp = (lines: readonly string[]) =>
     encoding: 'utf8',
   }).trim();
 
-const identities = [{ id: 'web3', name: '', nickname: '', wall: 0, addresses: ['web3', '10.0.0.3'] }];
-
 it.each([
   ['a change that has begun', [note({})], 'abc123 remove-peer - web3 - -'],
   [
     'its ending',
-    [note({ identities }), note({}, 'finished')],
-    'abc123 remove-peer finished web3 - web3,10.0.0.3',
+    [note({ addresses: ['10.0.0.3'] }), note({}, 'finished')],
+    'abc123 remove-peer finished web3 - 10.0.0.3',
   ],
   ['new hosts', [note({ procedure: 'add-peers', newHosts: ['a', 'b'] })], 'abc123 add-peers - web3 a,b -'],
   ['a change of all peers', [note({ procedure: 'set', target: null })], 'abc123 set - - - -'],

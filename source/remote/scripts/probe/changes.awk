@@ -1,6 +1,6 @@
 # Sums up lock.log, with a line for each of the last 100 changes of members or files, in the order of the log:
 #
-#   ID KIND OUTCOME TARGET NEW-HOSTS TARGET-ADDRESSES
+#   ID KIND OUTCOME TARGET NEW-HOSTS ADDRESSES
 #
 # Lists have commas, and `-` stands for nothing. A force unlock has the id of the change that it ends.
 # Quotes in the text of a note are escaped, so that no text can pass for a field.
@@ -20,7 +20,7 @@ function field(name,    value) {
   if (!(id in kind)) {
     order[++count] = id
     kind[id] = procedure
-    hosts[id] = field("target") " " field("newHosts") " " field("targetAddresses")
+    hosts[id] = field("target") " " field("newHosts") " " field("addresses")
   }
   outcome[id] = field("outcome")
 }

@@ -82,6 +82,11 @@ it.each<readonly [string, string, Site]>([
   ['was launched alone', 'unclear own-ring', { weave: 'alone', listedOn: '' }],
   ['a config manager has listed', 'unclear no-data', { weave: 'reset', listedOn }],
   ['has lost its data', 'member data-lost', { weave: 'reset, enabled', listedOn }],
+  [
+    'an add by another name has not started',
+    'joining not-started',
+    { weave: 'reset', listedOn, changes: [`a2 add-peer - 192.168.0.9 - ${d}`] },
+  ],
   ['an add has not started', 'joining not-started', { weave: 'reset', listedOn, changes: [adding] }],
   ['an add has not listed', 'joining not-listed-yet', { weave: 'linked', listedOn: '', changes: [adding] }],
   [
@@ -113,7 +118,7 @@ it.each<readonly [string, string, Site]>([
   [
     'was removed under another address',
     'removed on-record',
-    { weave: 'linked', changes: [`r1 remove-peer finished 192.168.0.9 - 192.168.0.9,${d}`] },
+    { weave: 'linked', changes: [`r1 remove-peer finished 192.168.0.9 - ${d}`] },
   ],
   ['was removed, and listed again', 'unclear listed-again', { weave: 'reset', listedOn, changes: [removed] }],
   ['was removed, and added by hand', 'member listed', { weave: 'linked', listedOn, changes: [removed] }],
