@@ -11,6 +11,7 @@ import { readAddressSpace, separateClusters } from './ipam/ring.ts';
 import { findRingConflicts } from './ipam/ring-conflicts.ts';
 import type { ReportedLinks } from './link-states.ts';
 import { type ClassifiedHosts, classifyHosts } from './members/classify-hosts.ts';
+import { isRefusalOfRemoved } from './members/decisions.ts';
 import { isFresh } from './members/fresh-cluster.ts';
 import { fixedPeers } from './members/queries.ts';
 import { findReturnedPeers } from './members/removed-peers.ts';
@@ -146,12 +147,13 @@ function stoppedHosts(hosts: readonly HostState[]): ReadonlySet<HostAddress> {
 /** Returns the failed links, except those to hosts of another cluster. `to` is null if the other end is no member. */
 function ownLinkFaults(
   linksOfPeers: ReadonlyMap<HostAddress, ReportedLinks>,
-  { elsewhere, identities: { hostOf } }: ClassifiedHosts,
+  { elsewhere, roster, identities: { hostOf } }: ClassifiedHosts,
 ): ClusterView['faults'] {
   const isInOtherCluster = (address: string) => elsewhere.has(hostOf(address) ?? '');
   return [...linksOfPeers.values()]
     .flatMap((links) => links.faults)
-    .filter((fault) => fault.to !== null || !isInOtherCluster(fault.address));
+    .filter((fault) => fault.to !== null || !isInOtherCluster(fault.address))
+    .filter((fault) => !isRefusalOfRemoved(roster.decisions, fault));
 }
 
 /**

@@ -19,10 +19,10 @@ import { reportDuplicateHosts, reportNameCollisions } from './membership/name-co
 import {
   reportFailedJoin,
   reportOtherClusters,
-  reportStalePeers,
   reportUnknownPeers,
   reportUnlistedHosts,
 } from './membership/non-members.ts';
+import { reportStalePeers } from './membership/removed-hosts.ts';
 import { reportSlowHosts, reportTimedOutReadings } from './membership/slow-hosts.ts';
 import { reportUnfinishedChanges } from './membership/unfinished-changes.ts';
 import {

@@ -5,6 +5,26 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'both addresses in the config identify a dead host',
+    'seed 431 peers 5 two-networks literal; 0s upgrade cleo; seen:stop#3 pause cleo; 70s roll-back anna; ran:unit-stop#1 die h3; seen:step#6 die h5',
+    'edits the config as advised',
+  ],
+  [
+    'a host that was removed by its name is reset by its address',
+    'seed 1023 peers 5 names literal; 0s die h4; 70s replace anna h4,h6; ran:weave-rmpeer#1 split h6 240s; seen:calm#1 come-back h1; seen:calm#1 come-back h2; seen:calm#1+20s come-back h3; seen:calm#1 come-back h4; seen:calm#1 come-back h5; seen:calm#2 come-back h6',
+    'sends weave-wipe to h4',
+  ],
+  [
+    'a move by name is resumed with a config that has the new address',
+    'seed 945 peers 5 moved names literal; 70s move anna h5; sent:write-environment#1 crash anna; ran:write-environment#1+0.3s crash anna',
+    'dora sends write-environment',
+  ],
+  [
+    'a removed host with a ring of its own is no split of the members',
+    'seed 842 peers 5 spares 0 new literal; 70s create-encrypted anna; ran:weave-prime#1+0.3s reboot h2 180s; ran:weave-prime#1 die heir; seen:calm#2 come-back h1; seen:calm#2 come-back h2; seen:calm#1 come-back h3; seen:calm#1 come-back h4; seen:step#40 come-back h5',
+    '10.0.0.1 was removed, and runs weave again',
+  ],
+  [
     'the mark of a removed host does not fall on a peer with the same short name',
     'seed 361 peers 3 names literal; 70s restart-together anna; sent:unit-restart#1 die h3; ran:unit-restart#1 die receiver',
     'plans reclaim-peer db1.b.example',

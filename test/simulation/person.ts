@@ -37,8 +37,6 @@ export type Site = Cluster & {
   readonly onEntry: (person: Person, entry: JournalEntry) => void;
 };
 
-const CONFIG_ADVICE = /both "address" \(as in PEERS\) and "host"|correct its address in the config/;
-
 /** Resolves with what stood in the way, if anything. */
 type Job = (console: Console) => Promise<string | null>;
 
@@ -123,12 +121,11 @@ export class Person {
     });
   }
 
-  /** Writes the hosts into the config with their true addresses and logins, if a screen has advised that. Returns whether the config has changed. */
-  editConfigAsAdvised(): boolean {
-    const screens = [...(this.operator?.screens ?? [])];
-    if (this.#hasEditedConfig || !screens.some((screen) => CONFIG_ADVICE.test(screen))) return false;
-    this.#site.log.say(`${this.name} edits the config`);
-    this.#site.log.count('bad days', 'needed an edit of the config');
+  /** Writes all hosts into the config, with their true addresses and logins. Returns false if that was done before. */
+  editConfig(why: string): boolean {
+    if (this.#hasEditedConfig) return false;
+    this.#site.log.say(`${this.name} edits the config ${why}`);
+    this.#site.log.count('bad days', `needed an edit of the config ${why}`);
     this.#hasEditedConfig = true;
     return true;
   }

@@ -56,7 +56,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     links.follow,
     peersKept(hosts, history, log),
     onRecord(hosts, history, log),
-    oneOwner(cluster, log),
+    oneOwner(cluster, history, log),
     verdictAgrees(log),
   ];
   let [calmAt, blindUntil, isRecovery] = [startedAt, 0, false];

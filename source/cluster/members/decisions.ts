@@ -1,8 +1,10 @@
 import { groupsBy } from '../../base/majority.ts';
+import { hostPart } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LoggedChange, LoggedHost } from '../../host/logged-change.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
+import type { LinkFault } from '../link-states.ts';
 
 // What people have decided, according to the audit logs of the hosts. No clock orders the changes. Each held the lock
 // on a majority, so any two have a peer in common, whose log has them in their true order.
@@ -83,3 +85,7 @@ export const isRemovedAddress = ({ byHost }: Decisions, address: string): boolea
   [...byHost.values()].some(
     ({ intent, leaving }) => intent === 'leave' && leaving.some((host) => host.address === address),
   );
+
+/** Whether a link fails since a removed host is back with a ring of its own. That is no split of the members. */
+export const isRefusalOfRemoved = (decisions: Decisions, { to, fault, address }: LinkFault): boolean =>
+  to === null && fault === 'seeded-apart' && isRemovedAddress(decisions, hostPart(address));

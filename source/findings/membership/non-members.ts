@@ -1,143 +1,33 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts, plural } from '../../base/text/formatting.ts';
-import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../base/text/message.ts';
-import { commandOfChange, type NextChange } from '../../change/history/next-change.ts';
-import { removePeer } from '../../change/procedures/remove.ts';
+import { consoleCommand, hostRef, msg, shellRef } from '../../base/text/message.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
 import { isRemovedAddress } from '../../cluster/members/decisions.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
-import {
-  lastRemovalPerPeer,
-  NO_HOST,
-  type RemovedPeer,
-  type ReturnedPeer,
-} from '../../cluster/members/removed-peers.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
 import { stageOf } from '../../cluster/members/stages.ts';
-import { startsAtBoot } from '../../host/host-facts.ts';
-import type { HostAddress } from '../../host/inventory.ts';
-import { runsWeave } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
-import { SYNC_ADVICE } from '../../host/sync-advice.ts';
-import { countOwnedAddresses, hasRing } from '../../weave/peer-report.ts';
+import { hasRing } from '../../weave/peer-report.ts';
 import {
   adviceWithCommands,
   type FindingContext,
   findingAbout,
-  type Member,
   membersWhere,
   type RawFinding,
   type Spare,
   STARTED_APART,
-  SUGGEST_SYNC,
   suggestChange,
 } from '../finding.ts';
+import { reportRemovedStranger } from './removed-hosts.ts';
 
 // Findings about machines that run weave without being proper members. Three lists can disagree: the config of this
 // console, the variable PEERS with which each host starts weave, and the mesh of peers that are really linked.
 // A spare is a host of the config that is no member. Weave knows a peer by a unique `name` and by a `nickname`, which
 // is usually its host name.
-
-/**
- * Reports peers that were removed as dead and run again, or would at their next boot. Their old data makes them use
- * addresses that belong to others now.
- */
-export const reportStalePeers = (context: FindingContext) => {
-  const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
-  const marked = lastRemovalPerPeer(context.removed).flatMap((removal) => {
-    const returned = context.returned.find(({ name }) => name === removal.name);
-    if (returned) return reportReturnedPeer(returned, (id) => hosts.has(id));
-    return reportStartAtBoot(removal, hosts.get(removal.address));
-  });
-  const unmarked = context.spares.filter(
-    ({ id }) =>
-      stageOf(context, id).stage === 'removed' &&
-      !marked.some(({ peers, culprits = peers }) => culprits.includes(id)),
-  );
-  return [...marked, ...unmarked.flatMap((host) => reportUnmarkedReturn(context, host))];
-};
-
-const stopByHand = (host: Message) => msg`Stop weave on ${host} now, and disable its unit.`;
-
-/** Reports a removed host whose addresses nobody took by force: it had none, or has handed them over. */
-function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spare) {
-  if (!runsWeave(host) || findMoves(context).some((move) => move.host === id)) return [];
-  const agrees = hasJoined(context, id);
-  const hasAddresses = agrees && report !== null && countOwnedAddresses(report, report.name) > 0;
-  const takeOut: NextChange = { kind: hasAddresses ? removePeer.kind : resetPeer.kind, target: id };
-  return findingAbout([id], {
-    id: 'removed-came-back',
-    severity: agrees ? 'warning' : 'critical',
-    title: msg`${hostRef(id)} was removed, and runs weave again`,
-    because: agrees
-      ? 'It has linked with the peers by its old PEERS, and agrees with them on the addresses.'
-      : 'It has not joined the peers, and can hand out addresses that belong to them.',
-    remedy: msg`Take it out again: ${commandOfChange(takeOut)}.`,
-    ...(!agrees && { firstAid: stopByHand(hostRef(id)) }),
-    finish: takeOut,
-    suggestedChange: suggestChange(resetPeer.kind, hasAddresses ? undefined : id),
-  });
-}
-
-/** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
-const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) => {
-  const wouldStartStale = host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume;
-  if (!wouldStartStale) return [];
-  return findingAbout([host], {
-    id: 'removed-came-back',
-    title: msg`${nickname || hostRef(address)} can start again with stale data`,
-    because: 'It was removed, but still has its old data, and weave starts at boot there.',
-    remedy: msg`Reset ${hostRef(address)} before weave starts there.`,
-    suggestedChange: suggestChange(resetPeer.kind, address),
-  });
-};
-
-/** Names a removed peer in a message. Its address is `NO_HOST` if no host had its peer name when it was removed. */
-const nameReturnedPeer = ({ isMember, address, name, nickname }: ReturnedPeer) => {
-  if (isMember) return hostRef(address);
-  if (address === NO_HOST) return name;
-  return nickname || hostRef(address);
-};
-
-/** Reports a removed peer that runs again. That is critical unless its address data agrees with the other peers. */
-const reportReturnedPeer = (
-  returned: ReturnedPeer,
-  isInConfig: (id: HostAddress) => boolean,
-): RawFinding<'removed-came-back'> => {
-  const { name, address, at: removedAt, run: removalRun, marked: hostsWithMark, seenBy } = returned;
-  const who = nameReturnedPeer(returned);
-  const peers = [...new Set([address, ...seenBy])].filter(isInConfig);
-  const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
-  if (!returned.isStale)
-    return {
-      ...finding,
-      severity: 'warning',
-      title: msg`${who} is marked as removed`,
-      because: msg`The mark is out of date: ${who} agrees with all other peers (${removalRun}).`,
-      remedy: msg`${SYNC_ADVICE}, which deletes the mark on ${listHosts(hostsWithMark)}.`,
-      suggestedChange: SUGGEST_SYNC,
-    };
-  const day = removedAt === null ? '' : ` on ${new Date(removedAt).toISOString().slice(0, 10)}`;
-  const byHand =
-    address === NO_HOST
-      ? 'Find its machine by weave status peers, and stop weave there.'
-      : msg`Reset ${hostRef(address)}: ${consoleCommand('reset', hostRef(address))}.`;
-  return {
-    ...finding,
-    severity: 'critical',
-    title: msg`${who} is back with stale data`,
-    because: `It was removed${day}, and its addresses belong to others now.`,
-    remedy: isInConfig(address)
-      ? msg`Reset ${hostRef(address)} before any other change.`
-      : msg`Make no other change. ${byHand}`,
-    firstAid: stopByHand(who),
-    suggestedChange: suggestChange(resetPeer.kind, isInConfig(address) ? address : undefined),
-  };
-};
 
 /** Reports that a host that is being added made a cluster of its own instead of joining. */
 export const reportFailedJoin = ({ spares, changing }: FindingContext) =>
@@ -272,22 +162,6 @@ export const reportUnknownPeers = (context: FindingContext) => {
   );
   return [...removed.map(reportRemovedStranger), reportStrangers(context, unknown)].flat();
 };
-
-const reportRemovedStranger = ({
-  name,
-  nickname,
-  address,
-  share,
-}: UnknownPeer): RawFinding<'removed-came-back'> => ({
-  id: 'removed-came-back',
-  severity: 'warning',
-  peers: [],
-  subject: [name],
-  aliases: [name, nickname, address ?? []].flat(),
-  title: `${nickname || name} was removed, and runs weave again`,
-  because: `It has linked with the peers from ${address}.`,
-  remedy: msg`Take it out again: ${consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address))}.`,
-});
 
 const reportStrangers = (
   context: FindingContext,

@@ -3,6 +3,7 @@ import { savedEntry } from '../../change/steps/peer-lists.ts';
 import { addedHosts, allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { hostPart } from '../../host/address.ts';
+import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { wasRead } from '../../host/peer-state.ts';
 import { loginInUse } from '../../host/routes.ts';
@@ -57,9 +58,10 @@ export const hostsAsRecorded = (
   const configured = hosts.map(({ address }) => address);
   for (const recorded of record.peers.filter((id) => !configured.includes(id))) {
     const configAddress = hostOfRow(recorded) ?? hostOf(recorded) ?? hostOf(peersEntryOf(recorded));
-    // A moved host is the same peer, but its login in this config leads nowhere.
+    // A moved host is the same peer, but its login in this config may lead nowhere.
     const hasMoved = findMoves(view).some(({ host }) => host === configAddress);
-    if (configAddress !== null && !hasMoved) recordedAddresses.set(configAddress, recorded);
+    const answers = states.some((state) => state.peer.address === configAddress && currentReport(state));
+    if (configAddress !== null && (answers || !hasMoved)) recordedAddresses.set(configAddress, recorded);
   }
 
   const matched = [...configured, ...recordedAddresses.values(), ...added];

@@ -5,7 +5,7 @@ import type { Console } from '../console.ts';
 import type { Log } from '../log.ts';
 import type { Cluster } from '../world/cluster.ts';
 import { addressOf, type Host } from '../world/host.ts';
-import { named } from './history.ts';
+import { type History, named } from './history.ts';
 
 /** Weave takes up to 53 s to notice a dead link, and a console polls hosts that are no peers every 30 s. */
 const NOTICED_WITHIN = 60_000;
@@ -33,31 +33,46 @@ export const troublesOf = (hosts: readonly Host[]) => {
       text: `${formatIpv4(start)} is owned by ${named(owners)}`,
       isShared: owners.length > 1,
       supposed,
+      owners,
     };
   });
 };
+
+/** Whether a removed host runs a weave that no member knows of. Only a console that logs in there can see it. */
+export const isBackWithoutLink = (host: Host, hosts: readonly Host[], { gone }: History): boolean =>
+  gone.has(host.address) &&
+  host.weaver !== null &&
+  !hosts.some(
+    ({ address, weaver }) =>
+      !gone.has(address) &&
+      [...(weaver?.ends ?? [])].some(
+        ({ link }) => link.established && [...(host.weaver?.ends ?? [])].some((end) => end.link === link),
+      ),
+  );
 
 /**
  * Every address has exactly one owner, or a finding says so on each console that can know.
  * `blindUntil`: when the last fault ends that keeps the truth from consoles.
  */
-export const oneOwner = ({ hosts, world }: Cluster, log: Log) => {
+export const oneOwner = ({ hosts, world }: Cluster, history: History, log: Log) => {
   let rings: readonly (Ring | undefined)[] = [];
   let troubles: readonly (ReturnType<typeof troublesOf>[number] & { readonly since: number })[] = [];
   const looks = new WeakMap<Console, { readonly view: object; readonly wrongSince?: number }>();
 
   const judge = (console: Console): void => {
-    const { view } = console.session.snapshot();
+    const { view, inventory } = console.session.snapshot();
     const last = looks.get(console);
     if (last?.view === view) return;
     const findings = collectFindings(view).filter(({ severity }) => severity !== 'info');
-    const untold = troubles.find(({ isShared, supposed, since }) => {
+    const known = inventory.hosts.map(({ address }) => addressOf(hosts, address));
+    const isHidden = (host: Host) => !known.includes(host.address) && isBackWithoutLink(host, hosts, history);
+    const untold = troubles.find(({ isShared, supposed, owners, since }) => {
       const isSupposed = (word: string) => supposed.includes(addressOf(hosts, word));
       // The screen of a change tells of its target.
       const target = view.identities.rows().find(({ id }) => id === view.change?.target);
       const isTarget =
         target && [target.id, ...target.entries.map(({ address }) => address)].some(isSupposed);
-      if (world.now - since < NOTICED_WITHIN || isTarget) return false;
+      if (world.now - since < NOTICED_WITHIN || isTarget || owners.some(isHidden)) return false;
       if (!last) log.count('findings demanded', isShared ? 'two owners' : 'no owner');
       return !findings.some(({ id, peers }) =>
         isShared ? TWO_OWNERS.includes(id) : NO_OWNER.includes(id) || peers.some(isSupposed),

@@ -3,7 +3,9 @@ import type { Person, Site } from '../person.ts';
 import type { Host } from '../world/host.ts';
 import { listIn } from './files.ts';
 import { named } from './history.ts';
-import { troublesOf } from './owners.ts';
+import { isBackWithoutLink, troublesOf } from './owners.ts';
+
+const HEALTHY = '[dashboard, lock free]';
 
 /** Returns what is missing from a healthy cluster of the living hosts that nobody has removed. */
 function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: string): readonly string[] {
@@ -21,13 +23,24 @@ function flawsOf({ hosts, history }: Site, peers: readonly Host[], screen: strin
       !(history.gone.has(address) && machine.host.weaver?.running),
   };
   return [
-    ...(screen.trim() === '[dashboard, lock free]' ? [] : ['the console shows a problem']),
+    ...(screen.trim() === HEALTHY ? [] : ['the console shows a problem']),
     ...troublesOf(hosts).map(({ text }) => text),
     ...Object.entries(demands).flatMap(([flaw, holds]) => {
       const flawed = peers.filter((host) => !holds(host));
       return flawed.length > 0 ? `${named(flawed)} ${flaw}` : [];
     }),
   ];
+}
+
+const CONFIG_ADVICE = /both "address" \(as in PEERS\) and "host"|correct its address in the config/;
+
+/** The manual tells whoever starts a removed host to have it in the config. */
+function reasonToEditConfig({ operator }: Person, { hosts, history }: Site): string | null {
+  if ([...(operator?.screens ?? [])].some((screen) => CONFIG_ADVICE.test(screen))) return 'as advised';
+  const showsNothing = operator?.lastScreen.trim() === HEALTHY;
+  return showsNothing && hosts.some((host) => isBackWithoutLink(host, hosts, history))
+    ? 'for a host that no peer sees'
+    : null;
 }
 
 /**
@@ -50,6 +63,7 @@ export const demandWayOut = async (
   if (peers.length === 0) return log.count('bad days', 'without a living peer');
   const flaws = flawsOf(site, peers, screen);
   if (flaws.length === 0) return log.count('bad days', 'led to a healthy cluster');
-  if (dora.editConfigAsAdvised()) return demandWayOut(people, site, untilDone);
+  const why = reasonToEditConfig(dora, site);
+  if (why && dora.editConfig(why)) return demandWayOut(people, site, untilDone);
   log.violate('way-out', `${flaws.join('; ')}. The last screen:\n${screen}`);
 };
