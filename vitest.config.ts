@@ -42,6 +42,8 @@ export default defineConfig({
   ],
   test: {
     reporters: ['default', skipReporter],
+    // No code is hot for long enough to repay V8's last compiler tier.
+    execArgv: ['--no-turbofan'],
     exclude: isSample ? [testsIn('**/full')] : [],
     setupFiles: 'test/support/runner/seed-properties.ts',
     provide: { propertySeed: Number(PROPERTY_SEED), isSample },
