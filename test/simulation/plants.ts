@@ -74,6 +74,17 @@ export const plants = {
     right: 'const finish = removal(peer);',
     wrong: 'const finish = addition(peer.id);',
   },
+  // Nothing reports a removed peer that runs again. Found with --bad-days.
+  'quiet-return': {
+    file: 'source/cluster/build-view.ts',
+    right: 'findReturnedPeers(removed, reports, steadyHosts)',
+    wrong: '[]',
+    unguard: {
+      file: 'source/findings/membership/removed-hosts.ts',
+      right: 'export const reportStalePeers = (context: FindingContext) => {',
+      wrong: 'export const reportStalePeers = (context: FindingContext) => { if (context) return [];',
+    },
+  },
   // Without a majority, the advised removal of a dead peer is refused. Found with --bad-days.
   'no-way-on': {
     file: 'source/change/procedures/remove-dead.ts',

@@ -8,8 +8,10 @@ import { parseSchedule } from '../../simulation/schedule.ts';
 
 const simulate = (...args: string[]) =>
   new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) =>
-    execFile(process.execPath, ['test/simulation/main.ts', '--workers=1', ...args], (error, stdout, stderr) =>
-      resolve({ code: error?.code ?? 0, stdout, stderr }),
+    execFile(
+      process.execPath,
+      ['--no-turbofan', 'test/simulation/main.ts', '--workers=1', ...args],
+      (error, stdout, stderr) => resolve({ code: error?.code ?? 0, stdout, stderr }),
     ),
   );
 
@@ -17,7 +19,7 @@ const simulate = (...args: string[]) =>
 const searches: Record<
   Exclude<
     keyof typeof plants,
-    'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back' | 'no-way-on'
+    'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back' | 'no-way-on' | 'quiet-return'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -50,6 +52,17 @@ it('notices the planted fault rmpeer-twice', async () => {
   ].join('; ');
   expect((await simulate('--plant=rmpeer-twice', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of rmpeer-once: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it.each([
+  ['that the config has', '110s come-back h4'],
+  ['that the config lacks', 'seen:calm#1 come-back h4'],
+])('notices the planted fault quiet-return of a host %s', async (_, event) => {
+  const schedule = `seed 1 peers 4 literal; 0s die h4; 70s remove-dead anna h4; ${event}`;
+  expect((await simulate('--plant=quiet-return', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of one-owner: ',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

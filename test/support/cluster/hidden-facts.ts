@@ -43,7 +43,11 @@ export const byRights: Readonly<Record<string, Hiding>> = {
 /** Readings that should have worked. */
 export const byFailure: Readonly<Record<string, Hiding>> = {
   'an unreadable environment file': unreadableFile,
-  'an unreadable audit log': without('change', '! change unreadable /var/lib/weave-console/lock.log'),
+  'an unreadable audit log': without(
+    'reclaimed-known|change',
+    '= reclaimed-known yes',
+    '! change unreadable /var/lib/weave-console/lock.log',
+  ),
   'an unreadable unit': without(UNIT_TEXT),
   'a failing systemctl': without('unit\\S*', '! unit show-failed 1'),
   'a failing docker': all(noDocker('! container docker-down'), without(FIREWALL)),
