@@ -5,6 +5,11 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'a leaving host without PEERS does not block the removal of its executor',
+    'seed 1760 peers 5 two-networks literal; 0s reinstall h4; 70s replace anna h4; seen:step#10 crash anna; ran:change#5 die receiver',
+    'dora sends weave-rmpeer',
+  ],
+  [
     'both addresses in the config identify a dead host',
     'seed 431 peers 5 two-networks literal; 0s upgrade cleo; seen:stop#3 pause cleo; 70s roll-back anna; ran:unit-stop#1 die h3; seen:step#6 die h5',
     'edits the config as advised',

@@ -11,9 +11,15 @@ import { thenRemoveTombstones } from '../../remote/tombstones.ts';
 import { isWeaveAddress, weaveConnect, weaveForget } from '../../remote/weave.ts';
 import { parsePeers } from '../../weave/launch-arguments.ts';
 import type { CheckContext } from '../checks/check.ts';
+import { passesIf } from '../checks/check.ts';
 import { lookUpHost, resolvePeerList, toRuleContext } from '../checks/host-lookup.ts';
 import { addressesValid } from '../checks/membership/new-hosts.ts';
-import { fileListsPeers, hostPeerList, peerListEditable } from '../checks/membership/peer-lists.ts';
+import {
+  fileListsPeers,
+  hostPeerList,
+  leavesWithoutList,
+  peerListEditable,
+} from '../checks/membership/peer-lists.ts';
 import { weaveAnswers } from '../checks/membership/peers.ts';
 import { hasNoTombstone, tombstonedNames } from '../checks/membership/tombstones.ts';
 import { hasConnectTarget, peerForgotten } from '../checks/network/links.ts';
@@ -112,7 +118,14 @@ const updatePeerListStep = (
         return thenRemoveTombstones(write, peer, tombstoned);
       },
     },
-    postconditions: [fileListsPeers(on, expectedList), ...add.map((id) => hasNoTombstone(on, id))],
+    postconditions: [
+      passesIf(
+        (context) => leavesWithoutList(context, on),
+        fileListsPeers(on, expectedList),
+        msg`${hostRef(on)} is leaving, and needs no PEERS`,
+      ),
+      ...add.map((id) => hasNoTombstone(on, id)),
+    ],
     undo,
   });
 };

@@ -44,6 +44,13 @@ export const hasRmpeerNeverStarted = (
   );
 };
 
+/** Returns a tombstone with its hosts as this console calls them, which the console that wrote it may not. */
+export const locateTombstone = (mark: Tombstone, hostOf: EntryResolver): Tombstone => ({
+  ...mark,
+  address: hostOf(mark.address) ?? mark.address,
+  executor: mark.executor && (hostOf(mark.executor) ?? mark.executor),
+});
+
 /** Returns the tombstones that a reading of a host has found; null if they could not be read. */
 const tombstonesIn = (reading: HostState['reading']): readonly Tombstone[] | null =>
   reading?.kind === 'facts' && reading.facts.reclaimed.known ? reading.facts.reclaimed.value : null;

@@ -18,6 +18,7 @@ import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { locateTombstone } from '../../cluster/members/removed-peers.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
@@ -164,6 +165,7 @@ const reportUnclear: Report = (_, peer) => ({
 const findSilentExecutor = (context: FindingContext, id: HostAddress): HostAddress | undefined =>
   context.peers
     .flatMap(({ facts }) => (facts?.reclaimed.known ? facts.reclaimed.value : []))
+    .map((mark) => locateTombstone(mark, context.identities.hostOnRecord))
     .flatMap(({ address, executor }) => (address === id ? (executor ?? []) : []))
     .find((executor) => findMember(context, executor)?.state === 'silent');
 

@@ -3,6 +3,7 @@ import { allHostRefs, hostRef, joinMessages, type Message, msg } from '../../../
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
   hasNoFullList,
@@ -105,6 +106,10 @@ function unlistedMembersIssue(
   return msg`PEERS on ${listHosts(checkedHosts)} lacks ${listHosts(lacking)}. ${advice}`;
 }
 
+/** Whether a host on its way out has no PEERS. It needs none, and its own removal may wait for this change. */
+export const leavesWithoutList = (context: CheckContext, id: HostAddress): boolean =>
+  hostPeerList(context, id)?.length === 0 && stageOf(context.view, id).stage === 'leaving';
+
 type ListScope = {
   /** The one host whose list is checked. By default, those of all readable members are. */
   readonly only?: HostAddress;
@@ -121,7 +126,10 @@ function incompleteListIssue(
   { only, leaving, joining = [] }: ListScope,
 ): CheckIssue {
   const cluster = { ...toRuleContext(context), changing: leaving ? [leaving, ...joining] : joining };
-  const checkedHosts = only === undefined ? readableHosts(context, members) : [only];
+  const checkedHosts =
+    only === undefined
+      ? readableHosts(context, members).filter((id) => !leavesWithoutList(context, id))
+      : [only];
   const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
   if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
 
@@ -267,6 +275,7 @@ export const warnOfOutdatedPeerLists = (): Check =>
       const outdated = acceptedAbsentPeers(context).filter(
         (id) =>
           lookUpHost(context, id).facts !== null &&
+          !leavesWithoutList(context, id) &&
           !samePeers(context, id, hostPeerList(context, id) ?? [], peerList),
       );
       if (outdated.length === 0) return null;

@@ -1,6 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
-import { hasRmpeerNeverStarted } from '../../../cluster/members/removed-peers.ts';
+import { hasRmpeerNeverStarted, locateTombstone } from '../../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
 import { type PeerName, ringEntries } from '../../../weave/peer-report.ts';
@@ -28,11 +28,10 @@ import { nameToRemove } from './dead-peer-name.ts';
 /** Returns the tombstones that a host keeps, or null if they are unknown. */
 const tombstonesOnHost = (context: CheckContext, on: HostAddress): readonly Tombstone[] | null => {
   const marks = lookUpHost(context, on).facts?.reclaimed;
-  return marks?.known ? marks.value : null;
+  return marks?.known
+    ? marks.value.map((mark) => locateTombstone(mark, context.view.identities.hostOnRecord))
+    : null;
 };
-
-const isMarkOf = ({ view }: CheckContext, { address }: Tombstone, id: HostAddress): boolean =>
-  (view.identities.hostOnRecord(address) ?? address) === id;
 
 /** Returns the peer names in the tombstones that the host `on` keeps for this address. */
 export const tombstonedNames = (
@@ -41,7 +40,7 @@ export const tombstonedNames = (
   address: HostAddress,
 ): readonly PeerName[] => {
   const marks = tombstonesOnHost(context, on) ?? [];
-  const names = marks.filter((mark) => isMarkOf(context, mark, address)).map(({ name }) => name);
+  const names = marks.filter((mark) => mark.address === address).map(({ name }) => name);
   return [...new Set(names)];
 };
 
@@ -51,24 +50,20 @@ const checkTombstones = (
   on: HostAddress,
   judge: (marks: readonly Tombstone[]) => CheckIssue,
 ): CheckIssue =>
-  checkHostFacts(context, on, ({ reclaimed }) =>
-    reclaimed.known ? judge(reclaimed.value) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`),
-  );
+  checkHostFacts(context, on, () => {
+    const marks = tombstonesOnHost(context, on);
+    return marks ? judge(marks) : inconclusive(msg`The marks on ${hostRef(on)} can't be read.`);
+  });
 
 /** Creates a check of the tombstones on one host. */
 const tombstoneCheck = checkFactory(checkTombstones, (on) => [on]);
 
 /** Checks that the host `on` keeps no tombstone for this address. */
 export const hasNoTombstone = (on: HostAddress, address: HostAddress): Check =>
-  tombstoneCheck(
-    on,
-    `unmarked:${on}`,
-    msg`${hostRef(on)} has no mark of ${hostRef(address)}`,
-    (marks, context) => {
-      if (!marks.some((mark) => isMarkOf(context, mark, address))) return null;
-      return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
-    },
-  );
+  tombstoneCheck(on, `unmarked:${on}`, msg`${hostRef(on)} has no mark of ${hostRef(address)}`, (marks) => {
+    if (!marks.some((mark) => mark.address === address)) return null;
+    return msg`${hostRef(on)} still marks ${hostRef(address)} as removed.`;
+  });
 
 /** Checks that the host `on` keeps no tombstone for these peer names. */
 export const namesUnmarked = (
