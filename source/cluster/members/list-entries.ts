@@ -158,10 +158,12 @@ export const chooseNewEntry = (
   const candidates = possibleEntries(view, target, clusterAddress);
   const knownAddresses =
     clusterAddress.kind === 'found' ? [clusterAddress.ip] : [target.address, target.host].map(hostPart);
+  const listed = entriesByHost(view).get(target.address);
   const newHost = { knownAddresses, candidates };
   const working = candidates.find((entry) => {
     if (failsToResolve(entry, [targetFacts, ...members])) return false;
-    if (isKnownAddress(entry, newHost)) return true;
+    const isListedAlready = entry === listed && view.identities.hostOnRecord(entry) !== null;
+    if (isListedAlready || isKnownAddress(entry, newHost)) return true;
     return members.length > 0 && members.every((member) => resolvesToHost(entry, newHost, member));
   });
   if (working !== undefined) return working;
