@@ -4,6 +4,7 @@ import type { ConnectionProblem } from './connection-problem.ts';
 import { type HostHistory, runKey } from './history.ts';
 import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
 import type { HostAddress, HostConfig, Route } from './inventory.ts';
+import type { LoggedChange } from './logged-change.ts';
 import type { Slowness } from './slowness.ts';
 
 // The console learns about a host in two ways, both over SSH. A poll asks weave for its status report. A reading runs
@@ -177,3 +178,9 @@ export const updateHost = (host: HostState, event: HostEvent): HostState => {
     }
   }
 };
+
+/** Returns the changes in a host's audit log, as it was last read. */
+export function loggedChanges({ lastReading }: HostState): readonly LoggedChange[] {
+  const changes = lastReading?.facts.changes;
+  return changes?.known ? changes.value : [];
+}

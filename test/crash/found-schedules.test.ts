@@ -5,9 +5,19 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'the chosen entry of a dead host is known to a later resume',
+    'seed 1860 peers 5 two-networks literal; 0s die h1; 70s replace anna h1,h6; seen:step#15 die h4; ran:weave-rmpeer#1+2s die receiver; seen:calm#1+20s come-back h1; seen:calm#1 come-back h2; seen:calm#1 come-back h3; seen:calm#1 come-back h4; seen:step#44 come-back h5; seen:calm#1 come-back h6',
+    'dora sends',
+  ],
+  [
+    'a reinstalled host keeps its entry in PEERS, which is not its login',
+    'seed 1760 peers 5 two-networks literal; 0s reinstall h4; 70s replace anna h4',
+    'Replace h4 with its new installation: done',
+  ],
+  [
     'a leaving host without PEERS does not block the removal of its executor',
-    'seed 1760 peers 5 two-networks literal; 0s reinstall h4; 70s replace anna h4; seen:step#10 crash anna; ran:change#5 die receiver',
-    'dora sends weave-rmpeer',
+    'seed 1760 peers 5 two-networks literal; 0s reinstall h4; 70s remove-dead anna h4; ran:weave-rmpeer#1 die receiver',
+    'Remove dead peer h4: done',
   ],
   [
     'both addresses in the config identify a dead host',

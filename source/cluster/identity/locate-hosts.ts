@@ -1,6 +1,7 @@
 import { lazy } from '../../base/memoize.ts';
 import { hostPart, isSameHostName } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
+import { loggedChanges } from '../../host/host-state.ts';
 import type { IdentityRecord } from '../../host/identity-record.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { PeerName, PeerRef } from '../../weave/peer-report.ts';
@@ -77,7 +78,10 @@ function findEntriesOfSilentHosts(
   );
   grant([...byRecord, ...byChoice]);
 
-  // The rest are guesses: by the entry's name, by the nickname of the peer there, and by how the hosts are numbered.
+  // The rest are guesses: by what an earlier change took the host for, by the entry's name, by the nickname of the peer
+  // there, and by how the hosts are numbered.
+  const logged = hosts.flatMap(loggedChanges).flatMap(({ leaving, joining }) => [...leaving, ...joining]);
+  grant(logged.map(({ word, address }) => ({ id: word, key: address, evidence: GUESSED })));
   grant(
     index.entries().flatMap((entry) => {
       const { id } = index.byName(entry);

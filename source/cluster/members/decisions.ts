@@ -1,6 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { hostPart } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
+import { loggedChanges } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LoggedChange, LoggedHost } from '../../host/logged-change.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
@@ -24,13 +25,10 @@ export type Decisions = {
   readonly upToDate: ReadonlySet<HostAddress>;
 };
 
-function logOf({ lastReading }: HostState): readonly LoggedChange[] {
-  const changes = lastReading?.facts.changes;
-  return changes?.known ? changes.value : [];
-}
-
 function mergeLogs(hosts: readonly HostState[]): readonly WitnessedChange[] {
-  const copies = hosts.flatMap((host) => logOf(host).map((change) => ({ change, on: host.peer.address })));
+  const copies = hosts.flatMap((host) =>
+    loggedChanges(host).map((change) => ({ change, on: host.peer.address })),
+  );
   return groupsBy(copies, ({ change }) => change.id).map((own) => {
     // A host that was away at the end is no witness of the result.
     const { change } = own.find((copy) => copy.change.isFinished) ?? own[0];
@@ -42,7 +40,7 @@ function mergeLogs(hosts: readonly HostState[]): readonly WitnessedChange[] {
 /** Returns a function that leaves out each change which another one of its list has followed. */
 function createOrder(hosts: readonly HostState[]) {
   const predecessors = new Map<string, Set<string>>();
-  for (const log of hosts.map(logOf))
+  for (const log of hosts.map(loggedChanges))
     for (const [at, { id }] of log.entries())
       predecessors.set(id, (predecessors.get(id) ?? new Set<string>()).add(log[at - 1]?.id ?? ''));
   return <Change extends LoggedChange>(some: readonly Change[]): readonly Change[] => {

@@ -23,7 +23,10 @@ export const findMembers = (
   before: ReadonlySet<HostAddress> | null,
   change: RunningChange | null,
 ): { readonly members: ReadonlySet<HostAddress>; readonly known: ReadonlySet<HostAddress> | null } => {
-  const listed = membersByLists(hosts, hostOf, removed) ?? before;
+  // A resume can rename the hosts, after which the last members mean nothing.
+  const isStillNamed = (id: HostAddress) => hosts.some(({ peer }) => peer.address === id);
+  const listed =
+    membersByLists(hosts, hostOf, removed) ?? ([...(before ?? [])].every(isStillNamed) ? before : null);
   if (listed === null) {
     const hasEmptyList = (host: HostState) => peerListOf(host)?.length === 0;
     const likely = hosts.filter((host) => !hasEmptyList(host) || everRan(host));

@@ -1,6 +1,8 @@
 import type { NamedHosts } from '../../change/procedure.ts';
 import { type ChangeKind, describeChangeKind, procedures } from '../../change/procedures/index.ts';
+import { removalState } from '../../change/saved-state.ts';
 import { type ClusterView, changedHosts } from '../../cluster/cluster-view.ts';
+import { reviseIdentities } from '../../cluster/identity/identities.ts';
 import { sightingsOf } from '../../cluster/identity/sightings.ts';
 import { addressInCluster } from '../../cluster/members/cluster-address.ts';
 import { lockMembers } from '../../cluster/members/queries.ts';
@@ -34,7 +36,15 @@ function identitiesToCarry(view: ClusterView, target: HostAddress | null, wall: 
   return boundedIdentities(sightingsOf(view.identities, wall).toSorted((a, b) => rank(a) - rank(b)));
 }
 
-type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason'>;
+type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason' | 'params'>;
+
+/** Only a person's choice of its peer may tell which entry of PEERS a dead target has. */
+function addressesToCarry(view: ClusterView, { target, newHosts = [], params }: TargetAndReason) {
+  if (target === null) return undefined;
+  const { chosenName: name } = removalState.read(params?.saved ?? {});
+  const identities = reviseIdentities(view.identities, { choice: name ? { id: target, name } : undefined });
+  return [target, ...newHosts].map((id) => addressInCluster({ ...view, identities }, id));
+}
 
 /**
  * Creates a console's access to the cluster's lock, which is stored on the peers and needs a majority of their votes.
@@ -89,8 +99,9 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
   const buildRequest = (
     procedure: string,
     hosts: readonly HostConfig[],
-    { target, newHosts, reason }: TargetAndReason,
+    change: TargetAndReason,
   ): LockRequest => {
+    const { target, newHosts, reason } = change;
     const { view } = session.snapshot();
     const order = hosts.map(({ address }) => address);
     const membersAndHosts = [...new Set([...members(), ...order])];
@@ -109,9 +120,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
       members: membersAndHosts,
       order,
       identities: identitiesToCarry(view, target, clock.wall()),
-      ...(target !== null && {
-        addresses: [target, ...(newHosts ?? [])].map((id) => addressInCluster(view, id)),
-      }),
+      addresses: addressesToCarry(view, change),
     };
   };
 

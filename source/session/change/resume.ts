@@ -102,9 +102,11 @@ const withRecordedVoters = (request: LockRequest, kind: ChangeKind, record: Lock
   // one host only: majorities of two lists that differ by one host always overlap.
   const removesOneHost = procedures[kind].effect === 'removes' && newHosts.length === 0;
   const leaving = removesOneHost ? record.peers.filter((peer) => peer === target) : [];
+  // A dead target that only a person could match with its entry in PEERS was counted twice at the start.
+  const isTargetAgain = (peer: HostAddress) => peer !== target && peer === record.addresses?.[0];
   return {
     ...request,
-    peers: [...request.peers, ...record.peers],
+    peers: [...request.peers, ...record.peers.filter((peer) => !isTargetAgain(peer))],
     members: mergeVoters(request.members ?? request.peers, leaving),
   };
 };
