@@ -35,10 +35,13 @@ export const hostsForChange = (
   const isLeftOut = (id: HostAddress) =>
     selection === 'staying' && view.roster.decisions.byHost.get(id)?.intent === 'leave' && staysOut(view, id);
   const members = new Set(fixedPeers(view).flatMap(({ id }) => (isLeftOut(id) ? [] : id)));
-  const mayBeLinked = (id: HostAddress) =>
-    !['member', 'foreign', 'removed'].includes(stageOf(view, id).stage);
+  // Without weave's option, an observer may be a peer that was down when the lists were completed.
+  const mayBeLinked = (host: HostState) => {
+    const { stage, evidence } = stageOf(view, host.peer.address);
+    return evidence === 'observer' ? !isObserver(host) : !['member', 'foreign', 'removed'].includes(stage);
+  };
   const candidates = allHosts(view).filter(
-    ({ peer }) => members.has(peer.address) || (selection === 'linked' && mayBeLinked(peer.address)),
+    (host) => members.has(host.peer.address) || (selection === 'linked' && mayBeLinked(host)),
   );
   const ids =
     candidates.length > members.size ? withMeshPeers(candidates, view.identities.hostOf, members) : members;
