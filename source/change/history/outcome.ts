@@ -62,7 +62,7 @@ export const wholeUndo = (run: Run, log: readonly JournalEntry[]): readonly Mess
  */
 const undoForAuditLog = (run: Run, log: readonly JournalEntry[]): readonly string[] | undefined => {
   if (!ranPartlyElsewhere(log)) return undefined;
-  const names = { path: runNames(run).path, clusterOptions: ANY_CLUSTER_OPTIONS };
+  const names = { path: runNames(run).path, clusterOptions: ANY_CLUSTER_OPTIONS, isShown: true };
   const lines = wholeUndo(run, log)?.flatMap((text) => renderLines(text, names).map(formatLine));
   return JSON.stringify(lines ?? []).length <= MAX_NOTE_UNDO ? lines : undefined;
 };
