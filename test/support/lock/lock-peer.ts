@@ -46,7 +46,7 @@ export class LockPeer {
     }
     if (this.running !== null) lines.push(`running ${this.running}`);
     const ended = this.log.flatMap(
-      (note) => /^{"did":"released","id":"(.*?)","epoch":(\d+)/.exec(note)?.slice(1).join(':') ?? [],
+      (note) => /^{"did":"released","id":"([\w-]*)","epoch":(\d+)/.exec(note)?.slice(1).join(':') ?? [],
     );
     if (ended.length > 0 && (this.lease === null || this.file?.token === ours))
       lines.push(`ended ${ended.join(' ')}`);

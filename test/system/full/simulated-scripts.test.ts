@@ -49,6 +49,7 @@ const openSite = async (by: 'script' | 'model') => {
   const peer = inventory.hosts[0] as HostConfig;
   const shell = fleet.changing(peer.address);
   const model = new Host(demo.stage.machine('h1'));
+  model.lock.log.push(...(model.machine.files.read(`${hostPaths.stateDir}/lock.log`)?.match(/.+/g) ?? []));
   const run = async (command: Command) =>
     (await (by === 'model' ? model.run(command) : shell.change({ ...command, effect: 'changes' }))) as Result;
   const lease = (token: string) =>
