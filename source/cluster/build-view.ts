@@ -122,7 +122,7 @@ export function buildView(
     duplicates,
     missingInConfig,
     removed,
-    returned: findReturnedPeers(removed, reports, steadyHosts),
+    returned: findReturnedPeers(removed, reports, steadyHosts, identities.hostOnRecord),
     outside,
     elsewhere,
     change,

@@ -5,6 +5,26 @@ import { parseSchedule } from '../simulation/schedule.ts';
 /** Each showed a fault or a limit once. The last column is what happens now, and shows that the schedule still gets to its point. */
 it.each([
   [
+    'two dead hosts whose entries nobody knows lead to an edit of the config',
+    'seed 5411 peers 5 two-networks literal; 0s upgrade cleo; seen:stop#3 pause cleo; 70s roll-back anna; ran:unit-stop#1+2s die receiver; ran:unit-stop#1+0.3s die h3',
+    'edits the config as advised',
+  ],
+  [
+    'a half-added host that the config lacks is added by the address of its link',
+    'seed 5293 peers 4 spares 2 two-networks literal; 70s add anna h5,h6; sent:change#2 die h2; ran:unit-enable-now#1 crash anna; seen:step#36 come-back h1; seen:calm#2 come-back h2; seen:calm#1+20s come-back h3; seen:calm#1 come-back h4; seen:step#46 come-back h5; seen:step#22 come-back h6',
+    'To make it a peer: weave-console add 10.0.0.5',
+  ],
+  [
+    'an executor that was removed without a mark counts as gone',
+    'seed 5292 peers 4 names literal; 0s die h2; 70s remove-dead anna h2; ran:weave-rmpeer#1+0.3s crash anna; ran:weave-rmpeer#1 die h1; seen:calm#1 come-back h1; seen:calm#1 come-back h2; seen:step#24 come-back h3; seen:step#38 come-back h4; seen:calm#1 come-back h5',
+    'Remove dead peer web2.a.example: done',
+  ],
+  [
+    'a link tells where a removed peer runs whose mark names no host',
+    'seed 5219 peers 4 literal; 0s reinstall h1; 70s replace anna h1; ran:unit-enable-now#1 die h1; seen:calm#2 come-back h1; seen:calm#1 come-back h2; seen:calm#1+20s come-back h3; seen:calm#1 come-back h4; seen:calm#1+20s come-back h5',
+    'weave-console reset 10.0.0.1',
+  ],
+  [
     'the chosen entry of a dead host is known to a later resume',
     'seed 1860 peers 5 two-networks literal; 0s die h1; 70s replace anna h1,h6; seen:step#15 die h4; ran:weave-rmpeer#1+2s die receiver; seen:calm#1+20s come-back h1; seen:calm#1 come-back h2; seen:calm#1 come-back h3; seen:calm#1 come-back h4; seen:step#44 come-back h5; seen:calm#1 come-back h6',
     'dora sends',

@@ -84,6 +84,13 @@ export const isRemovedAddress = ({ byHost }: Decisions, address: string): boolea
     ({ intent, leaving }) => intent === 'leave' && leaving.some((host) => host.address === address),
   );
 
+/** Whether a change began to add a host that the config lacks, and was not finished. */
+export const isJoiningAddress = ({ byHost }: Decisions, address: string): boolean =>
+  [...byHost.values()].some(
+    ({ intent, isFinished, joining }) =>
+      intent === 'join' && !isFinished && joining.some((host) => host.address === address),
+  );
+
 /** Whether a link fails since a removed host is back with a ring of its own. That is no split of the members. */
 export const isRefusalOfRemoved = (decisions: Decisions, { to, fault, address }: LinkFault): boolean =>
   to === null && fault === 'seeded-apart' && isRemovedAddress(decisions, hostPart(address));

@@ -2,6 +2,7 @@ import { withoutDefaultPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
+import { runsWeave } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
@@ -83,6 +84,16 @@ export const leavingPeer = (view: ClusterView): PeerView | undefined =>
 /** Returns the hosts in a stage that have no row among the peers. */
 export const outsidersIn = (view: ClusterView, stage: HostStage): readonly HostState[] =>
   view.outside.filter(({ peer }) => stageOf(view, peer.address).stage === stage);
+
+/** Whether a host was removed, and has not come back. The config may lack it, so that it has no stage. */
+export function isGone(view: ClusterView, id: HostAddress): boolean {
+  const { intent, isFinished } = view.roster.decisions.byHost.get(id) ?? {};
+  if (view.removed.some(({ address }) => address === id))
+    return !view.returned.some(({ address }) => address === id);
+  const host = allHosts(view).find(({ peer }) => peer.address === id);
+  if (host) return stageOf(view, id).stage === 'removed' && !runsWeave(host);
+  return intent === 'leave' && isFinished === true;
+}
 
 /** Whether `add` has work left on a host that PEERS names: it has no data yet, or runs and is missing in some PEERS. */
 export function isLeftToAdd(view: ClusterView, { host }: PeerView): boolean {

@@ -1,4 +1,5 @@
 import { majorityOf } from '../../base/majority.ts';
+import { hostPart } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
@@ -104,6 +105,20 @@ export type ReturnedPeer = RemovedPeer & {
   readonly isStale: boolean;
 };
 
+/** If a tombstone names no host, a link may tell it. An address at which another peer answers is that of a NAT gateway. */
+function addressOfSilentPeer(
+  { name, address }: RemovedPeer,
+  reports: readonly HostReport[],
+  hostOf: EntryResolver,
+): HostAddress {
+  if (address !== NO_HOST) return address;
+  const linked = reports
+    .flatMap(({ report }) => report.connections)
+    .flatMap((link) => (link.peer?.name === name ? hostPart(link.address) : []))
+    .map((one) => hostOf(one) ?? one);
+  return linked.find((one) => !reports.some(({ id }) => id === one)) ?? NO_HOST;
+}
+
 /**
  * Finds the removed peers that run again, each with the address where it runs now.
  * `reports` are those of the members, while `hosts` may have non-members, too.
@@ -112,12 +127,13 @@ export const findReturnedPeers = (
   removed: readonly RemovedPeer[],
   reports: readonly HostReport[],
   hosts: readonly HostState[],
+  hostOf: EntryResolver,
 ): readonly ReturnedPeer[] =>
   lastRemovalPerPeer(removed).flatMap((tombstone) => {
     const isRemovedPeer = ({ report }: HostReport) => report.name === tombstone.name;
     const member = reports.find(isRemovedPeer);
     const ownReport = member ?? currentReports(hosts).find(isRemovedPeer);
-    const address = ownReport?.id ?? tombstone.address;
+    const address = ownReport?.id ?? addressOfSilentPeer(tombstone, reports, hostOf);
     const seenBy = reports
       .filter((other) => other !== member && seesPeer(other.report, tombstone.name))
       .map(({ id }) => id);

@@ -5,7 +5,7 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { isRemovedAddress } from '../../cluster/members/decisions.ts';
+import { isJoiningAddress, isRemovedAddress } from '../../cluster/members/decisions.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
 import { stageOf } from '../../cluster/members/stages.ts';
@@ -163,6 +163,13 @@ export const reportUnknownPeers = (context: FindingContext) => {
   return [...removed.map(reportRemovedStranger), reportStrangers(context, unknown)].flat();
 };
 
+function adviceForStrangers({ roster }: FindingContext, found: readonly UnknownPeer[]) {
+  const addresses = found.map(({ address }) => address ?? '');
+  return addresses.every((address) => isJoiningAddress(roster.decisions, address))
+    ? msg`Its adding was not finished. To make it a peer: ${consoleCommand('add', ...addresses.map(hostRef))}.`
+    : 'Make no other change. Add it to the config, or stop weave there and disable its unit.';
+}
+
 const reportStrangers = (
   context: FindingContext,
   found: readonly UnknownPeer[],
@@ -183,7 +190,7 @@ const reportStrangers = (
     because: `${found.map(describeUnknownPeer).join(', ')} is linked with the peers here, and not in the config.`,
     remedy: areAllListed
       ? 'Add it to the config before any change: a running peer lists it in PEERS.'
-      : 'Make no other change. Add it to the config, or stop weave there and disable its unit.',
+      : adviceForStrangers(context, found),
   };
 };
 

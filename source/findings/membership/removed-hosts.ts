@@ -57,6 +57,13 @@ export const reportStalePeers = (context: FindingContext) => {
 
 const NOT_JOINED = 'It has not joined the peers, and can hand out addresses that belong to them.';
 
+const cameBack = (host: Message, takeOut: Message) =>
+  ({
+    id: 'removed-came-back',
+    title: msg`${host} was removed, and runs weave again`,
+    remedy: msg`Take it out again: ${takeOut}.`,
+  }) as const;
+
 const stopByHand = (host: Message) => msg`Stop weave on ${host} now, and disable its unit.`;
 
 /** Reports a removed host whose addresses nobody took by force: it had none, or has handed them over. */
@@ -66,13 +73,11 @@ function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spa
   const hasAddresses = agrees && report !== null && countOwnedAddresses(report, report.name) > 0;
   const takeOut: NextChange = { kind: hasAddresses ? removePeer.kind : resetPeer.kind, target: id };
   return findingAbout([id], {
-    id: 'removed-came-back',
+    ...cameBack(hostRef(id), commandOfChange(takeOut)),
     severity: agrees ? 'warning' : 'critical',
-    title: msg`${hostRef(id)} was removed, and runs weave again`,
     because: agrees
       ? 'It has linked with the peers by its old PEERS, and agrees with them on the addresses.'
       : NOT_JOINED,
-    remedy: msg`Take it out again: ${commandOfChange(takeOut)}.`,
     ...(!agrees && { firstAid: stopByHand(hostRef(id)) }),
     finish: takeOut,
     suggestedChange: suggestChange(resetPeer.kind, hasAddresses ? undefined : id),
@@ -130,7 +135,7 @@ const reportReturnedPeer = (
     remedy: isInConfig(address)
       ? msg`Reset ${hostRef(address)} before any other change.`
       : msg`Make no other change. ${byHand}`,
-    firstAid: stopByHand(who),
+    firstAid: stopByHand(address === NO_HOST ? `the machine of ${name}` : who),
     suggestedChange: suggestChange(resetPeer.kind, isInConfig(address) ? address : undefined),
   };
 };
@@ -145,14 +150,12 @@ function reportRefusedHosts({ peers, spares, roster, identities, changing }: Fin
     .filter((address) => !seen.includes(identities.hostOf(address) ?? address))
     .map(
       (address): RawFinding<'removed-came-back'> => ({
-        id: 'removed-came-back',
+        ...cameBack(address, consoleCommand('reset', hostRef(address))),
         severity: 'critical',
         peers: [],
         subject: [address],
         aliases: [address],
-        title: `${address} was removed, and runs weave again`,
         because: NOT_JOINED,
-        remedy: msg`Take it out again: ${consoleCommand('reset', hostRef(address))}.`,
         firstAid: stopByHand(address),
       }),
     );
@@ -165,12 +168,10 @@ export const reportRemovedStranger = ({
   address,
   share,
 }: ReturnType<typeof findUnknownPeers>[number]): RawFinding<'removed-came-back'> => ({
-  id: 'removed-came-back',
+  ...cameBack(nickname || name, consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address))),
   severity: 'warning',
   peers: [],
   subject: [name],
   aliases: [name, nickname, address ?? []].flat(),
-  title: `${nickname || name} was removed, and runs weave again`,
   because: `It has linked with the peers from ${address}.`,
-  remedy: msg`Take it out again: ${consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address))}.`,
 });

@@ -286,14 +286,17 @@ export class LiteralOperator {
         `${finding.title}: ${finding.because} ${say(adviceGivenLock(lock, finding, lockCommands))} ${finding.blocked ?? ''}`,
     );
     this.#look([`[dashboard, lock ${lock.kind}] ${firstStep}`, ...lines].join('\n'));
-    if (lock.kind === 'free' || lock.kind === 'too-few') return this.#follow(findings.flatMap(offersOf));
+    const staysUnknown = lock.kind === 'unknown' && this.#truth.calmFor() > PATIENCE;
+    if (lock.kind === 'free' || lock.kind === 'too-few' || staysUnknown)
+      return this.#follow(findings.flatMap(offersOf));
     if (lock.kind !== 'left-behind') return false;
     const attempt = `${firstStep} ${lock.record.id} ${this.#truth.fingerprint()}`;
     if (this.#tried.has(attempt)) return false;
     this.#tried.add(attempt);
     if (firstStep.startsWith('Resume'))
       await this.#drive(await this.#withConsent((consent) => service.resume(lock.record, consent)));
-    else if (firstStep.includes('force unlock') && !this.#truth.isFaultPassing()) {
+    const advice = this.lastScreen.startsWith('[refused]') ? this.lastScreen : firstStep;
+    if (/force unlock/i.test(advice) && !this.#truth.isFaultPassing()) {
       const typed = lock.record.id.slice(0, 6);
       const answer = await this.#withConsent((consent) =>
         service.breakLock(lock, typed, 'as advised', consent),

@@ -97,7 +97,9 @@ export const commandJudge = (hosts: readonly Host[], history: History, log: Log)
         const [, peer] = /taken over from (\S+)/.exec(stdout) ?? [];
         if (peer === undefined) return;
         const first = reclaimed.get(peer);
-        if (first && !history.reclaimed.has(first.address))
+        const isFirstGone = ({ address, isDead }: Host) =>
+          history.reclaimed.has(address) || (isDead && history.removed.has(address));
+        if (first && !isFirstGone(first))
           log.violate('rmpeer-once', `rmpeer ${peer} ran on ${first.id}, then on ${host.id}.`);
         reclaimed.set(peer, host);
         for (const address of change.wish.leaving ?? []) history.gone.add(address);

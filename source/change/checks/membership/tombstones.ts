@@ -1,5 +1,6 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
+import { isGone } from '../../../cluster/members/queries.ts';
 import { hasRmpeerNeverStarted, locateTombstone } from '../../../cluster/members/removed-peers.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
@@ -131,10 +132,7 @@ const ownsAddresses = (context: CheckContext, id: HostAddress, others: readonly 
 
 /** Whether the executor of a tombstone was itself removed as dead. What it has not told the others is lost with it. */
 const isExecutorGone = ({ view }: CheckContext, others: readonly HostAddress[], { executor }: Tombstone) =>
-  executor !== null &&
-  !others.includes(executor) &&
-  view.removed.some(({ address }) => address === executor) &&
-  !view.returned.some(({ address }) => address === executor);
+  executor !== null && !others.includes(executor) && isGone(view, executor);
 
 /** Returns the issue of a tombstone whose rmpeer may have begun, although no peer that answers shows its result. */
 function earlierRmpeerIssue(
