@@ -124,6 +124,9 @@ function refusedChoice(context: CheckContext, id: HostAddress, found: DeadPeerNa
     return msg`${known} Leave out ${PEER_NAME_OPTION}.`;
   }
   const owner = identitiesOf(context).byPeer({ name: chosenName ?? '', nickname: '' });
+  const oldName = findOldNames(context.view).find(({ name }) => name === chosenName)?.name;
+  if (owner.id === null && oldName)
+    return msg`No member has the peer name ${oldName}. To reclaim its addresses: ${consoleCommand('remove-dead', oldName)}.`;
   if (owner.id === null) return `${chosenName} owns no addresses any more. Leave out ${PEER_NAME_OPTION}.`;
   return msg`${chosenName} is ${hostRef(owner.id)}, ${describeEvidence(owner.evidence)}. To remove that one: ${consoleCommand('remove-dead', hostRef(owner.id))}.`;
 }

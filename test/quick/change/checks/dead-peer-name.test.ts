@@ -152,3 +152,10 @@ describe('a choice', () => {
     });
   });
 });
+
+it('names the command for a chosen peer whose host has left PEERS', async () => {
+  const hosts = [...answersOf(survivors, [h4]), ...answersOf([h4])];
+  expect((await planRemoval(buildView('prod', hosts, { now: 1000 }), h4.id, h4.name)).issue).toBe(
+    `block: No member has the peer name ${h4.name}. To reclaim its addresses: weave-console remove-dead ${h4.name}.`,
+  );
+});
