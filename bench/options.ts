@@ -16,7 +16,7 @@ export type PartName = (typeof partNames)[number];
 export const usage = `Usage: npm run bench -- [PART...] [--write | --quick] [--earlier FILE] [--rounds N] [--json FILE]
 
   PART            ${partNames.join(', ')}; by default all
-  --write         put the figures of each part into docs/performance.md
+  --write         update docs/performance.md if all parts succeed; it takes no PART
   --quick         few samples of small clusters, to try the bench itself
   --earlier FILE  dist/cli.js of an earlier build, to compare with in grid, changes and footprint
   --rounds N      how often each contestant of a comparison runs; by default 3
@@ -39,7 +39,8 @@ export const parseOptions = (args: readonly string[]) => {
         json: { type: 'string' },
       },
     });
-    if (!positionals.every(isPartName) || (values.write && values.quick)) return null;
+    if (!positionals.every(isPartName) || (values.write && (values.quick || positionals.length > 0)))
+      return null;
     const rounds = Number(values.rounds ?? (values.quick ? 1 : 3));
     if (!Number.isInteger(rounds) || rounds < 1) return null;
     return { ...values, rounds, parts: positionals.length > 0 ? positionals : partNames };

@@ -50,6 +50,12 @@ const earlierBuild = async (file: string): Promise<Build> => {
   return { name: `earlier build (${stdout.trim()})`, program: [process.execPath, path] };
 };
 
+const writePage = (sections: ReadonlyMap<string, string>): void => {
+  let text = readFileSync(page, 'utf8');
+  for (const [name, section] of sections) text = withSection(text, name, section);
+  writeFileSync(page, text);
+};
+
 const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> => {
   const options = parseOptions(argv);
   if (options === null) {
@@ -70,15 +76,16 @@ const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> 
     withSite: (size, work) => withSite(size, cleanup, work),
   };
   const results: Record<string, unknown> = { machine };
+  const caption = `Measured in one run of \`npm run bench\` on ${machine}.`;
+  const sections = new Map([['machine', caption]]);
   let code = 0;
   for (const name of options.parts) {
     const began = performance.now();
     try {
       const { values, text } = await parts[name](bench);
-      const section = `${text}\n\nMeasured by \`npm run bench -- ${name}\` on ${machine}.`;
-      process.stdout.write(`${section}\n\n`);
+      process.stdout.write(`${text}\n\n`);
+      sections.set(name, text);
       results[name] = values;
-      if (options.write) writeFileSync(page, withSection(readFileSync(page, 'utf8'), name, section));
       if (options.json !== undefined) writeFileSync(options.json, JSON.stringify(results, null, 2));
       note(`${name} took ${Math.round((performance.now() - began) / 1000)} s`);
     } catch (error) {
@@ -87,6 +94,8 @@ const main = async (argv: readonly string[], cleanup: Cleanup): Promise<number> 
       code = 1;
     }
   }
+  process.stdout.write(`${caption}\n`);
+  if (options.write && code === 0) writePage(sections);
   return code;
 };
 
@@ -101,9 +110,9 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   });
 const tooLong = setTimeout(() => {
   stopping = true;
-  note('not done in 40 minutes: the machine is too busy to measure anything');
+  note('not done in an hour: the machine is too busy to measure anything');
   void cleanup.run().finally(() => process.exit(1));
-}, 2_400_000);
+}, 3_600_000);
 
 try {
   process.exitCode = await main(process.argv.slice(2), cleanup);
