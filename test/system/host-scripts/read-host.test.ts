@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, rmdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { canRunAsRoot } from '../../../source/change/checks/hosts.ts';
 import { type HostFacts, isDockerDown } from '../../../source/host/host-facts.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
@@ -12,6 +12,7 @@ import { inspectionOf, worldOf } from '../../support/cluster/world.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { needs } from '../../support/runner/requirements.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
+import { temporaryFolder } from '../../support/ssh/keys.ts';
 
 // test/system/host-scripts/inspect.test.ts tests what only a change reads.
 
@@ -126,6 +127,14 @@ it('reads all facts of a documented host', () => {
 });
 
 describe('what is unknown', () => {
+  it('is the changes on record, if the audit log cannot be read', () => {
+    const { path: stateDir, remove } = temporaryFolder();
+    onTestFinished(remove);
+    writeFileSync(join(stateDir, 'lock.log'), '');
+    const { changes } = read({ stubs: stubs({ tail: 'exit 1' }), peer: { stateDir } });
+    expect(changes).toMatchObject({ known: false, because: expect.stringContaining('lock.log') });
+  });
+
   it('on a host without systemd, docker and the files has its reason', () => {
     const because = (reason: string) => ({ known: false, because: reason });
     expect(
