@@ -11,9 +11,8 @@ import { readAddressSpace, separateClusters } from './ipam/ring.ts';
 import { findRingConflicts } from './ipam/ring-conflicts.ts';
 import type { ReportedLinks } from './link-states.ts';
 import { type ClassifiedHosts, classifyHosts } from './members/classify-hosts.ts';
-import { isRefusalOfRemoved } from './members/decisions.ts';
 import { isFresh } from './members/fresh-cluster.ts';
-import { fixedPeers } from './members/queries.ts';
+import { fixedPeers, isRefusalOfRemoved, isRemovedAddress } from './members/queries.ts';
 import { findReturnedPeers } from './members/removed-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
 import { findIndirectPeers } from './partial-mesh.ts';
@@ -96,6 +95,8 @@ export function buildView(
     missingLinks,
   });
   const steadyHosts = withoutUnsteadyTarget(ours, target, reports);
+  const removedHostAt = (address: string) =>
+    isRemovedAddress(roster.decisions, address) ? (identities.hostOnRecord(address) ?? address) : null;
   // Just after a peer came or went, the reports disagree. The last view on which they agreed is kept meanwhile.
   const settled = viewBeforeDisagreement(previous, peers, linksOfPeers, now);
   return {
@@ -122,7 +123,7 @@ export function buildView(
     duplicates,
     missingInConfig,
     removed,
-    returned: findReturnedPeers(removed, reports, steadyHosts, identities.hostOnRecord),
+    returned: findReturnedPeers(removed, reports, steadyHosts, removedHostAt),
     outside,
     elsewhere,
     change,

@@ -77,7 +77,7 @@ export const plants = {
   // Nothing reports a removed peer that runs again. Found with --bad-days.
   'quiet-return': {
     file: 'source/cluster/build-view.ts',
-    right: 'findReturnedPeers(removed, reports, steadyHosts, identities.hostOnRecord)',
+    right: 'findReturnedPeers(removed, reports, steadyHosts, removedHostAt)',
     wrong: '[]',
     unguard: {
       file: 'source/findings/membership/removed-hosts.ts',

@@ -1,11 +1,9 @@
 import { groupsBy } from '../../base/majority.ts';
-import { hostPart } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { loggedChanges } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { LoggedChange, LoggedHost } from '../../host/logged-change.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
-import type { LinkFault } from '../link-states.ts';
 
 // What people have decided, according to the audit logs of the hosts. No clock orders the changes. Each held the lock
 // on a majority, so any two have a peer in common, whose log has them in their true order.
@@ -14,7 +12,7 @@ import type { LinkFault } from '../link-states.ts';
 type WitnessedChange = LoggedChange & { readonly witnesses: readonly HostAddress[] };
 
 /** The last change that was to add or to remove a host. */
-export type Decision = WitnessedChange & { readonly intent: 'join' | 'leave' };
+export type Decision = WitnessedChange & Pick<LoggedHost, 'address'> & { readonly intent: 'join' | 'leave' };
 
 export type Decisions = {
   /** It also has hosts that the config lacks. One is missing if the logs that were read don't tell whether it was last added or removed. */
@@ -60,9 +58,13 @@ export function readDecisions(hosts: readonly HostState[], hostOf: EntryResolver
   const locate = ({ word, address }: LoggedHost) =>
     hostOf(word) ?? hostOf(address) ?? wordsByAddress.get(address) ?? word;
   const all = changes.flatMap((change) => {
-    const [leaving, joining] = [change.leaving.map(locate), change.joining.map(locate)];
-    return [...new Set([...leaving, ...joining])].map(
-      (host) => ({ ...change, host, intent: joining.includes(host) ? 'join' : 'leave' }) as const,
+    const joining = change.joining.map(locate);
+    const addresses = new Map(
+      [...change.leaving, ...change.joining].map((one) => [locate(one), one.address]),
+    );
+    return [...addresses].map(
+      ([host, address]) =>
+        ({ ...change, host, address, intent: joining.includes(host) ? 'join' : 'leave' }) as const,
     );
   });
   const byHost = new Map<HostAddress, Decision>();
@@ -77,20 +79,3 @@ export function readDecisions(hosts: readonly HostState[], hostOf: EntryResolver
     upToDate: new Set(lastFinished.flatMap(({ witnesses }) => witnesses)),
   };
 }
-
-/** Whether a host that neither PEERS nor the config has was removed, by its address. */
-export const isRemovedAddress = ({ byHost }: Decisions, address: string): boolean =>
-  [...byHost.values()].some(
-    ({ intent, leaving }) => intent === 'leave' && leaving.some((host) => host.address === address),
-  );
-
-/** Whether a change began to add a host that the config lacks, and was not finished. */
-export const isJoiningAddress = ({ byHost }: Decisions, address: string): boolean =>
-  [...byHost.values()].some(
-    ({ intent, isFinished, joining }) =>
-      intent === 'join' && !isFinished && joining.some((host) => host.address === address),
-  );
-
-/** Whether a link fails since a removed host is back with a ring of its own. That is no split of the members. */
-export const isRefusalOfRemoved = (decisions: Decisions, { to, fault, address }: LinkFault): boolean =>
-  to === null && fault === 'seeded-apart' && isRemovedAddress(decisions, hostPart(address));

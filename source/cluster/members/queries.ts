@@ -1,14 +1,15 @@
-import { withoutDefaultPort } from '../../host/address.ts';
+import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
-import { runsWeave } from '../../host/peer-state.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
+import type { LinkFault } from '../link-states.ts';
+import type { Decisions } from './decisions.ts';
 import { withMeshPeers } from './mesh-peers.ts';
-import { listingPeers, readSigns } from './signs.ts';
-import { type HostStage, stageOf, staysOut } from './stages.ts';
+import { isSeenRunning, listingPeers, readSigns } from './signs.ts';
+import { type HostStage, stageOf, stageOnRecord, staysOut } from './stages.ts';
 
 // Who counts, for each purpose. The answers differ for good reasons, which is why they stand together.
 
@@ -85,15 +86,18 @@ export const leavingPeer = (view: ClusterView): PeerView | undefined =>
 export const outsidersIn = (view: ClusterView, stage: HostStage): readonly HostState[] =>
   view.outside.filter(({ peer }) => stageOf(view, peer.address).stage === stage);
 
-/** Whether a host was removed, and has not come back. The config may lack it, so that it has no stage. */
-export function isGone(view: ClusterView, id: HostAddress): boolean {
-  const { intent, isFinished } = view.roster.decisions.byHost.get(id) ?? {};
-  if (view.removed.some(({ address }) => address === id))
-    return !view.returned.some(({ address }) => address === id);
-  const host = allHosts(view).find(({ peer }) => peer.address === id);
-  if (host) return stageOf(view, id).stage === 'removed' && !runsWeave(host);
-  return intent === 'leave' && isFinished === true;
-}
+/** Whether the other end of a link is a host that a person has taken out. */
+export const isRemovedAddress = (decisions: Decisions, address: string): boolean =>
+  ['leaving', 'removed'].includes(stageOnRecord(decisions, address));
+
+/** Whether a link fails since a removed host is back with a ring of its own. That is no split of the members. */
+export const isRefusalOfRemoved = (decisions: Decisions, { to, fault, address }: LinkFault): boolean =>
+  to === null && fault === 'seeded-apart' && isRemovedAddress(decisions, hostPart(address));
+
+/** Whether a host was removed, and has not come back. */
+export const isGone = (view: ClusterView, id: HostAddress): boolean =>
+  (view.removed.some(({ address }) => address === id) || stageOf(view, id).stage === 'removed') &&
+  !isSeenRunning(view, id);
 
 /** Whether `add` has work left on a host that PEERS names: it has no data yet, or runs and is missing in some PEERS. */
 export function isLeftToAdd(view: ClusterView, { host }: PeerView): boolean {

@@ -105,17 +105,17 @@ export type ReturnedPeer = RemovedPeer & {
   readonly isStale: boolean;
 };
 
-/** If a tombstone names no host, a link may tell it. An address at which another peer answers is that of a NAT gateway. */
+/** If a tombstone names no host, a link may tell it. Any other address than a removed host's may be a NAT gateway's. */
 function addressOfSilentPeer(
   { name, address }: RemovedPeer,
   reports: readonly HostReport[],
-  hostOf: EntryResolver,
+  removedHostAt: EntryResolver,
 ): HostAddress {
   if (address !== NO_HOST) return address;
   const linked = reports
     .flatMap(({ report }) => report.connections)
     .flatMap((link) => (link.peer?.name === name ? hostPart(link.address) : []))
-    .map((one) => hostOf(one) ?? one);
+    .flatMap((one) => removedHostAt(one) ?? []);
   return linked.find((one) => !reports.some(({ id }) => id === one)) ?? NO_HOST;
 }
 
@@ -127,13 +127,13 @@ export const findReturnedPeers = (
   removed: readonly RemovedPeer[],
   reports: readonly HostReport[],
   hosts: readonly HostState[],
-  hostOf: EntryResolver,
+  removedHostAt: EntryResolver,
 ): readonly ReturnedPeer[] =>
   lastRemovalPerPeer(removed).flatMap((tombstone) => {
     const isRemovedPeer = ({ report }: HostReport) => report.name === tombstone.name;
     const member = reports.find(isRemovedPeer);
     const ownReport = member ?? currentReports(hosts).find(isRemovedPeer);
-    const address = ownReport?.id ?? addressOfSilentPeer(tombstone, reports, hostOf);
+    const address = ownReport?.id ?? addressOfSilentPeer(tombstone, reports, removedHostAt);
     const seenBy = reports
       .filter((other) => other !== member && seesPeer(other.report, tombstone.name))
       .map(({ id }) => id);

@@ -1,3 +1,4 @@
+import { hostPart } from '../../host/address.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import { currentHost, currentReport, type Host, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -16,6 +17,21 @@ export function hasJoined(view: ClusterView, id: HostAddress): boolean {
   if (own === undefined || view.removed.some(({ name }) => name === own.report.name)) return false;
   const linked = view.reports.filter((other) => other.id !== id && areLinked(own.report, other.report));
   return linked.length > 0 && groupByOwnership([own, ...linked]).sides.length === 1;
+}
+
+/** Whether the host or a member shows that weave runs there. The config may lack the host. */
+export function isSeenRunning(view: ClusterView, id: HostAddress): boolean {
+  const { reports, returned, roster, identities } = view;
+  const addresses = [id, roster.decisions.byHost.get(id)?.address];
+  const answering = reports
+    .flatMap(({ report }) => report.connections)
+    .filter(({ peer, fault }) => peer !== null || fault === 'seeded-apart' || fault === 'ring-conflict')
+    .map(({ address }) => hostPart(address));
+  return (
+    allHosts(view).some((host) => host.peer.address === id && runsWeave(host)) ||
+    returned.some(({ address }) => address === id) ||
+    answering.some((address) => addresses.includes(address) || identities.hostOnRecord(address) === id)
+  );
 }
 
 /** Returns the other members whose PEERS could be read, by whether it names this host. */

@@ -2,6 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import type { Host } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
+import type { Decisions } from './decisions.ts';
 import { readSigns, type Signs } from './signs.ts';
 
 export const hostStages = ['spare', 'joining', 'member', 'leaving', 'removed', 'foreign', 'unclear'] as const;
@@ -40,6 +41,20 @@ const table = [
   ['member', 'listed', () => true],
 ] as const satisfies readonly Row[];
 
+/** Of a host that the config lacks, only the last decision is known. */
+const stagesByDecision = {
+  join: { begun: 'joining', finished: 'member' },
+  leave: { begun: 'leaving', finished: 'removed' },
+} as const;
+
+/** Returns the stage that the audit logs alone give a host. `word` may also be the address at which it was dialled. */
+export function stageOnRecord({ byHost }: Decisions, word: string): HostStage {
+  const [stage = 'spare', ...others] = [...byHost]
+    .filter(([id, { address }]) => id === word || address === word)
+    .map(([, { intent, isFinished }]) => stagesByDecision[intent][isFinished ? 'finished' : 'begun']);
+  return others.every((other) => other === stage) ? stage : 'unclear';
+}
+
 export type Standing = { readonly stage: HostStage; readonly evidence: (typeof table)[number][1] };
 
 const hostsById = memoize(
@@ -49,8 +64,9 @@ const hostsById = memoize(
 /** Returns the stage of a host. `fresh`: the host as a change has just read it, in place of what polling knows. */
 export function stageOf(view: ClusterView, id: HostAddress, fresh?: Host): Standing {
   const host = hostsById(view).get(id);
-  const signs = host && readSigns(view, host, fresh);
-  const [stage, evidence] = table.find(([, , applies]) => signs && applies(signs)) ?? ['spare', 'not-listed'];
+  if (!host) return { stage: stageOnRecord(view.roster.decisions, id), evidence: 'on-record' };
+  const signs = readSigns(view, host, fresh);
+  const [stage, evidence] = table.find(([, , applies]) => applies(signs)) ?? ['spare', 'not-listed'];
   return { stage, evidence };
 }
 

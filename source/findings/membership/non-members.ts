@@ -5,10 +5,10 @@ import { resetPeer } from '../../change/procedures/reset.ts';
 import { addedHosts } from '../../cluster/cluster-view.ts';
 import { hostsThatMayBe } from '../../cluster/identity/identities.ts';
 import { describeUnknownPeer, findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { isJoiningAddress, isRemovedAddress } from '../../cluster/members/decisions.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
+import { isRemovedAddress } from '../../cluster/members/queries.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
-import { stageOf } from '../../cluster/members/stages.ts';
+import { stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
 import { isObserver } from '../../host/startup/observer.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import { hasRing } from '../../weave/peer-report.ts';
@@ -165,7 +165,7 @@ export const reportUnknownPeers = (context: FindingContext) => {
 
 function adviceForStrangers({ roster }: FindingContext, found: readonly UnknownPeer[]) {
   const addresses = found.map(({ address }) => address ?? '');
-  return addresses.every((address) => isJoiningAddress(roster.decisions, address))
+  return addresses.every((address) => stageOnRecord(roster.decisions, address) === 'joining')
     ? msg`Its adding was not finished. To make it a peer: ${consoleCommand('add', ...addresses.map(hostRef))}.`
     : 'Make no other change. Add it to the config, or stop weave there and disable its unit.';
 }

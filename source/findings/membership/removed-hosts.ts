@@ -4,8 +4,8 @@ import { commandOfChange, type NextChange } from '../../change/history/next-chan
 import { removePeer } from '../../change/procedures/remove.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import type { findUnknownPeers } from '../../cluster/ipam/owners.ts';
-import { isRefusalOfRemoved } from '../../cluster/members/decisions.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
+import { isRefusalOfRemoved } from '../../cluster/members/queries.ts';
 import {
   lastRemovalPerPeer,
   NO_HOST,

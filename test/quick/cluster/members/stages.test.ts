@@ -7,13 +7,14 @@ import { allHosts, type ClusterView } from '../../../../source/cluster/cluster-v
 import { renderForView } from '../../../../source/cluster/describe/names.ts';
 import { syncSources } from '../../../../source/cluster/describe/sync-sources.ts';
 import { readDecisions } from '../../../../source/cluster/members/decisions.ts';
-import { lockMembers } from '../../../../source/cluster/members/queries.ts';
+import { isGone, lockMembers } from '../../../../source/cluster/members/queries.ts';
+import { NO_HOST } from '../../../../source/cluster/members/removed-peers.ts';
 import { stageOf } from '../../../../source/cluster/members/stages.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import { finishedOutcomes, readLoggedChange, targetEffects } from '../../../../source/host/logged-change.ts';
 import { bareHost, file, known, unitFacts } from '../../../support/cluster/host-facts.ts';
-import { down, silent, withLook } from '../../../support/cluster/host-state.ts';
+import { down, hostState, silent, withLook } from '../../../support/cluster/host-state.ts';
 import { address, all, entry, hosts, live, name, others, ring } from '../../../support/cluster/mesh.ts';
 
 const d = address(3);
@@ -39,18 +40,30 @@ type Site = {
   /** The hosts that have the changes and the mark. */
   readonly witnesses?: string;
   readonly isMarked?: true;
+  readonly markedAddress?: string;
   readonly owns?: true;
 };
 
 /** The healthy peers a, b and c, and the host d. */
-function hostsOf({ weave, listedOn = 'd', changes = [], witnesses = 'abc', isMarked, owns }: Site) {
+function hostsOf({
+  weave,
+  listedOn = 'd',
+  changes = [],
+  witnesses = 'abc',
+  isMarked,
+  markedAddress = d,
+  owns,
+}: Site) {
   const isReset = weave.startsWith('reset');
   const unit = known(unitFacts({ active: 'inactive', enabled: weave === 'reset' ? 'disabled' : 'enabled' }));
   const facts = [...'abcd'].map(
     (host): Partial<HostFacts> => ({
       ...(host === 'd' && isReset && { ...bareHost, unit }),
       file: file(all(listedOn.includes(host) ? 4 : 3)),
-      ...(witnesses.includes(host) && { changes: log(...changes), reclaimed: known(isMarked ? [mark] : []) }),
+      ...(witnesses.includes(host) && {
+        changes: log(...changes),
+        reclaimed: known(isMarked ? [{ ...mark, address: markedAddress }] : []),
+      }),
     }),
   );
   const count = weave === 'linked' ? 4 : 3;
@@ -141,6 +154,41 @@ it.each([
     change: runningChange(kind, d),
   });
   expect(stageOf(view, d).stage).toBe(stage);
+});
+
+describe('a host that the config lacks', () => {
+  const withoutD = (site: Site) => buildView('c', hostsOf(site).slice(0, 3), { now: 1000 });
+
+  it.each([
+    ['spare', []],
+    ['joining', [removed, adding]],
+    ['member', [added]],
+    ['leaving', [added, removing]],
+    ['removed', [added, removed]],
+    ['removed', [`r1 remove-peer finished 192.168.0.9 - ${d}`]],
+  ])('is %s after %j', (stage, changes) => {
+    expect(stageOf(withoutD({ weave: 'dead', changes }), d).stage).toBe(stage);
+  });
+
+  it.each<readonly [string, boolean, Site]>([
+    ['was removed', true, { weave: 'dead', changes: [removed] }],
+    ['has only a mark', true, { weave: 'dead', isMarked: true }],
+    ['is only dead', false, { weave: 'dead', changes: [added] }],
+    ['was removed, and links again', false, { weave: 'linked', changes: [removed] }],
+    ['has a mark, and links again', false, { weave: 'linked', isMarked: true }],
+  ])('and that %s is gone: %s, as is one without SSH', (_, expected, site) => {
+    const withoutSsh = buildView('c', hostsOf(site).with(3, hostState(d, silent())), { now: 1000 });
+    expect([isGone(withoutD(site), d), isGone(withoutSsh, d)]).toEqual([expected, expected]);
+  });
+
+  it.each([
+    ['a removed host', [removed], `weave-console reset ${d}`],
+    ['a member', [added], 'Find its machine'],
+    ['a gateway', [], 'Find its machine'],
+  ])('links under a removed peer name from the address of %s', (_, changes, advice) => {
+    const view = withoutD({ weave: 'linked', isMarked: true, markedAddress: NO_HOST, changes });
+    expect(said(view).find((text) => text.includes('stale data'))).toContain(advice);
+  });
 });
 
 const sync = 's1 align finished 10.0.0.1 - -';
