@@ -47,7 +47,8 @@ while [ $# -gt 0 ]; do
     echo "begin $step $(date +%s)" >>"$record"
     run_command "$@"
     code=$?
-    [ "$code" != 137 ] || explain job-killed "$seconds" 2>>"$output"
+    # The timeout of uutils exits with 124 even after SIGKILL.
+    case $code in 124 | 137) code=137; explain job-killed "$seconds" 2>>"$output" ;; esac
     tail -n 20 "$output" | awk -v step="$step" '{ print "output", step, substr($0, 1, 400) }' >>"$record"
     echo "end $step $(date +%s) $code" >>"$record"
     # The first command has left weave alone.
