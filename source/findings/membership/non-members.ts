@@ -160,7 +160,10 @@ export const reportUnknownPeers = (context: FindingContext) => {
   const { removed = [], unknown = [] } = Object.groupBy(findUnexplainedPeers(context), ({ address }) =>
     isRemovedAddress(context.roster.decisions, address ?? '') ? 'removed' : 'unknown',
   );
-  return [...removed.map(reportRemovedStranger), reportStrangers(context, unknown)].flat();
+  return [
+    ...removed.map((peer) => reportRemovedStranger(context, peer)),
+    reportStrangers(context, unknown),
+  ].flat();
 };
 
 function adviceForStrangers({ roster }: FindingContext, found: readonly UnknownPeer[]) {

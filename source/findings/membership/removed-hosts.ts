@@ -13,7 +13,7 @@ import {
   type ReturnedPeer,
 } from '../../cluster/members/removed-peers.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
-import { stageOf } from '../../cluster/members/stages.ts';
+import { type HostStage, stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
 import { hostPart } from '../../host/address.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
@@ -57,12 +57,20 @@ export const reportStalePeers = (context: FindingContext) => {
 
 const NOT_JOINED = 'It has not joined the peers, and can hand out addresses that belong to them.';
 
-const cameBack = (host: Message, takeOut: Message) =>
-  ({
-    id: 'removed-came-back',
-    title: msg`${host} was removed, and runs weave again`,
-    remedy: msg`Take it out again: ${takeOut}.`,
-  }) as const;
+function cameBack(host: Message, stage: HostStage, takeOut: Message) {
+  const id = 'removed-came-back' as const;
+  return stage === 'removed'
+    ? {
+        id,
+        title: msg`${host} was removed, and runs weave again`,
+        remedy: msg`Take it out again: ${takeOut}.`,
+      }
+    : {
+        id,
+        title: msg`${host} runs weave, and its removal is unfinished`,
+        remedy: msg`To take it out: ${takeOut}.`,
+      };
+}
 
 const stopByHand = (host: Message) => msg`Stop weave on ${host} now, and disable its unit.`;
 
@@ -73,7 +81,7 @@ function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spa
   const hasAddresses = agrees && report !== null && countOwnedAddresses(report, report.name) > 0;
   const takeOut: NextChange = { kind: hasAddresses ? removePeer.kind : resetPeer.kind, target: id };
   return findingAbout([id], {
-    ...cameBack(hostRef(id), commandOfChange(takeOut)),
+    ...cameBack(hostRef(id), 'removed', commandOfChange(takeOut)),
     severity: agrees ? 'warning' : 'critical',
     because: agrees
       ? 'It has linked with the peers by its old PEERS, and agrees with them on the addresses.'
@@ -150,7 +158,11 @@ function reportRefusedHosts({ peers, spares, roster, identities, changing }: Fin
     .filter((address) => !seen.includes(identities.hostOf(address) ?? address))
     .map(
       (address): RawFinding<'removed-came-back'> => ({
-        ...cameBack(address, consoleCommand('reset', hostRef(address))),
+        ...cameBack(
+          address,
+          stageOnRecord(roster.decisions, address),
+          consoleCommand('reset', hostRef(address)),
+        ),
         severity: 'critical',
         peers: [],
         subject: [address],
@@ -162,13 +174,15 @@ function reportRefusedHosts({ peers, spares, roster, identities, changing }: Fin
 }
 
 /** Reports a removed host that is linked, and that the config lacks. */
-export const reportRemovedStranger = ({
-  name,
-  nickname,
-  address,
-  share,
-}: ReturnType<typeof findUnknownPeers>[number]): RawFinding<'removed-came-back'> => ({
-  ...cameBack(nickname || name, consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address))),
+export const reportRemovedStranger = (
+  { roster }: FindingContext,
+  { name, nickname, address, share }: ReturnType<typeof findUnknownPeers>[number],
+): RawFinding<'removed-came-back'> => ({
+  ...cameBack(
+    nickname || name,
+    stageOnRecord(roster.decisions, address ?? ''),
+    consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address)),
+  ),
   severity: 'warning',
   peers: [],
   subject: [name],

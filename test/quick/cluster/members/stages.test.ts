@@ -9,13 +9,23 @@ import { syncSources } from '../../../../source/cluster/describe/sync-sources.ts
 import { readDecisions } from '../../../../source/cluster/members/decisions.ts';
 import { isGone, lockMembers } from '../../../../source/cluster/members/queries.ts';
 import { NO_HOST } from '../../../../source/cluster/members/removed-peers.ts';
-import { stageOf } from '../../../../source/cluster/members/stages.ts';
+import { stageOf, stageOnRecord } from '../../../../source/cluster/members/stages.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import { finishedOutcomes, readLoggedChange, targetEffects } from '../../../../source/host/logged-change.ts';
 import { bareHost, file, known, unitFacts } from '../../../support/cluster/host-facts.ts';
 import { down, hostState, silent, withLook } from '../../../support/cluster/host-state.ts';
-import { address, all, entry, hosts, live, name, others, ring } from '../../../support/cluster/mesh.ts';
+import {
+  address,
+  all,
+  entry,
+  failed,
+  hosts,
+  live,
+  name,
+  others,
+  ring,
+} from '../../../support/cluster/mesh.ts';
 
 const d = address(3);
 const log = (...lines: string[]) => known(lines.flatMap((line) => readLoggedChange(line) ?? []));
@@ -33,7 +43,7 @@ const mark = {
 
 type Site = {
   /** What weave does on d. */
-  readonly weave: 'linked' | 'alone' | 'dead' | 'reset' | 'reset, enabled';
+  readonly weave: 'linked' | 'alone' | 'refused' | 'dead' | 'reset' | 'reset, enabled';
   /** The hosts whose PEERS names d. */
   readonly listedOn?: string;
   readonly changes?: readonly string[];
@@ -68,9 +78,15 @@ function hostsOf({
   );
   const count = weave === 'linked' ? 4 : 3;
   const entries = [...ring(3), entry('10.32.3.0', owns ? 3 : 0, 0, !owns)];
+  const refusals =
+    weave === 'refused' ? [failed(3, 'seeded-apart', 'IP allocation was seeded by different peers')] : [];
   const reports = facts.map((_, at) =>
     at < count
-      ? { connections: others(at, count).map((to) => live(to)), sees: others(-1, count), ipam: { entries } }
+      ? {
+          connections: [...others(at, count).map((to) => live(to)), ...refusals],
+          sees: others(-1, count),
+          ipam: { entries },
+        }
       : { connections: [], sees: [3], ipam: { entries: [entry('10.32.0.0', 3, 0, true, 256)] } },
   );
   const given = hosts(4, facts, [], reports);
@@ -175,10 +191,27 @@ describe('a host that the config lacks', () => {
     ['has only a mark', true, { weave: 'dead', isMarked: true }],
     ['is only dead', false, { weave: 'dead', changes: [added] }],
     ['was removed, and links again', false, { weave: 'linked', changes: [removed] }],
+    ['was removed, and has its links refused', false, { weave: 'refused', changes: [removed] }],
     ['has a mark, and links again', false, { weave: 'linked', isMarked: true }],
   ])('and that %s is gone: %s, as is one without SSH', (_, expected, site) => {
     const withoutSsh = buildView('c', hostsOf(site).with(3, hostState(d, silent())), { now: 1000 });
     expect([isGone(withoutD(site), d), isGone(withoutSsh, d)]).toEqual([expected, expected]);
+  });
+
+  it.each<readonly [Site['weave'], string, string]>([
+    ['linked', removed, 'd was removed, and runs weave again'],
+    ['linked', removing, 'd runs weave, and its removal is unfinished'],
+    ['refused', removed, `${d} was removed, and runs weave again`],
+    ['refused', removing, `${d} runs weave, and its removal is unfinished`],
+  ])('and that is %s after "%s" has the finding: %s', (weave, change, title) => {
+    const findings = collectFindings(withoutD({ weave, changes: [change] }));
+    expect(findings.map((finding) => finding.title)).toEqual([title]);
+  });
+
+  it('is unclear at an address that a removed and an added host have had', () => {
+    const changes = log(`r1 remove-peer finished old - ${d}`, `a1 add-peer finished new - ${d}`);
+    const decisions = readDecisions(hosts(1, [{ changes }]), (word) => word);
+    expect(stageOnRecord(decisions, d)).toBe('unclear');
   });
 
   it.each([
