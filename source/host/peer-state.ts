@@ -49,6 +49,9 @@ export const wasReadSince =
 /** Whether the probe was tried on a peer's host at least once, with or without success, or SSH can't reach the host. */
 export const wasRead = wasReadSince(Number.NEGATIVE_INFINITY);
 
+/** Whether SSH has reached a host, so that its first reading is worth waiting for. */
+export const awaitsFirstReading = (host: HostState): boolean => host.poll !== null && !wasRead({ host });
+
 /**
  * Whether a peer's state is not settled yet: it was never polled, or it seems stopped and its host was not probed yet.
  * A probe that failed before the host came back doesn't count.

@@ -7,6 +7,7 @@ import { isIp } from '../../host/address.ts';
 import type { ConnectionProblem } from '../../host/connection-problem.ts';
 import { type HostState, newHostState, type PollResult, updateHost } from '../../host/host-state.ts';
 import type { ExpectedPeer, HostConfig, Inventory } from '../../host/inventory.ts';
+import { awaitsFirstReading } from '../../host/peer-state.ts';
 import { wrongHostProblem } from '../../host/routes.ts';
 import type { IdentityStore } from '../../ports.ts';
 import type { RawAnswers } from './host-poller.ts';
@@ -88,8 +89,8 @@ const spareCheckInterval: Millis = 1_500;
 
 /**
  * Polls and reads all hosts once, in parallel, and returns the view. It waits for each member, and each host that is
- * linked with one, until its own timeout. It waits for a spare only if it may be one of `wanted`, which are addresses
- * or names.
+ * linked with one, until its own timeout. It waits for a spare only if that has answered, or may be an entry of PEERS
+ * or one of `wanted`, which are addresses or names.
  * While all members are polled but readings are still awaited, `onReports` periodically gets a view without facts.
  */
 export const pollOnce = async (
@@ -106,8 +107,10 @@ export const pollOnce = async (
   const areNeededHostsRead = (): boolean => {
     const current = view();
     const wantedHosts = wanted.map(current.identities.hostOf);
-    // A name that no host has reported yet may be that of any spare, so all hosts are needed then.
-    const hasUnknownName = wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
+    // A name or an entry that no host has reported yet may be that of any spare, so all hosts are needed then.
+    const hasUnknownName =
+      current.missingInConfig.count > 0 ||
+      wanted.some((word, index) => wantedHosts[index] === null && !isIp(word));
     // A removed host that a peer still lists may be back.
     const { listed, observers } = current.roster;
     const linked = [
@@ -115,10 +118,11 @@ export const pollOnce = async (
       ...listed,
       ...observers,
     ];
-    const needed = [...states].filter(
-      ([id]) => hasUnknownName || wantedHosts.includes(id) || linked.includes(id),
+    const needed = [...statesWithoutFacts].filter(
+      ([id, polled]) =>
+        hasUnknownName || wantedHosts.includes(id) || linked.includes(id) || awaitsFirstReading(polled),
     );
-    return needed.every(([, { reading }]) => reading !== null);
+    return needed.every(([id]) => states.get(id)?.reading);
   };
 
   const passOnReports = (): void => {
