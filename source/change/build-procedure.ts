@@ -4,9 +4,8 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { findAtRisk } from './additions/at-risk.ts';
-import { describeAtRisk } from './additions/describe.ts';
-import { withRestoreSteps } from './additions/restore-steps.ts';
+import { describeApplications } from './applications/plan.ts';
+import { withApplicationChecks, withRestoreSteps } from './applications/steps.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
 import { savingAbsentPeers } from './engine/absence.ts';
@@ -32,8 +31,8 @@ import { withWayInChecks } from './steps/way-in.ts';
 import { filesCanBeWritten, withFinalReadOfFiles } from './steps/written-files.ts';
 
 // Turns the declaration of a kind of change (`ProcedureSpec`) into a `Procedure` that can run. The declaration builds
-// its own steps (`Checklist`). This file adds what changes share: traffic tests, restoring DNS names and exposed
-// addresses, jobs, the check of SSH's way in, and more work for the first step, the "pre-check".
+// its own steps (`Checklist`). This file adds what changes share: traffic tests, the care of the
+// applications, jobs, the check of SSH's way in, and more work for the first step, the "pre-check".
 
 /**
  * Extends the pre-check so that it runs the checks of later steps in advance, shows their warnings, and warns of
@@ -156,8 +155,10 @@ function withSharedSteps(
       .steps(saved)
       .flatMap(withReliance);
     if (spec.testsNoTraffic) return ownSteps;
-    const inJobs = withJobs(withRestoreSteps(ownSteps, saved, hosts), runId);
-    return withTrafficTests(withWayInChecks(inJobs, hosts), saved, testedHosts);
+    const change = { id: runId, isWayBack: spec.isWayBack === true };
+    const inJobs = withJobs(withRestoreSteps(ownSteps, saved, hosts, change), runId);
+    const tested = withTrafficTests(withWayInChecks(inJobs, hosts), saved, testedHosts);
+    return withApplicationChecks(tested, saved, hosts, change);
   };
   // There may be hundreds of steps, and every update of the run asks for them.
   return memoize((saved: SavedState) => withExtendedPreCheck(stepsWithTests, saved, hosts));
@@ -214,7 +215,7 @@ export const buildProcedure = (
     ...checklist,
     aboutHosts: (context) => [
       ...(checklist.aboutHosts?.(context) ?? []),
-      ...describeAtRisk(findAtRisk(steps(initialState), context)),
+      ...describeApplications(steps(initialState), hostAddresses(hosts), context),
     ],
     kind,
     ...(newIds.length > 0 && { newHosts: newIds }),

@@ -160,6 +160,8 @@ type Declaration<Kind extends string, Params> = {
    * warning.
    */
   readonly testsNoTraffic?: true;
+  /** Set if it undoes an earlier change, and so also starts the units that have failed after that one. */
+  readonly isWayBack?: true;
   /** Set if a new change of this kind does only the work that a paused one has left. */
   readonly isIncremental?: true;
 };

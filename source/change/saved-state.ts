@@ -155,3 +155,7 @@ export const endState = defineState({
 /** Returns the saved state without the fields that `fields` has. */
 export const withoutFields = (saved: SavedState, fields: SavedState): SavedState =>
   Object.fromEntries(Object.entries(saved).filter(([key]) => !(key in fields)));
+
+/** Merges the state that `save` returns for each host. */
+export const saveEach = (ids: readonly HostAddress[], save: (id: HostAddress) => SavedState): SavedState =>
+  Object.assign({}, ...ids.map(save));

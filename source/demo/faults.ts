@@ -6,6 +6,7 @@ import { systemByRelease } from './releases.ts';
 import type { SshServer } from './ssh-server.ts';
 import type { Stage } from './stage.ts';
 import { trafficCures, trafficFaults } from './traffic-faults.ts';
+import { MISSING_IMAGE } from './workload.ts';
 import { runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
 
@@ -39,6 +40,27 @@ const faults: Readonly<Record<string, Fault>> = {
     done: 'weave.service on * runs.',
     possible: (machine) => isUp(machine) && !isRunning(machine),
     run: async (machine) => ((await machine.start()) ? undefined : 'weave.service on * did not start.'),
+  },
+  'break-app': {
+    label: 'Delete the image of the application on *',
+    done: "The application on * can't start again.",
+    possible: (machine) => isUp(machine) && machine.services.some(({ startError }) => startError === null),
+    run: ({ services }) => {
+      for (const service of services) service.startError = MISSING_IMAGE;
+    },
+  },
+  'mend-app': {
+    label: 'Repair and start the application on *',
+    done: 'The application on * has its image again, and was started.',
+    possible: (machine) =>
+      isRunning(machine) &&
+      machine.services.some(({ startError, state }) => startError !== null || state !== 'active'),
+    run: ({ services }) => {
+      for (const service of services) {
+        service.startError = null;
+        service.start();
+      }
+    },
   },
   off: {
     label: 'Power off *',

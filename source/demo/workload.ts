@@ -1,3 +1,5 @@
+import type { Machine } from './machine/machine.ts';
+import { Service } from './machine/service.ts';
 import { type ContainerSpec, runContainer } from './world/containers.ts';
 import type { Host } from './world/host.ts';
 import type { Network } from './world/network.ts';
@@ -25,3 +27,13 @@ export const runWorkload = (world: Network, host: Host, count: number): void => 
     runContainer(world, host, { ...service, name });
   }
 };
+
+/** Installs and starts a replica of the application `shop` on a host. */
+export const runReplica = ({ world, host, services }: Machine): void => {
+  const service = new Service(world, host, 'shop');
+  services.push(service);
+  service.start();
+};
+
+/** What a replica logs once it can't start. */
+export const MISSING_IMAGE = 'docker: Error response from daemon: No such image: shop:1.4';

@@ -35,6 +35,9 @@ export const GAP_SUBJECTS = {
   log: 'last start',
   trial: 'trial of the weave script',
   writes: 'trial write',
+  units: 'units that depend on weave',
+  proxy: "clients of weave's proxy",
+  health: 'health of containers',
 } as const;
 export type GapSubject = keyof typeof GAP_SUBJECTS;
 

@@ -1,4 +1,5 @@
 import type { Secret } from '../base/text/secret.ts';
+import type { ApplicationFacts } from './applications/application-facts.ts';
 import type { BridgeFacts } from './bridge-facts.ts';
 import type { HostContainers } from './containers.ts';
 import type { Directive } from './files/unit-directives.ts';
@@ -290,6 +291,7 @@ export type HostFacts = {
   /** The sockets and network links in use. They are also read where the unit has failed. */
   readonly inUse?: InUse;
   readonly upgrade?: UpgradeFacts;
+  readonly applications?: ApplicationFacts;
   /** The version of Docker that an update of the packages would install. */
   readonly dockerUpdate?: string;
 };

@@ -3,6 +3,7 @@ import { clean } from '../base/text/clean.ts';
 import { tryParseJson } from '../base/text/json.ts';
 import { redactUnknownWords } from '../base/text/secret.ts';
 import { isIpv4 } from './address.ts';
+import { readApplicationFacts } from './applications/application-facts.ts';
 import { readBridgeFacts } from './bridge-facts.ts';
 import { readContainers } from './containers.ts';
 import type { ContainerFacts, HostFacts, PortReachability, UnitFacts, UnitFile } from './host-facts.ts';
@@ -231,6 +232,7 @@ const parseFacts = (output: readonly string[], environmentFile: string): HostFac
     containers: readContainers(fields),
     ...readSshPath(fields),
     inUse: readInUse(fields),
+    applications: readApplicationFacts(fields),
     upgrade: readUpgradeFacts(fields),
     dockerUpdate: releaseOfPackage(fields.first('docker-update') ?? ''),
     running: parseYesNo(fields.first('running')),

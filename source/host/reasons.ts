@@ -75,10 +75,11 @@ export const REASONS = {
       'systemd does not list /etc/systemd/system in its UnitPath, so no unit was written. Install the unit by hand.',
     'packaged-unit': 'The unit is unchanged, because %s is not in /etc/systemd/system. Copy it there.',
     'added-unwritten': "The added names can't be saved in %s, so weave was not stopped. Check its disk.",
+    'units-unwritten': "The running units can't be noted in %s, so weave was not stopped. Check its disk.",
     'job-input-cut': 'The restart was not fully received, so weave was not stopped. Try again.',
     'job-unwritten': "The host can't write %s, so weave was not stopped. Check its disk.",
     'job-killed': 'The command was killed, probably at its time limit of %s seconds.',
-    'weave-silent': "Weave doesn't answer, so no name or address was restored.",
+    'weave-silent': "Weave doesn't answer, so no unit was started, and no name or address restored.",
     'marks-unwritten': "The list of removed peers, %s, can't be written and is unchanged. Check its disk.",
     'mark-missing':
       'This change has not marked %s as removed on this host, so rmpeer did not run. Start the removal again.',

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { tryParseJson } from '../base/text/json.ts';
 import { partsSchema } from '../base/text/stored-message.ts';
 import { handover } from './handover.ts';
-import { loggedOutage } from './outage.ts';
+import { loggedDowntime, loggedOutage } from './outage.ts';
 
 // The format of the journal: the log that this machine keeps of a change, with one JSON entry
 // on each line. A command usually leaves `arrived`, `intent`, `outcome` and `verified`, between `opened` and `closed`.
@@ -21,6 +21,8 @@ const everyLine = {
   names: z.record(text, text).optional(),
   /** All outages of the change so far, if they differ from those of the last line that has any. */
   outages: z.array(loggedOutage).readonly().optional().catch(undefined),
+  /** The same for the applications. */
+  downtimes: z.array(loggedDowntime).readonly().optional().catch(undefined),
   /** The messages of this line as data, by the field that has their text. Releases up to 0.3.0 stored only the text. */
   parts: z.record(text, z.array(partsSchema).readonly()).optional().catch(undefined),
 };

@@ -14,6 +14,8 @@ export const loggedOutage = z
     isUpperBound: z.boolean().optional(),
     /** Set until weave is seen back: the command that starts it. */
     startCommand: z.string().optional(),
+    /** Set until weave is seen back: the command that starts the units that have stopped with it. */
+    unitsCommand: z.string().optional(),
     /** Set until weave is seen back, if the host was told to start it by itself. */
     isJob: z.boolean().optional(),
   })
@@ -21,3 +23,19 @@ export const loggedOutage = z
 
 /** A time in which a change had weave stopped on a host. */
 export type LoggedOutage = z.infer<typeof loggedOutage>;
+
+/** The schema of `LoggedDowntime`. */
+export const loggedDowntime = z
+  .object({
+    host: z.string(),
+    /** The unit or container. */
+    name: z.string(),
+    /** The time from the stop of weave until it ran, or was healthy, again. Null until that is seen. */
+    seconds: z.number().nullable(),
+    /** Set if Docker no longer had the first health check that passed. */
+    isUpperBound: z.boolean().optional(),
+  })
+  .readonly();
+
+/** A time in which an application was away during a change. */
+export type LoggedDowntime = z.infer<typeof loggedDowntime>;

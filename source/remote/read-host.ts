@@ -18,6 +18,7 @@ import {
   SHOWN_VARIABLE,
   UNIT_NAME,
 } from '../weave/harmless-patterns.ts';
+import { APPLICATION_QUERIES } from './applications.ts';
 import { type Command, reads } from './command.ts';
 import { CONTAINER_QUERIES } from './containers.ts';
 import { quote } from './quote.ts';
@@ -59,6 +60,10 @@ export type ProbeOptions = {
   readonly ssh?: boolean;
   /** The record of the host's last job. */
   readonly job?: boolean;
+  /** The units around weave's, the clients of its proxy, and the health of containers. */
+  readonly applications?: boolean;
+  /** Further units to read with the `applications`. */
+  readonly units?: readonly string[];
   /** Reads less: of Docker only the state of weave's container, and no firewall. */
   readonly files?: boolean;
   /** The copies that the change has kept of the environment files. The `salt` must then be the change's id. */
@@ -112,13 +117,13 @@ const PROBE_VARIABLES = {
  * Puts the variables in front of a probe script.
  * No screen shows a probe, and it is sent all the time, so its indentation goes.
  */
-const probeInput = (script: string): Secret => {
-  const assignments = Object.entries(PROBE_VARIABLES).map(([name, value]) => `${name}=${quote(value)}\n`);
+const probeInput = (script: string, variables: Readonly<Record<string, string>>): Secret => {
+  const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quote(value)}\n`);
   return new Secret(assignments.join('') + script.replace(/^ +/gm, ''));
 };
 
-const PROBE = probeInput(scripts.probe);
-const PROBE_FOR_UPGRADE = probeInput(scripts.probeUpgrade);
+const PROBE = probeInput(scripts.probe, PROBE_VARIABLES);
+const EXTENDED_PROBE = probeInput(scripts.probeExtended, { ...PROBE_VARIABLES, ...APPLICATION_QUERIES });
 
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
 
@@ -133,6 +138,7 @@ const EXTRAS = [
   'launch',
   'ssh',
   'job',
+  'applications',
   'files',
 ] as const;
 
@@ -164,6 +170,7 @@ const optionArguments = (
     for (const name of needsOfNewUnit(peer))
       if (!peer.layout.needs.includes(name)) args.push('--needs', name);
   for (const path of options.writes ?? []) args.push('--write', path);
+  args.push(...(options.units ?? []).flatMap((name) => ['--unit', name]));
   // Backups are named after the id of their change, which a change also uses as its salt.
   if (options.backups) args.push('--backups', salt);
   for (const address of addresses) {
@@ -196,7 +203,7 @@ export const readHostCommand = (peer: HostConfig, salt = '', options?: ProbeOpti
     name: options ? 'inspect' : 'probe',
     // The script comes on standard input. As an argument, it would be longer than an SSH packet may be.
     script: 'eval "$(cat)"',
-    input: options?.upgrade || options?.packages ? PROBE_FOR_UPGRADE : PROBE,
+    input: options?.upgrade || options?.packages || options?.applications ? EXTENDED_PROBE : PROBE,
     args: [
       argumentFor(peer, 'unit'),
       argumentFor(peer, 'environmentFile'),

@@ -9,11 +9,11 @@ import unitWrite from './scripts/files/write-unit.sh' with { type: 'text' };
 import history from './scripts/history.sh' with { type: 'text' };
 import jobLaunch from './scripts/job/launch.sh' with { type: 'text' };
 import jobRun from './scripts/job/run.sh' with { type: 'text' };
-import libAdded from './scripts/lib/added.sh' with { type: 'text' };
 import libDownload from './scripts/lib/download.sh' with { type: 'text' };
 import libEdit from './scripts/lib/edit.sh' with { type: 'text' };
 import libExportSettings from './scripts/lib/export-settings.sh' with { type: 'text' };
 import libInWeave from './scripts/lib/in-weave.sh' with { type: 'text' };
+import libKeep from './scripts/lib/keep.sh' with { type: 'text' };
 import libLockChecksum from './scripts/lib/lock-checksum.sh' with { type: 'text' };
 import libLockFolder from './scripts/lib/lock-folder.sh' with { type: 'text' };
 import libLockHoldsLease from './scripts/lib/lock-holds-lease.sh' with { type: 'text' };
@@ -25,6 +25,7 @@ import libReason from './scripts/lib/reason.sh' with { type: 'text' };
 import libRequestReport from './scripts/lib/request-report.sh' with { type: 'text' };
 import libReset from './scripts/lib/reset.sh' with { type: 'text' };
 import libRules from './scripts/lib/rules.awk' with { type: 'text' };
+import libStartUnits from './scripts/lib/start-units.sh' with { type: 'text' };
 import libTimeLimit from './scripts/lib/time-limit.sh' with { type: 'text' };
 import libTombstones from './scripts/lib/tombstones.sh' with { type: 'text' };
 import libUnitOverride from './scripts/lib/unit-override.sh' with { type: 'text' };
@@ -40,6 +41,8 @@ import lockRead from './scripts/lock/read.sh' with { type: 'text' };
 import lockReadNotice from './scripts/lock/read-notice.sh' with { type: 'text' };
 import lockRelease from './scripts/lock/release.sh' with { type: 'text' };
 import lockSwap from './scripts/lock/swap.sh' with { type: 'text' };
+import probeApplicationsAwk from './scripts/probe/applications.awk' with { type: 'text' };
+import probeApplications from './scripts/probe/applications.sh' with { type: 'text' };
 import probeBridgeAwk from './scripts/probe/bridge.awk' with { type: 'text' };
 import probeBridge from './scripts/probe/bridge.sh' with { type: 'text' };
 import probeBridgeInputAwk from './scripts/probe/bridge-input.awk' with { type: 'text' };
@@ -65,7 +68,7 @@ import probeUnitCommandsAwk from './scripts/probe/unit-commands.awk' with { type
 import probeUnitValuesAwk from './scripts/probe/unit-values.awk' with { type: 'text' };
 import probeUnitWordsAwk from './scripts/probe/unit-words.awk' with { type: 'text' };
 import probe from './scripts/probe.sh' with { type: 'text' };
-import probeUpgrade from './scripts/probe-upgrade.sh' with { type: 'text' };
+import probeExtended from './scripts/probe-extended.sh' with { type: 'text' };
 import report from './scripts/report.sh' with { type: 'text' };
 import reportInContainer from './scripts/report-in-container.sh' with { type: 'text' };
 import stamps from './scripts/stamps.sh' with { type: 'text' };
@@ -82,6 +85,7 @@ import scriptPreview from './scripts/upgrade/script-preview.sh' with { type: 'te
 import scriptSwap from './scripts/upgrade/script-swap.sh' with { type: 'text' };
 import bridgeMtu from './scripts/weave/bridge-mtu.sh' with { type: 'text' };
 import weaveKeepAdded from './scripts/weave/keep-added.sh' with { type: 'text' };
+import weaveKeepUnits from './scripts/weave/keep-units.sh' with { type: 'text' };
 import weavePrime from './scripts/weave/prime.sh' with { type: 'text' };
 import weaveReset from './scripts/weave/reset.sh' with { type: 'text' };
 import weaveRestart from './scripts/weave/restart.sh' with { type: 'text' };
@@ -96,7 +100,8 @@ import weaveWipe from './scripts/weave/wipe.sh' with { type: 'text' };
 const includes = {
   'connection/inside.sh': connectionInside,
   'job/run.sh': jobRun,
-  'lib/added.sh': libAdded,
+  'lib/keep.sh': libKeep,
+  'lib/start-units.sh': libStartUnits,
   'lib/download.sh': libDownload,
   'lib/edit.sh': libEdit,
   'lib/export-settings.sh': libExportSettings,
@@ -133,6 +138,8 @@ const includes = {
   'probe/environment.sh': probeEnvironment,
   'probe/firewall-simulate.awk': probeFirewallSimulateAwk,
   'probe/firewall.awk': probeFirewallAwk,
+  'probe/applications.awk': probeApplicationsAwk,
+  'probe/applications.sh': probeApplications,
   'probe/inspect.sh': probeInspect,
   'probe/network.sh': probeNetwork,
   'probe/redact.awk': probeRedactAwk,
@@ -175,7 +182,7 @@ export const scripts = {
   lockReadNotice: assemble(lockReadNotice),
   lockRelease: assemble(lockRelease),
   lockSwap: assemble(lockSwap),
-  probeUpgrade: assemble(probeUpgrade),
+  probeExtended: assemble(probeExtended),
   probe: assemble(probe),
   report: assemble(report),
   scriptPlace: assemble(scriptPlace),
@@ -188,6 +195,7 @@ export const scripts = {
   traffic: assemble(traffic),
   unitTakeOver: assemble(unitTakeOver),
   unitWrite: assemble(unitWrite),
+  weaveKeepUnits: assemble(weaveKeepUnits),
   weaveKeepAdded: assemble(weaveKeepAdded),
   weavePrime: assemble(weavePrime),
   weaveReset: assemble(weaveReset),

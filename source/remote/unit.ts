@@ -8,11 +8,16 @@ import { quote } from './quote.ts';
 export const unitName = (unit: string): string =>
   /\.(?:service|target|socket|path|timer)$/.test(unit) ? unit : `${unit}.service`;
 
+const SYSTEMCTL = 'exec systemctl "$@" </dev/null';
+
+/** A start that a person has confirmed must not be refused for the unit's start limit. The unit is the last argument. */
+const PAST_START_LIMIT = `for unit do :; done; systemctl reset-failed -- "$unit" </dev/null 2>/dev/null; ${SYSTEMCTL}`;
+
 /** Returns a builder of `systemctl WORDS` for a host's unit, and for `more` units. */
 const systemctl =
-  (name: string, words: readonly string[], timeout: Millis) =>
+  (name: string, words: readonly string[], timeout: Millis, script = SYSTEMCTL) =>
   ({ unit }: HostConfig, more: readonly string[] = []): Command<'changes'> =>
-    changes(name, 'exec systemctl "$@" </dev/null', [...words, '--', ...more, unitName(unit)], timeout, {
+    changes(name, script, [...words, '--', ...more, unitName(unit)], timeout, {
       says: ['systemctl', ...words, ...more, unitName(unit)].map(quote).join(' '),
     });
 
@@ -21,16 +26,16 @@ const systemctl =
  * That takes 2 to 3 s, but the first start on a host may pull images.
  */
 export const unitEnableNow = (peer: HostConfig, targets: readonly string[] = []): Command<'changes'> =>
-  systemctl('unit-enable-now', ['enable', '--now'], 300_000)(peer, targets);
+  systemctl('unit-enable-now', ['enable', '--now'], 300_000, PAST_START_LIMIT)(peer, targets);
 
 /** Builds `systemctl enable`: weave starts at boot, but not now. */
 export const unitEnable = systemctl('unit-enable', ['enable'], 30_000);
 
 /** Builds `systemctl start`, which takes about 2 s. */
-export const unitStart = systemctl('unit-start', ['start'], 300_000);
+export const unitStart = systemctl('unit-start', ['start'], 300_000, PAST_START_LIMIT);
 
 /** Builds `systemctl restart`. Stop and start are one job of systemd, which ends it even if the connection breaks. */
-export const unitRestart = systemctl('unit-restart', ['restart'], 300_000);
+export const unitRestart = systemctl('unit-restart', ['restart'], 300_000, PAST_START_LIMIT);
 
 /** Builds `systemctl disable`: weave no longer starts at boot. A running weave keeps running. */
 export const unitDisable = systemctl('unit-disable', ['disable'], 30_000);

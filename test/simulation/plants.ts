@@ -99,9 +99,9 @@ export const plants = {
   },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
-    file: 'source/change/engine/evaluate-step.ts',
-    right: "withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks })",
-    wrong: "withPhase(run, { phase: 'blocked', since, checks })",
+    file: 'source/change/engine/waiting.ts',
+    right: 'needsOnlyTime ? confirmedGroup : null',
+    wrong: 'confirmedGroup',
   },
 } satisfies Record<string, Plant>;
 

@@ -39,6 +39,14 @@ const missed = ['11 12 13 14'];
 const table: Readonly<Record<Exclude<ScenarioName, 'big'>, Expected>> = {
   healthy: { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
   'old-weave': { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
+  applications: {
+    code: 0,
+    ipam: ready,
+    connected: 5,
+    groups: all,
+    states: five('ready ready'),
+    findings: [],
+  },
   containers: { code: 0, ipam: ready, connected: 5, groups: all, states: five('ready ready'), findings: [] },
   'cut-off': {
     code: 3,

@@ -61,6 +61,13 @@ export const isOnlyPlanned = (context: CheckContext): boolean => context.unlocke
  */
 export type CheckLevel = 'pass' | 'unchecked' | 'warn' | 'block' | 'unknown';
 
+/** An application that a step waits for. Without a `name`, it stands for all on its host. */
+export type AwaitedApplication = {
+  readonly host: HostAddress;
+  readonly name: string | null;
+  readonly hasFailed: boolean;
+};
+
 type CheckResult = {
   readonly level: CheckLevel;
   /** The explanation for the user, which names the hosts. */
@@ -87,6 +94,8 @@ type CheckResult = {
   readonly unread?: true;
   /** The hosts whose silence is the only cause of this result. A change that goes on without them ignores it. */
   readonly missing?: readonly HostAddress[];
+  /** The application whose absence is the only cause of this result. */
+  readonly awaited?: AwaitedApplication;
   /** What an `unchecked` result could not look at. */
   readonly gaps?: readonly Gap[];
   /** Set for a warning that only says that a fact is missing. */
@@ -96,7 +105,10 @@ type CheckResult = {
 };
 
 /** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
-export type ExtraFact = Exclude<keyof ProbeOptions, 'ask' | 'ports' | 'portOf' | 'writes' | 'files'>;
+export type ExtraFact = Exclude<
+  keyof ProbeOptions,
+  'ask' | 'ports' | 'portOf' | 'writes' | 'units' | 'files'
+>;
 
 /** One host that a check reads, and what it needs from there besides the usual facts. */
 export type HostRead = {
@@ -106,6 +118,8 @@ export type HostRead = {
   readonly entries?: (view: ClusterView | undefined) => ReadonlyMap<string, number>;
   /** A file beside which a write is tried. */
   readonly writes?: string;
+  /** Units that are read with the applications even if nothing refers to them. */
+  readonly units?: readonly string[];
   /** Set if the last reading is good enough, so that the host is not read again for this check. */
   readonly mayBeOld?: true;
 };

@@ -1,4 +1,5 @@
 import { hasPart, hostRef, hostsIn, type Message, messageKey, msg } from '../../base/text/message.ts';
+import type { Millis } from '../../base/time.ts';
 import { type CheckRecord, resultTexts } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
@@ -20,6 +21,7 @@ import {
 } from './panel.ts';
 import { distinctReasons } from './reasons.ts';
 import { titleOfChange } from './titles.ts';
+import { waitingPanel } from './waiting.ts';
 import { warningsPanel } from './warnings.ts';
 
 // Builds the panel for a step of a change that can't start. `blocks` are the results of the checks that stop it: those
@@ -104,9 +106,16 @@ function blockedActions(run: Run, step: Step, blocks: readonly CheckRecord[]): r
 }
 
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
-export const blockedPanel = (run: Run, step: Step, { fits, likelyCause }: BlockedOptions): DraftPanel => {
+export const blockedPanel = (
+  run: Run,
+  step: Step,
+  waited: Millis,
+  { fits, likelyCause }: BlockedOptions,
+): DraftPanel => {
   const blocks = currentUnresolvedChecks(run).filter(({ level }) => level !== 'warn');
   if (blocks.length === 0) return warningsPanel(run, fits);
+  const waiting = waitingPanel(run, step, waited);
+  if (waiting !== null) return waiting;
   if (waitsForLogin(run, blocks))
     return panel('busy', 'logging in', ['The checks go on after the login.'], [leaveAction(run)]);
   return panel(

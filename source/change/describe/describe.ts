@@ -74,7 +74,9 @@ const currentStepPanel = (
     case 'ready':
       return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
     case 'blocked':
-      return currentUnresolvedChecks(run).length === 0 ? checkingPanel() : blockedPanel(run, step, options);
+      return currentUnresolvedChecks(run).length === 0
+        ? checkingPanel()
+        : blockedPanel(run, step, now - phase.since, options);
     case 'running':
       return runningPanel(run, step, stage, now - phase.since);
     case 'verifying':

@@ -82,6 +82,7 @@ export type ChangeAction =
   | 'back'
   | 'skip'
   | 'without'
+  | 'waive'
   | 'give-up'
   | 'remove-dead'
   | 'pause'

@@ -61,6 +61,7 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
     ...warningFacts(accepted.length > 0 ? accepted : [noWarnings]),
     ['No majority', missingHostsNote],
     ...record.outages.map((text): LabeledValue => ['Outage', text]),
+    ...record.downtimes.map((text): LabeledValue => ['Downtime', text]),
     ...progress,
     ['Last steps', record.endedBy === undefined ? '' : `in the log of ${record.endedBy}`],
     ...record.remaining.map((text): LabeledValue => ['Left out', text]),

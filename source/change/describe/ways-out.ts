@@ -60,7 +60,7 @@ export function withWaysOut(run: Run, shown: DraftPanel): DraftPanel {
     ...shown,
     kind: shown.kind === 'busy' ? 'warning' : shown.kind,
     lines: [...reasons, ...gap, ...waitingForHostsLines(run).map((text) => line(text, { tone: 'warning' }))],
-    actions: [without, ...actions.filter(({ action }) => action !== 'skip' && action !== 'override')],
+    actions: [without, ...actions.filter(({ action }) => !['skip', 'waive', 'override'].includes(action))],
   };
 }
 

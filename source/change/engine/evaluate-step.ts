@@ -46,6 +46,7 @@ import {
   renewReadingsEffects,
   unreadGroupHosts,
 } from './step-readings.ts';
+import { confirmationWhileBlocked, waitingResults } from './waiting.ts';
 
 // Decides whether the current step of a change may start: see `evaluateStep`, at the end. A group is several steps that
 // the operator confirms at once. A batch is several confirmed steps whose commands are sent at the same time. The
@@ -338,6 +339,19 @@ const nextReadyPhase = (
   return { phase: 'ready', since: phase.since, checks, confirmationId, command, ...otherCommands, shown };
 };
 
+/** A step that waits for applications reads its hosts more often, and tests the traffic less often. */
+function renewalsBeforeStart(
+  step: Step,
+  context: CheckContext,
+  phase: PhaseOf<'checking' | 'blocked' | 'ready'>,
+) {
+  const isWaiting = phase.phase === 'blocked' && waitingResults(phase.checks).length > 0;
+  if (!isWaiting) return renewReadingsEffects(step, context, phase.since, readIntervals[phase.phase]);
+  return renewReadingsEffects(step, context, phase.since, readIntervals.verifying, {
+    maxTestAge: readIntervals.ready,
+  });
+}
+
 /**
  * Evaluates a step that has not started, once its hosts are read. The step is then skipped, done, blocked or
  * ready, or it starts at once if the confirmation of its group covers it.
@@ -350,12 +364,15 @@ export const evaluateStep = (
   now: Millis,
 ): RunUpdate => {
   const { since } = phase;
-  const readEffects = renewReadingsEffects(step, context, since, readIntervals[phase.phase]);
+  const readEffects = renewalsBeforeStart(step, context, phase);
   if (!isReadyToEvaluate(run, step, context, since)) return [run, readEffects];
   const checks = runPreconditions(step, context, run.sent.has(step.id));
-  // A blocked step also cancels the confirmation of its group, so the operator is asked again.
+  const unresolved = unresolvedChecks(run, step, checks);
   const blocked: RunUpdate = [
-    withPhase({ ...run, confirmedGroup: null }, { phase: 'blocked', since, checks }),
+    withPhase(
+      { ...run, confirmedGroup: confirmationWhileBlocked(run, unresolved) },
+      { phase: 'blocked', since, checks },
+    ),
     readEffects,
   ];
   if (run.lock.kind === 'suspended' || run.lock.kind === 'lost') return blocked;
@@ -374,7 +391,7 @@ export const evaluateStep = (
   const operatorSkipReason = run.skipping.get(step.id);
   if (operatorSkipReason !== undefined) return skipStep(run, step, context, operatorSkipReason);
 
-  if (unresolvedChecks(run, step, checks).length > 0) return blocked;
+  if (unresolved.length > 0) return blocked;
   // A step that only runs checks needs no confirmation. A plan holds no lock, and so stays at its pre-check.
   if (step.action.kind === 'check-only' && run.lock.kind === 'held') {
     const wasAlreadyDone = false;

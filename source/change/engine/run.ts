@@ -4,7 +4,7 @@ import type { Millis } from '../../base/time.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import type { Command, Outcome, Progress } from '../../remote/command.ts';
-import type { CheckContext, CheckRecord } from '../checks/check.ts';
+import type { AwaitedApplication, CheckContext, CheckRecord } from '../checks/check.ts';
 import type { Procedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
 import type { HostCommand } from '../steps/action.ts';
@@ -160,6 +160,8 @@ export type RunEvent =
   | { readonly kind: 'pause' }
   /** Go on without these hosts, which must all be in the way of the current step. */
   | { readonly kind: 'go-on-without'; readonly hosts: readonly HostAddress[] }
+  /** Stop waiting for these applications. */
+  | { readonly kind: 'waive'; readonly applications: readonly AwaitedApplication[] }
   /** End the run where it is, and release the lock. */
   | { readonly kind: 'give-up' }
   /** Undo the change within this run, by switching to the steps of the procedure's `rollback`. */

@@ -73,12 +73,12 @@ export const renewReadingsEffects = (
   { readings, traffic, now }: CheckContext,
   since: Millis,
   maxAge: Millis,
-  needed = hostsToRead(step),
+  { needed = hostsToRead(step), maxTestAge = maxAge } = {},
 ): readonly RunEffect[] => {
-  const isStale = (takenAt = since) => now - Math.max(takenAt, since) >= maxAge;
+  const isStale = (takenAt = since, limit = maxAge) => now - Math.max(takenAt, since) >= limit;
   const hosts = needed.filter((host) => isStale(readings.get(host)?.at));
   const testEndedAt = traffic ? traffic.at + traffic.test.tookMs : since;
-  const needsTest = trafficOf(step) !== undefined && isStale(testEndedAt);
+  const needsTest = trafficOf(step) !== undefined && isStale(testEndedAt, maxTestAge);
   if (hosts.length === 0 && !needsTest) return [];
   return [{ kind: 'inspect', hosts, ...(needsTest && { testsFor: step }), renews: true }];
 };

@@ -1,10 +1,11 @@
 import { hostsWithVerb } from '../../base/text/formatting.ts';
-import { msg } from '../../base/text/message.ts';
+import { joinMessages, msg } from '../../base/text/message.ts';
 import { render } from '../../base/text/render.ts';
 import type { Millis } from '../../base/time.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { entryParts } from '../../journal/parts.ts';
+import { waiveApplications } from '../applications/wait.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { acceptedText, needsNoAnswer } from '../checks/check.ts';
 import { withoutLeftOutHosts } from '../checks/host-lookup.ts';
@@ -13,7 +14,14 @@ import { restOfJob } from '../steps/job.ts';
 import { optionalReason, type Step, stepHosts } from '../steps/step.ts';
 import { hostsInTheWay, isLeftOut, isProvedByOthers, reliesOnLeftOutHost, withoutHosts } from './absence.ts';
 import { withLaterTurns } from './confirmed-steps.ts';
-import { evaluateStep, executeStep, leaveOutStep, skipStep, stepCheckKey } from './evaluate-step.ts';
+import {
+  currentUnresolvedChecks,
+  evaluateStep,
+  executeStep,
+  leaveOutStep,
+  skipStep,
+  stepCheckKey,
+} from './evaluate-step.ts';
 import { recordEffect } from './record-state.ts';
 import { canRollBack, offerRollback, startRollback } from './rollback.ts';
 import type { EventOf, LockState, Run, RunEvent, RunJournalEntry } from './run.ts';
@@ -32,6 +40,7 @@ import { stepsSkippedTogether } from './step-groups.ts';
 import { maxContextAge, maxReadingAge, readHostsEffect, renewReadingsEffects } from './step-readings.ts';
 import { canGiveUp } from './stop-rules.ts';
 import { onOutcome, recheckUncertain, verifyStep } from './verify.ts';
+import { isSameApplication, waitingResults, withObservations } from './waiting.ts';
 
 // The state machine of a run, which is a change in progress. `transition`, at the end, hands each event to its handler,
 // with the current step. The check context holds the latest readings of the hosts.
@@ -190,6 +199,34 @@ const onGoOnWithout = (before: Run, step: Step, hosts: readonly HostAddress[], n
   return withEffects(after, entry, ...effects, ...renewal);
 };
 
+/** Records the decision to go on without some applications. The next turn is then confirmed by itself. */
+const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, now: Millis): RunUpdate => {
+  const results = waitingResults(currentUnresolvedChecks(before)).filter(({ awaited }) =>
+    applications.some((chosen) => isSameApplication(chosen, awaited)),
+  );
+  if (results.length === 0 || before.lock.kind !== 'held') return ignoreEvent(before);
+  const saved = {
+    ...before.saved,
+    ...waiveApplications(
+      before.saved,
+      results.map(({ awaited }) => awaited),
+    ),
+  };
+  const run = { ...before, saved, confirmedGroup: null };
+  const reason = msg`${joinMessages(results.map(({ because }) => because))} A person decided to go on without ${results.length === 1 ? 'it' : 'them'}.`;
+  const entry = {
+    kind: 'acknowledged',
+    step: step.id,
+    check: 'applications-back',
+    reason: render(reason),
+    parts: entryParts({ reason }),
+  } as const;
+  const rebuilt = currentStep(run) ?? step;
+  const [after, effects] = logAndRecheck(run, rebuilt, entry, now);
+  const isStillAtStep = after.ended === null && after.at === run.at;
+  return withEffects(after, ...effects, ...(isStillAtStep ? [recordEffect(after, rebuilt)] : []));
+};
+
 /** Enters a failed or uncertain step anew. Any other step that isn't running only has its hosts read again. */
 const onRetry = (run: Run, step: Step, now: Millis): RunUpdate => {
   const phase = run.phases[run.at]?.phase;
@@ -217,8 +254,10 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
   const step = currentStep(run);
   if (run.ended !== null || step === undefined) return ignoreEvent(run);
   switch (event.kind) {
-    case 'context':
-      return onContext(run, step, event.context, now);
+    case 'context': {
+      const observed = withObservations(run, event.context);
+      return onContext(observed, currentStep(observed) ?? step, event.context, now);
+    }
     case 'confirmed':
       return onConfirmed(run, step, event, now);
     case 'outcome':
@@ -237,6 +276,8 @@ export const transition = (run: Run, event: RunEvent, now: Millis): RunUpdate =>
         : endRun(run, now, 'paused');
     case 'go-on-without':
       return onGoOnWithout(run, step, event.hosts, now);
+    case 'waive':
+      return onWaive(run, step, event, now);
     case 'give-up':
       return canGiveUp(run) ? giveUp(run, now) : ignoreEvent(run);
     case 'roll-back':

@@ -248,13 +248,9 @@ export const verifyStep = (
   timeSinceLastContext: Millis,
 ): RunUpdate => {
   const { now } = context;
-  const readEffects = renewReadingsEffects(
-    step,
-    context,
-    phase.since,
-    readIntervals.verifying,
-    hostsToVerify(step),
-  );
+  const readEffects = renewReadingsEffects(step, context, phase.since, readIntervals.verifying, {
+    needed: hostsToVerify(step),
+  });
   const timeout = verifyTimeout(step, phase.outcome) * waitFactor(context.view) + step.wait.stableFor;
   const hasTimedOut = now - phase.since > timeout;
   const needsNoReadings = step.action.kind === 'human' && step.postconditions.length === 0;

@@ -8,7 +8,10 @@ import { describeOutputLine } from '../../host/reasons.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { entryParts } from '../../journal/parts.ts';
 import { commandLine, type Outcome, sudoModeFor } from '../../remote/command.ts';
-import { describeLostAdditions } from '../additions/describe.ts';
+import { describeLostAdditions } from '../applications/additions/describe.ts';
+import { currentDowntimes } from '../applications/downtimes.ts';
+import { describeMissingApplications } from '../applications/wait.ts';
+import { lookUpHost } from '../checks/host-lookup.ts';
 import {
   currentStageTitle,
   fullTitle,
@@ -26,9 +29,9 @@ import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
 import { managedLines } from '../steps/managed-files.ts';
-import { stepUndo } from '../steps/step.ts';
+import { hostAddresses, stepUndo } from '../steps/step.ts';
 import { buildHandover } from './handover.ts';
-import { loggedHostNames, loggedOutages } from './log-reader.ts';
+import { loggedDowntimes, loggedHostNames, loggedOutages } from './log-reader.ts';
 import { describeNextSteps, leftOutSubjects } from './next-steps.ts';
 import { wholeUndo } from './outcome.ts';
 
@@ -70,10 +73,17 @@ const remainingProblems = (run: Run) => {
   return untested.length > 0 ? ({ kind: 'untested', lines } as const) : undefined;
 };
 
-/** Returns what a person must restore by hand, because the change is given up while weave is stopped on a host. */
-const unrestoredAdditions = (run: Run): Message | undefined => {
+/** Returns what a person must restore by hand, because the change ends early and nobody will resume it. */
+const describeUnrestored = (run: Run): Message | undefined => {
+  const { context, saved, procedure } = run;
+  if (context === null || !needsNoResume(run)) return undefined;
   const host = currentStep(run)?.on;
-  const lines = run.isGivenUp && run.context && host ? describeLostAdditions(run.context, host) : [];
+  // While weave may be stopped, its outage has the command for the units.
+  const withWeave = hostAddresses(procedure.hosts).filter((id) => lookUpHost(context, id).report !== null);
+  const lines = [
+    ...withWeave.flatMap((id) => describeMissingApplications({ ...context, saved }, id, false)),
+    ...(run.isGivenUp && host ? describeLostAdditions(context, host) : []),
+  ];
   return lines.length > 0 ? joinMessages(lines) : undefined;
 };
 
@@ -110,7 +120,7 @@ const describeBackgroundWork = (run: Run) => {
 
 /** Returns the fields of the `closed` entry of a paused change. The handover sums it up for whoever resumes. */
 const pausedDetails = (run: Run, { log, resume }: EntryContext) => {
-  const remember = describeBackgroundWork(run) ?? unrestoredAdditions(run);
+  const remember = describeBackgroundWork(run) ?? describeUnrestored(run);
   const reminder = { remember: loggedText(run, remember), parts: entryParts({ remember }) };
   if (run.isGivenUp && !hasChangedNothing(run))
     return { released: true, givenUp: true, handover: buildHandover(run, log), ...reminder };
@@ -160,11 +170,13 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
   const loggedNames = loggedHostNames(entryContext.log);
   const names = hostNamePairs(run).filter(([address]) => !loggedNames.has(address));
   const outages = currentOutages(run);
+  const downtimes = currentDowntimes(run.saved, hostAddresses(run.procedure.hosts));
   const stamp = {
     at: entryContext.at,
     run: run.id,
     ...(names.length > 0 && { names: Object.fromEntries(names) }),
     ...(JSON.stringify(outages) !== JSON.stringify(loggedOutages(entryContext.log)) && { outages }),
+    ...(JSON.stringify(downtimes) !== JSON.stringify(loggedDowntimes(entryContext.log)) && { downtimes }),
   };
   switch (effect.kind) {
     // The run records each step in the cluster's lock when it arrives there.

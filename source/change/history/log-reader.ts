@@ -2,7 +2,7 @@ import { joinMessages, type Message, type Part } from '../../base/text/message.t
 import { render, renderLines } from '../../base/text/render.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
-import type { LoggedOutage } from '../../journal/outage.ts';
+import type { LoggedDowntime, LoggedOutage } from '../../journal/outage.ts';
 import type { MessageField } from '../../journal/parts.ts';
 import type { Undo } from '../steps/undo.ts';
 import { type LoggedNames, nameInTitle, readLoggedText, readLoggedUndo } from './logged-text.ts';
@@ -30,6 +30,10 @@ export const loggedHostNames = (log: readonly JournalEntry[]): LoggedNames => {
   if (stored.length > 0) return new Map(stored);
   return new Map(log.flatMap((entry) => (entry.kind === 'closed' ? nameInTitle(entry.title) : [])));
 };
+
+/** Returns the downtimes of applications as the log last knew them. */
+export const loggedDowntimes = (log: readonly JournalEntry[]): readonly LoggedDowntime[] =>
+  log.findLast(({ downtimes }) => downtimes !== undefined)?.downtimes ?? [];
 
 /** Returns the outages of a change as its log last knew them. */
 export const loggedOutages = (log: readonly JournalEntry[]): readonly LoggedOutage[] =>

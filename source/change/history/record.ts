@@ -4,11 +4,12 @@ import type { TextLine } from '../../base/text/render.ts';
 import type { JournalEntry, OpenedEntry } from '../../journal/entry.ts';
 import type { Handover } from '../../journal/handover.ts';
 import { type LockNote, parseLockNote } from '../../lock/note.ts';
+import { describeDowntimes } from '../applications/downtimes.ts';
 import { describeOpenOutages, describeOutages } from '../outages/describe.ts';
 import { describeChangeKind, isChangeKind } from '../procedures/index.ts';
 import { loggedAcceptances } from './acceptances.ts';
 import { type Ending, loggedEnding, type ProblemKind, problemTexts, resultTexts } from './endings.ts';
-import { createLogReader, type LogReader, loggedOutages } from './log-reader.ts';
+import { createLogReader, type LogReader, loggedDowntimes, loggedOutages } from './log-reader.ts';
 import { type LoggedNames, readLoggedText } from './logged-text.ts';
 import {
   finalClosedEntry,
@@ -72,6 +73,8 @@ export type ChangeRecord = {
   readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
   /** How long weave was down on each host, beside what was announced. */
   readonly outages: readonly string[];
+  /** How long the applications of each host were away. */
+  readonly downtimes: readonly string[];
   /** Which weave was not seen back when this log ended, and how to start it. */
   readonly stillStopped: readonly TextLine[];
   /** What the hosts that were away still need. */
@@ -141,6 +144,7 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     handover: closed?.handover,
     resume: closed?.resume,
     outages: describeOutages(loggedOutages(log)).map(reader.say),
+    downtimes: describeDowntimes(loggedDowntimes(log)).map(reader.say),
     stillStopped: reader.lines(describeOpenOutages(loggedOutages(log))),
     remaining: [...new Set(log.flatMap((entry) => reader.messages(entry, 'remaining')).map(reader.say))],
     next: closed ? reader.lines(reader.messages(closed, 'next')) : [],

@@ -36,9 +36,9 @@ function startAdvice({ announced, isJob }: LoggedOutage): string {
 export const describeOpenOutages = (outages: readonly LoggedOutage[]): readonly Message[] =>
   groupsBy(
     outages.filter(({ startCommand }) => startCommand !== undefined),
-    (outage) => `${startAdvice(outage)} ${outage.startCommand}`,
+    (outage) => `${startAdvice(outage)} ${outage.startCommand} ${outage.unitsCommand}`,
   ).map((same) => {
     const [first] = same;
     const hosts = listHosts(same.map(({ host }) => host));
-    return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}. ${startAdvice(first)}${commandLines([first.startCommand ?? ''])}`;
+    return msg`Weave on ${hosts} may have been stopped${sinceClause(first)}. ${startAdvice(first)}${commandLines([first.startCommand, first.unitsCommand].flatMap((command) => command ?? []))}`;
   });

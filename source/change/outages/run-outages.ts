@@ -1,6 +1,8 @@
 import type { Millis } from '../../base/time.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
 import { unitStart } from '../../remote/unit.ts';
+import { expectedUnits } from '../applications/baseline.ts';
+import { typedSystemctl } from '../applications/stopped-units.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { outagesOf } from '../describe/risks.ts';
 import type { Run } from '../engine/run.ts';
@@ -57,11 +59,13 @@ export const currentOutages = (run: Run): readonly LoggedOutage[] =>
   settledOutages(run, run.context).flatMap(({ open, since, ...outage }) => {
     const host = run.procedure.hosts.find(({ address }) => address === outage.host);
     if (host === undefined) return [];
+    const units = expectedUnits(run.saved, host.address);
     return {
       ...outage,
       since: since === null ? null : new Date(since * 1000).toISOString(),
       ...(open && {
         startCommand: unitStart(host).says,
+        ...(units.length > 0 && { unitsCommand: typedSystemctl('start', ...units) }),
         isJob: allSteps(run).some(({ id, job }) => job && id === open.step),
       }),
     };

@@ -30,7 +30,7 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { changeState, type SavedState } from '../saved-state.ts';
 import { completePeerListStep } from '../steps/correct-peer-lists.ts';
 import { comesBackAfterWipe, joinAfterWipeChecks, joinAfterWipeStep, wipeStep } from '../steps/reset.ts';
-import { startWeaveFields, stopStep } from '../steps/restart.ts';
+import { stopStep } from '../steps/restart.ts';
 import {
   checkStep,
   finalCheck,
@@ -182,8 +182,7 @@ function rejoinStep(peer: HostConfig, index: number, split: Split): Step {
       oldDataGone(reset.slice(index), split),
       ...joinAfterWipeChecks(rejoinPlan(peer, split)),
     ],
-    // Without `weave: 'starts'` no traffic test follows this step. The final check tests the whole side at once.
-    action: { ...startWeaveFields(peer).action, weave: undefined },
+    isTestedAtEnd: true,
   });
 }
 

@@ -358,6 +358,7 @@ export const rollBackUpgrade = defineProcedure({
   phrase: () => 'roll back the upgrade',
   scope: 'cluster',
   params: rollbackParams,
+  isWayBack: true,
   effect: 'restarts-all',
   isIncremental: true,
   build: (input) => buildChecklist(input, 'old'),

@@ -21,6 +21,14 @@ function findJob(steps: readonly Step[], first: Step, change: string): Job | nul
   return { change, steps: [first, ...later].map(({ id }) => id), start: start.id };
 }
 
+/** Returns the job of a start that is confirmed together with its restore, but not with its stop; otherwise null. */
+function findStartJob(start: Step, next: Step | undefined, change: string): Job | null {
+  const isRestoredAtOnce = next?.isRestore && next.group !== undefined && next.group.id === start.group?.id;
+  return startsWeave(start) && isRestoredAtOnce
+    ? { change, steps: [start.id, next.id], start: start.id }
+    : null;
+}
+
 /** Returns the first step of a job, which is done only once the whole job has ended. */
 function asFirstStep(given: Step, job: Job): Step {
   const { on, postconditions, wait } = given;
@@ -43,7 +51,11 @@ function asFirstStep(given: Step, job: Job): Step {
 
 /** Marks the jobs among the steps of a change. */
 export function withJobs(steps: readonly Step[], change: string): readonly Step[] {
-  const jobs = steps.flatMap((step) => findJob(steps, step, change) ?? []);
+  const restarts = steps.flatMap((step) => findJob(steps, step, change) ?? []);
+  const starts = steps.flatMap((step, at) =>
+    restarts.some(({ start }) => start === step.id) ? [] : (findStartJob(step, steps[at + 1], change) ?? []),
+  );
+  const jobs = [...restarts, ...starts];
   const jobByStep = new Map(jobs.flatMap((job) => job.steps.map((id) => [id, job] as const)));
   return steps.map((step) => {
     const job = jobByStep.get(step.id);

@@ -6,18 +6,18 @@ import { hasAddressConflict } from '../../cluster/ipam/quorum.ts';
 import { describeUntested } from '../../cluster/traffic/describe.ts';
 import { type TrafficTest, trafficVerdict } from '../../cluster/traffic/traffic-test.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { describeLostAdditions } from '../additions/describe.ts';
-import { type CheckContext, readsOn } from '../checks/check.ts';
-import { hostsWhere } from '../checks/host-lookup.ts';
-import { gapsOfHosts } from '../checks/hosts.ts';
+import { describeLostAdditions } from '../applications/additions/describe.ts';
+import { expectsContainers } from '../applications/baseline.ts';
 import {
-  captureContainers,
   containersAreBack,
   describeLostContainers,
   describeUncomparedContainers,
-  expectsContainers,
   keepLostContainers,
-} from '../checks/network/lost-containers.ts';
+} from '../applications/lost-containers.ts';
+import { describeMissingApplications } from '../applications/wait.ts';
+import { type CheckContext, readsOn } from '../checks/check.ts';
+import { hostsWhere } from '../checks/host-lookup.ts';
+import { gapsOfHosts } from '../checks/hosts.ts';
 import {
   captureBaseline,
   describeTrafficFaults,
@@ -28,8 +28,7 @@ import {
 } from '../checks/network/traffic.ts';
 import { captureFallbacks, warnOfNewFallbacks } from '../checks/network/transport.ts';
 import { endState, type SavedState } from '../saved-state.ts';
-import type { CommandAction } from './action.ts';
-import { alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, type Step, stepHosts } from './step.ts';
+import { alsoReading, alsoSaving, checkStep, commandOf, FINAL_CHECK_ID, type Step } from './step.ts';
 
 // Adds traffic tests to the steps of a change, to prove that the network works at least as well afterwards as before.
 // `withTrafficTests`, at the end, puts the parts together.
@@ -46,28 +45,6 @@ export type TrafficScope = {
   readonly changesMembers: boolean;
   /** Whether the change deletes weave's data on a host. */
   readonly resets: boolean;
-};
-
-/** Makes a step also read which containers are attached to weave on these hosts. */
-const withContainerReads = (step: Step, hosts: readonly HostAddress[]): Step => ({
-  ...step,
-  reads: [...(step.reads ?? []), ...readsOn(hosts, 'attached')],
-});
-
-/**
- * Makes a restart first save which containers its hosts have. A retry keeps the list of the first attempt, because
- * containers that this attempt has lost would be missing from a new list.
- */
-const withContainerCapture = (step: Step, action: CommandAction): Step => {
-  const saveBefore = (context: CheckContext): SavedState => {
-    const state = { ...action.saveBefore?.(context) };
-    for (const id of stepHosts(step)) {
-      const isSavedAlready = expectsContainers(context.saved, id);
-      if (!isSavedAlready) Object.assign(state, captureContainers(context, id));
-    }
-    return state;
-  };
-  return { ...step, action: { ...action, saveBefore } };
 };
 
 /** Returns the step that tests the traffic before the change, and saves the result for later tests to compare. */
@@ -158,7 +135,10 @@ function captureRemainingProblems(
   { after, resets }: TrafficScope,
   hostsAwaitingContainers: readonly HostAddress[],
 ): SavedState {
-  const lostOn = (id: HostAddress) => describeLostContainers(context, id, resets);
+  const lostOn = (id: HostAddress) => [
+    ...describeMissingApplications(context, id, resets),
+    ...describeLostContainers(context, id, resets),
+  ];
   const toLines = (texts: readonly Message[]) =>
     texts.flatMap((text) => renderLines(text, { clusterOptions: context.view.naming }).map(formatLine));
 
@@ -178,7 +158,7 @@ function captureRemainingProblems(
     ]);
   }
   const lostContainers = toLines([
-    ...hostsAwaitingContainers.flatMap(lostOn),
+    ...after.flatMap(lostOn),
     ...after.flatMap((id) => describeLostAdditions(context, id)),
   ]);
   const unproved = context.traffic && toLines(describeMissingProof(context.traffic.test, after, context));
@@ -194,37 +174,13 @@ const withFinalTest = (final: Step, saved: SavedState, scope: TrafficScope): Ste
   const hostsAwaitingContainers = after.filter((id) => expectsContainers(saved, id));
   const action = { kind: 'check-only', traffic: { hosts: after, mayReuse: changesMembers } } as const;
   const preconditions = [...final.preconditions, trafficAsBefore, warnOfNewFallbacks];
-  const extended = { ...withContainerReads(final, hostsAwaitingContainers), action, preconditions };
+  const extended = {
+    ...alsoReading(final, readsOn(hostsAwaitingContainers, 'attached', 'applications')),
+    action,
+    preconditions,
+  };
   return alsoSaving(extended, (context) => captureRemainingProblems(context, scope, hostsAwaitingContainers));
 };
-
-/**
- * Returns the steps that replace `step`, or null if it stays as it is:
- * - The pre-check is followed by the first traffic test, and the final check gets the last one.
- * - A step that stops weave, or restarts several peers together, saves which containers are attached.
- */
-function replacementFor(
-  step: Step,
-  index: number,
-  saved: SavedState,
-  scope: TrafficScope,
-): readonly Step[] | null {
-  const { on: host } = step;
-  const action = commandOf(step);
-  const isPreCheck = index === 0;
-  if (isPreCheck) return scope.before.length > 0 ? [step, baselineStep(scope)] : [step];
-  if (step.id === FINAL_CHECK_ID) return [withFinalTest(step, saved, scope)];
-  if (action?.weave === 'stops' && host !== null)
-    return [
-      // A job has started weave again by the end of its stop, so it needs the list from before.
-      alsoSaving(step.job ? withContainerCapture(step, action) : step, (context) =>
-        step.job && expectsContainers(context.saved, host) ? {} : captureContainers(context, host),
-      ),
-    ];
-  if (action?.weave === 'restarts')
-    return [withContainerCapture(withContainerReads(step, stepHosts(step)), action)];
-  return null;
-}
 
 /** Whether `next` must directly follow `step`, which postpones the test of an earlier `start` of weave. */
 function isTestPostponed(start: Step, step: Step, next: Step | undefined): boolean {
@@ -236,8 +192,7 @@ function isTestPostponed(start: Step, step: Step, next: Step | undefined): boole
 
 /**
  * Adds the proof of traffic to the steps of a change: a test after the pre-check, one after each start of weave,
- * and one in the final check. The containers of a host are saved when weave stops there, and compared after its
- * start.
+ * and one in the final check.
  */
 export const withTrafficTests = (
   steps: readonly Step[],
@@ -248,13 +203,9 @@ export const withTrafficTests = (
   // The last step that started weave, until its test is added.
   let untestedStart: Step | undefined;
   for (const [index, step] of steps.entries()) {
-    const replacement = replacementFor(step, index, saved, scope);
-    if (replacement !== null) {
-      result.push(...replacement);
-      continue;
-    }
-    result.push(step);
-    if (commandOf(step)?.weave === 'starts') untestedStart = step;
+    result.push(step.id === FINAL_CHECK_ID ? withFinalTest(step, saved, scope) : step);
+    if (index === 0 && scope.before.length > 0) result.push(baselineStep(scope));
+    if (commandOf(step)?.weave === 'starts' && !step.isTestedAtEnd) untestedStart = step;
 
     const startedHost: Step['on'] = untestedStart?.on ?? null;
     if (untestedStart && startedHost && !isTestPostponed(untestedStart, step, steps[index + 1])) {

@@ -86,7 +86,9 @@ export const probeOptionsFor = (
     extraFacts.filter((name) => name !== 'trial' || isUsedEarly || !isVerifying),
   );
   const writes = [...new Set(reads.flatMap((read) => read.writes ?? []))];
+  const units = [...new Set(reads.flatMap((read) => read.units ?? []))];
   return {
+    ...(units.length > 0 && { units }),
     ...(writes.length > 0 && { writes }),
     ...Object.fromEntries(factNames.map((name) => [name, true])),
     ...(portByEntry.size > 0 && {

@@ -1,9 +1,11 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, msg } from '../../base/text/message.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
+import { restartStartsTooMuch } from '../../host/applications/dependents.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { unitRestart } from '../../remote/unit.ts';
 import { unitAndWeaveRestart } from '../../remote/weave.ts';
+import { applicationsOn } from '../applications/running.ts';
 import { clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
 import { addressesRestored, peerNameUnchanged } from '../checks/addresses/addresses-at-restart.ts';
 import { allPass, type CheckContext, combineChecks, runChecks, warningsAs } from '../checks/check.ts';
@@ -52,6 +54,12 @@ const ringsAgree = (ids: readonly HostAddress[]) => sameRing(ids, { orNone: true
 /** Checks that weave runs on a host now, whether or not it starts at boot. */
 const runsNow = (id: HostAddress) => unitRuns(id, { atBoot: false });
 
+/** Whether `systemctl restart` would leave the old weave running, or start units that are to stay as they are. */
+function needsStopAndStart(context: CheckContext, id: HostAddress): boolean {
+  const applications = applicationsOn(context, id);
+  return outlivesUnit(context, id) || (applications !== undefined && restartStartsTooMuch(applications));
+}
+
 /**
  * Returns the step that restarts weave on `hosts` at the same time, and waits until all of the peers `all`
  * are linked again with their names and addresses. No precondition demands working links, so the step can also
@@ -69,7 +77,8 @@ export const restartTogetherStep = (
     allPass(runChecks([runsNow(host), weaveAnswers(host)], context, host));
   const action = parallelAction(
     hosts,
-    (host, context) => (outlivesUnit(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host)),
+    (host, context) =>
+      needsStopAndStart(context, host.address) ? unitAndWeaveRestart(host) : unitRestart(host),
     { retry: { isDone: isBack, title: (rest) => msg`Retry the restart on ${listHosts(rest)}` } },
   );
   // A restart is proved by a new start time, so save the old one of each host that gets the command in this attempt.

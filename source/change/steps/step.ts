@@ -98,6 +98,10 @@ export type Step = {
   readonly undo: Undo | ((context: CheckContext) => Undo);
   /** Returns what to add to the saved state when the step is done or skipped. Later steps and a resume read it. */
   readonly saveState?: (context: CheckContext) => SavedState;
+  /** Like `saveState`, for what hosts soon forget. It is called until the step begins, which was entered at `since`. */
+  readonly observe?: (context: CheckContext, since: Millis) => SavedState;
+  /** Set if no traffic test follows this start of weave, because the final check tests several at once. */
+  readonly isTestedAtEnd?: true;
   /** Set if the step needs a running weave, and its effect lasts only until weave restarts. */
   readonly needsWeave?: true;
   /** Set on the pre-check: the hosts that the change can do without. Those that are absent then are saved as such. */
@@ -113,7 +117,7 @@ export type Step = {
   /** Returns why the step is skipped without asking, judged by the saved state. Null if it is needed. */
   readonly autoSkipReason?: (saved: SavedState) => Message | null;
   /**
-   * Set if the step restores the DNS names and exposed addresses that a restart has lost. Its commands are not
+   * Set if the step restores the units, DNS names and exposed addresses that a restart has lost. Its commands are not
    * known in advance, so the confirmation and the review of that restart cover it.
    */
   readonly isRestore?: true;
@@ -240,6 +244,12 @@ export const step = (given: StepFields<'id' | 'title' | 'why' | 'on' | 'action' 
 export const alsoSaving = (step: Step, more: NonNullable<Step['saveState']>): Step => ({
   ...step,
   saveState: (context) => ({ ...step.saveState?.(context), ...more(context) }),
+});
+
+/** Returns the step with more to read for it. */
+export const alsoReading = (step: Step, more: readonly HostRead[]): Step => ({
+  ...step,
+  reads: [...(step.reads ?? []), ...more],
 });
 
 /** Returns the steps as ones that the change doesn't reach without these hosts. */

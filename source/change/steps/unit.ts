@@ -223,6 +223,8 @@ export const copyUnitSteps = (
   ),
 ];
 
+export const DISABLE_STEP_ID = 'disable';
+
 /**
  * Returns the step that disables weave at boot on `host`. With `orAway` it counts as done if SSH can't
  * reach the host, because the operator has confirmed that the host is dead.
@@ -233,7 +235,7 @@ export const disableUnitStep = (
 ): Step => {
   const id = host.address;
   return step({
-    id: 'disable',
+    id: DISABLE_STEP_ID,
     title: msg`Disable weave at boot on ${hostRef(id)}`,
     label: 'disable weave',
     on: id,

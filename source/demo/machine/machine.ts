@@ -13,6 +13,7 @@ import type { World } from '../world/world.ts';
 import { type HostFiles, hostPaths, wantsLink } from './files.ts';
 import { readUnit, type Unit, unitLaunchOptions, unitValue, weaveUnitName } from './launch.ts';
 import { ProcFiles } from './proc.ts';
+import type { Service } from './service.ts';
 
 const IP_WITH_OPTIONAL_PORT = /^[\d.]+(:\d+)?$/;
 
@@ -46,6 +47,7 @@ export class Machine {
   /** The Docker that its package lists offer, if that is another one. */
   dockerUpdate: string | null = null;
   unit = INACTIVE;
+  readonly services: Service[] = [];
   /** The state at the last `#hostChanged`, by which it tells what has changed. */
   #wasUp = true;
   #wasWeaveRunning = false;
@@ -179,6 +181,7 @@ export class Machine {
 
   /** Stops the unit, as `systemctl stop` does. A failed unit stays failed. */
   async stop(): Promise<void> {
+    for (const service of this.services) service.stop();
     if (this.unit.active !== 'active' && this.unit.active !== 'activating') return;
     this.#log('Stopping weave.service - Weave Network...');
     this.unit = { ...this.unit, active: 'deactivating', sub: 'stop' };
@@ -187,6 +190,19 @@ export class Machine {
     await this.sleep(600);
     this.#succeed();
     this.#log('Stopped weave.service - Weave Network.');
+  }
+
+  /** Restarts the unit and those that stop with it, as `systemctl restart` does. False if weave's start fails. */
+  async restart(): Promise<boolean> {
+    const running = this.services.filter(({ state }) => state === 'active');
+    await this.stop();
+    return this.#startWith(running);
+  }
+
+  async #startWith(services: readonly Service[]): Promise<boolean> {
+    const hasStarted = await this.start();
+    if (hasStarted) for (const service of services) service.start();
+    return hasStarted;
   }
 
   resetFailed(): void {
@@ -231,6 +247,7 @@ export class Machine {
       this.#wasUp = host.up;
       this.#wasWeaveRunning = false;
       this.unit = INACTIVE;
+      for (const service of this.services) service.stop();
       if (host.up) this.#boot();
       return;
     }
@@ -254,6 +271,8 @@ export class Machine {
     const { weaver } = this.host;
     if (weaver && restartsAtBoot(weaver))
       this.world.after(500, () => this.world.launch(this.host.id, weaver.options, weaver.version));
-    if (this.enabled) this.world.after(1500, () => void this.start());
+    // A unit that requires weave starts it, even if it is disabled.
+    if (this.enabled || this.services.length > 0)
+      this.world.after(1500, () => void this.#startWith(this.services));
   }
 }

@@ -1,3 +1,4 @@
+import { APPLICATION_QUERIES } from '../../remote/applications.ts';
 import { CONTAINER_QUERIES } from '../../remote/containers.ts';
 import type { Machine } from '../machine/machine.ts';
 import { openTestScript, type TestScript } from '../machine/test-endpoint.ts';
@@ -6,6 +7,7 @@ import type { Container } from '../world/host.ts';
 import { runningWeaver } from '../world/host.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
 import { endpointId } from './network.ts';
+import { containerStateLine } from './services.ts';
 
 // The simulated docker commands for containers. A `StandIn` acts as a program on a simulated host: it gets the
 // arguments, and returns `result(exit code, stdout, stderr)`. A container's `method` says how it joined weave: by
@@ -65,7 +67,8 @@ export const dockerPs: StandIn = (machine, args) => {
   return result(0, lines(shown.map(print)));
 };
 
-const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = {
+const inspectFormats: Readonly<Record<string, (container: Listed, machine: Machine) => string>> = {
+  [APPLICATION_QUERIES.STATE_FORMAT]: containerStateLine,
   [POLICY_FORMAT]: ({ id, restartPolicy }) => `${id} ${restartPolicy}`,
   [NAME_SERVERS_FORMAT]: ({ id }) => `${id} 172.17.0.1,`,
   [CONTAINER_QUERIES.HOST_NAME_FORMAT]: ({ id, name, dnsNames }) => `${id} ${dnsNames?.[0] ?? name}.`,
@@ -76,7 +79,11 @@ const inspectFormats: Readonly<Record<string, (container: Listed) => string>> = 
 export const inspectContainers: StandIn = (machine, args) => {
   const print = inspectFormats[optionValue(args, '-f') ?? ''];
   if (print === undefined) return unknownCall('docker inspect', args);
-  const byId = new Map(listContainers(machine).map((container) => [shortId(container), print(container)]));
+  const byId = new Map(
+    listContainers(machine).flatMap((container) =>
+      [shortId(container), container.name].map((key) => [key, print(container, machine)]),
+    ),
+  );
   const ids = args.slice(args.indexOf('container') + 1);
   const errors = ids.filter((id) => !byId.has(id)).map((id) => `Error: No such container: ${id}`);
   const found = ids.flatMap((id) => byId.get(id) ?? []);

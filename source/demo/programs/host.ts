@@ -1,4 +1,5 @@
 import { lines, optionValue, result, type StandIn } from './command.ts';
+import { findService } from './services.ts';
 
 /** The simulated hostname. */
 export const hostname: StandIn = ({ host }) => result(0, `${host.name}\n`);
@@ -16,6 +17,8 @@ const listBoots: StandIn = ({ host: { boots }, world }) => {
 /** The simulated journalctl, which prints the last lines of weave's unit. With `_PID=1` these are only systemd's. */
 export const journalctl: StandIn = (machine, args) => {
   if (args.includes('--list-boots')) return listBoots(machine, args);
+  const service = findService(machine, optionValue(args, '-u'));
+  if (service) return result(0, `${service.startError ?? ''}\n`);
   const { host, world, system } = machine;
   const isOfSystemd = args.includes('_PID=1');
   if (isOfSystemd && !args.some((word) => word.startsWith('UNIT='))) return result(0, 'Startup finished.\n');

@@ -2,6 +2,7 @@ import { hostPaths, wantsLink } from '../machine/files.ts';
 import { readUnit, unitValue } from '../machine/launch.ts';
 import { INACTIVE, type Machine } from '../machine/machine.ts';
 import { failure, lines, optionValue, type Result, result, type StandIn, unknownCall } from './command.ts';
+import { controlService, findService, serviceProperties } from './services.ts';
 
 // A `StandIn` acts as a program on a simulated host: it gets the arguments, and returns `result(exit code, stdout,
 // stderr)`.
@@ -13,6 +14,8 @@ const unitFileState = ({ files }: Machine, name: string, canBeEnabled: boolean):
 
 /** Returns the properties of a unit for `systemctl show`. A list is printed as one line for each value. */
 const properties = (machine: Machine, name: string): Readonly<Record<string, string | readonly string[]>> => {
+  const service = findService(machine, name);
+  if (service) return serviceProperties(machine, service);
   const unit = readUnit(machine.files, name, machine.host.name);
   const state = name === machine.unitName ? machine.unit : INACTIVE;
   return {
@@ -34,6 +37,9 @@ const properties = (machine: Machine, name: string): Readonly<Record<string, str
     DropInPaths: unit?.dropIns.join(' ') ?? '',
     UnitFileState: unit === null ? '' : unitFileState(machine, name, unitValue(unit, 'WantedBy') !== null),
     NeedDaemonReload: 'no',
+    Id: name,
+    RequiredBy: name === machine.unitName ? machine.services.map((one) => one.unit).join(' ') : '',
+    WantedBy: machine.files.has(wantsLink(name)) ? 'multi-user.target' : '',
   };
 };
 
@@ -59,23 +65,24 @@ const showTimes = ({ host, world, files }: Machine, propertyNames: readonly stri
   return result(0, lines(propertyNames.map((name) => `${name}=${micros(times[name])}`)));
 };
 
-/** Simulates `systemctl show UNIT -p PROPERTY,...`. */
+/** Simulates `systemctl show UNIT... -p PROPERTY,...`. */
 const show = (machine: Machine, args: readonly string[]): Result => {
   const propertyArgument = optionValue(args, '-p') ?? '';
   const propertyNames = propertyArgument.split(',');
   if (propertyArgument.endsWith('TimestampMonotonic')) return showTimes(machine, propertyNames);
-  const name = args.slice(1).find((word) => !word.startsWith('-') && word !== propertyArgument) ?? '';
-  if (name === 'docker.service' && propertyArgument === 'LoadState') return result(0, 'LoadState=loaded\n');
-  const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
-  const shown = all.filter(([key]) => propertyNames.includes(key));
-  return result(
-    0,
-    lines(shown.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}`))),
-  );
+  const names = args.slice(1).filter((word) => !word.startsWith('-') && word !== propertyArgument);
+  if (names[0] === 'docker.service' && propertyArgument === 'LoadState')
+    return result(0, 'LoadState=loaded\n');
+  const showOne = (name: string) => {
+    const all = Object.entries(properties(machine, name.includes('.') ? name : `${name}.service`));
+    const shown = all.filter(([key]) => propertyNames.includes(key));
+    return lines(shown.flatMap(([key, values]) => [values].flat().map((value) => `${key}=${value}`)));
+  };
+  return result(0, names.map(showOne).join('\n'));
 };
 
-const start = async (machine: Machine, name: string): Promise<Result> => {
-  if (await machine.start()) return result(0);
+const start = async (machine: Machine, name: string, hasStarted = machine.start()): Promise<Result> => {
+  if (await hasStarted) return result(0);
   return failure(
     1,
     `Job for ${name} failed because the control process exited with error code.\n` +
@@ -108,15 +115,14 @@ const noUnit = ({ system }: Machine, verb: string, name: string): Result => {
   return failure(5, `Failed to ${verb} ${name}: Unit ${name} not ${state}.`);
 };
 
-/** The simulated systemctl, for the unit of weave, and for the targets that it is enabled with. */
-export const systemctl: StandIn = async (machine, args) => {
+/** Simulates systemctl for the unit of weave, and for the targets that it is enabled with. */
+const controlWeave: StandIn = async (machine, args) => {
   // `system` has the version of this host's systemd, and the wording of its messages.
   const { files, system, enabled: wasEnabled } = machine;
   const verb = args[0] ?? '';
   const name = args.at(-1) ?? '';
   if (verb === 'daemon-reload') return result(0);
   if (verb === '--version') return result(0, `systemd ${system.systemd} (${system.systemd}-1)\n`);
-  if (verb === 'show') return show(machine, args);
   if (!name.endsWith('.service')) return unknownCall('systemctl', args);
   if (name !== machine.unitName || machine.readUnit() === null) return noUnit(machine, verb, name);
   switch (verb) {
@@ -126,8 +132,7 @@ export const systemctl: StandIn = async (machine, args) => {
       await machine.stop();
       return result(0);
     case 'restart':
-      await machine.stop();
-      return start(machine, name);
+      return start(machine, name, machine.restart());
     case 'reset-failed':
       machine.resetFailed();
       return result(0);
@@ -143,4 +148,11 @@ export const systemctl: StandIn = async (machine, args) => {
     default:
       return unknownCall('systemctl', args);
   }
+};
+
+/** The simulated systemctl. */
+export const systemctl: StandIn = (machine, args) => {
+  if (args[0] === 'show') return show(machine, args);
+  const service = findService(machine, args.at(-1));
+  return service ? controlService(service, args) : controlWeave(machine, args);
 };

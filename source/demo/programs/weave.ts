@@ -110,7 +110,11 @@ const weaveexec: StandIn = async (machine, [name, ...args]) => {
         ? failure(1, `${apiTooOldError('1.18')}\n`)
         : result(
             0,
-            lines([`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)]),
+            lines(
+              [`weave:expose ${host.bridge}`, ...host.containers.filter(isOnBridge).map(psLine)].filter(
+                (line) => line.startsWith(args[0] ?? ''),
+              ),
+            ),
           );
     case 'status':
       if (args.length === 0)

@@ -15,10 +15,10 @@
 #              ssh       the addresses at both ends of this SSH connection
 #              job       the record of the last restart that the host ran by itself
 #              files     less, for an edit of a file: no firewall, containers, leftovers, disks or version of Docker
-#              upgrade, packages  see probe-upgrade.sh
+#              upgrade, packages, applications  see probe-extended.sh
 #            Then follow pairs: `--environment PATH` and `--unit-file PATH` read one more file, and `--needs NAME` looks
 #            for a path or a unit. `--backups ID` reads the copies that this change has kept of the environment files.
-#            `--write PATH` tries a write beside that file.
+#            `--write PATH` tries a write beside that file. `--unit NAME` adds a unit to the applications.
 #            Last come triples of ENTRY HOST PORT: does HOST resolve, and does PORT accept a TCP connection?
 #            With `-` as PORT only the name is checked.
 #
@@ -70,7 +70,7 @@ exec 2>/dev/null </dev/null
 . ./probe/inspect.sh
 
 # Read the pairs of options. The triples stay in "$@".
-more_env_files= more_unit_files= needs= backups_of= writes=
+more_env_files= more_unit_files= needs= backups_of= writes= more_units=
 while :; do
   case $1 in
   # One path on each line. The `?` tells emit_env_files to put the root folder of a demo host in front.
@@ -78,6 +78,7 @@ while :; do
   --unit-file) more_unit_files="$more_unit_files $2" ;;
   --backups) backups_of=$2 ;;
   --write) writes=$writes$2$nl ;;
+  --unit) more_units="$more_units $2" ;;
   --needs) needs="$needs $2" ;;
   *) break ;;
   esac

@@ -31,6 +31,7 @@ export type HumanEvent = Extract<
       | 'overridden'
       | 'retry'
       | 'skip'
+      | 'waive'
       | 'go-on-without'
       | 'pause'
       | 'give-up'

@@ -2,6 +2,7 @@ import { endSentence, upperFirst } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
 import type { ChangeAction, Panel } from '../../change/describe/panel.ts';
 import { renderForRun, withFullNames } from '../../change/describe/titles.ts';
+import { applicationsInTheWay, describeWaiving } from '../../change/describe/waiting.ts';
 import { openWarningsKey } from '../../change/describe/warnings.ts';
 import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-out.ts';
 import { hostsInTheWay } from '../../change/engine/absence.ts';
@@ -170,6 +171,20 @@ const goOnWithout = (current: StepKeyContext) => {
     yes: true,
     decides: true,
     onAnswer: () => sendIfStillCurrent(current, { kind: 'go-on-without', hosts }, areStillInTheWay),
+  });
+};
+
+/** Asks whether to go on without the applications that the current step waits for. */
+const waive = (current: StepKeyContext) => {
+  const { run } = current.snapshot;
+  const applications = applicationsInTheWay(run);
+  if (applications.length === 0) return current.ui.say(screenChangedNotice);
+  current.ui.ask({
+    about: describeWaiving(run, applications).map((text) => renderForRun(run, text)),
+    prompt: 'go on',
+    yes: true,
+    decides: true,
+    onAnswer: () => sendIfStillCurrent(current, { kind: 'waive', applications }),
   });
 };
 
@@ -346,6 +361,7 @@ export const changeKeys: readonly KeyBinding[] = [
   stepKey('check', 'r', 'check again', ({ change }) => change.send({ kind: 'retry' })),
   panelActionKey('ticket', 'e', 'enter a ticket or reason', enterTicket),
   stepKey('without', 's', 'go on without a host that is down', goOnWithout),
+  stepKey('waive', 's', 'go on without an application', waive),
   stepKey('skip', 's', 'skip an optional step', skip),
   stepKey('pause', 'p', 'pause and hand over; if nothing is half done, end the change', ({ change }) =>
     change.send({ kind: 'pause' }),

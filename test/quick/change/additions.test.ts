@@ -1,8 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { findAdditions } from '../../../source/change/additions/additions.ts';
-import { findAtRisk } from '../../../source/change/additions/at-risk.ts';
-import { describeLostAdditions } from '../../../source/change/additions/describe.ts';
-import { saveAdditions, savedAdditions } from '../../../source/change/additions/saved-additions.ts';
+import { findAdditions } from '../../../source/change/applications/additions/additions.ts';
+import { findAtRisk } from '../../../source/change/applications/additions/at-risk.ts';
+import { describeLostAdditions } from '../../../source/change/applications/additions/describe.ts';
+import {
+  saveAdditions,
+  savedAdditions,
+} from '../../../source/change/applications/additions/saved-additions.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { plannedState } from '../../../source/change/engine/open-run.ts';
 import { planContent } from '../../../source/change/review/plan-content.ts';

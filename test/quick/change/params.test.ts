@@ -106,7 +106,7 @@ it('a procedure made of the shared blocks records its arguments before its first
   expect(first).toEqual({ kind: 'record', step: 'preflight', saved: store(all).saved });
   expect(
     procedure
-      .steps({})
+      .steps({ 'application-hosts': [] })
       .map((step) => `${step.id}: ${hostsToRead(step).toSorted().join(' ')}`.replaceAll('10.77.0.1', 'h')),
   ).toEqual([
     'preflight: h1 h2',

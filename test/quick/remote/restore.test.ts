@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
-import { keepingAdditions, restoreAdditions } from '../../../source/remote/restore.ts';
+import { keepingAdditions, restoreApplications } from '../../../source/remote/restore.ts';
 import { unitStop } from '../../../source/remote/unit.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
@@ -16,7 +16,7 @@ const restore = (stubs: Record<string, string>) => {
   const host = stubHost({ weave: 'cat; echo "weave $*"', ...stubs });
   onTestFinished(host.remove);
   return host.run(
-    restoreAdditions(
+    restoreApplications(
       inventoryPeer({ weave: 'weave' }),
       { exposed: ['10.32.0.9/12'], names, linesToKeep: [] },
       {},
@@ -83,9 +83,9 @@ it("leaves weave running if they can't be saved", () => {
 
 it('keeps only the names that still wait after a restore, and then no file', () => {
   const { run, file, peer } = keepingHost();
-  run(restoreAdditions(peer, { exposed: [], names, linesToKeep: lines }, {}));
+  run(restoreApplications(peer, { exposed: [], names, linesToKeep: lines }, {}));
   expect(readFileSync(file, 'utf8')).toBe(`${lines.join('\n')}\n`);
-  run(restoreAdditions(peer, { exposed: [], names, linesToKeep: [] }, {}));
+  run(restoreApplications(peer, { exposed: [], names, linesToKeep: [] }, {}));
   expect(existsSync(file)).toBe(false);
 });
 
@@ -98,7 +98,7 @@ it.each([
   onTestFinished(host.remove);
   const work = { exposed: ['10.32.0.9/12'], names: [], ownNames: names.slice(0, 1), linesToKeep: [] };
   expect(
-    host.run(restoreAdditions(inventoryPeer({ weave: 'weave', stateDir: host.folder }), work, {})),
+    host.run(restoreApplications(inventoryPeer({ weave: 'weave', stateDir: host.folder }), work, {})),
   ).toEqual({
     status,
     stdout: `${status === 0 ? `own 10.32.0.7 ${id} orders.weave.local\n` : ''}expose 10.32.0.9/12\n`,

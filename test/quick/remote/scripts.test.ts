@@ -92,7 +92,7 @@ describe('TypeScript and the scripts agree', () => {
   const lockResults = ['swapped', 'differs', 'no-lease', 'running', 'guarded', 'held', 'over'];
 
   it.each<[keyof typeof REASONS, string, RegExp]>([
-    ['probe', scripts.probeUpgrade, unknownField],
+    ['probe', scripts.probeExtended, unknownField],
     ['history', scripts.history, unknownField],
     [
       'lock',

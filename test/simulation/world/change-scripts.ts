@@ -4,6 +4,7 @@ import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { runningWeaver } from '../../../source/demo/world/host.ts';
 import type { REASONS } from '../../../source/host/reasons.ts';
 import { EXIT_WEAVE_MAY_RUN } from '../../../source/remote/weave.ts';
+import { restoreUnits } from './application-scripts.ts';
 import { modeOf, rewrite } from './files.ts';
 import { call, linesOf, type Script, sha256 } from './programs.ts';
 import { upgradeScripts } from './upgrade-scripts.ts';
@@ -102,6 +103,7 @@ export const changeScripts: Readonly<Record<string, Script>> = {
     if (host.bridge !== null) host.path.mtu = mtu === 'default' ? defaultMtu : Number(mtu);
     return result(0);
   },
+  'weave-restore': restoreUnits,
   'weave-connect': weave,
   'weave-forget': weave,
   'weave-prime': (machine) =>

@@ -6,6 +6,7 @@ import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { CONTAINER_FORMAT } from '../../../source/remote/read-host.ts';
 import { parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { LockPeer } from '../../support/lock/lock-peer.ts';
+import { applicationFields } from './application-scripts.ts';
 import { bridgeFields } from './bridge-script.ts';
 import { modeOf } from './files.ts';
 import { call, passwordIn, sha256 } from './programs.ts';
@@ -165,8 +166,10 @@ export const hostScript = async (
   const isDeep = questions.length > 0;
   const password = runningWeaver(host)?.options.password;
   const isWhole = !questions[0]?.includes('files');
+  const wantsApplications = questions[0]?.includes('applications');
   const lines = [
     ...(isWhole ? bridgeFields(machine, questions[0]?.includes('attached') ?? false) : []),
+    ...(wantsApplications ? await applicationFields(machine, stateDir) : []),
     ...(questions[0]?.includes('upgrade') ? await upgradeFields(machine, script) : []),
   ];
   return [
@@ -175,6 +178,7 @@ export const hostScript = async (
     is('machine-id', host.machineId) + is('boot-id', host.bootId),
     unitFields(machine, salt) + is('script-path', script) + fileFields(machine, path, salt, questions),
     machine.dockerRuns ? '' : '! container docker-down\n',
+    wantsApplications && !machine.dockerRuns ? '! container-states failed docker\n' : '',
     container ? is('container', container) : '',
     !container && machine.dockerRuns ? flag('container-absent', true) : '',
     runningWeaver(host) ? is('container-arguments', words.join(' ')) : '',

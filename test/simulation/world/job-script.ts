@@ -1,6 +1,7 @@
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { type Result, result } from '../../../source/demo/programs/command.ts';
 import { EXIT_JOB_NOT_BEGUN, JOB_WORD } from '../../../source/remote/job.ts';
+import { keepUnits } from './application-scripts.ts';
 import { changeScripts } from './change-scripts.ts';
 import { linesOf } from './programs.ts';
 
@@ -22,7 +23,13 @@ export const callsOfJob = ({ args, input }: Call) => {
   return calls;
 };
 
-export const runCall = (machine: Machine, { name, args, input }: Call) => {
+/** Returns the stop that `keep-units.sh` runs, or else the call itself. That script gets the stop's name. */
+export const withoutKeeping = (call: Call): Call =>
+  call.args[1] === call.name ? { name: call.name, args: call.args.slice(3), input: '' } : call;
+
+export const runCall = (machine: Machine, call: Call) => {
+  const { name, args, input } = withoutKeeping(call);
+  if (args !== call.args) keepUnits(machine, call.args[0] ?? '', call.input);
   const script = changeScripts[name];
   if (script === undefined) throw new Error(`The simulation has no model of the command ${name}.`);
   return script(machine, args, input);

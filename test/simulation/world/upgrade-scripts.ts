@@ -52,7 +52,7 @@ export const upgradeScripts: Readonly<Record<string, Script>> = {
   },
 };
 
-/** Returns the lines that `probe-upgrade.sh` adds for an upgrade, without their `= `. `weave` is the path of the script. */
+/** Returns the lines that `probe-extended.sh` adds for an upgrade, without their `= `. `weave` is the path of the script. */
 export const upgradeFields = async (machine: Machine, weave: string): Promise<readonly string[]> => [
   'upgrade yes',
   ...Object.entries({ installed: weave, new: `${weave}.new`, old: `${weave}.old` }).flatMap(

@@ -33,6 +33,7 @@ export const scenarios: Readonly<Record<ScenarioName, Row>> = {
   'returned-peer': ['removed-came-back: reset h5'],
   'old-weave': [],
   containers: [],
+  applications: [],
   'cut-off': ['forward-blocked: restart h2', 'traffic-large-packets: let large packets pass'],
   'slow-links': [],
   big: [],

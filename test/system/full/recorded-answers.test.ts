@@ -147,7 +147,7 @@ const commandsNotRecordedYet = [
   'readLinkLogCommand',
   'readNoticeCommand',
   'readStampsCommand',
-  'restoreAdditions',
+  'restoreApplications',
 ];
 
 it('the recorded tour has every other command of the console', async () => {

@@ -9,7 +9,7 @@ import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
 
 // What the record of a job on a host says of the job's steps.
 
-/** The steps that a host runs as one job. `steps` has their ids: the one that stops weave is first. */
+/** The steps that a host runs as one job. `steps` has their ids: first is the stop of weave, or its start. */
 export type Job = { readonly change: string; readonly steps: readonly string[]; readonly start: string };
 
 /** Returns the command of this step in the host's last job; undefined if it has not begun, or that is not known. */

@@ -116,7 +116,8 @@ inspect() {
   if wants trial; then emit_weave_trial & fi
   emit_write_trials
   if wants starts || wants upgrade; then emit_iptables; fi
-  # These two are in probe-upgrade.sh.
+  # These are in probe-extended.sh.
+  if wants applications; then emit_applications; fi
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi
   # Test whether each HOST resolves and accepts a connection on PORT, 16 hosts at a time.

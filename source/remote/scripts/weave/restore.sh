@@ -1,19 +1,24 @@
-# Gives the host its exposed addresses again, and weaveDNS its names. It can be repeated safely.
+# Gives the host its exposed addresses and its units again, and weaveDNS its names. It can be repeated safely.
 #
 # Arguments: those of lib/weave-setup.sh, then the format by which Docker prints the id and the process of a container,
 #            and the state folder.
 # Input:     lines `expose CIDR` and `name ADDRESS OWNER NAME`. OWNER is a container's id, or, say, `weave:extern`.
 #            `keep LINE` is what stays in the file of keep-added.sh once all others have worked.
-#            A job, whose input is from before the stop, has two more: `await` waits until weave answers, and `own` is a
-#            `name` that counts as failed unless its container still has the address.
+#            `units` starts the units that keep-units.sh has written down.
+#            A job, whose input is from before the stop, has three more. `await` waits until weave answers. `own` is a
+#            `name` that counts as failed unless its container still has the address. `follow ADDRESS CONTAINER NAME UNIT`
+#            waits for the container that this unit starts, and names its address in the same subnet.
 # Output:    the lines that were carried out.
 # Exit code: 1 if one has failed. The others are still tried.
 
 # Takes the first four arguments, exports the unit's variables, and sets $weave (the script) and $container (its name).
 . ./lib/weave-setup.sh
 
-. ./lib/added.sh
+. ./lib/keep.sh
 . ./lib/reason.sh
+. ./lib/start-units.sh
+
+set -f
 
 process_format=$1 state=$2
 
@@ -53,21 +58,53 @@ add_name() {
   request -X PUT -d "check-alive=$is_container" --data-urlencode "fqdn=$name" "http://$WEAVE_HTTP_ADDR/name/${id%% *}/$address"
 }
 
+# Whether $owning_unit has started $owner on the weave network. Sets $found to `ID ADDRESS`.
+find_successor() {
+  # Until then, the old container may still have the name.
+  case $(systemctl show -p ActiveState,Job -- "$owning_unit") in *Job=[1-9]* | *activating*) return 1 ;; esac
+  found=$(docker inspect -f "$process_format" --type container "$owner" 2>/dev/null) && [ "${found#* }" != 0 ] || return
+  found=$("$weave" ps "$(printf %.12s "$found")" | tr -d '\r' | awk -v old="$address" '
+    function subnet(ip, bits,  byte) {
+      split(ip, byte, ".")
+      return int((((byte[1] * 256 + byte[2]) * 256 + byte[3]) * 256 + byte[4]) / 2 ^ (32 - bits))
+    }
+    { for (at = 3; at <= NF; at++) if (split($at, cidr, "/") == 2 && subnet(cidr[1], cidr[2]) == subnet(old, cidr[2])) { print $1, cidr[1]; exit } }')
+  [ -n "$found" ]
+}
+
+# Gives $name to the container that a unit starts. All such names together wait for two minutes.
+follow() {
+  : "${deadline:=$(($(date +%s) + 120))}"
+  if [ "$followed" != "$owner $address" ]; then
+    followed=
+    until find_successor; do
+      [ "$(date +%s)" -lt "$deadline" ] || return
+      case $(systemctl show -p ActiveState,NRestarts -- "$owning_unit") in *=failed* | *NRestarts=[3-9]*) return 1 ;; esac
+      sleep 1
+    done
+    followed="$owner $address"
+  fi
+  owner=${found% *} address=${found#* }
+  add_name
+}
+
 # Carries out the current line of the input.
 restore() {
   case $kind in
   expose) holds weave:expose "$address" || "$weave" expose "$address" ;;
   own) holds "$owner" "$address/" && add_name ;;
+  follow) owning_unit=${name#* } name=${name%% *}; follow ;;
   *) add_name ;;
   esac
 }
 
-code=0 id= kept= held=
+code=0 id= kept= held= deadline= followed=
 while read -r kind address owner name; do
   if [ "$kind" = keep ]; then kept="${kept:+$kept
 }$address $owner${name:+ $name}"
   elif [ "$kind" = await ]; then await_weave </dev/null
+  elif [ "$kind" = units ]; then start_units || code=1
   elif restore </dev/null; then echo "$kind $address${name:+ $owner $name}"
   else code=1; fi
 done
-[ $code = 0 ] && save_added "$kept"
+[ $code = 0 ] && keep added "$kept"

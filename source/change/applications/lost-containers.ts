@@ -1,71 +1,47 @@
-import { listNames, plural } from '../../../base/text/formatting.ts';
-import { commandLines, hostRef, type Message, msg } from '../../../base/text/message.ts';
-import { rangesOverlap } from '../../../host/address.ts';
+import { listNames, plural } from '../../base/text/formatting.ts';
+import { commandLines, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { rangesOverlap } from '../../host/address.ts';
+import type { ContainerRef } from '../../host/applications/container-states.ts';
+import { isUp, type RelatedUnit } from '../../host/applications/units.ts';
+import { type HostContainers, relinkCommands } from '../../host/containers.ts';
+import type { HostAddress } from '../../host/inventory.ts';
 import {
-  type Container,
-  type HostContainers,
-  parseSavedContainer,
-  relinkCommands,
-} from '../../../host/containers.ts';
-import type { HostAddress } from '../../../host/inventory.ts';
-import { defineState, listField, numberField, type SavedState } from '../../saved-state.ts';
-import { type Check, type CheckContext, check, readsOn, warn, withCommands, withReads } from '../check.ts';
-import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
-import { attachedContainers } from './containers.ts';
+  type Check,
+  type CheckContext,
+  check,
+  readsOn,
+  warn,
+  withCommands,
+  withReads,
+} from '../checks/check.ts';
+import { checkHostFacts, lookUpHost } from '../checks/host-lookup.ts';
+import type { SavedState } from '../saved-state.ts';
+import {
+  type Attachment,
+  expectsContainers,
+  saveAttachments,
+  savedAttachments,
+  savedBaseline,
+} from './baseline.ts';
+import { hasContainerEnded } from './endings.ts';
+import { containerStatesOn, unitOn } from './running.ts';
+import { typedSystemctl } from './stopped-units.ts';
 
-// Saves which containers a host has before weave stops, and says afterwards which are missing and how to bring them
-// back. That depends on how each joined the network (`method`), and on whether `weave reset` ran (`wasReset`).
-
-/**
- * The containers that a host must have again after weave's start. A `count` without a `list` means that the
- * list is not known: Docker didn't answer at the stop, or the list was too long for the lock record.
- */
-const containerState = defineState({ list: listField('attached'), count: numberField('attached-count') });
-
-/** The `count` that is saved if Docker didn't list the containers. */
-const UNKNOWN_COUNT = -1;
-
-type SavedContainer = Pick<Container, 'id' | 'name' | 'method' | 'addresses'>;
-
-/**
- * Returns the containers as saved state, each as the line `ID NAME METHOD ADDRESSES` that `parseSavedContainer` reads.
- * For example: `3f2a9c1d7b4e web attach 10.32.0.5/12`. Several addresses are joined by commas.
- */
-const save = (containers: readonly SavedContainer[], id: HostAddress): SavedState =>
-  containerState.write(
-    {
-      list: containers.map((container) =>
-        [container.id, container.name, container.method, container.addresses.join()].join(' '),
-      ),
-      count: containers.length,
-    },
-    id,
-  );
-
-/** Returns the containers that a host has now as saved state, to compare them after weave has started there again. */
-export const captureContainers = (context: CheckContext, id: HostAddress): SavedState => {
-  if (lookUpHost(context, id).facts?.containers?.known === false)
-    return containerState.write({ count: UNKNOWN_COUNT }, id);
-  const containers = attachedContainers(context, id);
-  return containers.length > 0 ? save(containers, id) : {};
-};
-
-/** Whether the change waits for containers on this host. */
-export const expectsContainers = (saved: SavedState, id: HostAddress): boolean =>
-  (containerState.read(saved, id).count ?? 0) !== 0;
+// Says which containers of a stopped host are not on the weave network again, and how to bring them back. That depends
+// on whether a unit runs one, on how it joined the network (`method`), and on whether `weave reset` ran (`wasReset`).
 
 /** A container from before that is not on the weave network now. Without `commands` it must be recreated. */
-type LostContainer = SavedContainer & { readonly state: string; readonly commands: readonly string[] };
+type LostContainer = Attachment & { readonly state: string; readonly commands: readonly string[] };
 
 /** Returns the command that attaches a container again. Weave gives an address in its default `subnet` by itself. */
-function attachCommand({ name, addresses }: SavedContainer, subnet: string): string {
+function attachCommand({ name, addresses }: Attachment, subnet: string): string {
   const prefixLength = (cidr: string) => cidr.split('/')[1];
   const isDefault = (address: string) =>
     prefixLength(address) === prefixLength(subnet) && rangesOverlap(address, subnet);
   return addresses.every(isDefault) ? `weave attach ${name}` : `weave attach ${addresses.join(' ')} ${name}`;
 }
 
-const asLost = (before: SavedContainer, state: string, ...commands: readonly string[]): LostContainer => ({
+const asLost = (before: Attachment, state: string, ...commands: readonly string[]): LostContainer => ({
   ...before,
   state,
   commands,
@@ -73,7 +49,7 @@ const asLost = (before: SavedContainer, state: string, ...commands: readonly str
 
 /** Describes a container that still exists but has no weave address, with the commands that bring it back. */
 function detachedContainer(
-  before: SavedContainer,
+  before: Attachment,
   subnet: string,
   { isRunning, wasReset }: { readonly isRunning: boolean; readonly wasReset: boolean },
 ): LostContainer {
@@ -100,7 +76,7 @@ function detachedContainer(
  * same name replaces it.
  */
 const findLoss = (
-  before: SavedContainer,
+  before: Attachment,
   now: HostContainers,
   subnet: string,
   wasReset: boolean,
@@ -115,25 +91,65 @@ const findLoss = (
   return detachedContainer(before, subnet, { isRunning, wasReset });
 };
 
-/** Returns the containers from before that a host lacks now; null if either list is not known. */
+/** Returns the commands by which a unit makes its containers again. */
+export function startUnitCommands(unit: RelatedUnit): readonly string[] {
+  const start = typedSystemctl(isUp(unit) ? 'restart' : 'start', unit.name);
+  // It may have reached its start limit.
+  return unit.active === 'failed' ? [typedSystemctl('reset-failed', unit.name), start] : [start];
+}
+
+function lossOn(
+  context: CheckContext,
+  id: HostAddress,
+  before: Attachment,
+  wasReset: boolean,
+): LostContainer | null {
+  const { facts, report } = lookUpHost(context, id);
+  if (!facts?.containers?.known) return null;
+  const loss = findLoss(before, facts.containers.value, report?.ipam?.defaultSubnet ?? '', wasReset);
+  const unit = loss && unitOn(context, id, withOwner(context, id, before).unit);
+  return loss && unit ? { ...loss, commands: startUnitCommands(unit) } : loss;
+}
+
+const withOwner = (context: CheckContext, id: HostAddress, before: Attachment): ContainerRef => ({
+  ...before,
+  unit: containerStatesOn(context, id)?.find(({ name }) => name === before.name)?.unit ?? null,
+});
+
+/** Returns the commands that bring a container back onto the weave network; undefined if they are not known. */
+export function commandsToReattach(
+  context: CheckContext,
+  id: HostAddress,
+  { name }: ContainerRef,
+  wasReset: boolean,
+) {
+  const before = savedAttachments(context.saved, id)?.find((container) => container.name === name);
+  return before && lossOn(context, id, before, wasReset)?.commands;
+}
+
+/**
+ * Returns the containers from before that a host lacks now; null if either list is not known. It leaves out those that
+ * have ended by themselves, and those that the change waits for.
+ */
 const lostContainers = (
   context: CheckContext,
   id: HostAddress,
   wasReset: boolean,
 ): readonly LostContainer[] | null => {
-  const { facts, report } = lookUpHost(context, id);
-  const { list } = containerState.read(context.saved, id);
-  if (list === undefined || !facts?.containers?.known) return null;
-  const { value: now } = facts.containers;
-  return list
-    .flatMap(parseSavedContainer)
-    .flatMap((before) => findLoss(before, now, report?.ipam?.defaultSubnet ?? '', wasReset) ?? []);
+  const before = savedAttachments(context.saved, id);
+  if (before === undefined || !lookUpHost(context, id).facts?.containers?.known) return null;
+  const applications = new Set(savedBaseline(context.saved, id)?.applications?.map(({ name }) => name));
+  return before
+    .flatMap((container) =>
+      applications.has(container.name) ? [] : (lossOn(context, id, container, wasReset) ?? []),
+    )
+    .filter((container) => !hasContainerEnded(context, id, withOwner(context, id, container)));
 };
 
 /** Returns the saved state that keeps only the containers that are still lost, for the end of the change. */
 export const keepLostContainers = (context: CheckContext, id: HostAddress, wasReset: boolean): SavedState => {
   const lost = expectsContainers(context.saved, id) ? lostContainers(context, id, wasReset) : null;
-  return lost === null ? {} : save(lost, id);
+  return lost === null ? {} : saveAttachments(lost, id);
 };
 
 const headline = (lost: readonly LostContainer[], id: HostAddress): Message =>
@@ -168,7 +184,7 @@ const MAX_DESCRIBED = 4;
 /** Warns if containers that a host had before the stop of weave are not on the weave network again. */
 export const containersAreBack = (saved: SavedState, id: HostAddress, wasReset: boolean): Check =>
   withReads(
-    expectsContainers(saved, id) ? readsOn([id], 'attached') : [],
+    expectsContainers(saved, id) ? readsOn([id], 'attached', 'applications') : [],
     check('containers-back', msg`No container on ${hostRef(id)} is missing`, (context) => {
       if (!expectsContainers(context.saved, id)) return null;
       return checkHostFacts(context, id, () => {

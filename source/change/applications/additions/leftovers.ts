@@ -1,10 +1,10 @@
-import { plural } from '../../base/text/formatting.ts';
-import { hostRef, msg } from '../../base/text/message.ts';
-import { isReadAsRoot } from '../../host/gaps.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { isContainerId } from '../../host/unattached-containers.ts';
-import { additionsFile } from '../../remote/restore.ts';
-import { typedPath } from '../../remote/typed-line.ts';
+import { plural } from '../../../base/text/formatting.ts';
+import { hostRef, msg } from '../../../base/text/message.ts';
+import { isReadAsRoot } from '../../../host/gaps.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { isContainerId } from '../../../host/unattached-containers.ts';
+import { additionsFile } from '../../../remote/restore.ts';
+import { typedPath } from '../../../remote/typed-line.ts';
 import {
   type Check,
   type CheckContext,
@@ -13,14 +13,16 @@ import {
   readsOn,
   unchecked,
   warn,
-} from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+} from '../../checks/check.ts';
+import { lookUpHost } from '../../checks/host-lookup.ts';
 import {
   type AddedName,
   type Additions,
+  containerOfUnit,
   containersOn,
   countAdditions,
   findMissingAdditions,
+  followContainer,
   leadsElsewhere,
   mergeAdditions,
   NO_ADDITIONS,
@@ -52,10 +54,14 @@ export function findLeftovers(context: CheckContext, id: HostAddress): Leftovers
     orphaned,
     moved,
     other = [],
-  } = Object.groupBy(kept.names, (entry) => {
-    if (attached && isContainerId(entry.owner) && !existing.has(entry.owner)) return 'orphaned';
-    return entry.wasSole && leadsElsewhere(context, entry) ? 'moved' : 'other';
-  });
+  } = Object.groupBy(
+    kept.names.map((entry) => followContainer(context, id, entry)),
+    (entry) => {
+      const isDeleted = attached && isContainerId(entry.owner) && !existing.has(entry.owner);
+      if (isDeleted && !containerOfUnit(context, id, entry.owner)) return 'orphaned';
+      return entry.wasSole && leadsElsewhere(context, entry) ? 'moved' : 'other';
+    },
+  );
   const rest = { names: other, exposed: kept.exposed };
   // A stopped weave lists no names, and lacks them all.
   const missing = findMissingAdditions(context, id, rest);

@@ -1,14 +1,15 @@
-# Extends probe.sh, which reads the facts of a host, by two topics that its ninth argument can ask for. They are rarely
+# Extends probe.sh, which reads the facts of a host, by the topics that its ninth argument can ask for. They are rarely
 # needed, so their code is not sent with every probe:
 #
-#   upgrade   the weave scripts and images of the host
-#   packages  the Docker that an update would install
+#   upgrade       the weave scripts and images of the host
+#   packages      the Docker that an update would install
+#   applications  the units around weave's, the clients of its proxy, and the health of containers
 #
 # Arguments, output and exit code are those of probe.sh, which is included at the end and calls these functions.
 # They use its helpers and variables: $sudo and $long_timeout (command prefixes), $docker (the command), $weave (the
 # script's path), $launcher (the script that the unit launches), $settings (the unit's variables), $root (demo only).
 #
-# shellcheck disable=SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
+# shellcheck disable=SC2046,SC2086 # Lists and command prefixes are split into words on purpose, and globbing is off.
 
 # emit_script PLACE PATH: prints version, sha256 and image owner of a weave script, if there is one.
 # PLACE is installed, new or old. hash_file sets $digest.
@@ -56,4 +57,5 @@ emit_docker_update() {
   if [ -n "$version" ]; then emit docker-update "$version"; fi
 }
 
+. ./probe/applications.sh
 . ./probe.sh

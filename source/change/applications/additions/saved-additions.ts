@@ -1,12 +1,12 @@
-import { memoize } from '../../base/memoize.ts';
-import { isIpv4Range } from '../../host/address.ts';
-import { parseDnsEntry } from '../../host/containers.ts';
-import type { HostAddress } from '../../host/inventory.ts';
-import { splitFirstWord } from '../../host/probe-fields.ts';
-import { NOTES_LIMIT } from '../../lock/record.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
-import { defineState, flagField, listField, numberField, type SavedState } from '../saved-state.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { isIpv4Range } from '../../../host/address.ts';
+import { parseDnsEntry } from '../../../host/containers.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { splitFirstWord } from '../../../host/probe-fields.ts';
+import { NOTES_LIMIT } from '../../../lock/record.ts';
+import type { CheckContext } from '../../checks/check.ts';
+import { lookUpHost } from '../../checks/host-lookup.ts';
+import { defineState, flagField, listField, numberField, type SavedState } from '../../saved-state.ts';
 import { type AddedName, type Additions, countAdditions, mergeAdditions, NO_ADDITIONS } from './additions.ts';
 
 // A change saves a host's additions before weave stops: all in a file on the host, and as many as fit in the record of

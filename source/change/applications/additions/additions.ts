@@ -1,11 +1,14 @@
-import { memoize } from '../../base/memoize.ts';
-import { holdersOnHost } from '../../cluster/address-holders.ts';
-import { rangesOverlap, withoutPrefix } from '../../host/address.ts';
-import type { Container, DnsEntry, HostContainers } from '../../host/containers.ts';
-import type { HostAddress } from '../../host/inventory.ts';
-import { isContainerId } from '../../host/unattached-containers.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { holdersOnHost } from '../../../cluster/address-holders.ts';
+import { rangesOverlap, withoutPrefix } from '../../../host/address.ts';
+import { findSuccessor } from '../../../host/applications/container-states.ts';
+import type { Container, DnsEntry, HostContainers } from '../../../host/containers.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { isContainerId } from '../../../host/unattached-containers.ts';
+import type { CheckContext } from '../../checks/check.ts';
+import { lookUpHost } from '../../checks/host-lookup.ts';
+import { containerStatesOn } from '../running.ts';
+import { keptUnitsOn } from '../stopped-units.ts';
 
 // "Additions" are what people add to a running weave: DNS names by `weave dns-add`, and addresses of the host itself by
 // `weave expose`. This file finds them before weave stops, and works out afterwards which can be restored.
@@ -143,28 +146,44 @@ type MissingAdditions = {
   readonly moved: readonly AddedName[];
 };
 
+/** Returns the id of a host's container, or that of the running one which its unit has made in its place. */
+function currentIdOf(context: CheckContext, id: HostAddress, container: string): string {
+  const before = keptUnitsOn(context, id)?.containers.find((kept) => kept.id === container);
+  const now = before && findSuccessor(before, containerStatesOn(context, id) ?? []);
+  return now?.status === 'running' ? now.id : container;
+}
+
 /**
- * Returns a name with the address that its container has now, in the same subnet. After a reboot that may be
- * another one.
+ * Returns a name with the id and the address that its container has now, in the same subnet. After a reboot the address
+ * may be another one, and a unit makes a new container.
  */
-const followContainer = (name: AddedName, { attached }: HostContainers): AddedName => {
-  const pointsToItsOwner = name.owner === name.holder;
-  if (!pointsToItsOwner) return name;
-  const container = attached.find(({ id }) => id === name.owner);
+export const followContainer = (context: CheckContext, id: HostAddress, before: AddedName): AddedName => {
+  const holder = before.holder && currentIdOf(context, id, before.holder);
+  const name = { ...before, owner: currentIdOf(context, id, before.owner), holder };
+  if (name.owner !== holder && holder === before.holder) return name;
+  const container = containersOn(context, id)?.attached.find((one) => one.id === holder);
   if (!container || hasAddress(container, name.address)) return name;
   const next = container.addresses.find((cidr) => rangesOverlap(cidr, name.address));
   return next ? { ...name, address: withoutPrefix(next) } : name;
 };
+
+/** Returns the container with this id if a unit runs it, and so will make it anew. It may be deleted already. */
+export function containerOfUnit(context: CheckContext, id: HostAddress, container: string | null) {
+  const known = [...(keptUnitsOn(context, id)?.containers ?? []), ...(containerStatesOn(context, id) ?? [])];
+  const found = known.find((one) => one.id === container);
+  return found?.unit ? { ...found, unit: found.unit } : undefined;
+}
 
 /** Compares the additions from `before` with what a host has now. Returns null if that could not be read. */
 export const findMissingAdditions = (
   context: CheckContext,
   id: HostAddress,
   before: Additions,
+  { isWeaveDown = false } = {},
 ): MissingAdditions | null => {
   const now = containersOn(context, id);
   // Unreadable DNS entries matter only if there were names before. The same goes for the bridge's addresses.
-  const entries = before.names.length === 0 ? [] : now?.dnsEntries;
+  const entries = before.names.length === 0 || isWeaveDown ? [] : now?.dnsEntries;
   const onBridge = before.exposed.length === 0 ? [] : now?.bridgeAddresses;
   if (!now || !entries || !onBridge) return null;
 
@@ -175,13 +194,16 @@ export const findMissingAdditions = (
   const takenAddresses = lostAddresses.filter(isHeldByAnother);
 
   const running = new Set([...now.attached.map((container) => container.id), ...now.otherIds]);
+  // A unit's next container gets the name, at whichever address.
+  const awaitsUnit = (holder: string | null) =>
+    containerOfUnit(context, id, holder) && !now.attached.some((one) => one.id === holder);
   const classify = (entry: AddedName): keyof MissingAdditions => {
     const { owner, address, holder, wasSole } = entry;
     if (wasSole && leadsElsewhere(context, entry)) return 'moved';
+    if (awaitsUnit(holder)) return 'waiting';
     const holders = holdersOf(context, address);
     const hasNewHolder = holders.some((current) => current.holder !== holder);
-    if (hasNewHolder) return 'taken';
-    if (takenAddresses.map(withoutPrefix).includes(address)) return 'taken';
+    if (hasNewHolder || takenAddresses.map(withoutPrefix).includes(address)) return 'taken';
     const isOwnerStopped = isContainerId(owner) && !running.has(owner);
     if (isOwnerStopped) return 'waiting';
     const willAddressExist = holders.length > 0 || toExpose.map(withoutPrefix).includes(address);
@@ -191,7 +213,7 @@ export const findMissingAdditions = (
   const keyOf = ({ name, address }: DnsEntry) => `${name.toLowerCase()} ${address}`;
   const present = new Set(entries.map(keyOf));
   const lostNames = before.names
-    .map((entry) => followContainer(entry, now))
+    .map((entry) => followContainer(context, id, entry))
     .filter((entry) => !present.has(keyOf(entry)));
   const { restorable = [], waiting = [], taken = [], moved = [] } = Object.groupBy(lostNames, classify);
   return {

@@ -1,8 +1,8 @@
-import { hostRef, type Message, msg } from '../../base/text/message.ts';
-import { rangesOverlap } from '../../host/address.ts';
-import type { HostContainers } from '../../host/containers.ts';
-import { gapIn, type HostGap } from '../../host/gaps.ts';
-import type { HostAddress } from '../../host/inventory.ts';
+import { hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { rangesOverlap } from '../../../host/address.ts';
+import type { HostContainers } from '../../../host/containers.ts';
+import { gapIn, type HostGap } from '../../../host/gaps.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
 import {
   type Check,
   type CheckContext,
@@ -12,9 +12,9 @@ import {
   readsOn,
   uncheckedFor,
   warn,
-} from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
-import type { Step } from '../steps/step.ts';
+} from '../../checks/check.ts';
+import { lookUpHost } from '../../checks/host-lookup.ts';
+import type { Step } from '../../steps/step.ts';
 import { containersOn } from './additions.ts';
 import { restartedHosts } from './at-risk.ts';
 import { listSome } from './describe.ts';

@@ -1,7 +1,7 @@
-import type { HostAddress } from '../../host/inventory.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { unitResetsWeave } from '../checks/network/containers.ts';
-import { commandOf, type Step, startsWeave, stepHosts, stopsWeave } from '../steps/step.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import type { CheckContext } from '../../checks/check.ts';
+import { unitResetsWeave } from '../../checks/network/containers.ts';
+import { commandOf, type Step, startsWeave, stepHosts, stopsWeave } from '../../steps/step.ts';
 import { type Additions, countAdditions, findAdditions, mergeAdditions } from './additions.ts';
 import { findLeftovers } from './leftovers.ts';
 

@@ -1,11 +1,12 @@
-# Replaces $state/added: the names and addresses that were added to weave, and that it has yet to get back.
+# Writes the files in which a host keeps what it must have again after a stop of weave.
 #
 # Needs: $state.
 
-# save_added TEXT: replaces the file in one rename, or deletes it if the text is empty.
+# keep NAME TEXT: replaces $state/NAME in one rename, or deletes it if the text is empty.
 # The new file is read back first, since a write to a full disk may look successful.
-save_added() (
-  file=$state/added new=$state/.added.new
+keep() (
+  file=$state/$1 new=$state/.$1.new
+  shift
   [ -n "$1" ] || exec rm -f -- "$file"
   umask 077
   printf '%s\n' "$1" 2>/dev/null >"$new"

@@ -1,16 +1,17 @@
-import { listHosts, plural } from '../../base/text/formatting.ts';
-import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
-import { withDetectedSetup } from '../../cluster/host-layout.ts';
-import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import { isContainerId } from '../../host/unattached-containers.ts';
-import type { Command } from '../../remote/command.ts';
-import { typedWeave } from '../../remote/typed-line.ts';
-import type { CheckContext } from '../checks/check.ts';
-import { lookUpHost } from '../checks/host-lookup.ts';
-import { expectsContainers } from '../checks/network/lost-containers.ts';
+import { listHosts, plural } from '../../../base/text/formatting.ts';
+import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { withDetectedSetup } from '../../../cluster/host-layout.ts';
+import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
+import { isContainerId } from '../../../host/unattached-containers.ts';
+import type { Command } from '../../../remote/command.ts';
+import { typedWeave } from '../../../remote/typed-line.ts';
+import type { CheckContext } from '../../checks/check.ts';
+import { lookUpHost } from '../../checks/host-lookup.ts';
+import { expectsContainers } from '../baseline.ts';
 import {
   type AddedName,
   type Additions,
+  containerOfUnit,
   containersOn,
   countAdditions,
   findMissingAdditions,
@@ -44,7 +45,10 @@ const commandsFor = (
   const dnsAddArguments = (entry: AddedName): readonly string[] => {
     const { owner, address } = entry;
     if (!isContainerId(owner)) return [address];
-    const container = attached.find((container) => container.id === owner)?.name ?? owner;
+    const container =
+      attached.find((container) => container.id === owner)?.name ??
+      containerOfUnit(context, host.address, owner)?.name ??
+      owner;
     return pointsToItsOwner(entry) ? [container] : [address, container];
   };
   const forNames = names.map((entry) =>
@@ -115,7 +119,9 @@ export const describeLostAdditions = (context: CheckContext, id: HostAddress): r
   // `missing.waiting` has the names whose container is off the network. A container's own names matter only while the
   // change still waits for containers here. Otherwise it has come back and ended since, and needs no name.
   const isStillNeeded = (entry: AddedName) =>
-    !pointsToItsOwner(entry) || expectsContainers(context.saved, id);
+    !pointsToItsOwner(entry) ||
+    expectsContainers(context.saved, id) ||
+    containerOfUnit(context, id, entry.owner);
   const waiting = { names: missing.waiting.filter(isStillNeeded), exposed: [] };
   if (countAdditions(restorable) > 0)
     lines.push(msg`${host} lacks ${listAdditions(restorable)}. Run there:${commands(restorable)}`);

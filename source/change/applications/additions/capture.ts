@@ -1,0 +1,57 @@
+import { listHosts } from '../../../base/text/formatting.ts';
+import { msg } from '../../../base/text/message.ts';
+import type { HostAddress } from '../../../host/inventory.ts';
+import { type Check, type CheckContext, check, inconclusive } from '../../checks/check.ts';
+import { lookUpHost } from '../../checks/host-lookup.ts';
+import type { SavedState } from '../../saved-state.ts';
+import {
+  type AddedName,
+  type Additions,
+  containersOn,
+  countAdditions,
+  findAdditions,
+  leadsElsewhere,
+  mergeAdditions,
+  NO_ADDITIONS,
+} from './additions.ts';
+import { findLeftovers } from './leftovers.ts';
+import { additionsInState, additionsState, keptOnHost, saveAdditions } from './saved-additions.ts';
+
+/**
+ * Returns what to save before weave stops on a host; null if what is saved stays as it is. That includes what was saved
+ * before: an earlier stop may have lost some additions already.
+ */
+export const additionsToSave = (context: CheckContext, id: HostAddress): Additions | null => {
+  const { names, exposed } = findAdditions(context, id);
+  const now = {
+    names: names.map(
+      (entry): AddedName => (leadsElsewhere(context, entry) ? entry : { ...entry, wasSole: true }),
+    ),
+    exposed,
+  };
+  const onHost = keptOnHost(context, id) ?? NO_ADDITIONS;
+  if (countAdditions(now) + countAdditions(onHost) === 0) return null;
+  // The host's file has all that this change has yet to restore, unless an earlier release has begun it.
+  const inState = additionsState.read(context.saved, id).isOnHost
+    ? NO_ADDITIONS
+    : additionsInState(context.saved, id);
+  return mergeAdditions(inState, findLeftovers(context, id).wanted, now);
+};
+
+/** Returns the additions of a host as saved state. */
+export const captureAdditions = (context: CheckContext, id: HostAddress): SavedState => {
+  const additions = additionsToSave(context, id);
+  return additions && countAdditions(additions) > 0
+    ? { ...saveAdditions(additions, id), ...additionsState.write({ isOnHost: true }, id) }
+    : {};
+};
+
+/** Checks that the names of these hosts can be saved. A weave that doesn't answer has none to save. */
+export const namesAreKnown = (ids: readonly HostAddress[]): Check =>
+  check('names-known', 'The names to restore are known', (context) => {
+    const unreadable = ids.filter(
+      (id) => lookUpHost(context, id).report && !containersOn(context, id)?.dnsEntries,
+    );
+    if (unreadable.length === 0) return null;
+    return inconclusive(msg`The names on ${listHosts(unreadable)} can't be read now, and would be lost.`);
+  });

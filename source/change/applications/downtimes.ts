@@ -1,0 +1,80 @@
+import { groupsBy } from '../../base/majority.ts';
+import { formatCount } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { HostAddress } from '../../host/inventory.ts';
+import { parseInteger } from '../../host/probe-fields.ts';
+import type { LoggedDowntime } from '../../journal/outage.ts';
+import { defineState, listField, type SavedState } from '../saved-state.ts';
+import type { AssessedApplication } from './assess.ts';
+import type { Baseline } from './baseline.ts';
+
+// Measures how long each application was away: from the stop of weave until it ran, or was healthy, again.
+
+/** Lines of `NAME SINCE SECONDS`, and then `within` for an upper bound. SECONDS is `-` until it is seen back. */
+const downtimeState = defineState({ lines: listField('downtimes') });
+
+type Downtime = Omit<LoggedDowntime, 'host'> & { readonly since: number };
+
+const savedDowntimes = (saved: SavedState, id: HostAddress): readonly Downtime[] =>
+  (downtimeState.read(saved, id).lines ?? []).map((line) => {
+    const [name = '', since, seconds, bound] = line.split(' ');
+    return {
+      name,
+      since: parseInteger(since) ?? 0,
+      seconds: parseInteger(seconds),
+      ...(bound && { isUpperBound: true }),
+    };
+  });
+
+const formatDowntime = ({ name, since, seconds, isUpperBound }: Downtime): string =>
+  `${name} ${since} ${seconds ?? '-'}${isUpperBound ? ' within' : ''}`;
+
+function withAssessment(
+  all: readonly Downtime[],
+  { application: { name, mark }, assessment }: AssessedApplication,
+  { stop, stoppedAt }: Baseline,
+): readonly Downtime[] {
+  const own = all.find((one) => one.name === name && (one.seconds === null || one.since === stoppedAt));
+  const since = own?.since ?? stoppedAt;
+  const replace = (next: Downtime) => (own ? all.map((one) => (one === own ? next : one)) : [...all, next]);
+  if (assessment.state === 'ended') return all.filter((one) => one !== own || one.seconds !== null);
+  if (assessment.state === 'failed' || assessment.state === 'recovering')
+    return replace({ name, since, seconds: null });
+  if (assessment.state !== 'back' || mark === 'back') return all;
+  const { isUpperBound } = assessment;
+  // On another host, health checks that Docker has forgotten are no sign of an outage.
+  const wasAway = assessment.since > since && (own !== undefined || stop !== 'elsewhere' || !isUpperBound);
+  if (!wasAway) return all.filter((one) => one !== own);
+  return replace({ name, since, seconds: Math.ceil((assessment.since - since) / 1000), isUpperBound });
+}
+
+/** Returns, as saved state, the downtimes of a host after these assessments. */
+export function saveDowntimes(
+  saved: SavedState,
+  id: HostAddress,
+  baseline: Baseline,
+  assessed: readonly AssessedApplication[],
+): SavedState {
+  const before = savedDowntimes(saved, id);
+  const after = assessed.reduce((all, one) => withAssessment(all, one, baseline), before);
+  return before.length + after.length === 0
+    ? {}
+    : downtimeState.write({ lines: after.map(formatDowntime) }, id);
+}
+
+/** Returns the downtimes on these hosts for the log. */
+export const currentDowntimes = (saved: SavedState, ids: readonly HostAddress[]): readonly LoggedDowntime[] =>
+  ids.flatMap((host) =>
+    savedDowntimes(saved, host).map(({ since: _, ...downtime }) => ({ host, ...downtime })),
+  );
+
+const describeDowntime = ({ name, seconds, isUpperBound }: LoggedDowntime): string =>
+  seconds === null
+    ? `${name} not seen back`
+    : `${name} ${isUpperBound ? 'at most ' : ''}${formatCount(seconds)} s`;
+
+/** Says for a record how long the applications of each host were away. */
+export const describeDowntimes = (downtimes: readonly LoggedDowntime[]): readonly Message[] =>
+  groupsBy(downtimes, ({ host }) => host).map(
+    (same) => msg`${hostRef(same[0].host)}: ${same.map(describeDowntime).join(', ')}`,
+  );

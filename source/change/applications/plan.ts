@@ -1,0 +1,240 @@
+import { listHosts } from '../../base/text/formatting.ts';
+import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import type { ApplicationFacts } from '../../host/applications/application-facts.ts';
+import { findDependents, isFinishedWork } from '../../host/applications/dependents.ts';
+import { findStarters, type Starter } from '../../host/applications/starters.ts';
+import { isUp } from '../../host/applications/units.ts';
+import { type GapSubject, whyUnknown } from '../../host/gaps.ts';
+import type { HostAddress, HostConfig } from '../../host/inventory.ts';
+import type { Known } from '../../host/probe-fields.ts';
+import { unitsFile } from '../../remote/restore.ts';
+import { typedPath } from '../../remote/typed-line.ts';
+import {
+  type Check,
+  type CheckContext,
+  type CheckIssue,
+  checkOn,
+  mergeIssues,
+  readsOn,
+  uncheckedFor,
+  warn,
+  withCommands,
+} from '../checks/check.ts';
+import { isWeaveStopped, lookUpHost } from '../checks/host-lookup.ts';
+import { commandOf, hostAddresses, type Step, stepHosts, stopsWeave } from '../steps/step.ts';
+import { DISABLE_STEP_ID } from '../steps/unit.ts';
+import { findAtRisk, restartedHosts } from './additions/at-risk.ts';
+import { describeAtRisk, listSome } from './additions/describe.ts';
+import { applicationsOn, findApplications } from './running.ts';
+import { owedUnits, type StoppingChange, typedSystemctl } from './stopped-units.ts';
+
+// What a plan says about the applications, and what it warns of.
+
+const MAX_NAMED = 12;
+
+/** Returns the hosts on which weave is not to run again after these steps. */
+function leavingHosts(steps: readonly Step[]): readonly HostAddress[] {
+  const ending = steps.filter((step) => step.id === DISABLE_STEP_ID || commandOf(step)?.weave === 'resets');
+  const started = steps.filter((step) => commandOf(step)?.weave === 'starts').flatMap(stepHosts);
+  return [...new Set(ending.flatMap(stepHosts))].filter((id) => !started.includes(id));
+}
+
+const runningDependents = (facts: ApplicationFacts) => findDependents(facts).stopping.filter(isUp);
+
+/** Returns the lines of a plan about what stops with weave, what the change brings back, and what it waits for. */
+export function describeApplications(
+  steps: readonly Step[],
+  peers: readonly HostAddress[],
+  context: CheckContext,
+): readonly Message[] {
+  const [restarted, leaving] = [restartedHosts(steps), leavingHosts(steps)];
+  const line = (
+    ids: readonly HostAddress[],
+    namesOn: (facts: ApplicationFacts, id: HostAddress) => readonly { readonly name: string }[],
+    say: (hosts: Message) => Message,
+  ): readonly Message[] => {
+    const found = ids.flatMap((id) => {
+      const facts = applicationsOn(context, id);
+      return facts ? namesOn(facts, id).map(({ name }) => ({ id, name })) : [];
+    });
+    if (found.length === 0) return [];
+    const names = listSome(found.map(({ name }) => name).sort(), MAX_NAMED);
+    return [msg`${say(listHosts([...new Set(found.map(({ id }) => id))]))}: ${names}.`];
+  };
+  const watched = restarted.length > 0 ? peers : [];
+  return [
+    ...line(
+      restarted,
+      (facts) => runningDependents(facts).filter((unit) => !isFinishedWork(unit) && !unit.isTransient),
+      (hosts) => msg`These units on ${hosts} stop with weave, and this change starts them again`,
+    ),
+    ...line(
+      restarted,
+      (facts) => runningDependents(facts).filter(isFinishedWork),
+      (hosts) => msg`These finished jobs on ${hosts} stop with weave, and are left to their timers`,
+    ),
+    ...line(
+      leaving,
+      runningDependents,
+      (hosts) => msg`These units on ${hosts} depend on weave, and lose it for good`,
+    ),
+    ...line(
+      [...restarted, ...leaving],
+      (facts) =>
+        (facts.proxyClients.known ? facts.proxyClients.value : [])
+          .filter(({ unit }) => !runningDependents(facts).some(({ name }) => name === unit))
+          .map(({ unit, program, pid }) => ({ name: unit ?? `${program} (pid ${pid})` })),
+      (hosts) =>
+        msg`These clients of weave's proxy on ${hosts} lose their connection, which may end their containers`,
+    ),
+    ...describeAtRisk(findAtRisk(steps, context)),
+    ...line(
+      watched,
+      (_, id) =>
+        findApplications(context, id).filter(
+          (one) => one.kind === 'container' && one.wasHealthy && one.mark === 'expected',
+        ),
+      () => 'After each start, the change waits until these containers are healthy',
+    ),
+    ...line(
+      watched,
+      (_, id) => findApplications(context, id).filter(({ mark }) => mark === 'broken'),
+      (hosts) => msg`These applications on ${hosts} fail already, so the change doesn't wait for them`,
+    ),
+  ];
+}
+
+/** Applications come and go, so no warning of them makes a reviewed plan invalid. */
+function mergeVarying(issues: readonly CheckIssue[]): CheckIssue {
+  const issue = mergeIssues(issues);
+  return issue && { ...issue, varies: true };
+}
+
+function gapIssue(context: CheckContext, host: HostAddress, subject: GapSubject, fact: Known<unknown>) {
+  const { facts } = lookUpHost(context, host);
+  const reason = facts && whyUnknown(facts, fact);
+  return reason && uncheckedFor([{ host, subject, ...reason }]);
+}
+
+function restartIssues(
+  context: CheckContext,
+  host: HostConfig,
+  change: StoppingChange,
+): readonly CheckIssue[] {
+  const id = host.address;
+  const facts = applicationsOn(context, id);
+  if (facts === undefined) return [];
+  if (!facts.graph.known)
+    return [
+      warn(
+        msg`Which units on ${hostRef(id)} stop with weave is not known, because ${facts.graph.because}. They would stay stopped.`,
+      ),
+    ];
+  const list = (units: readonly { readonly name: string }[]) =>
+    listSome(
+      units.map(({ name }) => name),
+      MAX_NAMED,
+    );
+  const transient = list(runningDependents(facts).filter(({ isTransient }) => isTransient));
+  const owed = list(owedUnits(context, id, change));
+  return [
+    transient === ''
+      ? null
+      : warn(
+          msg`systemd deletes these transient units on ${hostRef(id)} when they stop with weave: ${transient}. You must create them again with systemd-run.`,
+        ),
+    owed === ''
+      ? null
+      : warn(
+          msg`An earlier change stopped these units on ${hostRef(id)}, and this one starts them again: ${owed}. If one is to stay stopped, first delete its line from ${typedPath(host, unitsFile(host))} there.`,
+        ),
+    isWeaveStopped(context, id) ? null : gapIssue(context, id, 'proxy', facts.proxyClients),
+  ];
+}
+
+/** Warns if a restart would not bring back exactly the units that run now, and says whose health is not known. */
+const unitsComeBack = (
+  hosts: readonly HostConfig[],
+  restarted: readonly HostAddress[],
+  change: StoppingChange,
+): Check =>
+  checkOn(
+    readsOn(hostAddresses(hosts), 'applications'),
+    'applications',
+    'The units that stop with weave can be started again',
+    (context) =>
+      mergeVarying(
+        hosts.flatMap((host) => {
+          const containers = applicationsOn(context, host.address)?.containers;
+          return [
+            ...(restarted.includes(host.address) ? restartIssues(context, host, change) : []),
+            containers ? gapIssue(context, host.address, 'health', containers) : null,
+          ];
+        }),
+      ),
+  );
+
+const OCCASIONS: Readonly<Record<Starter['when'], string>> = {
+  boot: 'at the next boot',
+  trigger: 'when it is triggered',
+  restart: 'when it restarts',
+  always: 'at once',
+};
+
+function starterIssue(context: CheckContext, id: HostAddress, occasion: 'pause' | 'removal'): CheckIssue {
+  const facts = applicationsOn(context, id);
+  if (facts === undefined) return null;
+  const starters = findStarters(facts, occasion);
+  if (starters.length === 0) return gapIssue(context, id, 'units', facts.graph);
+  const names = listSome(
+    starters.map(({ name, when }) => `${name} ${OCCASIONS[when]}`),
+    MAX_NAMED,
+    ', ',
+  );
+  const byVerbs = Map.groupBy(starters, ({ verbs }) => verbs.join(' '));
+  const needed = byVerbs.get('')?.map(({ name }) => name) ?? [];
+  const commands = [...byVerbs].flatMap(([verbs, same]) =>
+    typedSystemctl(...(verbs || 'cat').split(' '), ...same.map(({ name }) => name)),
+  );
+  const advice = [
+    occasion === 'pause' ? 'Stop that first, and start it again after this change.' : 'Turn that off first.',
+    ...(needed.length > 0
+      ? [`The host needs ${needed.join(' ')}, so delete the dependency on weave from its files.`]
+      : []),
+  ];
+  const result = occasion === 'pause' ? 'before the work is done' : 'after its removal';
+  return withCommands(
+    warn(msg`Weave on ${hostRef(id)} would be started again ${result}, by ${names}. ${advice.join(' ')}`),
+    id,
+    commands,
+  );
+}
+
+/** Warns of the units that would start a weave which these steps leave stopped, for a while or for good. */
+const nothingStartsWeave = (paused: readonly HostAddress[], leaving: readonly HostAddress[]): Check =>
+  checkOn(
+    readsOn([...paused, ...leaving], 'applications'),
+    'starters',
+    'No other unit starts weave while it is to be stopped',
+    (context) =>
+      mergeVarying([
+        ...paused.map((id) => starterIssue(context, id, 'pause')),
+        ...leaving.map((id) => starterIssue(context, id, 'removal')),
+      ]),
+  );
+
+/** Returns the checks about applications for the pre-check of these steps, whose jobs must be marked. */
+export function applicationChecks(
+  steps: readonly Step[],
+  hosts: readonly HostConfig[],
+  change: StoppingChange,
+): readonly Check[] {
+  const [restarted, leaving] = [restartedHosts(steps), leavingHosts(steps)];
+  const paused = restarted.filter((id) =>
+    steps.some((step) => stopsWeave(step) && !step.job && step.on === id),
+  );
+  return [
+    ...(restarted.length > 0 ? [unitsComeBack(hosts, restarted, change)] : []),
+    ...(paused.length + leaving.length > 0 ? [nothingStartsWeave(paused, leaving)] : []),
+  ];
+}

@@ -1,0 +1,96 @@
+import { clean } from '../../base/text/clean.ts';
+import { type ProbeFields, parseInteger } from '../probe-fields.ts';
+import { isContainerId, safeContainerName } from '../unattached-containers.ts';
+import { isUnitName } from './units.ts';
+
+/** What tells a container, and the one that replaces it. */
+export type ContainerRef = {
+  readonly id: string;
+  readonly name: string;
+  /** The unit that runs it. */
+  readonly unit: string | null;
+  /** Set if its unit gives it no name, so that the next one has another. */
+  readonly isUnnamed?: true;
+};
+
+/** How a container's process has ended. Times here are by the host's clock, in ms since 1970. */
+export type ContainerExit = { readonly code: number | null; readonly at: number };
+
+/** A container as Docker sees it, whether or not it is on the weave network. */
+export type ContainerState = ContainerRef & {
+  /** Docker's word, such as `running`, `restarting` or `exited`. */
+  readonly status: string;
+  readonly hasRestartPolicy: boolean;
+  readonly restartCount: number;
+  readonly startedAt: number;
+  readonly exit: ContainerExit;
+  /** `healthy`, `unhealthy` or `starting`, and `none` without a health check. */
+  readonly health: string;
+  /** When its last health checks began, oldest first. Docker keeps five. */
+  readonly checks: readonly { readonly at: number; readonly hasPassed: boolean }[];
+};
+
+const parseTime = (text = ''): number => Math.max(0, Date.parse(text.replaceAll('"', '')) || 0);
+
+/** The sign before the unit of a container that `isUnnamed`. */
+const UNNAMED = '~';
+
+/** Validates the words for a container, which come from a host. Returns none if the id is malformed. */
+export function parseContainerRef(id = '', name = '', owner = ''): readonly ContainerRef[] {
+  const unit = owner.replace(UNNAMED, '');
+  if (!isContainerId(id)) return [];
+  const container = { id, name: safeContainerName(name, id) };
+  return [
+    isUnitName(unit)
+      ? { ...container, unit, ...(unit !== owner && { isUnnamed: true }) }
+      : { ...container, unit: null },
+  ];
+}
+
+export const formatContainerRef = ({ id, name, unit, isUnnamed }: ContainerRef): string =>
+  `${id} ${name} ${isUnnamed ? UNNAMED : ''}${unit ?? '-'}`;
+
+export const readContainerStates = (fields: ProbeFields): readonly ContainerState[] =>
+  fields.all('container-state').flatMap((line) => {
+    const [unit, id, name, status = '', code, policy, restarts, started, finished, health = '', ...checks] =
+      line.split(' ');
+    return parseContainerRef(id, name?.slice(1), unit).map((container) => ({
+      ...container,
+      status: clean(status, 20),
+      hasRestartPolicy: policy !== 'no',
+      restartCount: parseInteger(restarts) ?? 0,
+      startedAt: parseTime(started),
+      exit: { code: parseInteger(code), at: parseTime(finished) },
+      health: clean(health, 20),
+      checks: checks.map((check) => ({
+        at: parseTime(check.split(',')[1]),
+        hasPassed: check.startsWith('0,'),
+      })),
+    }));
+  });
+
+/** Reads the last exit of each container among Docker's recent events. */
+export const readContainerExits = (fields: ProbeFields): ReadonlyMap<string, ContainerExit> =>
+  new Map(
+    fields.all('container-exit').map((line) => {
+      const [id = '', code, seconds] = line.split(' ');
+      return [id, { code: parseInteger(code), at: (parseInteger(seconds) ?? 0) * 1000 }];
+    }),
+  );
+
+/** Returns a container from before, or the one that has replaced it. One that runs is preferred. */
+export function findSuccessor(
+  before: ContainerRef,
+  containers: readonly ContainerState[],
+): ContainerState | undefined {
+  const same = containers.filter(({ id, name }) => id === before.id || name === before.name);
+  const unnamed = containers.filter(
+    ({ unit, isUnnamed }) => before.isUnnamed && isUnnamed && unit === before.unit,
+  );
+  // With several, one would stand in for its sibling.
+  const running = unnamed.filter(({ status }) => status === 'running');
+  const stoppedAt = same[0]?.exit.at ?? 0;
+  const replacement =
+    running.length === 1 ? running.find(({ startedAt }) => startedAt >= stoppedAt) : undefined;
+  return same.find(({ status }) => status === 'running') ?? replacement ?? same[0];
+}

@@ -1,0 +1,64 @@
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import { result } from '../../../source/demo/programs/command.ts';
+import { listContainers } from '../../../source/demo/programs/docker-containers.ts';
+import { containerStateLine, findService } from '../../../source/demo/programs/services.ts';
+import { APPLICATION_QUERIES } from '../../../source/remote/applications.ts';
+import { call, linesOf, type Script } from './programs.ts';
+
+/** Returns the lines that `probe/applications.sh` prints, without their `= `. */
+export async function applicationFields(machine: Machine, stateDir = ''): Promise<readonly string[]> {
+  const { services, files, unitName, enabled, dockerRuns } = machine;
+  const units = [unitName, ...services.map(({ unit }) => unit)];
+  const { stdout } = await call(
+    machine,
+    'systemctl',
+    'show',
+    '-p',
+    APPLICATION_QUERIES.UNIT_PROPERTIES,
+    '--',
+    ...units,
+  );
+  const ownerOf = (name: string) => services.find(({ containerName }) => containerName === name)?.unit ?? '-';
+  return [
+    'proxy-clients-known yes',
+    ...linesOf(files.read(`${stateDir}/units`)).map((line) => `kept-unit ${line}`),
+    ...(enabled ? ['enabled-by multi-user.target'] : []),
+    ...stdout.split('\n\n').map(
+      (unit) =>
+        `related-unit ${linesOf(unit)
+          .filter((line) => /^\w+=[^;]+$/.test(line))
+          .join(';')}`,
+    ),
+    ...services.flatMap(({ unit, state, startError }) =>
+      state === 'failed' && startError ? `unit-error ${unit} ${startError}` : [],
+    ),
+    ...(dockerRuns ? listContainers(machine) : []).map(
+      (one) => `container-state ${ownerOf(one.name)} ${containerStateLine(one, machine).split(' | ')[0]}`,
+    ),
+    'applications-read yes',
+  ];
+}
+
+/** Models `weave/keep-units.sh`, up to the script that it runs. */
+export function keepUnits(machine: Machine, stateDir: string, input: string): void {
+  const lines = linesOf(input)
+    .slice(0, -1)
+    .flatMap((line) => {
+      const [kind, unit] = line.split(' ');
+      if (kind !== 'if-active') return line;
+      return findService(machine, unit)?.state === 'active' ? `stopped ${unit}` : [];
+    });
+  machine.files.write(`${stateDir}/units`, `${lines.join('\n')}\n`, 0o600);
+}
+
+/** Models `weave/restore.sh` for units. These hosts have no added names. */
+export const restoreUnits: Script = async (machine, args, input) => {
+  const path = `${args.at(-1)}/units`;
+  const file = machine.files.read(path);
+  if (file === null || !linesOf(input).includes('units')) return result(0);
+  const units = linesOf(file).flatMap((line) => /^stopped (\S+)/.exec(line)?.[1] ?? []);
+  for (const unit of units)
+    await call(machine, 'systemctl', 'start', '--no-block', '--job-mode=ignore-requirements', '--', unit);
+  machine.files.write(path, file.replaceAll(/^stopped /gm, 'started '), 0o600);
+  return result(0, units.map((unit) => `start ${unit}\n`).join(''));
+};
