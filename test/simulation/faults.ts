@@ -14,6 +14,19 @@ export const reboot = (host: Host, lasts: number): void => {
   machine.world.after(lasts, () => host.isDead || machine.world.boot(id));
 };
 
+export function reinstall(host: Host, keepsMachineId: () => boolean): void {
+  const { machine, id } = host;
+  const { world, files } = machine;
+  world.wipe(id);
+  machine.unit = INACTIVE;
+  for (const place of [hostPaths.environmentFile, hostPaths.unit, hostPaths.wants]) files.remove(place);
+  // With its old machine id, a host gets its old peer name.
+  if (!keepsMachineId()) machine.host.machineId = world.random.hex(32);
+  machine.writeIds();
+  host.lock.log = [];
+  host.isReinstalled = true;
+}
+
 type Handwork = {
   readonly possible: (machine: Machine) => boolean;
   readonly run: (machine: Machine) => unknown;
@@ -71,18 +84,7 @@ export const hostFaults = {
     host.slowUntil = host.machine.world.now + lasts;
   },
   stall: (host, lasts) => host.stall.shut(lasts),
-  reinstall: (host) => {
-    const { machine, id } = host;
-    const { world, files } = machine;
-    world.wipe(id);
-    machine.unit = INACTIVE;
-    for (const place of [hostPaths.environmentFile, hostPaths.unit, hostPaths.wants]) files.remove(place);
-    // With its old machine id, a host gets its old peer name.
-    if (world.random.next() < 0.5) machine.host.machineId = world.random.hex(32);
-    machine.writeIds();
-    host.lock.log = [];
-    host.isReinstalled = true;
-  },
+  reinstall: (host) => reinstall(host, () => host.machine.world.random.next() >= 0.5),
   offline: ({ machine }) => {
     machine.reachesRegistry = false;
   },

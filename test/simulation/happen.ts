@@ -1,8 +1,8 @@
 import { changes } from './changes.ts';
+import { handwork, type Workplace } from './colleague/handwork.ts';
 import { hostFaults } from './faults.ts';
 import type { Person } from './person.ts';
 import { type Event, lies, type Verb } from './schedule.ts';
-import type { Cluster } from './world/cluster.ts';
 import type { Host } from './world/host.ts';
 
 const isIn = <T extends object>(table: T, verb: Verb): verb is Verb & keyof T => verb in table;
@@ -15,7 +15,7 @@ export const happen = (
   { verb, lasts }: Event,
   person: Person | undefined,
   hosts: readonly Host[],
-  cluster: Cluster,
+  site: Workplace,
 ): void => {
   const routes = person?.routes.filter(({ host }) => hosts.includes(host)) ?? [];
   switch (verb) {
@@ -43,7 +43,7 @@ export const happen = (
       for (const route of routes) route.mute.shut(lasts);
       break;
     case 'split': {
-      const { world } = cluster;
+      const { world } = site;
       const side = hosts.map(({ id }) => id);
       world.cut(
         side,
@@ -55,6 +55,7 @@ export const happen = (
     default:
       if (isIn(changes, verb)) person?.begin(changes[verb](...hosts.map(({ address }) => address)));
       else if (isIn(hostFaults, verb)) for (const host of hosts) hostFaults[verb](host, lasts);
+      else if (isIn(handwork, verb)) for (const host of hosts) handwork[verb](host, site);
       else for (const host of hosts) host.lie(verb, lasts);
   }
 };

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { generateBadDay } from './bad-day/generate.ts';
+import { generateLife } from './colleague/generate.ts';
 import { plants } from './plants.ts';
 import { withPlayers } from './players.ts';
 import { parseSchedule, type Schedule, scheduleLines } from './schedule.ts';
@@ -19,12 +20,15 @@ const scheduleIn = (text: string): Schedule => {
   }
 };
 
-const { runs, seed, workers, plant, schedule, badDays } = new Command('npm run simulate --')
+const { runs, seed, workers, plant, schedule, badDays, colleague } = new Command('npm run simulate --')
   .description('Runs randomised fault-injection tests in simulated time. See docs/development/simulation.md.')
   .option('--runs <count>', 'how many schedules', whole(1, 10_000_000), 1_000)
   .option('--seed <number>', 'the seed of the first schedule; the others follow it', whole(0, 2 ** 32 - 1), 1)
   .option('--workers <count>', 'how many threads', whole(1, 64), Math.min(8, availableParallelism()))
   .option('--bad-days', 'draw faults that stay, for an operator who only follows the screens')
+  .addOption(
+    new Option('--colleague', 'draw lives of a cluster that is also changed by hand').conflicts('badDays'),
+  )
   .addOption(new Option('--plant <name>', 'plant a fault in the product').choices(Object.keys(plants)))
   .addOption(
     new Option('--schedule <text>', 'play this one, and print what happens')
@@ -40,6 +44,7 @@ const { runs, seed, workers, plant, schedule, badDays } = new Command('npm run s
     plant?: keyof typeof plants;
     schedule?: Schedule;
     badDays?: true;
+    colleague?: true;
   }>();
 
 const verdict = ({ violation }: RunResult): string =>
@@ -55,7 +60,12 @@ const simulate = async (players: readonly Player[]): Promise<readonly [code: num
     const result = await (players[0] as Player)(schedule);
     return [result.violation ? 1 : 0, ...result.lines, verdict(result)];
   }
-  const { counts, failure } = await search(seed, runs, players, badDays && generateBadDay);
+  const { counts, failure } = await search(
+    seed,
+    runs,
+    players,
+    colleague ? generateLife : badDays && generateBadDay,
+  );
   if (!failure) return [0, ...countLines(counts), `No violation in ${runs} schedules from seed ${seed}.`];
   const lines = scheduleLines(failure.schedule);
   return [

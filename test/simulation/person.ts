@@ -27,6 +27,8 @@ export type Site = Cluster & {
   readonly isStrict: boolean;
   /** In a literal run people only follow the screens. */
   readonly isLiteral: boolean;
+  /** Whether hosts also come and go by hand. The operators then know which of them are meant to be peers. */
+  readonly hasColleague: boolean;
   /** Returns when the last fault so far is over. */
   readonly calmAt: () => number;
   /** Whether the run began with two clusters. */
@@ -189,6 +191,7 @@ export class Person {
   }
 
   begin(wish: Wish): void {
+    if (this.#site.hasColleague) for (const host of wish.joining ?? []) this.#site.history.gone.delete(host);
     if (this.#site.isLiteral && this.name === 'anna') {
       this.followScreens(wish);
       return;

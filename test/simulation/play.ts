@@ -30,6 +30,8 @@ import type { Tap } from './world/ssh.ts';
 const LONGEST_WORK = 1_800_000;
 /** From the last fault to the recovery phase: weave has linked again by then. */
 const REST = 300_000;
+/** From a colleague's work to the next look at a console: weave has noticed a dead link by then. */
+const ROUND_REST = 70_000;
 
 /** Called from a promise, `nextTick` waits until no other promise can go on. */
 const settled = () => new Promise((resolve) => process.nextTick(resolve));
@@ -83,7 +85,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
           event,
           people.find(({ name }) => name === event.who) ?? sender,
           event.hosts.flatMap(hostsMeant),
-          cluster,
+          site,
         );
       });
     }
@@ -165,6 +167,7 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     log,
     isStrict: traits.includes('strict'),
     isLiteral: traits.includes('literal'),
+    hasColleague: traits.includes('colleague'),
     calmAt: () => calmAt,
     wasSplit: traits.includes('apart'),
     hasMoved: traits.includes('moved'),
@@ -197,14 +200,25 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     }
   };
 
+  /** After each round, a console with a config or one without must lead to a healthy cluster. */
+  const liveThroughRounds = async (): Promise<void> => {
+    for (const trigger of new Set(events.map((event) => event.trigger))) {
+      if (log.violation || !trigger.startsWith('seen:calm')) continue;
+      fire(trigger);
+      await runUntilCalm(ROUND_REST);
+      await demandWayOut(world.random.next() < 0.5 ? people : people.slice(0, 1), site, runUntilCalm);
+    }
+  };
+
   const onError = (error: unknown) =>
     log.violate('no-exception', error instanceof Error ? `${error.stack}` : `${error}`);
   process.on('unhandledRejection', onError);
   try {
     fire('start');
     await runUntilCalm(site.isLiteral ? 0 : REST);
-    isRecovery = true;
-    if (site.isLiteral) await demandWaysOut();
+    isRecovery = !site.hasColleague;
+    if (site.hasColleague) await liveThroughRounds();
+    else if (site.isLiteral) await demandWaysOut();
     else
       await (site.isStrict ? demandComplete : demandResumable)(people.at(-1) as Person, site, runUntilCalm);
     secrets.judge();

@@ -56,6 +56,33 @@ export type Lie = (typeof lies)[number];
 export const cutOffs = ['flush', 'drop-rule', 'bridge-down', 'delete-bridge'] as const;
 
 /**
+ * What a colleague does to a host without the console.
+ *
+ * - `hand-add`, `hand-remove`: all steps of weave's guide. `-short` leaves out the optional one, and `-halfway` stops
+ *   before all peers have the new PEERS.
+ * - `hand-reboot`: a reboot after `hand-remove`, which has left the unit enabled.
+ * - `reimage`, `new-machine`: a removed host's address gets a new installation, with the same or a new peer name.
+ * - `rotate-log`, `cut-log`, `tear-log`: the audit log loses all lines, all but the last, or the end of the last.
+ * - `age-log`: it loses its peer names, which releases up to 0.6.0 didn't write.
+ */
+const handVerbs = [
+  'hand-add',
+  'hand-add-short',
+  'hand-add-halfway',
+  'hand-remove',
+  'hand-remove-short',
+  'hand-remove-halfway',
+  'hand-reboot',
+  'reimage',
+  'new-machine',
+  'rotate-log',
+  'cut-log',
+  'tear-log',
+  'age-log',
+] as const;
+export type HandVerb = (typeof handVerbs)[number];
+
+/**
  * The verbs by what follows them. `replace anna h2,h4` names the old host first. These need a word:
  *
  * - `restore` switches a change of settings to its rollback, and `give-up` ends an upgrade where it is.
@@ -77,7 +104,17 @@ const forms = {
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
   'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
-  HOSTS: ['die', 'come-back', 'drift', 'write-back', 'allocate', 'containers', 'offline', 'reinstall'],
+  HOSTS: [
+    'die',
+    'come-back',
+    'drift',
+    'write-back',
+    'allocate',
+    'containers',
+    'offline',
+    'reinstall',
+    ...handVerbs,
+  ],
 } as const;
 
 export type Verb = (typeof forms)[keyof typeof forms][number];
@@ -106,9 +143,20 @@ export type Event = {
  * - `names`: the hosts have qualified names, and two share the short name `db1`. PEERS and each config may use the names.
  * - `two-networks`: the hosts have a second address, by which alone some or all configs know them.
  * - `literal`: operators only follow the screens, and the invariant `way-out` must hold.
+ * - `colleague`: with `literal`, each `seen:calm` is a round in the cluster's life, and `true-advice` must hold.
  * - `strict`: operators are patient and skip no step that is stuck, and the invariant `complete` must hold.
  */
-const traits = ['new', 'apart', 'moved', 'encrypted', 'names', 'two-networks', 'strict', 'literal'] as const;
+const traits = [
+  'new',
+  'apart',
+  'moved',
+  'encrypted',
+  'names',
+  'two-networks',
+  'strict',
+  'literal',
+  'colleague',
+] as const;
 
 /** How a run begins. `seed` decides what the events don't: names, latencies and the timers of weave. */
 export type Setup = {

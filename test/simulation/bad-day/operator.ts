@@ -22,6 +22,7 @@ import type {
 import type { Wish } from '../changes.ts';
 import type { Console } from '../console.ts';
 import type { Turn } from '../invariants/commands.ts';
+import { harmOf, judgeAdvice } from '../invariants/true-advice.ts';
 import type { Site } from '../person.ts';
 import { takeSeat } from '../seat.ts';
 import { addressOf } from '../world/host.ts';
@@ -219,6 +220,9 @@ export class LiteralOperator {
   #mayFollow(offer: Offer): boolean {
     const callsDead = offer.kind === 'reclaim-peer';
     if (callsDead && !this.#truth.staysOff(offer.target ?? '')) return false;
+    const isAdvice = !('leaving' in offer);
+    const { view } = this.#console.session.snapshot();
+    if (this.#site.hasColleague && isAdvice && harmOf(offer, view, this.#site) !== null) return false;
     return !this.#tried.has(this.#attemptOf(offer));
   }
 
@@ -286,6 +290,7 @@ export class LiteralOperator {
         `${finding.title}: ${finding.because} ${say(adviceGivenLock(lock, finding, lockCommands))} ${finding.blocked ?? ''}`,
     );
     this.#look([`[dashboard, lock ${lock.kind}] ${firstStep}`, ...lines].join('\n'));
+    if (this.#site.hasColleague && lock.kind === 'free') judgeAdvice(view, this.#site);
     const staysUnknown = lock.kind === 'unknown' && this.#truth.calmFor() > PATIENCE;
     if (lock.kind === 'free' || lock.kind === 'too-few' || staysUnknown)
       return this.#follow(findings.flatMap(offersOf));

@@ -32,8 +32,7 @@ const LEASE = 10_000;
 
 /** Judges each changing command when it is sent, when it starts on its host, and when it has run. */
 export const commandJudge = (hosts: readonly Host[], history: History, log: Log) => {
-  /** Where rmpeer ran, by peer name. */
-  const reclaimed = new Map<string, Host>();
+  const reclaimed = history.rmpeerHosts;
 
   const judgeRmpeer = (what: string, peerName: string, { wish }: Change): void => {
     const meant = hosts.filter(

@@ -8,6 +8,7 @@
 // - `rmpeer-once`: it may run again once the peer that ran it first was removed as dead.
 // - `one-owner`: a finding is due 60 s after the problem began and the last fault that blinded the console, and may then be
 //   missing for 2.5 s. None is due for the target of a running change.
+// - `true-advice`: a host that was reset by hand is a member again if it reboots while half of the peers or more list it.
 // - `result`: it doesn't apply to a host on which a step was skipped. A chosen password that reached no host may be replaced
 //   by a generated one, after a warning.
 // - `resumable`: a resumed change may stop at a check for the reasons in `needsRepair`, and a console whose config has the
@@ -46,6 +47,8 @@ export class History {
   readonly gone = new Set<string>();
   /** Hosts whose addresses `weave rmpeer` has taken. */
   readonly reclaimed = new Set<string>();
+  /** Where rmpeer ran, by peer name. */
+  readonly rmpeerHosts = new Map<string, Host>();
   /** By change: the hosts without which a person agreed to take the lock. */
   readonly waived = new Map<string, readonly Host[]>();
   /** The hosts on which a change stopped weave, with that weave. */
@@ -94,6 +97,17 @@ export class History {
       this.members.add(host);
       this.removed.delete(host);
     }
+  }
+
+  joinedByHand({ address, peerNames }: Host): void {
+    this.members.add(address);
+    for (const set of [this.gone, this.removed, this.reclaimed]) set.delete(address);
+    for (const name of peerNames) this.rmpeerHosts.delete(name);
+  }
+
+  leftByHand({ address }: Host): void {
+    this.members.delete(address);
+    for (const set of [this.gone, this.removed]) set.add(address);
   }
 
   /** A person has paused. An upgrade is then not half done, if every weave that it stopped was started again. */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { appendToJournal } from '../../../source/demo/world/host.ts';
 import { generateBadDay } from '../../simulation/bad-day/generate.ts';
+import { generateLife } from '../../simulation/colleague/generate.ts';
 import { generate } from '../../simulation/generate.ts';
 import { planting, plants } from '../../simulation/plants.ts';
 import { playSchedule } from '../../simulation/play.ts';
@@ -18,7 +19,7 @@ it('plays the same run from the same seed or its printed schedule, whatever was 
 });
 
 it('generates every kind of event', () => {
-  const events = [generate, generateBadDay].flatMap((draw) =>
+  const events = [generate, generateBadDay, generateLife].flatMap((draw) =>
     Array.from({ length: 500 }, (_, seed) => draw(seed).events).flat(),
   );
   expect(new Set(events.map(({ verb }) => verb))).toEqual(new Set(verbs));

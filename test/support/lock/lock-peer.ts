@@ -65,7 +65,7 @@ export class LockPeer {
   /** Models `probe/changes.awk`. */
   changes(): string {
     const changes = new Map<string, string[]>();
-    for (const line of this.log) {
+    for (const line of this.log.filter((one) => one.endsWith('}'))) {
       const { id, procedure, outcome, target, newHosts, addresses } = JSON.parse(line);
       if (!changes.has(id) && !/^(restart|upgrade|prime|wipe|break-lock)/.test(procedure))
         changes.set(id, [id, procedure, '', target ?? '-', `${newHosts ?? '-'}`, `${addresses ?? '-'}`]);
