@@ -49,6 +49,8 @@ it.each<Case>([
   ['create --encrypt --range', 'peers 2 spares 0 new', '', 'create-encrypted anna'],
   ['restart', 'peers 2 spares 0', '', 'restart anna h1'],
   ['restart --all', 'peers 3 spares 0', '', 'restart-all anna'],
+  ['restart --all with applications', 'peers 2 spares 0', '0s replicas all', 'restart-all anna'],
+  ['password with applications', 'peers 2 spares 0', '0s replicas all', 'password anna'],
   ['restart --together', 'peers 3 spares 0', '', 'restart-together anna'],
   ['password, for the first time', 'peers 3 spares 0', '', 'password anna'],
   ['password, anew and from a file', 'peers 3 spares 0 encrypted', '', 'password-from-file anna'],

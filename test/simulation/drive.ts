@@ -1,4 +1,5 @@
 import { resultKey } from '../../source/change/checks/check.ts';
+import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { hostsInTheWay } from '../../source/change/engine/absence.ts';
 import { stepsSkippedTogether } from '../../source/change/engine/step-groups.ts';
 import { optionalReason } from '../../source/change/steps/step.ts';
@@ -66,6 +67,9 @@ export const drive = async (change: ActiveChange, parts: Parts): Promise<string 
     const isUnderWay = ['checking', 'running', 'verifying'].includes(phase.phase) || run.lock.kind !== 'held';
     const inTheWay = hostsInTheWay(run);
     if (skips && waited > 3_000 && inTheWay.length > 0) return seat.goOnWithout(inTheWay);
+    const awaited = applicationsInTheWay(run);
+    if (awaited.length > 0 && waited < 60_000) return;
+    if (skips && !isUnderWay && awaited[0]?.hasFailed) return seat.waive(awaited);
     if (skips && !isUnderWay && waited > 3_000 && optionalReason(step, run.context) !== null) {
       log.count('people', 'skipped');
       for (const one of stepsSkippedTogether(run, step)) history.skipped.add(one.on && addressOf(one.on));

@@ -4,6 +4,7 @@ import { trafficCures, trafficFaults } from '../../source/demo/traffic-faults.ts
 import { runWorkload } from '../../source/demo/workload.ts';
 import { allocate } from '../../source/demo/world/ipam.ts';
 import { setUpPath } from '../../source/demo/world/path.ts';
+import { applicationFaults } from './applications/faults.ts';
 import { rewrite } from './world/files.ts';
 import type { Host } from './world/host.ts';
 
@@ -54,6 +55,7 @@ export const isLost = ({ isDead, isReinstalled, machine, managedFile, environmen
 
 /** What can happen to one host. */
 export const hostFaults = {
+  ...applicationFaults,
   reboot,
   die: (host) => {
     host.isDead = true;

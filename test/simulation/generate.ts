@@ -1,4 +1,5 @@
 import { seededRandom } from '../../source/demo/world/random.ts';
+import { generateWithApplications } from './applications/generate.ts';
 import { EVENING, plots } from './plots.ts';
 import { cutOffs, lies, parseSchedule, type Schedule } from './schedule.ts';
 
@@ -17,6 +18,7 @@ export const namingTraits = (seed: number): string => {
 
 /** Most faults are tied to a command: at a random time they would nearly always hit a console that only waits. */
 export const generate = (seed: number): Schedule => {
+  if (seed % 10 === 0) return generateWithApplications(seed);
   const random = seededRandom(seed);
   const pick = <T>(...items: readonly T[]): T => items[random.below(items.length)] as T;
   const some = (chance: number, ...lines: string[]) => (random.next() < chance ? lines : []);

@@ -97,6 +97,24 @@ export const plants = {
     right: '!beginsJob(first)) return { commands };',
     wrong: 'true) return { commands };',
   },
+  // The host's job starts weave, and leaves its units to the console.
+  'units-stay-down': {
+    file: 'source/change/applications/restore.ts',
+    right: 'unitState.read(saved, id).isKept === true',
+    wrong: 'false',
+  },
+  // A replica counts as back as soon as its container runs.
+  'no-health-wait': {
+    file: 'source/change/applications/assess.ts',
+    right: "before.wasHealthy && state.health !== 'none'",
+    wrong: 'false',
+  },
+  // A unit that has failed passes for a job that has ended.
+  'failed-unit-ignored': {
+    file: 'source/change/applications/endings.ts',
+    right: 'if (wasDownBefore && !wasTakenDown) return true;',
+    wrong: "if (active === 'failed') return true;",
+  },
   // "The rest without asking" goes on after a step was blocked.
   'rest-after-fault': {
     file: 'source/change/engine/waiting.ts',

@@ -5,6 +5,7 @@ import type { JournalEntry } from '../../source/journal/entry.ts';
 import { EXIT_FENCED } from '../../source/remote/lock/files.ts';
 import { isLost } from './faults.ts';
 import { blinding, happen } from './happen.ts';
+import { watchApplications } from './invariants/applications.ts';
 import { commandJudge } from './invariants/commands.ts';
 import { demandComplete } from './invariants/complete.ts';
 import { onRecord, peersKept } from './invariants/files.ts';
@@ -23,6 +24,7 @@ import { Person } from './person.ts';
 import { people as names, type Schedule } from './schedule.ts';
 import { startCluster } from './world/cluster.ts';
 import { callsOf, type Host, isChange } from './world/host.ts';
+import { withoutKeeping } from './world/job-script.ts';
 import { describeNaming } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
 
@@ -51,7 +53,9 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
   const traffic = watchTraffic(cluster, history, log);
   const secrets = watchSecrets(hosts, log);
   const outages = watchOutages(log);
+  const applications = watchApplications(history, log);
   const invariants = [
+    applications.follow,
     outages.follow,
     secrets.follow,
     traffic.follow,
@@ -99,7 +103,8 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
 
   const onEntry = (person: Person, entry: JournalEntry): void => {
     secrets.logged(entry);
-    for (const judge of [traffic.judge, judgeResult]) if (person.turn) judge(person.turn.change, entry);
+    for (const judge of [traffic.judge, applications.judge, judgeResult])
+      if (person.turn) judge(person.turn.change, entry);
     if (entry.kind === 'arrived') {
       log.say(`${person.name} comes to ${entry.step}`);
       for (const word of ['step', entry.step.split(':')[0]]) pass(`seen:${word}`, person);
@@ -135,14 +140,17 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
         };
         reach('sent');
         log.say(`${person.name} sends ${name} to ${host.id}`);
-        const judge = judgeCommand(turn, host, call);
+        const judge = judgeCommand(turn, host, withoutKeeping(call));
         const ran = (ended: Result) => {
           log.say(`${host.id} ends ${person.name}'s ${name} with exit code ${ended.code}`);
           log.count('commands', ended.code === EXIT_FENCED ? 'stopped by the fence' : 'run');
           judge.ran(ended);
           reach('ran');
         };
-        return { onStart: [judge.started, outages.sent(turn, host, name)], ran };
+        return {
+          onStart: [judge.started, outages.sent(turn, host, name), applications.sent(turn, host, name)],
+          ran,
+        };
       });
       let [hasRun, isReported] = [false, false];
       return {

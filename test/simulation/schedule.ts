@@ -95,6 +95,7 @@ export type HandVerb = (typeof handVerbs)[number];
  * - `reinstall`: a host is installed again, half of the time with its old machine id.
  * - `offline`, `drift`, `write-back`: a host can't pull images, somebody edits its config files, or it gets its first PEERS back.
  * - `allocate`, `containers`: a container gets an address, or four start through the proxy, `weave attach` and the plugin.
+ * - `replicas`, `stop-app`, `break-app`: a host gets an application under a unit, somebody stops that, or it can't start for a while.
  * - `lie-stale`, `lie-garbage`, `lie-done`: a host repeats old answers, truncates them, or reports a command that it didn't run.
  * - `lie-peers`, `lie-unlocked`: a host shows a PEERS that lists only itself, or a free lock.
  */
@@ -103,7 +104,7 @@ const forms = {
   WHO: [...clusterChanges, 'resume', 'unlock', 'pause', 'give-up', 'restore', 'crash'],
   'WHO TIME': ['watch', 'suspend', 'freeze'],
   'WHO HOSTS TIME': ['cut', 'mute'],
-  'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', ...cutOffs, ...lies],
+  'HOSTS TIME': ['split', 'slow', 'stall', 'reboot', 'kill', 'hang', 'break-app', ...cutOffs, ...lies],
   HOSTS: [
     'die',
     'come-back',
@@ -111,6 +112,8 @@ const forms = {
     'write-back',
     'allocate',
     'containers',
+    'replicas',
+    'stop-app',
     'offline',
     'reinstall',
     ...handVerbs,

@@ -1,6 +1,7 @@
 import { render } from '../../source/base/text/render.ts';
-import { type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
+import { type AwaitedApplication, type CheckRecord, runChecks } from '../../source/change/checks/check.ts';
 import { describeChange } from '../../source/change/describe/describe.ts';
+import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
 import { isRollingBack } from '../../source/change/engine/rollback.ts';
 import type { PhaseOf } from '../../source/change/engine/run.ts';
 import { beginsJob } from '../../source/change/steps/job.ts';
@@ -41,12 +42,15 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
     if (run.lock !== lock && 'why' in run.lock)
       log.say(`${turn.who}'s lock is ${run.lock.kind}: ${run.lock.why}`);
     lock = run.lock;
+    // A wait for applications is no fault, until one of them fails.
+    const awaited = applicationsInTheWay(run);
+    if (phase?.phase === 'blocked' && (awaited[0]?.hasFailed ?? true)) turn.permits = [];
     if (now === place) return;
     [place, since] = [now, process.now()];
     log.say(`${turn.who} sees ${place}${phase && 'why' in phase ? `: ${textOf(phase.why)}` : ''}`);
     if (run.ended?.how === 'finished') history.finished(turn.change);
     // A yes for later steps ends at the first fault.
-    if (['blocked', 'failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
+    if (['failed', 'uncertain'].includes(phase?.phase ?? '')) turn.permits = [];
     if (isRollingBack(run)) history.restored.add(turn.change.wish);
     if (run.ended?.how === 'paused') history.paused(turn.change);
     const mayEnd = turn.givesUp || turn.hasGoneOn;
@@ -120,6 +124,13 @@ export const takeSeat = (change: ActiveChange, { turn, process, history, log, ad
       turn.hasGoneOn = true;
       turn.permits = [];
       change.send({ kind: 'go-on-without', hosts });
+    },
+    waive: (applications: readonly AwaitedApplication[]): void => {
+      log.count('people', 'went on without an application');
+      log.say(`${turn.who} goes on without ${applications.map(({ name }) => name).join(' ')}`);
+      for (const { host } of applications) history.waivedReplicas.add(addressOf(host));
+      turn.permits = [];
+      change.send({ kind: 'waive', applications });
     },
     /** Calls `act` a few times a second, and resolves when the change has ended. */
     untilEnded: async (act: () => void): Promise<void> => {

@@ -19,7 +19,13 @@ const simulate = (...args: string[]) =>
 const searches: Record<
   Exclude<
     keyof typeof plants,
-    'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back' | 'no-way-on' | 'quiet-return'
+    | 'rest-after-fault'
+    | 'rmpeer-twice'
+    | 'dead-end'
+    | 'removed-comes-back'
+    | 'no-way-on'
+    | 'quiet-return'
+    | 'failed-unit-ignored'
   >,
   readonly [invariant: string, seed: number]
 > = {
@@ -29,6 +35,8 @@ const searches: Record<
   'short-list': ['peers-kept', 16],
   'green-header': ['verdict', 105],
   'quiet-end': ['proved', 16],
+  'units-stay-down': ['units-back', 10],
+  'no-health-wait': ['replica-back', 10],
   'two-commands': ['outage', 1],
   'password-on-record': ['secret', 2],
 };
@@ -63,6 +71,14 @@ it.each([
   const schedule = `seed 1 peers 4 literal; 0s die h4; 70s remove-dead anna h4; ${event}`;
   expect((await simulate('--plant=quiet-return', '--schedule', schedule)).stdout).toContain(
     'VIOLATION of one-owner: ',
+  );
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
+it('notices the planted fault failed-unit-ignored', async () => {
+  const schedule = 'seed 1 peers 3; 0s replicas all; 1s break-app h1 900s; 70s restart-all anna';
+  expect((await simulate('--plant=failed-unit-ignored', '--schedule', schedule)).stdout).toContain(
+    'VIOLATION of replica-back: anna stopped weave on h2',
   );
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });

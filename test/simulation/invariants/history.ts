@@ -34,6 +34,8 @@ export class History {
   readonly accepted = new Set<string>();
   /** The hosts on which a person has skipped a command. */
   readonly skipped = new Set<string | null>();
+  /** The hosts without whose application a person has gone on. */
+  readonly waivedReplicas = new Set<string>();
   /** Changes of which a command has run, and that nobody has finished or given up. */
   readonly inFlight = new Map<string, Change>();
   readonly #ended = new Set<string>();
