@@ -18,7 +18,7 @@ export const APPLICATION_QUERIES = {
   BOOT_TARGETS: BOOT_TARGETS.join(' '),
   STATE_FORMAT: [
     '{{printf "%.12s" .ID}} {{.Name}} {{.State.Status}} {{.State.ExitCode}}',
-    '{{or .HostConfig.RestartPolicy.Name "no"}} {{.RestartCount}} {{.State.StartedAt}} {{.State.FinishedAt}}',
+    '{{.RestartCount}} {{.State.StartedAt}} {{.State.FinishedAt}}',
     '{{with .State.Health}}{{.Status}}{{range .Log}} {{.ExitCode}},{{json .Start}}{{end}}{{else}}none{{end}}',
     '| {{.Config.Image}} {{json (index .Config.Labels "com.docker.compose.project.working_dir")}}',
   ].join(' '),

@@ -1,4 +1,5 @@
 import { it } from 'vitest';
+import { asByHand } from './incidents/as-by-hand.ts';
 import { busyCluster } from './incidents/busy-cluster.ts';
 import { cannotStart } from './incidents/cannot-start.ts';
 import { connectionLimit } from './incidents/connection-limit.ts';
@@ -15,6 +16,7 @@ import { manyNames } from './incidents/many-names.ts';
 import { namesAtUpgrade } from './incidents/names-at-upgrade.ts';
 import { oldIptables } from './incidents/old-iptables.ts';
 import { partialMesh } from './incidents/partial-mesh.ts';
+import { replicas } from './incidents/replicas.ts';
 import { takenPort } from './incidents/taken-port.ts';
 import { twoSubnets } from './incidents/two-subnets.ts';
 import { unfitHost } from './incidents/unfit-host.ts';
@@ -27,6 +29,8 @@ const incidents = {
   'duplicate-address': duplicateAddress,
   'lost-names': lostNames,
   'lost-console': lostConsole,
+  'as-by-hand': asByHand,
+  replicas,
   'live-restore': liveRestore,
   'lost-expose': lostExpose,
   'connection-limit': connectionLimit,

@@ -14,7 +14,14 @@ import {
 } from './baseline.ts';
 import { exitOf, hasContainerEnded, hasUnitEnded } from './endings.ts';
 import { commandsToReattach, startUnitCommands } from './lost-containers.ts';
-import { containerStatesOn, isCrashLooping, readingTime, STEADY_TIME, unitOn } from './running.ts';
+import {
+  applicationsOn,
+  containerStatesOn,
+  isCrashLooping,
+  readingTime,
+  STEADY_TIME,
+  unitOn,
+} from './running.ts';
 
 // Compares the applications of a baseline with what the host shows now.
 
@@ -47,11 +54,15 @@ function describeFailure({ result, exitCode, error }: RelatedUnit): string {
   return `(${cause})${error === null ? '' : `: ${error}`}`;
 }
 
-function assessUnit(context: CheckContext, id: HostAddress, name: string): Assessment {
+/** What an earlier stop took down is stopped for that reason, although it was so before the last stop. */
+const mayHaveEnded = ({ mark }: Application): boolean => mark !== 'owed' && mark !== 'waived';
+
+function assessUnit(context: CheckContext, id: HostAddress, before: Application): Assessment {
+  const { name } = before;
   const unit = unitOn(context, id, name);
   if (unit === undefined)
     return { state: 'unknown', says: "can't be checked, because systemd doesn't answer" };
-  if (hasUnitEnded(context, id, unit)) return ENDED;
+  if (mayHaveEnded(before) && hasUnitEnded(context, id, unit)) return ENDED;
   const { active, sub, activeAt, isQueued, load } = unit;
   const showLog = `journalctl -n 20 -u ${quote(name)}`;
   if (sub.startsWith('auto-restart'))
@@ -109,7 +120,7 @@ function assessStopped(
       commands: [`docker logs --tail 20 ${state.name}`],
     };
   const isUnrelated = !before.wasAttached && before.unit === null;
-  if (isUnrelated || hasContainerEnded(context, id, before)) return ENDED;
+  if (isUnrelated || (mayHaveEnded(before) && hasContainerEnded(context, id, before))) return ENDED;
   const owner = unitOn(context, id, before.unit);
   if (owner) return { state: 'recovering', says: `is not running yet. It belongs to ${owner.name}` };
   if (state === undefined) return { state: 'failed', says: 'no longer exists, and must be recreated' };
@@ -152,8 +163,10 @@ function findCrashed(context: CheckContext, id: HostAddress, { stop }: Baseline)
   const exited = attached.filter(
     (one) => !ORDERLY_EXITS.includes(exitOf(context, id, { ...one, unit: null })?.code ?? 0),
   );
-  const looping = (containerStatesOn(context, id) ?? []).filter((state) =>
-    isCrashLooping(state, readingTime(context, id)),
+  const looping = (containerStatesOn(context, id) ?? []).filter(
+    (state) =>
+      isCrashLooping(state, readingTime(context, id)) &&
+      Boolean(state.exit.code || applicationsOn(context, id)?.exits.get(state.id)?.code),
   );
   const wasAttached = (container: string) => attached.some((one) => one.id === container);
   return [...exited, ...looping].map((one) => ({
@@ -167,6 +180,25 @@ function findCrashed(context: CheckContext, id: HostAddress, { stop }: Baseline)
   }));
 }
 
+/** Returns the containers of units that an earlier change took down. Nobody knows any more that they ran. */
+const findOwedContainers = (
+  context: CheckContext,
+  id: HostAddress,
+  { applications }: Baseline,
+): readonly Application[] =>
+  (containerStatesOn(context, id) ?? [])
+    .filter(
+      ({ status, unit }) =>
+        status === 'running' && applications?.some(({ mark, name }) => mark === 'owed' && name === unit),
+    )
+    .map((state) => ({
+      ...state,
+      kind: 'container',
+      mark: 'owed',
+      wasHealthy: state.health !== 'none',
+      wasAttached: false,
+    }));
+
 export type AssessedApplication = { readonly application: Application; readonly assessment: Assessment };
 
 /** Says what has become of each application in a host's baseline, apart from those that were broken before. */
@@ -177,13 +209,16 @@ export function assessApplications(
 ): readonly AssessedApplication[] {
   const baseline = savedBaseline(context.saved, id);
   if (!baseline?.applications) return [];
-  return mergeApplications(baseline.applications, findCrashed(context, id, baseline))
+  return mergeApplications(baseline.applications, [
+    ...findCrashed(context, id, baseline),
+    ...findOwedContainers(context, id, baseline),
+  ])
     .filter(({ mark }) => mark !== 'broken')
     .map((application) => ({
       application,
       assessment:
         application.kind === 'unit'
-          ? assessUnit(context, id, application.name)
+          ? assessUnit(context, id, application)
           : assessContainer(context, id, application, baseline, wasReset),
     }));
 }

@@ -13,8 +13,13 @@ import { defineState, listField, numberField, type SavedState } from '../saved-s
 // A host's baseline is what ran there when the change last stopped weave, on that host or another. It is in the lock
 // record, so that whoever resumes waits for the same.
 
-/** `broken` is one that failed before the stop, and `waived` one without which a person has decided to go on. */
-const MARKS = ['expected', 'back', 'waived', 'broken'] as const;
+const MARKS = [
+  'expected',
+  'owed', // An earlier stop took it down.
+  'back',
+  'waived', // A person has decided to go on without it.
+  'broken', // It failed before the stop.
+] as const;
 
 /** A unit or a container that a change waits for. */
 export type Application = { readonly mark: (typeof MARKS)[number] } & (
@@ -25,6 +30,8 @@ export type Application = { readonly mark: (typeof MARKS)[number] } & (
       readonly wasAttached: boolean;
     })
 );
+
+export const isAwaited = ({ mark }: Application): boolean => mark === 'expected' || mark === 'owed';
 
 /** Where weave was stopped: on this host within a `job`, on this host for an `open` time, or `elsewhere`. */
 const STOPS = ['job', 'open', 'elsewhere'] as const;

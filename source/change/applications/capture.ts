@@ -16,6 +16,7 @@ import {
   type Application,
   type Baseline,
   expectsContainers,
+  isAwaited,
   mergeApplications,
   saveAttachments,
   saveBaseline,
@@ -90,9 +91,7 @@ const siteState = defineState({ hosts: listField('application-hosts') });
 
 /** Returns, as saved state, the hosts that are read around each stop. A site without units or health checks has none. */
 export function captureWatchedHosts(context: CheckContext, ids: readonly HostAddress[]): SavedState {
-  const withApplications = ids.filter((id) =>
-    findApplications(context, id).some(({ mark }) => mark === 'expected'),
-  );
+  const withApplications = ids.filter((id) => findApplications(context, id).some(isAwaited));
   const isWatched = (id: HostAddress) =>
     withApplications.includes(id) || attachedContainers(context, id).length > 0;
   return siteState.write({ hosts: withApplications.length > 0 ? ids.filter(isWatched) : [] });
@@ -125,16 +124,21 @@ function captureBaseline(
   if (now === null) return {};
   const owed = (stop === 'elsewhere' ? [] : owedUnits(context, id, change))
     .filter((unit) => !isBatchJob(unit))
-    .map(({ name }): Application => ({ kind: 'unit', name, mark: 'expected' }));
+    .map(({ name }): Application => ({ kind: 'unit', name, mark: 'owed' }));
   const running = mergeApplications(owed, findApplications(context, id));
   const earlier = savedBaseline(context.saved, id);
   if (earlier === null && running.length + attachedContainers(context, id).length === 0) return {};
 
   // What an earlier stop of this change took down was not broken before the change.
-  const { expected = [], waived = [] } = Object.groupBy(earlier?.applications ?? [], ({ mark }) => mark);
-  const well = running.filter(({ mark }) => mark === 'expected');
-  const applications = [well, waived, running].reduce(mergeApplications, expected);
-  if (earlier?.backAt !== null) return saveBaseline({ stop, stoppedAt: now, backAt: null, applications }, id);
+  const before = earlier?.applications ?? [];
+  const isRetry = earlier?.backAt === null;
+  const missing = before
+    .filter(isAwaited)
+    .map((one): Application => (isRetry ? one : { ...one, mark: 'owed' }));
+  const waived = before.filter(({ mark }) => mark === 'waived');
+  const well = running.filter(isAwaited);
+  const applications = [well, waived, running].reduce(mergeApplications, missing);
+  if (!isRetry) return saveBaseline({ stop, stoppedAt: now, backAt: null, applications }, id);
   return saveBaseline(
     { ...earlier, stop: earlier.stop === 'elsewhere' ? stop : earlier.stop, applications },
     id,

@@ -47,14 +47,16 @@ export function hostTime(context: CheckContext, id: HostAddress): number | null 
 export const isCrashLooping = ({ status, restartCount, startedAt }: ContainerState, now: number): boolean =>
   status === 'restarting' || (status === 'running' && restartCount > 0 && now - startedAt < STEADY_TIME);
 
-function markOfUnit(
+/** Returns how a unit enters a baseline; null if it is stopped, or its start has yet to end. */
+export function markOfUnit(
   { active, sub, restartCount, activeAt }: RelatedUnit,
   now: number,
 ): Application['mark'] | null {
   const isSteady = active !== 'activating' && now - (activeAt ?? 0) >= STEADY_TIME;
   if (active === 'inactive' || active === 'deactivating') return null;
   const isFailing = active === 'failed' || sub.startsWith('auto-restart') || (restartCount > 0 && !isSteady);
-  return isFailing ? 'broken' : 'expected';
+  if (isFailing) return 'broken';
+  return active === 'activating' ? null : 'expected';
 }
 
 /** Returns the applications of a host: the units around weave, their containers, and those with a health check. */

@@ -21,6 +21,7 @@ import {
   type Application,
   expectedUnits,
   expectsContainers,
+  isAwaited,
   saveBaseline,
   savedBaseline,
 } from './baseline.ts';
@@ -117,8 +118,11 @@ export function awaitingApplications(
     );
   });
   if (ids.length === 0) return step;
+  // A pause that frees the lock would forget what is missing.
+  const isOpen = ids.some((id) => savedBaseline(saved, id)?.applications?.some(isAwaited));
   return {
     ...step,
+    ...(isOpen && { abandon: { ...step.abandon, safe: undefined } }),
     preconditions: [...step.preconditions, applicationsAreBack(saved, ids, wasReset)],
     observe: (context, since) => saveEach(ids, (id) => observeHost(context, id, since)),
   };
@@ -128,11 +132,11 @@ export function awaitingApplications(
 export const waiveApplications = (saved: SavedState, awaited: readonly AwaitedApplication[]): SavedState =>
   saveEach([...new Set(awaited.map(({ host }) => host))], (id) => {
     const baseline = savedBaseline(saved, id);
-    const isAwaited = (wanted: string | null) =>
+    const isChosen = (wanted: string | null) =>
       wanted !== null && awaited.some(({ host, name }) => host === id && name === wanted);
     const applications = (baseline?.applications ?? []).map(
       (one): Application =>
-        isAwaited(one.name) || (one.kind === 'container' && isAwaited(one.unit))
+        isChosen(one.name) || (one.kind === 'container' && isChosen(one.unit))
           ? { ...one, mark: 'waived' }
           : one,
     );

@@ -41,6 +41,7 @@ export class ProcFiles {
     this.#set('net/nftables', packetPath.firewalld ? 'firewalld' : '');
     // Of the ports in use, only that of sshd is listed.
     this.#set('net/tcp', '0: 00000000:0016 00000000:0000 0A');
+    this.#set('net/unix', '');
     this.#set('sys/net/bridge/bridge-nf-call-iptables', '1');
     this.#set('sys/net/netfilter/nf_conntrack_count', String(packetPath.conntrack.count));
     this.#set('sys/net/netfilter/nf_conntrack_max', String(packetPath.conntrack.max));

@@ -59,13 +59,13 @@ function healthWords(machine: Machine, { checks }: Service): readonly string[] {
 
 /** Returns the line of `STATE_FORMAT`. Only a boot stops a plain container. */
 export function containerStateLine(
-  { id, name, pid, restartPolicy }: Pick<Container, 'id' | 'name' | 'pid' | 'restartPolicy'>,
+  { id, name, pid }: Pick<Container, 'id' | 'name' | 'pid'>,
   machine: Machine,
 ): string {
   const service = machine.services.find(({ containerName }) => containerName === name);
   const bootedAt = machine.host.boots.at(-1) ?? 0;
   return [
-    `${id.slice(0, 12)} /${name} ${pid ? 'running 0' : 'exited 143'} ${restartPolicy} 0`,
+    `${id.slice(0, 12)} /${name} ${pid ? 'running 0' : 'exited 143'} 0`,
     isoTime(machine, service?.activeAt ?? bootedAt),
     isoTime(machine, bootedAt),
     ...(service ? healthWords(machine, service) : ['none']),

@@ -52,15 +52,13 @@ const bashScript = (path: string, { isOffline }: { readonly isOffline: boolean }
 };
 
 /**
- * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, systemd-run, ss,
+ * Returns, by program name, the replacement scripts that need no answer from the simulation: sudo, systemd-run,
  * bash, and flock and stat if the PATH in `path` lacks those of Linux.
  */
 export const plainScripts = (path: string): ReadonlyMap<string, string> => {
   const scripts = new Map([
     ['sudo', sudoScript],
     ['systemd-run', systemdRunScript],
-    // The real one would list the sockets of this machine.
-    ['ss', '#!/bin/sh\n'],
     ['bash', bashScript(path, { isOffline: false })],
   ]);
   if (!findOnPath('flock', path)) scripts.set('flock', flockScript);

@@ -20,7 +20,6 @@ export type ContainerExit = { readonly code: number | null; readonly at: number 
 export type ContainerState = ContainerRef & {
   /** Docker's word, such as `running`, `restarting` or `exited`. */
   readonly status: string;
-  readonly hasRestartPolicy: boolean;
   readonly restartCount: number;
   readonly startedAt: number;
   readonly exit: ContainerExit;
@@ -52,12 +51,11 @@ export const formatContainerRef = ({ id, name, unit, isUnnamed }: ContainerRef):
 
 export const readContainerStates = (fields: ProbeFields): readonly ContainerState[] =>
   fields.all('container-state').flatMap((line) => {
-    const [unit, id, name, status = '', code, policy, restarts, started, finished, health = '', ...checks] =
+    const [unit, id, name, status = '', code, restarts, started, finished, health = '', ...checks] =
       line.split(' ');
     return parseContainerRef(id, name?.slice(1), unit).map((container) => ({
       ...container,
       status: clean(status, 20),
-      hasRestartPolicy: policy !== 'no',
       restartCount: parseInteger(restarts) ?? 0,
       startedAt: parseTime(started),
       exit: { code: parseInteger(code), at: parseTime(finished) },

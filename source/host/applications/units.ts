@@ -1,4 +1,5 @@
 import { clean } from '../../base/text/clean.ts';
+import { redactUnknownWords } from '../../base/text/secret.ts';
 import { type ProbeFields, parseInteger, splitFirstWord } from '../probe-fields.ts';
 import { describeOutputLine } from '../reasons.ts';
 
@@ -59,6 +60,10 @@ const parseTimestamp = (text = ''): number | null => {
   return Date.parse(`${day}T${time}Z`) || null;
 };
 
+/** Docker's errors are shown whole, unless they may quote the command or the variables of a container. */
+const redactError = (line: string): string =>
+  /oci runtime|exec:|=/i.test(line) ? redactUnknownWords(line) : describeOutputLine(line);
+
 function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUnit {
   const properties = new Map(line.split(';').map((pair) => splitFirstWord(pair.replace('=', ' '))));
   const word = (name: string) => clean(properties.get(name) ?? '', 40);
@@ -85,7 +90,7 @@ function readUnit(line: string, errors: ReadonlyMap<string, string>): RelatedUni
     restartCount: parseInteger(word('NRestarts')) ?? 0,
     activeAt: parseTimestamp(properties.get('ActiveEnterTimestamp')),
     inactiveAt: parseTimestamp(properties.get('InactiveEnterTimestamp')),
-    error: describeOutputLine(clean(errors.get(name) ?? '', 300)) || null,
+    error: redactError(clean(errors.get(name) ?? '', 300)) || null,
     stops: units(DEPENDENCIES.stops),
     startedBy: units(DEPENDENCIES.startedBy),
     triggeredBy: units(DEPENDENCIES.triggeredBy),

@@ -5,6 +5,7 @@ import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Result } from '../../../source/demo/programs/command.ts';
 import { releaseImages } from '../../../source/demo/releases.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
+import { runReplica } from '../../../source/demo/workload.ts';
 import { systemClock } from '../../../source/disk/clock.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
@@ -18,6 +19,7 @@ import { leaseCommand } from '../../../source/remote/lock/lease.ts';
 import { readLockCommand } from '../../../source/remote/lock/read.ts';
 import { type ExpectedRecord, removeRecord, swapRecord } from '../../../source/remote/lock/swap.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
+import { keepingUnits, restoreApplications } from '../../../source/remote/restore.ts';
 import { unitTakeOver } from '../../../source/remote/take-over.ts';
 import {
   addTombstone,
@@ -35,7 +37,22 @@ import { sha256 } from '../../simulation/world/programs.ts';
 import { inventoryAt } from '../../support/change/change-console.ts';
 
 /** What depends on the time, the account or the machine that runs the test. */
-const LOCAL = ['at', 'clock', 'disk', 'user', 'root', 'sudo', 'tools', 'dockerPath', 'startedAt'];
+const LOCAL = [
+  'at',
+  'clock',
+  'disk',
+  'user',
+  'root',
+  'sudo',
+  'tools',
+  'dockerPath',
+  'startedAt',
+  'exit',
+  'activeAt',
+  'inactiveAt',
+  'checks',
+  'health',
+];
 
 const isKnown = (value: unknown): value is { value: { digest: unknown } } =>
   typeof value === 'object' && value !== null && 'value' in value;
@@ -105,6 +122,7 @@ const changeTour = async (by: 'script' | 'model') => {
     launch: true,
     backups: true,
     job: true,
+    applications: true,
   };
   const step = async (command: Command) => {
     const { code } = await run(command);
@@ -173,6 +191,13 @@ const changeTour = async (by: 'script' | 'model') => {
       { step: 'start', command: unit.unitStart(peer), startsWeave: true },
     ]),
     unitTakeOver(peer, { endsDockerRestarts: true, start: null }),
+  ])
+    await step(command);
+  runReplica(machine);
+  for (const command of [
+    keepingUnits(peer, ['change one', 'if-active shop.service'], unit.unitStop(peer)),
+    unit.unitStart(peer),
+    restoreApplications(peer, { exposed: [], names: [], linesToKeep: [], startsUnits: true }, {}),
   ])
     await step(command);
   return seen;

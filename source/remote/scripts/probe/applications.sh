@@ -5,6 +5,13 @@
 
 applications_awk=$(cat ./probe/applications.awk)
 
+# Whether weave's proxy certainly has no client. That spares `ss` its search through all open files.
+is_proxy_idle() {
+  # 03 is the state of a connected socket.
+  grep -qs ' 03 .*/weave/weave\.sock$' "$root/proc/net/unix"
+  [ $? = 1 ] && ! contains "$config" tcp://
+}
+
 # Prints `PID` for each process that is connected to weave's proxy. Fails if that can't be known.
 list_proxy_clients() {
   sockets=$($sudo $long_timeout ss -xnp) || return
@@ -94,7 +101,8 @@ emit_unit_error() {
 # `UNIT ARGUMENT...` for each of the latter.
 emit_clients() {
   services= commands=
-  if ! has ss; then emit_unknown proxy-clients no-tool ss
+  if is_proxy_idle; then emit proxy-clients-known yes
+  elif ! has ss; then emit_unknown proxy-clients no-tool ss
   elif [ "$uid" != 0 ] && [ -z "$sudo" ]; then emit_unknown proxy-clients needs-root
   elif pids=$(list_proxy_clients); then
     emit proxy-clients-known yes

@@ -112,12 +112,13 @@ inspect() {
   if wants launch; then emit_launch; fi
   if wants names; then emit_added; fi
   if wants ssh; then emit_ssh_connection; fi
+  # Its lines may be long, so no background job may print meanwhile.
+  if wants applications; then emit_applications; fi
   if [ -n "$will_start" ]; then emit_images & fi
   if wants trial; then emit_weave_trial & fi
   emit_write_trials
   if wants starts || wants upgrade; then emit_iptables; fi
-  # These are in probe-extended.sh.
-  if wants applications; then emit_applications; fi
+  # These two are in probe-extended.sh, as is emit_applications.
   if wants upgrade; then emit_upgrade; fi
   if wants packages; then emit_docker_update; fi
   # Test whether each HOST resolves and accepts a connection on PORT, 16 hosts at a time.

@@ -1,0 +1,124 @@
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { keepingAdditions, keepingUnits, restoreApplications } from '../../../source/remote/restore.ts';
+import { unitEnableNow, unitRestart, unitStart, unitStop } from '../../../source/remote/unit.ts';
+import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+import { stubHost } from '../../support/shell/stub-host.ts';
+
+const systemctl = `case "$*" in
+show*idle.service) echo ActiveState=inactive ;;
+show*broken.service) echo ActiveState=failed ;;
+show*) echo ActiveState=active ;;
+*) echo "systemctl $*" ;;
+esac`;
+
+function openHost(stubs = {}) {
+  const host = stubHost({
+    systemctl,
+    sync: '',
+    mv: 'exec /bin/mv "$@"',
+    date: 'echo 1',
+    tr: 'exec /usr/bin/tr "$@"',
+    ...stubs,
+  });
+  onTestFinished(host.remove);
+  const read = (name: string) => readFileSync(`${host.folder}/${name}`, 'utf8');
+  return { run: host.run, read, peer: inventoryPeer({ weave: 'weave', stateDir: host.folder }) };
+}
+
+const nothing = { exposed: [], names: [], linesToKeep: [] };
+
+it.each([
+  ['start', unitStart],
+  ['restart', unitRestart],
+  ['enable --now', unitEnableNow],
+])("a confirmed %s first clears the unit's start limit", (verb, command) => {
+  const { run, peer } = openHost();
+  expect(run(command(peer)).stdout).toBe(
+    `systemctl reset-failed -- weave.service\nsystemctl ${verb} -- weave.service\n`,
+  );
+});
+
+it('notes only the units that run at the stop, beside the added names', () => {
+  const { run, read, peer } = openHost();
+  const lines = [
+    'change r1',
+    'if-active a\\x2db.service config.service',
+    'if-active idle.service',
+    'stop-first till.service',
+  ];
+  expect(
+    run(keepingAdditions(peer, ['expose 10.32.0.9/12'], keepingUnits(peer, lines, unitStop(peer)))).stdout,
+  ).toBe('systemctl stop -- till.service\nsystemctl stop -- weave.service\n');
+  expect([read('units'), read('added')]).toEqual([
+    'change r1\nstopped a\\x2db.service config.service\nstopped till.service\n',
+    'expose 10.32.0.9/12\n',
+  ]);
+});
+
+it("stops nothing if the units can't be noted", () => {
+  const { run, peer } = openHost();
+  expect(
+    run(keepingUnits({ ...peer, stateDir: '/nowhere' }, ['stop-first till.service'], unitStop(peer))),
+  ).toEqual({ status: 78, stdout: '' });
+});
+
+it('starts each noted unit once, and nothing that it merely wants', () => {
+  const { run, peer } = openHost();
+  run(keepingUnits(peer, ['stopped idle.service config.service'], unitStop(peer)));
+  const restore = () => run(restoreApplications(peer, { ...nothing, startsUnits: true }, {})).stdout;
+  expect([restore(), restore()]).toEqual([
+    'systemctl reset-failed -- idle.service\nsystemctl start --no-block --job-mode=ignore-requirements -- config.service idle.service\nstart idle.service\n',
+    '',
+  ]);
+});
+
+it.each([
+  [
+    'gives a name to the new container, in the same subnet',
+    'shop.service',
+    77,
+    'follow 10.40.0.2 abcdef012345 pay.weave.local\n',
+  ],
+  ["doesn't wait for the container of a unit that has failed", 'broken.service', 0, ''],
+])('a job %s', (_, unit, pid, stdout) => {
+  const { run, peer } = openHost({
+    curl: '',
+    docker: `echo abcdef012345ffff ${pid}`,
+    weave: `printf '%s mac 10.2.0.1/24 10.40.0.2/12\\r\\n' "$2"`,
+  });
+  const followingNames = [{ owner: 'shop', address: '10.32.0.7', name: 'pay.weave.local', unit }];
+  expect(run(restoreApplications(peer, { ...nothing, followingNames }, {})).stdout).toBe(stdout);
+});
+
+it.each([
+  [
+    'names it',
+    'ExecStart={ path=/usr/bin/docker ; argv[]=/usr/bin/docker run -e KEY=hunter2 --name=sad_bohr web ; }',
+    'shop.service',
+  ],
+  [
+    'starts it from a shell',
+    'ExecStart={ path=/bin/sh ; argv[]=/bin/sh -c sleep 1&&docker start -a "sad_bohr" ; }',
+    'shop.service',
+  ],
+  [
+    'runs a script that does',
+    'ExecStart={ path=/opt/run }\n@ commands\nshop.service docker run --name sad_bohr web',
+    'shop.service',
+  ],
+  [
+    'runs Compose in its folder',
+    'ExecStart={ argv[]=/usr/bin/docker compose up -d ; }\nWorkingDirectory=/srv/shop/',
+    'shop.service',
+  ],
+  ['runs its image without a name', 'ExecStart={ argv[]=/usr/bin/docker run --rm web ; }', '~shop.service'],
+  ['runs its image under another name', 'ExecStart={ argv[]=/usr/bin/docker run --name other web ; }', '-'],
+  ['only runs a command in it', 'ExecStart={ argv[]=/usr/bin/docker exec sad_bohr start ; }', '-'],
+])('tells the owner of a container if a unit %s', (_, properties, owner) => {
+  const input = `@ units\nId=shop.service\n${properties}\n@ containers\nabcdef012345 /sad_bohr running 0 | web "/srv/shop"\n`;
+  expect(
+    execFileSync('awk', ['-f', 'source/remote/scripts/probe/applications.awk'], { input, encoding: 'utf8' }),
+  ).toBe(`= related-unit Id=shop.service\n= container-state ${owner} abcdef012345 /sad_bohr running 0\n`);
+});

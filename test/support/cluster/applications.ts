@@ -1,0 +1,48 @@
+import { readApplicationFacts } from '../../../source/host/applications/application-facts.ts';
+import { ProbeFields } from '../../../source/host/probe-fields.ts';
+import { container } from './containers.ts';
+
+// Builds what the probe prints about applications. Times are in seconds from the stop of weave.
+
+export const timeAt = (seconds: number): number => Date.UTC(2027, 0, 1, 12) + seconds * 1000;
+export const isoAt = (seconds: number): string => new Date(timeAt(seconds)).toISOString();
+export const stampAt = (seconds: number): string =>
+  `Fri ${isoAt(seconds).slice(0, 19).replace('T', ' ')} UTC`;
+
+export const STOPPED = 'ActiveState=inactive;SubState=dead';
+export const FAILED = 'ActiveState=failed;SubState=failed;Result=exit-code;ExecMainStatus=3';
+
+/** A unit that has run for an hour. Later properties win. */
+export const unit = (name: string, ...properties: readonly string[]): string =>
+  [
+    `related-unit Id=${name};LoadState=loaded;ActiveState=active;SubState=running;ActiveEnterTimestamp=${stampAt(-3600)}`,
+    ...properties,
+  ].join(';');
+
+/** A container that has run for an hour. `checks` are the times of its health checks, negative if one has failed. */
+export const state = (
+  name: string,
+  {
+    id = container(name).id,
+    owner = '-',
+    status = 'running 0',
+    restarts = 0,
+    started = -3600,
+    ended = -3600,
+    health = 'none',
+    checks = [] as number[],
+  } = {},
+): string =>
+  [
+    `container-state ${owner} ${id} /${name} ${status} ${restarts} ${isoAt(started)} ${isoAt(ended)} ${health}`,
+    ...checks.map((at) => `${at < 0 ? 1 : 0},"${isoAt(Math.abs(at))}"`),
+  ].join(' ');
+
+export const applicationsOf = (...lines: readonly string[]) =>
+  readApplicationFacts(
+    new ProbeFields(
+      [...lines, 'proxy-clients-known yes', 'applications-read yes'].map((line) =>
+        line.startsWith('!') ? line : `= ${line}`,
+      ),
+    ),
+  );

@@ -1,0 +1,126 @@
+import { describe, expect, it } from 'vitest';
+import { describeChange } from '../../source/change/describe/describe.ts';
+import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
+import { runReplica } from '../../source/demo/workload.ts';
+import type { ActiveChange } from '../../source/session/change/model.ts';
+import { addresses, begin, changeTest } from '../support/change/change-test.ts';
+import { killConsoles, pointsOf } from '../support/change/kill-consoles.ts';
+import type { MemorySite } from '../support/change/memory-site.ts';
+import { memoryTest } from '../support/change/memory-test.ts';
+
+const [h1 = '', h2 = '', h3 = ''] = addresses(3);
+const restartOfH2 = { kind: 'restart-peer', target: h2, reason: '' } as const;
+const careless = { expects: ['*'], confirmsGroups: true };
+
+describe('in simulated time', () => {
+  const { openSite, openConsole, drive, confirm, asked, eventually } = memoryTest();
+  const open = () => openSite({ scenario: 'applications', peers: 3 });
+  const restartAll = () => begin(openConsole(), { kind: 'restart-all', target: null, reason: '' });
+  const serving = ({ demo }: MemorySite) => demo.stage.peers.map(({ services }) => services[0]?.serves());
+  const screenOf = (change: ActiveChange) => {
+    const { run, steps, now, log } = change.snapshot();
+    const { title, lines, actions } = describeChange(run, steps, now, { log });
+    return [
+      title,
+      ...lines.map(({ text, right = '' }) => text + right),
+      actions.map(({ action }) => action).join(),
+    ].join('\n');
+  };
+  const untilShown = (change: ActiveChange, text: RegExp) =>
+    eventually(() => expect(screenOf(change)).toMatch(text));
+
+  it('"all the rest" goes on after each wait, with one replica away at most', async () => {
+    const [site, change] = [await open(), await restartAll()];
+    const counts = new Set<number>();
+    change.subscribe(() => counts.add(serving(site).filter(Boolean).length));
+    await confirm(change, `stop:${h1}`);
+    await untilShown(change, /^waiting\n.*shop-1 on h1 is unhealthy/s);
+    await confirm(change, `stop:${h2}`, { rest: true });
+    await untilShown(change, /^done.*Downtime +h3: .*shop-3 (2\d|3\d) s/s);
+    expect([[...counts], serving(site)]).toEqual([
+      [3, 2],
+      [true, true, true],
+    ]);
+  });
+
+  it('"all the rest" never covers an application that has failed, and going on is on record', async () => {
+    const [site, change] = [await open(), await restartAll()];
+    await site.demo.faults.run('break-app h2');
+    await confirm(change, `stop:${h1}`);
+    await confirm(change, `stop:${h2}`, { rest: true });
+    await untilShown(change, /2 min.*shop.service on h2 has failed.*No such image.*\nwaive,check,pause/s);
+    expect(site.done.filter((line) => line.startsWith(h3))).toEqual([]);
+    change.send({ kind: 'waive', applications: applicationsInTheWay(change.snapshot().run) });
+    await asked(change, `stop:${h3}`);
+    await drive(change, careless);
+    expect(screenOf(change)).toMatch(
+      /^finished with problems.*systemctl start shop.service.*decided to go on.*shop.service not seen back/s,
+    );
+    expect((await site.status()).code).toBe(0);
+  });
+
+  it('withdraws the question for the next peer if the last replica fails meanwhile', async () => {
+    const [site, change] = [await open(), await restartAll()];
+    await confirm(change, `stop:${h1}`);
+    await asked(change, `stop:${h2}`);
+    site.demo.stage.machine('h1').services[0]?.stop();
+    await untilShown(change, /shop.service on h1 is not running/);
+    await site.demo.faults.run('mend-app h1');
+    expect((await drive(change, careless)).how).toBe('finished');
+  });
+
+  it('starts the units that a maintenance has left stopped when it was given up', async () => {
+    const site = await open();
+    const first = await begin(openConsole(), { ...restartOfH2, args: { maintenance: true } });
+    await confirm(first, 'stop');
+    await asked(first, 'work');
+    first.send({ kind: 'give-up' });
+    await first.ended;
+    expect(screenOf(first)).toMatch(/systemctl start weave.service\s+systemctl start shop.service/);
+    await drive(await begin(openConsole('ben'), restartOfH2), careless);
+    expect(serving(site)).toEqual([true, true, true]);
+  });
+
+  it('starts a unit on the way back that has failed on the way there', async () => {
+    const site = await open();
+    await site.demo.faults.run('break-app h1');
+    const change = await begin(openConsole(), {
+      kind: 'set',
+      target: null,
+      reason: '',
+      args: { settings: ['WEAVE_DEBUG=1'] },
+    });
+    const driven = drive(change, careless);
+    await untilShown(change, /has failed.*waive,back/s);
+    for (const service of site.demo.stage.machine('h1').services) service.startError = null;
+    change.send({ kind: 'roll-back' });
+    expect([(await driven).how, serving(site)]).toEqual(['finished', [true, true, true]]);
+  });
+
+  it('starts the units of a side that was healed', async () => {
+    const site = await openSite({ scenario: 'seeded-apart' });
+    for (const machine of site.demo.stage.peers) runReplica(machine);
+    await eventually(() => expect(site.demo.stage.peers[4]?.services[0]?.checks[0]?.hasPassed).toBe(true));
+    await drive(await begin(openConsole(), { kind: 'heal-split', target: null, reason: '' }), careless);
+    expect(serving(site)).toEqual(Array(5).fill(true));
+  });
+});
+
+describe('with the real scripts', () => {
+  const { openSite } = changeTest();
+
+  it('starts a unit and names its new container, although the console is killed', async () => {
+    const site = await openSite({ scenario: 'applications', peers: 2 });
+    const [shop] = site.demo.stage.machine('h2').services;
+    const dnsNames = ['shop-2.weave.local', 'orders.weave.local'];
+    const old = Object.assign(shop?.container ?? {}, { dnsNames });
+    const { killed, end } = await killConsoles(site, restartOfH2, pointsOf(['stop'], ['running']), careless);
+    expect([killed.length, end.how, shop?.serves(), shop?.container?.dnsNames]).toEqual([
+      1,
+      'finished',
+      true,
+      dnsNames,
+    ]);
+    expect(shop?.container).not.toBe(old);
+  });
+});
