@@ -36,7 +36,7 @@ function describeSpares(view: ClusterView, room: number): string {
   const nameAndAddress = (id: string) => {
     const name = hostDisplayName(view, id);
     const addressShowsName = id === name || id.startsWith(`${name}.`);
-    return addressShowsName ? id : `${name} ${id}`;
+    return addressShowsName ? id : `${name} (${id})`;
   };
   const long = `spare hosts: ${ids.map(nameAndAddress).join(', ')}`;
   if (width(long) <= room) return long;
