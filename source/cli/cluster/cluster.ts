@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { listedMembers } from '../../cluster/members/listed-members.ts';
-import type { ClusterConfig, HostEntry } from '../../disk/config-schema.ts';
+import { type ClusterConfig, type HostEntry, isAddress } from '../../disk/config-schema.ts';
 import { type InventoryReading, type Overrides, readInventory } from '../../disk/inventory.ts';
 import { addCluster, addHost, moveHost } from '../../disk/save-config.ts';
 import { parseDestination, withLoginOf } from '../../host/address.ts';
@@ -15,6 +15,7 @@ import {
   withNewAddress,
   withNewPeer,
 } from '../../host/inventory.ts';
+import type { PeerFinder } from '../../session/new-peers.ts';
 import { type CommonOptions, formatClusterOptions, formatCommandLine } from '../options.ts';
 import { requireDestination } from './destination.ts';
 import { type Discovery, planLogins } from './discovery.ts';
@@ -45,6 +46,8 @@ export type Cluster = InventoryReading & {
   readonly moveHost: (change: AddressChange) => void;
   /** Returns the inventory of all peers that this host lists, or null. Set only if a single host was named. */
   readonly discover?: (host: HostState) => Promise<Inventory | null>;
+  /** Extends what `discover` has found by a peer that has joined since. Set only if a single host was named. */
+  readonly discoverPeer?: PeerFinder;
   /** Saves the cluster in the config, and returns a message on how to open it. Set only if it is in no config. */
   readonly save?: (workingRouteTo?: (id: HostAddress) => Route['kind'] | undefined) => string;
 };
@@ -184,5 +187,14 @@ export const clusterFromPeers = async (
     config = { ...config, hosts: discovery.hosts.map(({ entry }) => entry) };
     return { ...reading.inventory, entry, hosts: await resolvePlanned(config, discovery.hosts, overrides) };
   };
-  return { ...cluster, discover };
+  const discoverPeer: PeerFinder = async (peer) => {
+    if (discovery === null || !isAddress(peer.entry)) return null;
+    const planned = await discovery.newPeer(peer);
+    const [host = null] = await resolvePlanned(config, [planned], overrides);
+    discovery = { ...discovery, hosts: [...discovery.hosts, planned] };
+    if (!config.hosts.some(({ address }) => address === peer.entry))
+      config = { ...config, hosts: [...config.hosts, planned.entry] };
+    return host;
+  };
+  return { ...cluster, discover, discoverPeer };
 };

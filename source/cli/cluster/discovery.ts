@@ -27,6 +27,8 @@ export type Discovery = {
   readonly hosts: readonly PlannedHost[];
   /** The login settings of the named host. Hosts without settings in ssh_config inherit them. */
   readonly inherited: LoginSettings;
+  /** Plans the login to a peer that has joined since. */
+  readonly newPeer: (peer: ListedPeer) => Promise<PlannedHost>;
   /** Plans the login to a host that is no peer yet. */
   readonly newHost: (address: string) => Promise<PlannedHost>;
 };
@@ -173,6 +175,10 @@ export const planLogins = async (
   return {
     hosts: await Promise.all(listed.members.filter(isAddress).map(planMember)),
     inherited,
+    newPeer: async (peer) => {
+      await ssh.learn([peer.entry, ...possibleAliases(peer)]);
+      return planPeer(peer);
+    },
     newHost: async (address) => {
       await ssh.learn([address]);
       const entry = { address, ...(!ssh.hasSpecificSettings(address) && inherited) };

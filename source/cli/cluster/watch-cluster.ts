@@ -9,6 +9,7 @@ import type { Faults } from '../../ports.ts';
 import { followLock } from '../../session/change/lock-view.ts';
 import { watchPeerLocks } from '../../session/lock/watch-lock.ts';
 import type { Session } from '../../session/model.ts';
+import { followNewPeers } from '../../session/new-peers.ts';
 import type { OverviewSource } from '../../session/overview/overview.ts';
 import { createHistoryReader } from '../../session/polling/history.ts';
 import { pollHostOnce } from '../../session/polling/poll-once.ts';
@@ -99,7 +100,7 @@ const copyToClipboard = (text: string): string => {
 
 /** Opens a session whose inventory is completed later: by discovered peers, and by hosts whose ssh_config is slow. */
 function openGrowingSession(
-  { inventory, discover, late: hostsAwaitingSshConfig }: Cluster,
+  { inventory, discover, discoverPeer, late: hostsAwaitingSshConfig }: Cluster,
   parts: Connections['parts'],
 ): Session {
   // Before discovery, the inventory has only the named host, followed by any hosts that a change is to add.
@@ -108,6 +109,7 @@ function openGrowingSession(
     session.setInventory({ ...found, hosts: hostsToAdd.reduce(withHostConfig, found.hosts) });
   const pollerOf = discover ? withDiscovery(named, parts.pollerOf, discover, onDiscovered) : parts.pollerOf;
   const session: Session = openSession({ ...parts, pollerOf, hasLabels: true });
+  if (discoverPeer) followNewPeers(session, discoverPeer);
 
   const replaceHost = (resolved: HostConfig): void => {
     const current = session.snapshot().inventory;

@@ -1,10 +1,12 @@
 import { hostPart, isIp, isLoopback, rangesOverlap } from '../../host/address.ts';
-import { type HostState, newHostState } from '../../host/host-state.ts';
+import { currentReport, type HostState, newHostState } from '../../host/host-state.ts';
 import type { ExpectedPeer } from '../../host/inventory.ts';
+import { allHosts, type ClusterView } from '../cluster-view.ts';
 import { certaintyOf } from '../identity/evidence.ts';
 import { buildIdentities } from '../identity/identities.ts';
 import { locateHosts } from '../identity/locate-hosts.ts';
-import type { ListedMembers } from './listed-members.ts';
+import { type ListedMembers, listedMembers } from './listed-members.ts';
+import { findMoves } from './moves.ts';
 
 // The console may have reached only one host of a cluster. This file works out from that host what to expect of the
 // other members: their IP addresses and weave's names for them.
@@ -55,3 +57,18 @@ export const ownClusterAddresses = (host: HostState, listed: ListedMembers): rea
   const ip = listed.itself === null ? null : ipOf(listed.itself, listed);
   return ip === null ? [] : [ip];
 };
+
+/** Finds the peers that discovery from a member would find now, and that are no host of the view. */
+export function findUnwatchedPeers(view: ClusterView): readonly ListedPeer[] {
+  const source = view.peers.find(({ host }) => currentReport(host) && host.reading?.kind === 'facts')?.host;
+  const listed = source && listedMembers(source);
+  const isNew = (entry: string) =>
+    view.identities.hostOf(entry) === null &&
+    !findMoves(view).some(({ from, to }) => entry === from || entry === to);
+  if (!source || !listed?.members.some(isNew)) return [];
+  // A known peer may link from a second address.
+  const names = new Set(allHosts(view).flatMap((host) => currentReport(host)?.name ?? []));
+  return describeListedPeers(source, listed).filter(
+    ({ entry, name }) => isNew(entry) && !names.has(name ?? ''),
+  );
+}
