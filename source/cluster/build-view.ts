@@ -13,7 +13,7 @@ import type { ReportedLinks } from './link-states.ts';
 import { type ClassifiedHosts, classifyHosts } from './members/classify-hosts.ts';
 import { isFresh } from './members/fresh-cluster.ts';
 import { fixedPeers, isRefusalOfRemoved, isRemovedAddress } from './members/queries.ts';
-import { findReturnedPeers } from './members/removed-peers.ts';
+import { findReturnedPeers, separateOutdatedMarks } from './members/returned-peers.ts';
 import { findMissingLinks } from './missing-links.ts';
 import { findIndirectPeers } from './partial-mesh.ts';
 import { findConnectedGroups } from './partitions.ts';
@@ -97,6 +97,7 @@ export function buildView(
   const steadyHosts = withoutUnsteadyTarget(ours, target, reports);
   const removedHostAt = (address: string) =>
     isRemovedAddress(roster.decisions, address) ? (identities.hostOnRecord(address) ?? address) : null;
+  const returned = findReturnedPeers(removed, reports, steadyHosts, removedHostAt);
   // Just after a peer came or went, the reports disagree. The last view on which they agreed is kept meanwhile.
   const settled = viewBeforeDisagreement(previous, peers, linksOfPeers, now);
   return {
@@ -122,8 +123,7 @@ export function buildView(
     isFresh: isFresh(ours),
     duplicates,
     missingInConfig,
-    removed,
-    returned: findReturnedPeers(removed, reports, steadyHosts, removedHostAt),
+    ...separateOutdatedMarks(removed, returned, reports, roster.decisions.logs.finished),
     outside,
     elsewhere,
     change,

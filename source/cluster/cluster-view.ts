@@ -11,7 +11,8 @@ import type { RingConflict, RingDifferenceTimes } from './ipam/ring-conflicts.ts
 import type { LinkFault, ReportedLinks } from './link-states.ts';
 import type { Decisions } from './members/decisions.ts';
 import type { ForeignHosts } from './members/other-clusters.ts';
-import type { RemovedPeer, ReturnedPeer } from './members/removed-peers.ts';
+import type { RemovedPeer } from './members/removed-peers.ts';
+import type { OutdatedMark, ReturnedPeer } from './members/returned-peers.ts';
 import type { MissingLink } from './missing-links.ts';
 import type { PendingLinks } from './pending-links.ts';
 import type { DriftKind } from './rules/consistency-rules.ts';
@@ -190,6 +191,8 @@ export type ClusterView = {
   readonly removed: readonly RemovedPeer[];
   /** The removed peers that run again. */
   readonly returned: readonly ReturnedPeer[];
+  /** The marks of peers that have joined again. They are in neither of the two lists above. */
+  readonly outdatedMarks: readonly OutdatedMark[];
   readonly memory: Memory;
 };
 

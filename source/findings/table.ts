@@ -14,6 +14,7 @@ import { reportPendingRange, reportPendingSettings } from './config/pending-sett
 import { reportStartObstacles } from './config/start-failures.ts';
 import { reportUnconfiguredPeers } from './config/unconfigured-peers.ts';
 import type { FindingContext, RawFinding } from './finding.ts';
+import { reportDisputedPeers, reportJoinsAtBoot } from './membership/both-ways.ts';
 import { reportMovedPeers } from './membership/moved-peers.ts';
 import { reportDuplicateHosts, reportNameCollisions } from './membership/name-collisions.ts';
 import {
@@ -177,10 +178,11 @@ export const findingTable = {
   // Peers disagree on who owns which addresses, or one has outdated address data. Remedy: [Reset](changes/reset.md) the peer
   // that differs. Restart one with outdated data.
   'ring-divergence': { isDanger: true, suppressedBy: ['critical'] },
-  // A removed peer is back, or could start again. Remedy: [Reset it](changes/reset.md).
+  // A removed peer is back, or could start again. Remedy: [Reset it](changes/reset.md) if it has stale data. If it agrees
+  // with the peers, [take it out or add it](members.md#work-by-hand).
   'removed-came-back': { isDanger: true },
   // A change was [given up or force-unlocked](changes/README.md#give-a-change-up), or a peer is reset or marked as removed but
-  // still in PEERS. Remedy: Run the change that the finding names.
+  // still in PEERS. Remedy: Run the change that the finding names, or choose one of the two.
   'unfinished-change': { isStop: true },
   // A running peer is missing from your config or from PEERS, or is listed under its old address. Remedy: Stop it, add it,
   // or [record its new address](changes/move.md).
@@ -241,7 +243,7 @@ export const findingTable = {
   'launched-by-hand': {},
   // PEERS or the unit differs between hosts, or PEERS has the old address of a peer. Remedy: [Sync](changes/sync.md), or
   // [record the new address](changes/move.md). If half of the entries in PEERS are no real hosts, no change gets the lock:
-  // correct the file by hand.
+  // correct the file by hand. If most files lack a host, [take it out or add it](members.md#work-by-hand).
   'list-drift': { suppressedBy: ['no-cluster', 'member-change'] },
   // Note: the list of peers is in the unit or the container, or no host lists all peers. Remedy: [Adopt the
   // cluster](changes/adopt.md).
@@ -347,9 +349,11 @@ export const latentFinders: readonly Finder[] = [
   reportUnsupportedPlatforms,
   reportUneditableLists,
   reportLaunchOutsideUnit,
+  reportDisputedPeers,
   (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
   reportStartObstacles,
   reportPendingMtu,
   reportPendingSettings,
   reportUnconfiguredPeers,
+  reportJoinsAtBoot,
 ];

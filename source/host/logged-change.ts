@@ -1,12 +1,22 @@
 import { clean } from '../base/text/clean.ts';
+import type { PeerName } from '../weave/peer-report.ts';
 
-/** `word` is what the console of the change called the host, and `address` where the peers dialled it. */
-export type LoggedHost = { readonly word: string; readonly address: string };
+export type LoggedHost = {
+  /** What the console of the change called the host. */
+  readonly word: string;
+  /** Where the peers dialled it. */
+  readonly address: string;
+  /** The installation that a removal was about. Releases up to 0.6.0 didn't log it. */
+  readonly peerName?: PeerName;
+};
+
+/** How a change has ended. Where the logs of two hosts differ, the earlier word here is right: the other host missed it. */
+export const loggedEndings = ['finished', 'no-effect', 'given-up', 'none'] as const;
 
 /** A change of members or files in which a host took part, according to its audit log. */
 export type LoggedChange = {
   readonly id: string;
-  readonly isFinished: boolean;
+  readonly ending: (typeof loggedEndings)[number];
   readonly joining: readonly LoggedHost[];
   readonly leaving: readonly LoggedHost[];
 };
@@ -29,18 +39,26 @@ const MAX_LINE = 4_000;
 
 const readList = (word = '-'): readonly string[] => (word === '-' ? [] : word.split(','));
 
-/** Reads a line of `probe/changes.awk`; null if it is malformed, or if the change has left nothing. */
+function readEnding(outcome: string): LoggedChange['ending'] {
+  if (finishedOutcomes.includes(outcome)) return 'finished';
+  if (outcome === 'untouched' || outcome === 'rolled-back') return 'no-effect';
+  return outcome === '-' ? 'none' : 'given-up';
+}
+
+/** Reads a line of `probe/changes.awk`; null if it is malformed. */
 export function readLoggedChange(line: string): LoggedChange | null {
-  const [id = '', kind = '', outcome = '', target, newHosts, addresses] = clean(line, MAX_LINE).split(' ');
-  if (addresses === undefined || outcome === 'untouched' || outcome === 'rolled-back') return null;
+  const [id = '', kind = '', outcome = '', target, newHosts, addresses, name] = clean(line, MAX_LINE).split(
+    ' ',
+  );
+  if (addresses === undefined) return null;
   const effect = targetEffects.get(kind);
   const words = effect ? [...readList(target), ...readList(newHosts)] : [];
   const hosts = words.map((word, at) => ({ word, address: readList(addresses)[at] ?? word }));
   const leavingCount = effect === 'removes' ? 1 : 0;
   return {
     id,
-    isFinished: finishedOutcomes.includes(outcome),
+    ending: readEnding(outcome),
     joining: hosts.slice(leavingCount),
-    leaving: hosts.slice(0, leavingCount),
+    leaving: hosts.slice(0, leavingCount).map((host) => ({ ...host, peerName: readList(name)[0] })),
   };
 }

@@ -76,15 +76,17 @@ export const formatLockNote = (
     ...noteOfRecord(did, record),
     // The peers that went on without a majority. This is only logged: `parseLockNote` drops it.
     survivors: record.survivors ?? undefined,
-    // Only the probe reads them. They would crowd out the rest of a release's note.
+    // Only the probe reads the next two.
+    peerName: record.peerName,
+    // They would crowd out the rest of a release's note.
     ...(did !== 'released' && { addresses: record.addresses }),
     at: new Date(wall).toISOString(),
     ...(did === 'released' && ending),
   });
 
-/** Parses a line of `lock.log` that any version wrote; null if it is malformed. */
+/** Parses a line of `lock.log` that any version wrote; null if it is malformed. A half-written note before it is skipped. */
 export const parseLockNote = (line: string): LockNote | null =>
-  noteSchema.safeParse(tryParseJson(line)).data ?? null;
+  noteSchema.safeParse(tryParseJson(line.slice(Math.max(0, line.lastIndexOf('{"did":'))))).data ?? null;
 
 /** Returns the notes in the audit log of a host; none if it can't be read. */
 export const parseAuditLog = memoize(({ changes }: HostHistory): readonly LockNote[] =>

@@ -84,6 +84,8 @@ const record = z
     identities: usableRows(sightingSchema.extend({ id: text(255) })).optional(),
     /** The addresses of `target` and `newHosts` in the peers' network, for a console that calls them otherwise. Missing up to 0.5.0. */
     addresses: z.array(text(255)).max(1000).readonly().optional().catch(undefined),
+    /** The peer name of `target`, which tells it from a later installation at its address. Missing up to 0.6.0. */
+    peerName: sightingSchema.shape.name.optional().catch(undefined),
     /** Set if a person continued without a majority: the peers that hold the lock. */
     survivors: peers.nullable(),
   })

@@ -290,6 +290,26 @@ it.each([
     'dora resumed replace-dead-peer',
   ],
   [
+    'an add whose end no log has does not bring back a host that was removed by hand',
+    'seed 1 peers 3 literal colleague; seen:calm#1 add anna h4; seen:calm#2 tear-log all; seen:calm#2 hand-remove h4; seen:calm#2+20s hand-reboot h4',
+    'plans remove-peer',
+  ],
+  [
+    'a host that was removed as dead, reinstalled and added by hand can be removed as dead again',
+    'seed 1 peers 3 literal colleague; seen:calm#1 die h3; seen:calm#2 reimage h3; seen:calm#2+20s hand-add h3; seen:calm#3 die h3',
+    'sends unmark-reclaimed',
+  ],
+  [
+    'a host that came back after a removal by hand, and one that was added by hand, are settled one by one',
+    'seed 2 peers 4 literal colleague; seen:calm#1 hand-remove h4; seen:calm#1+20s hand-reboot h4; seen:calm#1+40s hand-add-short h5',
+    'plans add-peer',
+  ],
+  [
+    'the death of a peer that nobody dials is noticed by a console that cannot match its entry',
+    'seed 180 peers 4 two-networks literal colleague; seen:calm#1 hand-add h5; seen:calm#2 die h5',
+    'edits the config as advised',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -15,7 +15,7 @@ import { copyCanReplaceDocker } from '../checks/config/missed-adoption.ts';
 import { peersComeFromFile, unitReadsPeerList } from '../checks/config/startup.ts';
 import { lookUpHost, mustStayOut } from '../checks/host-lookup.ts';
 import { canRunAsRoot, hostsReachable, warnIfUnreachable } from '../checks/hosts.ts';
-import { warnOfOutdatedPeerLists } from '../checks/membership/peer-lists.ts';
+import { warnOfOutdatedPeerLists, warnOfUndecidedPeers } from '../checks/membership/peer-lists.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, unitCanBeEnabled } from '../checks/service/service.ts';
 import { systemdReadsCopiedFile } from '../checks/service/start.ts';
@@ -64,6 +64,7 @@ const syncPreCheck = (source: HostConfig, others: readonly HostConfig[], ids: re
         ),
       ),
       ...withoutUnit.map((host) => onlyInPlan(copyCanReplaceDocker(source, host))),
+      warnOfUndecidedPeers(),
       onlyInPlan(encryptionKept(from, ids)),
     ],
     expects: { hosts: hostAddresses(others), answer: 'ssh' },

@@ -10,12 +10,12 @@ import { commandAction } from './action.ts';
 import { perPeerFields, type Step, step } from './step.ts';
 import { nothingToUndo } from './undo.ts';
 
-// A peer that is away while a removed host joins again keeps the mark of that removal. `sync` deletes it.
+// The mark of a removal stays if its host joins again by hand, or while a peer is away. `sync` deletes it.
 
 const state = defineState({ names: listField('outdated-marks') });
 
 const outdatedNames = ({ view }: CheckContext): readonly string[] =>
-  view.returned.flatMap(({ name, isStale }) => (!isStale && isPeerName(name) ? name : []));
+  view.outdatedMarks.map(({ name }) => name).filter(isPeerName);
 
 export function captureOutdatedMarks(context: CheckContext): SavedState {
   const names = outdatedNames(context);

@@ -1,5 +1,6 @@
 import { listHosts, lowerFirst } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
+import { undecidedPeers } from '../../cluster/members/queries.ts';
 import { findWeavePort } from '../../cluster/weave-port.ts';
 import { DEFAULT_PORT, hostPart, isIpv4, weaveEndpoint } from '../../host/address.ts';
 import { applyListChange, type ListChange, withListChange } from '../../host/files/environment-edit.ts';
@@ -88,7 +89,9 @@ const updatePeerListStep = (
   });
   const expectedList = (context: CheckContext): readonly string[] => {
     const list = hostPeerList(context, on) ?? [];
-    return plannedList ?? applyListChange(list, listChange(context, list));
+    // The files go on differing in any other host that is undecided.
+    const mayDiffer = undecidedPeers(context.view).length > 0;
+    return plannedList && !mayDiffer ? plannedList : applyListChange(list, listChange(context, list));
   };
   const awayReason = msg`When ${hostRef(on)} is back, ${lowerFirst(describeListUpdate({ add, remove }))} there: ${consoleCommand('sync')}`;
   // An operator who overrode the pre-check, although the list is not in a file, must be able to skip this step.

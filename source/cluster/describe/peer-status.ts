@@ -10,7 +10,7 @@ import { shownMajority } from '../ipam/quorum.ts';
 import { isFresh } from '../members/fresh-cluster.ts';
 import { listEntryFor } from '../members/list-entries.ts';
 import { leavingPeer } from '../members/queries.ts';
-import { hasStaleData } from '../members/removed-peers.ts';
+import { hasStaleData } from '../members/returned-peers.ts';
 import { driftRules } from '../rules/consistency-rules.ts';
 import { isOnlySlow } from '../slow-hosts.ts';
 import { groupFailures } from '../traffic/failures.ts';

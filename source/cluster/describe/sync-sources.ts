@@ -5,6 +5,7 @@ import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { SYNC_ADVICE } from '../../host/sync-advice.ts';
 import type { ClusterView } from '../cluster-view.ts';
+import { findUpToDateHosts } from '../members/logged-changes.ts';
 import { fixedPeers } from '../members/queries.ts';
 import { stageOf, staysOut } from '../members/stages.ts';
 import { settingsRule, startAtBootRule, unitRule } from '../rules/consistency-rules.ts';
@@ -53,13 +54,16 @@ export const syncSources = memoize((view: ClusterView): readonly SyncSource[] =>
       const differing = results.filter(({ host, state }) => host === id && state !== 'ok');
       return differing.map((result) => describe(rule, result));
     });
-  const { upToDate } = view.roster.decisions;
+  const withLog = fixedPeers(view).flatMap(({ id, host }) => {
+    const { facts } = currentHost(host);
+    return facts?.reclaimed.known === true && facts.changes?.known !== false ? id : [];
+  });
+  const upToDate = findUpToDateHosts(view.roster.decisions.logs, withLog);
   const withWrongList = hostsInState(checked.find(({ rule }) => rule === peerListRule)?.results, 'problem');
   const sources = fixedPeers(view).map(({ id, host }) => {
     const differences = differencesOn(id);
     const { facts } = currentHost(host);
-    const isLogRead = facts?.reclaimed.known === true && facts.changes?.known !== false;
-    const lacksLastChange = upToDate.size > 0 && !upToDate.has(id) && isLogRead;
+    const lacksLastChange = upToDate.size > 0 && !upToDate.has(id) && withLog.includes(id);
     const hasMissedChange = lacksLastChange && stageOf(view, id).stage !== 'joining';
     const isUnfit = facts === null || staysOut(view, id) || withWrongList.includes(id);
     const rank = 2 * Number(isUnfit) + Number(hasMissedChange);

@@ -1,7 +1,7 @@
 import { hostPart, isIp, isSameHostName, shortName } from '../../host/address.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { type PeerRef, type PeerReport, ringEntries } from '../../weave/peer-report.ts';
+import { type PeerName, type PeerRef, type PeerReport, ringEntries } from '../../weave/peer-report.ts';
 import { currentReports, findUnreachableOwners } from '../ipam/owners.ts';
 import { expectedNickname, loginsOf } from './address-index.ts';
 import { type Claim, type Evidence, GUESSED, grantClaims, isProof, SEEN, weakerOf } from './evidence.ts';
@@ -59,6 +59,20 @@ function claimsByLink({ links, byEntry }: LocatedHosts): readonly NameClaim[] {
     const host = byEntry(endpoint);
     return host.id === null ? [] : claim(host.id, peer, weakerOf(host.evidence, { source: 'link' }));
   });
+}
+
+/** Returns the peer name that a host reports now, or that is linked at its address. The config may lack the host. */
+export function livePeerName(
+  { sources, links, index, hostOnRecord }: LocatedHosts,
+  id: HostAddress,
+  address = id,
+): PeerName | undefined {
+  const host = sources.hosts.find(({ peer }) => peer.address === id);
+  const isThere = (endpoint: string) =>
+    host ? hostOnRecord(endpoint) === id : hostPart(endpoint) === index.keyOf(address);
+  return (
+    (host && currentReport(host)?.name) || [...links()].find(([endpoint]) => isThere(endpoint))?.[1].name
+  );
 }
 
 function claimsByRecord({ records, byEntry }: LocatedHosts): readonly NameClaim[] {

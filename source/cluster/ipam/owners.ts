@@ -96,6 +96,20 @@ export const groupByOwnership = (reports: readonly HostReport[], token?: string)
   return { sides: groupsBy(withRing, ownership).sort(largestFirst), without };
 };
 
+/**
+ * Whether two rings have no owner in common, or the peer of `own` claims a range that `other` gives to somebody else.
+ * A range that one ring lacks is no clash: it was just split off, and the reports were not made at the same moment.
+ */
+export function ringsClash(own: PeerReport, other: PeerReport): boolean {
+  if (!hasRing(own) || !hasRing(other)) return false;
+  const owners = new Map(ringEntries(other).map(({ token, owner }) => [token, owner]));
+  const names = new Set(owners.values());
+  return (
+    !ringEntries(own).some(({ owner }) => names.has(owner)) ||
+    ringEntries(own).some(({ token, owner }) => owner === own.name && (owners.get(token) ?? owner) !== owner)
+  );
+}
+
 /** A live peer whose name belongs to no known host. */
 type UnknownPeer = PeerRef & {
   /** Its IP address without port; null if no peer has a connection to it. */

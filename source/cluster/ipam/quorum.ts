@@ -46,7 +46,7 @@ export const hasAddressConflict = ({
 }: ClusterView): boolean =>
   faults.some(({ fault }) => fault === 'ring-conflict') ||
   conflicts.some(isProvenConflict) ||
-  removedButRunning.some(({ isStale }) => isStale);
+  removedButRunning.some(({ data }) => data === 'stale');
 
 /** Returns a headline if two containers can or may get the same address; null if there is no sign of that. */
 export const describeAddressConflict = (view: ClusterView): string | null => {

@@ -1,16 +1,24 @@
 import type { HostState } from '../../host/host-state.ts';
 import type { IdentityRecord } from '../../host/identity-record.ts';
 import type { ClusterView, RunningChange } from '../cluster-view.ts';
-import { buildIdentities } from '../identity/identities.ts';
+import { buildIdentities, type Identities } from '../identity/identities.ts';
 import { locateHosts } from '../identity/locate-hosts.ts';
+import { livePeerName } from '../identity/peer-names.ts';
 import { dropUntrustedAnswers } from '../trusted-hosts.ts';
 import { readDecisions } from './decisions.ts';
 import { findMembers } from './members.ts';
 import { findForeignHosts } from './other-clusters.ts';
-import { findRemovedPeers } from './removed-peers.ts';
+import { detachFromSuccessors, findRemovedPeers, type RemovedPeer } from './removed-peers.ts';
 import { buildRoster, hasRow } from './roster.ts';
 
 export type ClassifiedHosts = ReturnType<typeof classifyHosts>;
+
+/** Returns the peer name that a marked host is known to have had after its removal, even if it is down now. */
+function nameSinceMark({ peerOf }: Identities, { address, at }: RemovedPeer) {
+  const peer = peerOf(address);
+  if (peer === null || peer.evidence.source === 'guess') return undefined;
+  return (peer.evidence.wall ?? Number.POSITIVE_INFINITY) > (at ?? 0) ? peer.name : undefined;
+}
 
 /**
  * Finds out who the hosts of the config are, and sorts them in two ways:
@@ -31,11 +39,15 @@ export function classifyHosts(
   const marks = findRemovedPeers(ours, hostOf).filter(({ address }) => !elsewhere.has(address));
   const listed = findMembers(ours, hostOf, marks, previous?.memory.members ?? null, change);
   // The console that wrote a mark may know the host by another address.
-  const locatedMarks = marks.map((mark) => ({
-    ...mark,
-    address: hostOnRecord(mark.address) ?? mark.address,
-  }));
-  const decisions = readDecisions(ours, hostOnRecord);
+  const locatedMarks = detachFromSuccessors(
+    marks.map((mark) => ({ ...mark, address: hostOnRecord(mark.address) ?? mark.address })),
+    ({ address }) => livePeerName(located, address),
+  );
+  const decisions = readDecisions({
+    located,
+    members: ours.filter(({ peer }) => listed.members.has(peer.address)),
+    marks: locatedMarks,
+  });
   const roster = buildRoster({
     hosts: ours,
     hostOf,
@@ -44,11 +56,14 @@ export function classifyHosts(
     decisions,
     change,
   });
-  // Nobody deletes the outdated marks of a host that was itself removed.
-  const removed = locatedMarks.filter(({ marked }) => marked.some((id) => !roster.removed.has(id)));
   const members = ours.filter(({ peer }) => hasRow(roster, peer.address));
   const outside = trusted.filter(({ peer }) => elsewhere.has(peer.address) || !hasRow(roster, peer.address));
   const identities = buildIdentities(located, members, previous?.identities);
+  const removed = detachFromSuccessors(
+    // Nobody deletes the outdated marks of a host that was itself removed.
+    locatedMarks.filter(({ marked }) => marked.some((id) => !roster.removed.has(id))),
+    (mark) => nameSinceMark(identities, mark),
+  );
   return {
     identities,
     ours,

@@ -1,3 +1,4 @@
+import { memoize } from '../../base/memoize.ts';
 import { hostPart, withoutDefaultPort } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { currentHost } from '../../host/host-state.ts';
@@ -9,7 +10,7 @@ import type { LinkFault } from '../link-states.ts';
 import type { Decisions } from './decisions.ts';
 import { withMeshPeers } from './mesh-peers.ts';
 import { isSeenRunning, listingPeers, readSigns } from './signs.ts';
-import { type HostStage, stageOf, stageOnRecord, staysOut } from './stages.ts';
+import { type HostStage, type Standing, stageOf, stageOnRecord } from './stages.ts';
 
 // Who counts, for each purpose. The answers differ for good reasons, which is why they stand together.
 
@@ -23,9 +24,11 @@ export const fixedPeers = <Peer extends PeerView>({
 /**
  * Which hosts a change works with instead of only the members. `new`: all hosts of the config, to create a cluster.
  * `linked`: the members, plus the hosts that their reports list as links, as peers or as owners of addresses.
- * `staying`: the members, without those whose removal the audit logs show as begun.
+ * `staying`: the members, without those whose removal has begun.
  */
 export type MemberSelection = 'new' | 'linked' | 'staying';
+
+const BEGUN_REMOVALS: readonly Standing['evidence'][] = ['marked', 'reset', 'listed-again'];
 
 /** Returns the hosts that a change works with: the members, unless `selection` names others. */
 export const hostsForChange = (
@@ -35,7 +38,7 @@ export const hostsForChange = (
 ): readonly HostConfig[] => {
   if (selection === 'new') return hosts;
   const isLeftOut = (id: HostAddress) =>
-    selection === 'staying' && view.roster.decisions.byHost.get(id)?.intent === 'leave' && staysOut(view, id);
+    selection === 'staying' && BEGUN_REMOVALS.includes(stageOf(view, id).evidence);
   const members = new Set(fixedPeers(view).flatMap(({ id }) => (isLeftOut(id) ? [] : id)));
   // Without weave's option, an observer may be a peer that was down when the lists were completed.
   const mayBeLinked = (host: HostState) => {
@@ -86,6 +89,15 @@ export const leavingPeer = (view: ClusterView): PeerView | undefined =>
 export const outsidersIn = (view: ClusterView, stage: HostStage): readonly HostState[] =>
   view.outside.filter(({ peer }) => stageOf(view, peer.address).stage === stage);
 
+/** Returns the peers that some PEERS lacks, and of which only a person knows whether they are to join or to leave. */
+export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[] =>
+  view.peers.flatMap(({ id }) => {
+    const { stage, evidence } = stageOf(view, id);
+    const isOpen = stage === 'unclear' || evidence === 'data-lost' || evidence === 'minority-listed';
+    return isOpen && listingPeers(view, id).lacking.length > 0 ? id : [];
+  }),
+);
+
 /** Whether the other end of a link is a host that a person has taken out. */
 export const isRemovedAddress = (decisions: Decisions, address: string): boolean =>
   ['leaving', 'removed'].includes(stageOnRecord(decisions, address));
@@ -95,9 +107,12 @@ export const isRefusalOfRemoved = (decisions: Decisions, { to, fault, address }:
   to === null && fault === 'seeded-apart' && isRemovedAddress(decisions, hostPart(address));
 
 /** Whether a host was removed, and has not come back. */
-export const isGone = (view: ClusterView, id: HostAddress): boolean =>
-  (view.removed.some(({ address }) => address === id) || stageOf(view, id).stage === 'removed') &&
-  !isSeenRunning(view, id);
+export function isGone(view: ClusterView, id: HostAddress): boolean {
+  const { stage, evidence } = stageOf(view, id);
+  return (
+    (stage === 'removed' || evidence === 'marked' || evidence === 'only-marked') && !isSeenRunning(view, id)
+  );
+}
 
 /** Whether `add` has work left on a host that PEERS names: it has no data yet, or runs and is missing in some PEERS. */
 export function isLeftToAdd(view: ClusterView, { host }: PeerView): boolean {

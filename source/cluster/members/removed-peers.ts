@@ -1,13 +1,10 @@
 import { majorityOf } from '../../base/majority.ts';
-import { hostPart } from '../../host/address.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import { runsWeave } from '../../host/peer-state.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import type { Tombstone } from '../../host/tombstone.ts';
-import { seesPeer } from '../../weave/peer-report.ts';
+import type { PeerName } from '../../weave/peer-report.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
-import { currentReports, groupByOwnership, type HostReport } from '../ipam/owners.ts';
 
 // `weave rmpeer` takes the addresses of a dead peer away. The removal leaves a tombstone on the remaining hosts: a
 // record with the peer's name, the id of the removal (`run`), and the host that is to run rmpeer (`executor`).
@@ -93,67 +90,14 @@ export const findRemovedPeers = (
   return [...found.values()].filter(({ address }) => !wasAddedAgain(hosts, address, hostOf));
 };
 
-/** A removed peer that runs again. */
-export type ReturnedPeer = RemovedPeer & {
-  readonly isMember: boolean;
-  /** The members that see it. */
-  readonly seenBy: readonly HostAddress[];
-  /**
-   * Whether it has old address data.
-   * False if it agrees with all others: rmpeer never ran, or the peer was reset since.
-   */
-  readonly isStale: boolean;
-};
-
-/** If a tombstone names no host, a link may tell it. Any other address than a removed host's may be a NAT gateway's. */
-function addressOfSilentPeer(
-  { name, address }: RemovedPeer,
-  reports: readonly HostReport[],
-  removedHostAt: EntryResolver,
-): HostAddress {
-  if (address !== NO_HOST) return address;
-  const linked = reports
-    .flatMap(({ report }) => report.connections)
-    .flatMap((link) => (link.peer?.name === name ? hostPart(link.address) : []))
-    .flatMap((one) => removedHostAt(one) ?? []);
-  return linked.find((one) => !reports.some(({ id }) => id === one)) ?? NO_HOST;
-}
-
-/**
- * Finds the removed peers that run again, each with the address where it runs now.
- * `reports` are those of the members, while `hosts` may have non-members, too.
- */
-export const findReturnedPeers = (
-  removed: readonly RemovedPeer[],
-  reports: readonly HostReport[],
-  hosts: readonly HostState[],
-  removedHostAt: EntryResolver,
-): readonly ReturnedPeer[] =>
-  lastRemovalPerPeer(removed).flatMap((tombstone) => {
-    const isRemovedPeer = ({ report }: HostReport) => report.name === tombstone.name;
-    const member = reports.find(isRemovedPeer);
-    const ownReport = member ?? currentReports(hosts).find(isRemovedPeer);
-    const address = ownReport?.id ?? addressOfSilentPeer(tombstone, reports, removedHostAt);
-    const seenBy = reports
-      .filter((other) => other !== member && seesPeer(other.report, tombstone.name))
-      .map(({ id }) => id);
-    const runs = hosts.some((host) => host.peer.address === address && runsWeave(host));
-    if (!runs && seenBy.length === 0) return [];
-    // Each side is a group of members that agree on who owns which addresses. A lone member has nobody to agree with.
-    const { sides } = groupByOwnership(reports);
-    const agreesWithOthers = sides.length === 1 && (sides[0]?.length ?? 0) >= 2;
-    const isMember = member !== undefined;
-    const isStale = !isMember || !agreesWithOthers;
-    return { ...tombstone, address, isMember, seenBy, isStale };
-  });
-
 /** Keeps only the last entry for each peer name, since a peer may have been removed more than once. */
 export const lastRemovalPerPeer = (removed: readonly RemovedPeer[]): readonly RemovedPeer[] => [
   ...new Map(removed.map((tombstone) => [tombstone.name, tombstone])).values(),
 ];
 
-/** Whether this host is a removed peer that runs again with its old address data. */
-export const hasStaleData = (
-  { returned }: { readonly returned: readonly ReturnedPeer[] },
-  id: HostAddress,
-): boolean => returned.some(({ address, isStale }) => isStale && address === id);
+/** Parts each mark from its host if that has another peer name now. The mark still catches the old disk, wherever it boots. */
+export const detachFromSuccessors = (
+  marks: readonly RemovedPeer[],
+  nameNow: (mark: RemovedPeer) => PeerName | undefined,
+): readonly RemovedPeer[] =>
+  marks.map((mark) => ((nameNow(mark) ?? mark.name) === mark.name ? mark : { ...mark, address: NO_HOST }));

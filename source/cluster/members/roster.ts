@@ -1,4 +1,3 @@
-import { majorityOf } from '../../base/majority.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isObserver } from '../../host/startup/observer.ts';
@@ -8,6 +7,7 @@ import type { EntryResolver } from '../identity/locate-hosts.ts';
 import { isFresh } from './fresh-cluster.ts';
 import { peerListOf } from './peer-lists.ts';
 import type { RemovedPeer } from './removed-peers.ts';
+import { stageByDecision } from './stages.ts';
 
 // The part of the stages that decides who has a row in the view. The rest of them needs the view: see `stages.ts`.
 
@@ -21,24 +21,6 @@ type Evidence = Pick<Roster, 'listed' | 'decisions'> & {
 const isListedOn = (host: HostState, id: HostAddress, hostOf: EntryResolver): boolean =>
   peerListOf(host)?.some((entry) => hostOf(entry) === id) === true;
 
-/**
- * Only the peers that saw a removal have a say. One that isn't finished counts once none of them lists the host, and
- * a finished one until most of them list it again, as after an edit by hand.
- */
-function wasRemoved(id: HostAddress, { hosts, hostOf, listed, marks, decisions }: Evidence): boolean {
-  const decision = decisions.byHost.get(id);
-  if (decision?.intent === 'join') return false;
-  const witnesses =
-    decision?.witnesses ?? marks.flatMap(({ address, marked }) => (address === id ? marked : []));
-  if (witnesses.length === 0) return false;
-  const asked = hosts.filter(
-    (host) => host.peer.address !== id && witnesses.includes(host.peer.address) && peerListOf(host)?.length,
-  );
-  const listing = asked.filter((host) => isListedOn(host, id, hostOf));
-  if (asked.length === 0) return decision?.isFinished === true && !listed.has(id);
-  return listing.length < (decision?.isFinished ? majorityOf(asked.length) : 1);
-}
-
 /** Weave refuses a link between peers whose rings can't be merged, so a link proves that they share one. */
 function isLinkedObserver(host: HostState, { hosts, hostOf, listed, marks, decisions }: Evidence): boolean {
   const id = host.peer.address;
@@ -49,7 +31,10 @@ function isLinkedObserver(host: HostState, { hosts, hostOf, listed, marks, decis
     return report !== null && areLinked(own, report);
   };
   // Weave's option only matters before prime, and not every account can read it. So the way of dialling counts, too.
-  const dialled = listed.has(id) || decisions.byHost.has(id) ? [] : (peerListOf(host) ?? []).map(hostOf);
+  const dialled =
+    listed.has(id) || stageByDecision(decisions.byHost.get(id)) !== 'spare'
+      ? []
+      : (peerListOf(host) ?? []).map(hostOf);
   const dialsOnlyOthers =
     dialled.length > 0 &&
     dialled.every((to) => hosts.some((other) => other.peer.address === to && isLinkedWith(other)));
@@ -69,7 +54,7 @@ export function buildRoster(evidence: Evidence): Roster {
     const id = host.peer.address;
     if (changing.includes(id)) continue;
     if (isLinkedObserver(host, evidence)) observers.add(id);
-    else if (wasRemoved(id, evidence)) removed.add(id);
+    else if (stageByDecision(decisions.byHost.get(id)) === 'removed') removed.add(id);
   }
   // Two sides that have removed each other are a conflict for a person, and not an empty cluster.
   if ([...listed].every((id) => removed.has(id))) removed.clear();

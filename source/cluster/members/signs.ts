@@ -4,19 +4,24 @@ import { currentHost, currentReport, type Host, type HostState } from '../../hos
 import type { HostAddress } from '../../host/inventory.ts';
 import { isInstalled, isReset, runsWeave } from '../../host/peer-state.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
-import { areLinked, ringEntries } from '../../weave/peer-report.ts';
+import { areLinked, hasRing, ringEntries } from '../../weave/peer-report.ts';
 import { addedHosts, allHosts, type ClusterView } from '../cluster-view.ts';
-import { currentReports, groupByOwnership } from '../ipam/owners.ts';
-import { hasStaleData } from './removed-peers.ts';
+import { currentReports, ringsClash } from '../ipam/owners.ts';
+import type { Decision } from './decisions.ts';
+import { findMinorityListed } from './minority-listed.ts';
+import { hasStaleData } from './returned-peers.ts';
 
 // What can be seen of a host's membership. Nothing here concludes anything: the table in `stages.ts` does.
 
 /** Whether weave on a host is linked with a peer, and agrees with it on the addresses. PEERS may still lack the host. */
 export function hasJoined(view: ClusterView, id: HostAddress): boolean {
   const own = currentReports(allHosts(view)).find((host) => host.id === id);
-  if (own === undefined || view.removed.some(({ name }) => name === own.report.name)) return false;
+  if (own === undefined || hasStaleData(view, id)) return false;
   const linked = view.reports.filter((other) => other.id !== id && areLinked(own.report, other.report));
-  return linked.length > 0 && groupByOwnership([own, ...linked]).sides.length === 1;
+  return (
+    linked.some(({ report }) => hasRing(report) || hasRing(own.report)) &&
+    !linked.some(({ report }) => ringsClash(own.report, report))
+  );
 }
 
 /** Whether the host or a member shows that weave runs there. The config may lack the host. */
@@ -56,7 +61,25 @@ export function hasOwnRing({ space }: Pick<ClusterView, 'space'>, host: HostStat
 function awaitsFirstStart(view: ClusterView, id: HostAddress, isEnabled: boolean): boolean {
   const { space, reports, identities, isFresh } = view;
   if (space.rings.length === 0) return isFresh || reports.length > 0 || isEnabled;
+  if (listingPeers(view, id).lacking.length > 0) return false;
   return isEnabled && identities.peerOf(id) === null && identities.unclaimedOwners().length === 0;
+}
+
+/** Returns the signs that the last decision about a host gives. */
+export function signsOnRecord(decision: Decision | undefined) {
+  const { intent, state, by, source, ending } = decision ?? {};
+  const isUnfinished = state === 'running' || state === 'given-up';
+  return {
+    isToJoin: intent === 'join' && isUnfinished,
+    isToLeave: intent === 'leave' && isUnfinished,
+    wasAdded: intent === 'join' && state === 'finished',
+    wasRemoved: intent === 'leave' && state === 'finished',
+    hasLoggedRemoval: intent === 'leave' && source === 'log',
+    hasLoggedEnd: ending === 'finished',
+    hasStayed: by === 'later-work',
+    isListedAgain: by === 'listed-again',
+    hasUnorderedRecords: by === 'other-record',
+  };
 }
 
 /** The signs that take longer to find are functions. */
@@ -64,26 +87,27 @@ export function readSigns(view: ClusterView, host: HostState, seen: Host = curre
   const { change, roster, relistedHosts = [] } = view;
   const id = host.peer.address;
   const peer = view.peers.find((one) => one.id === id);
-  const { intent, isFinished } = roster.decisions.byHost.get(id) ?? {};
   const isEnabled = seen.unit !== null && startsAtBoot(seen.unit.enabled) === true;
   const lacksWeave = isInstalled(host) === false;
   const isAdded = addedHosts(change).includes(id);
   const isTakenOut = change?.effect === 'removes' ? change.target === id : relistedHosts.includes(id);
+  const isMissingInList = () => listingPeers(view, id).lacking.length > 0;
   const isVerified = change?.isPeer !== undefined;
   return {
+    ...signsOnRecord(roster.decisions.byHost.get(id)),
+    isWatched: true,
     isElsewhere: view.elsewhere.has(id),
     isBeingAdded: isAdded && !isVerified,
     isBeingRemoved: isTakenOut && !isVerified,
     isObserver: roster.observers.has(id),
     wasRemoved: roster.removed.has(id) || (isTakenOut && isVerified),
     isMarked: view.removed.some(({ address }) => address === id),
-    isToJoin: intent === 'join' && !isFinished,
-    isToLeave: intent === 'leave' && !isFinished,
-    hasLeft: intent === 'leave' && isFinished === true,
     isListed: peer !== undefined,
-    isPartlyListed: () => hasJoined(view, id) && listingPeers(view, id).lacking.length > 0,
+    isMissingInList,
+    isPartlyListed: () => hasJoined(view, id) && isMissingInList(),
+    isMinorityListed: findMinorityListed(view).includes(id),
+    answers: seen.report !== null,
     runs: runsWeave(host),
-    showsLife: runsWeave(host) || Boolean(peer?.seenBy.length),
     isStale: hasStaleData(view, id),
     hasOwnRing: () => hasOwnRing(view, host),
     ownsAddresses: Boolean(peer?.ipam.owned),

@@ -6,6 +6,7 @@ import { restartAllTogether } from '../../change/procedures/restart-together.ts'
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Severity } from '../../cluster/describe/peer-status.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
+import { undecidedPeers } from '../../cluster/members/queries.ts';
 import {
   CLOCK_LIMIT,
   clockRule,
@@ -46,7 +47,12 @@ import {
 import { differInPassword } from '../network/broken-links.ts';
 import { lacksFullList } from './launch-setup.ts';
 import { adviseOnLockedOutPeers } from './password-advice.ts';
-import { adviseEditByHand, isMendedByChange, onlyFollowsFiles } from './peer-list-advice.ts';
+import {
+  adviseEditByHand,
+  adviseFollowingLists,
+  failsOnlyFor,
+  onlyFollowsFiles,
+} from './peer-list-advice.ts';
 
 // Turns failed consistency rules into findings. Two rules are about the list of peers: `peerListRule` checks PEERS in
 // the hosts' files, and `activePeerListRule` the list that each running weave uses. The usual fix is a sync, which
@@ -140,7 +146,7 @@ const needsRestartTogether = (context: FindingContext): boolean =>
  */
 const adviseOnLists = (context: FindingContext, rule: Rule, ids: readonly HostAddress[]): Advice | null => {
   const wrongFiles = ids.filter((id) => ruleFailsOn(context, peerListRule, [id]));
-  if (wrongFiles.length === 0) return null;
+  if (wrongFiles.length === 0) return adviseFollowingLists(context, ids);
   const byHand = adviseEditByHand(context, wrongFiles);
   const isAboutFiles = rule === peerListRule;
   if (byHand)
@@ -227,6 +233,8 @@ const isReportedElsewhere = (
   { alarm, isAboutLists, isMajorityWrong }: Difference,
 ): boolean => {
   if (!isAboutLists) return false;
+  // The finding about such a host offers both ways.
+  if (failsOnlyFor(context, alarm.rule, undecidedPeers(context))) return true;
   // If no host lists all peers, `reportUneditableLists` says so.
   if (lacksFullList(context)) return true;
   // The finding about the files is enough if the lists in use only repeat their mistakes.
@@ -298,7 +306,7 @@ const reportFailedRule = (context: FindingContext, alarm: (typeof alarms)[number
       remedy: msg`Go on with ${consoleCommand('upgrade')}, or roll back with ${consoleCommand('upgrade', '--back')}.`,
     });
 
-  const isAboutToBeCorrected = difference.isAboutLists && isMendedByChange(context, rule);
+  const isAboutToBeCorrected = difference.isAboutLists && failsOnlyFor(context, rule, context.relistedHosts);
   const advice = isAboutToBeCorrected ? ABOUT_TO_BE_CORRECTED : adviseOnDifference(context, difference);
   return findingAbout(culprits, {
     id,

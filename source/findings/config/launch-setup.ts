@@ -3,7 +3,7 @@ import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg } from '../../base/text/message.ts';
 import { adoptCluster } from '../../change/procedures/adopt.ts';
-import { fixedPeers } from '../../cluster/members/queries.ts';
+import { fixedPeers, undecidedPeers } from '../../cluster/members/queries.ts';
 import { isPartialMesh } from '../../cluster/partial-mesh.ts';
 import { hasNoFullList } from '../../cluster/rules/peer-list-rules.ts';
 import { createRuleContext } from '../../cluster/rules/rule.ts';
@@ -59,7 +59,10 @@ export const lacksFullList = memoize((context: FindingContext): boolean => {
   const peers = fixedPeers(context);
   const ids = peers.map(({ id }) => id);
   const members = peers.map(({ host }) => host);
-  const cluster = createRuleContext(members, context.identities.hostOf, changing);
+  const cluster = createRuleContext(members, context.identities.hostOf, [
+    ...changing,
+    ...undecidedPeers(context),
+  ]);
   // In a partial mesh, hosts have discovery turned off and leave each other out, so short lists are intended.
   if (isPartialMesh(cluster, ids)) return false;
   if (hasWeaveNeverRun) return false;

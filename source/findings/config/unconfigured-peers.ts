@@ -37,12 +37,14 @@ export const reportUnconfiguredPeers = (context: FindingContext): RawFinding<'li
   const shortage = lacksMajority
     ? ` ${connected} of ${configured} peers are linked, ${majority} needed.`
     : '';
-  const advice =
-    doubtAboutUnmatchedEntries(context, `add ${it} to the config here`) ?? `Add ${it} to the config here.`;
+  const doubt = doubtAboutUnmatchedEntries(context, `add ${it} to the config here`);
+  const advice = doubt ?? `Add ${it} to the config here.`;
+  // No other finding shows a dead peer that owns nothing, and that nobody dials, as after an add by hand.
+  const mayBeDown = doubt !== null && context.reports.every(({ report }) => report.peers.length < configured);
   const where = missingInConfig.by === 'files' ? 'PEERS' : 'The peer list of the running peers';
   return {
     id: 'list-drift',
-    severity: lacksMajority ? 'warning' : 'info',
+    severity: lacksMajority || mayBeDown ? 'warning' : 'info',
     peers: [],
     subject: ['not-in-config', ...hosts],
     title: msg`${listHosts(hosts)} ${is} not in the config here`,

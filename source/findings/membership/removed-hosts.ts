@@ -1,25 +1,19 @@
 import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
-import { commandOfChange, type NextChange } from '../../change/history/next-change.ts';
-import { removePeer } from '../../change/procedures/remove.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import type { findUnknownPeers } from '../../cluster/ipam/owners.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
 import { isRefusalOfRemoved } from '../../cluster/members/queries.ts';
-import {
-  lastRemovalPerPeer,
-  NO_HOST,
-  type RemovedPeer,
-  type ReturnedPeer,
-} from '../../cluster/members/removed-peers.ts';
+import { lastRemovalPerPeer, NO_HOST, type RemovedPeer } from '../../cluster/members/removed-peers.ts';
+import type { OutdatedMark, ReturnedPeer } from '../../cluster/members/returned-peers.ts';
 import { hasJoined } from '../../cluster/members/signs.ts';
-import { type HostStage, stageOf, stageOnRecord } from '../../cluster/members/stages.ts';
+import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { hostPart } from '../../host/address.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
 import { SYNC_ADVICE } from '../../host/sync-advice.ts';
-import { countOwnedAddresses } from '../../weave/peer-report.ts';
+import { countOwnedAddresses, type PeerReport } from '../../weave/peer-report.ts';
 import {
   type FindingContext,
   findingAbout,
@@ -29,6 +23,7 @@ import {
   SUGGEST_SYNC,
   suggestChange,
 } from '../finding.ts';
+import { bothWays } from './both-ways.ts';
 
 // Findings about hosts that were removed, and that run weave again or could.
 
@@ -40,56 +35,85 @@ export const reportStalePeers = (context: FindingContext) => {
   const hosts = new Map([...context.peers, ...context.spares].map((host) => [host.id, host]));
   const marked = lastRemovalPerPeer(context.removed).flatMap((removal) => {
     const returned = context.returned.find(({ name }) => name === removal.name);
-    if (returned) return reportReturnedPeer(returned, (id) => hosts.has(id));
-    return reportStartAtBoot(removal, hosts.get(removal.address));
+    if (returned === undefined) return reportStartAtBoot(removal, hosts.get(removal.address));
+    return returned.data === 'agrees' ? [] : reportReturnedPeer(context, returned, (id) => hosts.has(id));
   });
-  const unmarked = context.spares.filter(
+  const others = context.spares.filter(
     ({ id }) =>
       stageOf(context, id).stage === 'removed' &&
       !marked.some(({ peers, culprits = peers }) => culprits.includes(id)),
   );
   return [
     ...marked,
-    ...unmarked.flatMap((host) => reportUnmarkedReturn(context, host)),
+    ...others.flatMap((host) => reportRunningHost(context, host)),
     ...reportRefusedHosts(context),
+    ...context.outdatedMarks.map((mark) => reportOutdatedMark(mark, hosts.has(mark.address))),
   ];
 };
 
 const NOT_JOINED = 'It has not joined the peers, and can hand out addresses that belong to them.';
+const MAY_BE_ADDED = 'Somebody may have added it by hand, or it has started with its old files.';
 
-function cameBack(host: Message, stage: HostStage, takeOut: Message) {
-  const id = 'removed-came-back' as const;
-  return stage === 'removed'
-    ? {
-        id,
-        title: msg`${host} was removed, and runs weave again`,
-        remedy: msg`Take it out again: ${takeOut}.`,
-      }
-    : {
-        id,
-        title: msg`${host} runs weave, and its removal is unfinished`,
-        remedy: msg`To take it out: ${takeOut}.`,
-      };
-}
+const cameBack = (host: Message, { stage, evidence }: Standing) => ({
+  id: 'removed-came-back' as const,
+  title:
+    stage === 'removed' && evidence !== 'unlisted'
+      ? msg`${host} was removed, and runs weave again`
+      : msg`${host} runs weave, and its removal is unfinished`,
+});
+
+const resetAdvice = (host: HostAddress) => msg`Take it out again: ${consoleCommand('reset', hostRef(host))}.`;
 
 const stopByHand = (host: Message) => msg`Stop weave on ${host} now, and disable its unit.`;
 
-/** Reports a removed host whose addresses nobody took by force: it had none, or has handed them over. */
-function reportUnmarkedReturn(context: FindingContext, { id, host, report }: Spare) {
-  if (!runsWeave(host) || findMoves(context).some((move) => move.host === id)) return [];
-  const agrees = hasJoined(context, id);
-  const hasAddresses = agrees && report !== null && countOwnedAddresses(report, report.name) > 0;
-  const takeOut: NextChange = { kind: hasAddresses ? removePeer.kind : resetPeer.kind, target: id };
+/**
+ * Reports a removed host that agrees with the peers. Weave may merge the old ring of a peer that was removed as dead, so
+ * the agreement of such a peer proves little until it has been given addresses anew.
+ */
+function reportJoinedHost(context: FindingContext, id: HostAddress, report: PeerReport) {
+  const hasAddresses = countOwnedAddresses(report, report.name) > 0;
+  const mayHaveOldData = !hasAddresses && context.returned.some(({ name }) => name === report.name);
   return findingAbout([id], {
-    ...cameBack(hostRef(id), 'removed', commandOfChange(takeOut)),
-    severity: agrees ? 'warning' : 'critical',
-    because: agrees
-      ? 'It has linked with the peers by its old PEERS, and agrees with them on the addresses.'
-      : NOT_JOINED,
-    ...(!agrees && { firstAid: stopByHand(hostRef(id)) }),
-    finish: takeOut,
-    suggestedChange: suggestChange(resetPeer.kind, hasAddresses ? undefined : id),
+    ...cameBack(hostRef(id), stageOf(context, id)),
+    severity: mayHaveOldData ? 'critical' : 'warning',
+    because: mayHaveOldData
+      ? 'It has linked under the peer name that was removed as dead. Unless it was reset or reinstalled, its containers may have addresses that belong to others now.'
+      : `It is linked with the peers, and agrees with them on the addresses. ${MAY_BE_ADDED}`,
+    remedy: bothWays(id, hasAddresses ? 'remove' : 'reset'),
   });
+}
+
+/** Reports a removed host that runs weave, and doesn't claim the addresses that were taken from it. */
+function reportRunningHost(context: FindingContext, { id, host, report }: Spare) {
+  if (!runsWeave(host) || findMoves(context).some((move) => move.host === id)) return [];
+  if (report !== null && hasJoined(context, id)) return reportJoinedHost(context, id, report);
+  return findingAbout([id], {
+    ...cameBack(hostRef(id), stageOf(context, id)),
+    severity: 'critical',
+    because: NOT_JOINED,
+    remedy: resetAdvice(id),
+    firstAid: stopByHand(hostRef(id)),
+    finish: { kind: resetPeer.kind, target: id },
+    suggestedChange: suggestChange(resetPeer.kind, id),
+  });
+}
+
+/** Without a log of its removal's end, a mark is more than a note: if the peer dies, it blocks `remove-dead` for good. */
+function reportOutdatedMark(
+  { name, address, run, marked, isSettled }: OutdatedMark,
+  isInConfig: boolean,
+): RawFinding<'removed-came-back'> {
+  const who = isInConfig ? hostRef(address) : name;
+  return {
+    id: 'removed-came-back',
+    severity: isSettled ? 'info' : 'warning',
+    peers: isInConfig ? [address] : [],
+    subject: [name],
+    title: msg`${who} is marked as removed`,
+    because: msg`The mark is out of date: ${who} has joined the peers again (${run}).`,
+    remedy: msg`${SYNC_ADVICE}, which deletes the mark on ${listHosts(marked)}.`,
+    suggestedChange: SUGGEST_SYNC,
+  };
 }
 
 /** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
@@ -112,28 +136,46 @@ const nameReturnedPeer = ({ isMember, address, name, nickname }: ReturnedPeer) =
   return nickname || hostRef(address);
 };
 
-/** Reports a removed peer that runs again. That is critical unless its address data agrees with the other peers. */
+const FIND_MACHINE = 'Find its machine by weave status peers, and stop weave there.';
+
+/** Describes a returned peer that shows no ring. If the peers list it again and see it, it has probably been added. */
+function describeUncomparedPeer(context: FindingContext, returned: ReturnedPeer) {
+  const { address, seenBy } = returned;
+  const isTakenBack = seenBy.length > 0 && stageOf(context, address).stage === 'member';
+  const ifStale = msg`If it has its old data: ${consoleCommand('reset', hostRef(address))}.`;
+  return {
+    severity: isTakenBack ? 'warning' : 'critical',
+    title: msg`${nameReturnedPeer(returned)} was removed as dead, and runs weave again`,
+    because:
+      "Its addresses can't be compared with those of the peers, so it is not known whether it has its old data.",
+    remedy:
+      address === NO_HOST
+        ? FIND_MACHINE
+        : msg`Check that the host is in the config, and that SSH and weave answer there. ${ifStale}`,
+  } as const;
+}
+
+/** Reports a peer that was removed as dead, and that runs again with its old data, or may. */
 const reportReturnedPeer = (
+  context: FindingContext,
   returned: ReturnedPeer,
   isInConfig: (id: HostAddress) => boolean,
 ): RawFinding<'removed-came-back'> => {
-  const { name, address, at: removedAt, run: removalRun, marked: hostsWithMark, seenBy } = returned;
+  const { name, address, at: removedAt, seenBy } = returned;
   const who = nameReturnedPeer(returned);
   const peers = [...new Set([address, ...seenBy])].filter(isInConfig);
-  const finding = { id: 'removed-came-back', peers, culprits: [address], subject: [name] } as const;
-  if (!returned.isStale)
-    return {
-      ...finding,
-      severity: 'warning',
-      title: msg`${who} is marked as removed`,
-      because: msg`The mark is out of date: ${who} agrees with all other peers (${removalRun}).`,
-      remedy: msg`${SYNC_ADVICE}, which deletes the mark on ${listHosts(hostsWithMark)}.`,
-      suggestedChange: SUGGEST_SYNC,
-    };
+  const finding = {
+    id: 'removed-came-back',
+    peers,
+    culprits: [address],
+    subject: [name],
+    ...(!isInConfig(address) && { aliases: [name, address] }),
+  } as const;
+  if (returned.data === 'unknown') return { ...finding, ...describeUncomparedPeer(context, returned) };
   const day = removedAt === null ? '' : ` on ${new Date(removedAt).toISOString().slice(0, 10)}`;
   const byHand =
     address === NO_HOST
-      ? 'Find its machine by weave status peers, and stop weave there.'
+      ? FIND_MACHINE
       : msg`Reset ${hostRef(address)}: ${consoleCommand('reset', hostRef(address))}.`;
   return {
     ...finding,
@@ -149,7 +191,8 @@ const reportReturnedPeer = (
 };
 
 /** Reports the removed hosts of which the console knows only that the peers refuse a link. */
-function reportRefusedHosts({ peers, spares, roster, identities, changing }: FindingContext) {
+function reportRefusedHosts(context: FindingContext) {
+  const { peers, spares, roster, identities, changing } = context;
   const addresses = peers
     .flatMap(({ reported }) => reported?.faults ?? [])
     .flatMap((fault) => (isRefusalOfRemoved(roster.decisions, fault) ? hostPart(fault.address) : []));
@@ -158,11 +201,8 @@ function reportRefusedHosts({ peers, spares, roster, identities, changing }: Fin
     .filter((address) => !seen.includes(identities.hostOf(address) ?? address))
     .map(
       (address): RawFinding<'removed-came-back'> => ({
-        ...cameBack(
-          address,
-          stageOnRecord(roster.decisions, address),
-          consoleCommand('reset', hostRef(address)),
-        ),
+        ...cameBack(address, stageOf(context, address)),
+        remedy: resetAdvice(address),
         severity: 'critical',
         peers: [],
         subject: [address],
@@ -175,17 +215,14 @@ function reportRefusedHosts({ peers, spares, roster, identities, changing }: Fin
 
 /** Reports a removed host that is linked, and that the config lacks. */
 export const reportRemovedStranger = (
-  { roster }: FindingContext,
+  context: FindingContext,
   { name, nickname, address, share }: ReturnType<typeof findUnknownPeers>[number],
 ): RawFinding<'removed-came-back'> => ({
-  ...cameBack(
-    nickname || name,
-    stageOnRecord(roster.decisions, address ?? ''),
-    consoleCommand(share > 0 ? 'remove' : 'reset', hostRef(address)),
-  ),
+  ...cameBack(nickname || name, stageOf(context, address ?? '')),
   severity: 'warning',
   peers: [],
   subject: [name],
   aliases: [name, nickname, address ?? []].flat(),
-  because: `It has linked with the peers from ${address}.`,
+  because: `It has linked with the peers from ${address}. ${MAY_BE_ADDED}`,
+  remedy: bothWays(address ?? '', share > 0 ? 'remove' : 'reset'),
 });

@@ -18,6 +18,8 @@ import { replacePeer } from '../../change/procedures/replace.ts';
 import { resetPeer } from '../../change/procedures/reset.ts';
 import { allHosts, changedHosts } from '../../cluster/cluster-view.ts';
 import { hostDisplayName } from '../../cluster/describe/peer-status.ts';
+import { isFollowed, orderChanges } from '../../cluster/members/change-order.ts';
+import { isOverruled } from '../../cluster/members/decisions.ts';
 import { locateTombstone } from '../../cluster/members/removed-peers.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
@@ -53,13 +55,13 @@ function supersedes(other: LockNote, change: NextChange): boolean {
 function findAbandonedChanges({ peers, roster }: FindingContext): readonly AbandonedChange[] {
   const wall = Math.max(0, ...peers.map(({ host }) => host.history?.past?.readAt ?? 0));
   const locate = (word: string) => roster.decisions.hostsByWord.get(word) ?? word;
-  const notes = peers
-    .flatMap(({ host: { history } }) => (history ? parseAuditLog(history) : []))
-    .map((note) => ({
-      ...note,
-      target: note.target && locate(note.target),
-      newHosts: note.newHosts?.map(locate),
-    }));
+  const logs = peers.map(({ host: { history } }) => (history ? parseAuditLog(history) : []));
+  const order = orderChanges(logs);
+  const notes = logs.flat().map((note) => ({
+    ...note,
+    target: note.target && locate(note.target),
+    newHosts: note.newHosts?.map(locate),
+  }));
   const byChange = groupsBy(notes, ({ id }) => id);
   // The logs are read some seconds after a change has ended. Until then, only the note of its start is known.
   const lastNotes = byChange.flatMap((own) => {
@@ -75,8 +77,8 @@ function findAbandonedChanges({ peers, roster }: FindingContext): readonly Aband
     const { at } = end ?? {};
     if (!begin || !end || !at || !isChangeKind(begin.procedure) || wall - Date.parse(at) > MAX_AGE) return [];
     const change = { kind: begin.procedure, target: begin.target, newHosts: begin.newHosts, end };
-    const later = lastNotes.filter((note) => note.id !== end.id && (note.at ?? '') > at);
-    return later.some((note) => supersedes(note, change)) ? [] : change;
+    const successors = lastNotes.filter((note) => note.id !== end.id && supersedes(note, change));
+    return isFollowed(order, end, successors) || isOverruled(roster.decisions, end.id) ? [] : change;
   });
 }
 
@@ -117,19 +119,24 @@ const reportHalfAdded: Report = (context, peer) =>
     remedy: msg`To finish that: ${commandOfChange(addition(peer.id))}. To take it out: ${commandOfChange(removal(peer))}.`,
   });
 
-const reportLostData: Report = (context, peer) => {
-  const { id, ipam } = peer;
-  // Without its data, it would hand out its used addresses again.
-  const finish: NextChange = ipam.owned
-    ? { kind: replacePeer.kind, target: id, newHosts: [id] }
-    : { kind: resetPeer.kind, target: id };
-  return unfinished(context, finish, {
-    peers: [id],
-    title: msg`Weave is reset on ${hostRef(id)}`,
+/** Builds a finding that offers both ways. It has no key, since only a person knows the way. */
+const undecided = ({ id }: Member, texts: Pick<Finding, 'title' | 'because' | 'remedy'>): Finding => ({
+  id: 'unfinished-change',
+  severity: 'warning',
+  peers: [id],
+  ...texts,
+});
+
+/** Without its data, a host that owns addresses would hand the used ones out again, so it must replace itself. */
+const rejoining = ({ id, ipam }: Member, otherwise: NextChange): NextChange =>
+  ipam.owned ? { kind: replacePeer.kind, target: id, newHosts: [id] } : otherwise;
+
+const reportLostData: Report = (_, peer) =>
+  undecided(peer, {
+    title: msg`Weave is reset on ${hostRef(peer.id)}`,
     because: 'Its data is deleted, and it has not joined again. It is still in PEERS.',
-    remedy: msg`To make it a peer again: ${commandOfChange(finish)}. To take it out: ${commandOfChange(removal(peer))}.`,
+    remedy: msg`To start weave there and let it join again: ${commandOfChange(rejoining(peer, { kind: resetPeer.kind, target: peer.id }))}. To take it out: ${commandOfChange(removal(peer))}.`,
   });
-};
 
 const reportHalfRemoved: Report = (context, peer) => {
   const finish = removal(peer);
@@ -141,25 +148,21 @@ const reportHalfRemoved: Report = (context, peer) => {
   });
 };
 
-const reportListedAgain: Report = (context, peer) =>
-  unfinished(context, removal(peer), {
-    peers: [peer.id],
+const reportListedAgain: Report = (_, peer) =>
+  undecided(peer, {
     title: msg`${hostRef(peer.id)} was removed, and is in PEERS again`,
     because:
       "Weave doesn't run there. It is unclear whether a person has listed it, or old files were written back.",
-    remedy: msg`To keep it out: ${commandOfChange(removal(peer))}. If it is meant to join again: ${commandOfChange(addition(peer.id))}.`,
+    remedy: msg`To keep it out: ${commandOfChange(removal(peer))}. If it is meant to join again: ${commandOfChange(rejoining(peer, addition(peer.id)))}.`,
   });
 
-/** No key is offered, since only a person knows the way. */
-const reportUnclear: Report = (_, peer) => ({
-  id: 'unfinished-change',
-  severity: 'warning',
-  peers: [peer.id],
-  title: msg`${hostRef(peer.id)} is listed, but runs no weave`,
-  because:
-    'It is in PEERS, has no weave data, and its unit is disabled. It is unclear whether it is to join or to leave.',
-  remedy: msg`To let it join: ${commandOfChange(addition(peer.id))}. To take it out: ${commandOfChange(removal(peer))}.`,
-});
+const reportUnclear: Report = (_, peer) =>
+  undecided(peer, {
+    title: msg`${hostRef(peer.id)} is listed, but runs no weave`,
+    because:
+      'It is in PEERS, has no weave data, and its unit is disabled. It is unclear whether it is to join or to leave.',
+    remedy: msg`To let it join: ${commandOfChange(addition(peer.id))}. To take it out: ${commandOfChange(removal(peer))}.`,
+  });
 
 /** Returns the member that is down, and that may have run rmpeer for a host without telling the others. */
 const findSilentExecutor = (context: FindingContext, id: HostAddress): HostAddress | undefined =>
@@ -186,6 +189,7 @@ function reportMarkedPeer(context: FindingContext, { id, ipam }: Member): Findin
 
 const reportsByEvidence: Partial<Record<Standing['evidence'], Report>> = {
   marked: reportMarkedPeer,
+  'only-marked': reportMarkedPeer,
   reset: reportHalfRemoved,
   'listed-again': reportListedAgain,
   'not-started': reportHalfAdded,
@@ -257,6 +261,15 @@ function reportAbandonedChange(context: FindingContext, change: AbandonedChange)
   });
 }
 
+/** Adds to the finding about a host who gave its change up. A `reset` of a member also tells that it was to join again. */
+function withAbandonedChange(context: FindingContext, finding: Finding, change: AbandonedChange): Finding {
+  const { kind, target } = change;
+  const explained = { ...finding, because: msg`${finding.because} ${describeEnd(change)}` };
+  const peer = findMember(context, target);
+  const wasToRejoin = peer && kind === resetPeer.kind && stageOf(context, peer.id).evidence === 'data-lost';
+  return wasToRejoin ? unfinished(context, rejoining(peer, { kind, target }), explained) : explained;
+}
+
 /** Reports what changes have left half done, each with the change that finishes it. */
 export function reportUnfinishedChanges(context: FindingContext): readonly Finding[] {
   const abandoned = context.change === null ? findAbandonedChanges(context) : [];
@@ -265,7 +278,7 @@ export function reportUnfinishedChanges(context: FindingContext): readonly Findi
   return [
     ...byState.map((finding) => {
       const change = abandoned.find((one) => isAbout(one, finding));
-      return change ? { ...finding, because: msg`${finding.because} ${describeEnd(change)}` } : finding;
+      return change ? withAbandonedChange(context, finding, change) : finding;
     }),
     ...abandoned
       .filter((change) => !byState.some((finding) => isAbout(change, finding)))

@@ -9,7 +9,7 @@ import {
 } from '../../cluster/describe/peer-status.ts';
 import { linkState } from '../../cluster/link-states.ts';
 import { findMoves } from '../../cluster/members/moves.ts';
-import { hasStaleData } from '../../cluster/members/removed-peers.ts';
+import { hasStaleData } from '../../cluster/members/returned-peers.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PeerState, wasRead } from '../../host/peer-state.ts';
 import { describeHealth } from '../index.ts';

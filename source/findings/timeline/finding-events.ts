@@ -135,6 +135,12 @@ function isMoveStillSuggested({ suggestedChange: fix }: Finding, current: readon
   return current.some((other) => commandKey(other.suggestedChange) === commandKey(fix));
 }
 
+/** Whether a removed host that was back shows that this is over. Its links come and go, so the peers can't tell. */
+function isSeenHarmless({ aliases, peers: [id], key }: Finding, view: ClusterView): boolean {
+  if (aliases !== undefined || collectFindings(view).some((other) => other.key === key)) return false;
+  return allHosts(view).some(({ peer, reading }) => peer.address === id && reading?.kind === 'facts');
+}
+
 /** Whether a finding that is gone from the view is really solved, and not just hidden or replaced by another. */
 function isSolved(finding: Finding, view: ClusterView): boolean {
   const { peers, change } = view;
@@ -142,6 +148,7 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
   // Most findings leave out the target of a running change.
   if (finding.peers.some((id) => id === change?.target)) return false;
   if (isMoveStillSuggested(finding, findings)) return false;
+  if (finding.id === 'removed-came-back' && !isSeenHarmless(finding, view)) return false;
   const kind = kindOf(finding);
   const ofSameKind = findings.filter((other) => kindOf(other) === kind);
   if (finding.peers.length === 0) return ofSameKind.length === 0;

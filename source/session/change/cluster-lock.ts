@@ -38,12 +38,16 @@ function identitiesToCarry(view: ClusterView, target: HostAddress | null, wall: 
 
 type TargetAndReason = Pick<ChangeRequest, 'target' | 'newHosts' | 'reason' | 'params'>;
 
-/** Only a person's choice of its peer may tell which entry of PEERS a dead target has. */
-function addressesToCarry(view: ClusterView, { target, newHosts = [], params }: TargetAndReason) {
-  if (target === null) return undefined;
+/** Says who the hosts of a change are. Only a person's choice of its peer may tell which entry of PEERS a dead target has. */
+function identifyHosts(view: ClusterView, { target, newHosts = [], params }: TargetAndReason) {
+  if (target === null) return {};
   const { chosenName: name } = removalState.read(params?.saved ?? {});
   const identities = reviseIdentities(view.identities, { choice: name ? { id: target, name } : undefined });
-  return [target, ...newHosts].map((id) => addressInCluster({ ...view, identities }, id));
+  const peer = identities.peerOf(target);
+  return {
+    addresses: [target, ...newHosts].map((id) => addressInCluster({ ...view, identities }, id)),
+    peerName: peer && peer.evidence.source !== 'guess' && isPeerName(peer.name) ? peer.name : undefined,
+  };
 }
 
 /**
@@ -120,7 +124,7 @@ export const createClusterLock = (parts: ChangeServiceParts, onTaken: () => void
       members: membersAndHosts,
       order,
       identities: identitiesToCarry(view, target, clock.wall()),
-      addresses: addressesToCarry(view, change),
+      ...identifyHosts(view, change),
     };
   };
 

@@ -40,6 +40,7 @@ export type LockRequest = Pick<
   | 'reason'
   | 'identities'
   | 'addresses'
+  | 'peerName'
 > & {
   /** The peers that vote: those from before the change, and those after it. */
   readonly peers: readonly HostAddress[];

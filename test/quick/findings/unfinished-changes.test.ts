@@ -3,6 +3,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import { findingsInWorkOrder } from '../../../source/findings/index.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
+import { offersIn } from '../../simulation/bad-day/advice.ts';
 import { bareHost, known, unitFacts } from '../../support/cluster/host-facts.ts';
 import { down, hostState, silent, withLook } from '../../support/cluster/host-state.ts';
 import { address, entry, hosts, live, name } from '../../support/cluster/mesh.ts';
@@ -26,19 +27,23 @@ const withThirdGone = (facts: Record<number, Partial<HostFacts>>, owns: boolean)
 const reset = (enabled: string) => ({ ...bareHost, unit: known(unitFacts({ active: 'inactive', enabled })) });
 
 describe('a peer that a change has left half done', () => {
+  const findingOf = (enabled: string, owns: boolean) =>
+    first(withLook(withThirdGone({ 2: reset(enabled) }, owns), 2, down));
+
+  it('is reset and disabled, and has lost its addresses', () => {
+    expect(findingOf('disabled', true)).toMatchObject({
+      title: 'c is half removed',
+      finish: { kind: 'reclaim-peer', target: address(2) },
+    });
+  });
+
   it.each([
-    [
-      'is reset and disabled, and has lost its addresses',
-      'disabled',
-      true,
-      'c is half removed',
-      'reclaim-peer',
-    ],
-    ['is reset and still enabled', 'enabled', false, 'Weave is reset on c', 'wipe-peer'],
-    ['is reset, still enabled, and owns addresses', 'enabled', true, 'Weave is reset on c', 'replace-peer'],
-  ])('%s', (_, enabled, owns, title, kind) => {
-    const finding = first(withLook(withThirdGone({ 2: reset(enabled) }, owns), 2, down));
-    expect(finding).toMatchObject({ id: 'unfinished-change', title, finish: { kind, target: address(2) } });
+    ['is reset and still enabled', false, ['wipe-peer', 'remove-peer']],
+    ['is reset, still enabled, and owns addresses', true, ['replace-peer', 'reclaim-peer']],
+  ])('%s, and has both ways without a key', (_, owns, kinds) => {
+    const { title, fix, finish, remedy = '' } = findingOf('enabled', owns) ?? {};
+    expect([title, fix, finish]).toEqual(['Weave is reset on c', undefined, undefined]);
+    expect(offersIn(remedy).map(({ kind }) => kind)).toEqual(kinds);
   });
 
   it('is not one that has never run, as the last peer of a new cluster', () => {
@@ -49,7 +54,12 @@ describe('a peer that a change has left half done', () => {
 
   it('is not to be enabled again by a sync', () => {
     const changes = known([
-      { id: 'abc123', isFinished: false, joining: [], leaving: [{ word: address(2), address: address(2) }] },
+      {
+        id: 'abc123',
+        ending: 'given-up' as const,
+        joining: [],
+        leaving: [{ word: address(2), address: address(2) }],
+      },
     ]);
     const given = withLook(withThirdGone({ 0: { changes }, 2: reset('disabled') }, false), 2, down);
     const findings = findingsInWorkOrder(buildView('c', given, { now: 1000 }));

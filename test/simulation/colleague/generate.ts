@@ -4,6 +4,8 @@ import { parseSchedule, type Schedule } from '../schedule.ts';
 
 const HOSTS = ['h1', 'h2', 'h3', 'h4', 'h5'];
 
+const isByHand = (round: readonly string[]): boolean => round.some((text) => text.startsWith('hand-'));
+
 /** Draws the life of one cluster: hosts come and go, by hand and by the console, and their logs suffer in between. */
 export function generateLife(seed: number): Schedule {
   const random = seededRandom(seed ^ 0x0c011ea6);
@@ -42,7 +44,12 @@ export function generateLife(seed: number): Schedule {
     // Records mislead most where one address comes and goes.
     if (random.next() < 0.25) host = pick(...HOSTS);
     if (members.size < 3 && members.has(host)) host = pick(...HOSTS.filter((one) => !members.has(one)));
-    rounds.push(...(members.has(host) ? leave(host) : join(host)));
+    const [first = [], ...rest] = members.has(host) ? leave(host) : join(host);
+    // The colleague may go on to another host before anybody looks.
+    const last = rounds.at(-1) ?? [];
+    const goesOn = isByHand(last) && isByHand(first) && !`${last}`.includes(host) && random.next() < 0.7;
+    if (goesOn) last.push(...first);
+    else rounds.push(first, ...rest);
   }
   const events = rounds.flatMap((round, number) =>
     [...(number > 0 ? harmLogs() : []), ...round].map(

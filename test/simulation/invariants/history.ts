@@ -101,13 +101,14 @@ export class History {
 
   joinedByHand({ address, peerNames }: Host): void {
     this.members.add(address);
-    for (const set of [this.gone, this.removed, this.reclaimed]) set.delete(address);
+    for (const set of [this.gone, this.removed, this.reclaimed, this.halfway]) set.delete(address);
     for (const name of peerNames) this.rmpeerHosts.delete(name);
   }
 
+  /** The guide leaves the host its unit and its PEERS, so it stays halfway out. */
   leftByHand({ address }: Host): void {
     this.members.delete(address);
-    for (const set of [this.gone, this.removed]) set.add(address);
+    for (const set of [this.gone, this.removed, this.halfway]) set.add(address);
   }
 
   /** A person has paused. An upgrade is then not half done, if every weave that it stopped was started again. */

@@ -18,7 +18,9 @@ export function harmOf({ kind, target, newHosts = [] }: Offer, view: ClusterView
   const isWithoutData = host.machine.host.volume === null;
   const joining = [
     ...newHosts.map((one) => addressOf(hosts, one)),
-    ...(kind === 'add-peer' || (kind === 'wipe-peer' && isWithoutData) ? [host.address] : []),
+    ...(kind === 'add-peer' || kind === 'restart-peer' || (kind === 'wipe-peer' && isWithoutData)
+      ? [host.address]
+      : []),
     ...(kind === 'align' ? listOf().filter((one) => members.some((on) => !listOf(on).includes(one))) : []),
   ];
   const back = joining.find((address) => history.gone.has(address));

@@ -66,9 +66,17 @@ export class LockPeer {
   changes(): string {
     const changes = new Map<string, string[]>();
     for (const line of this.log.filter((one) => one.endsWith('}'))) {
-      const { id, procedure, outcome, target, newHosts, addresses } = JSON.parse(line);
+      const { id, procedure, outcome, target, newHosts, addresses, peerName } = JSON.parse(line);
       if (!changes.has(id) && !/^(restart|upgrade|prime|wipe|break-lock)/.test(procedure))
-        changes.set(id, [id, procedure, '', target ?? '-', `${newHosts ?? '-'}`, `${addresses ?? '-'}`]);
+        changes.set(id, [
+          id,
+          procedure,
+          '',
+          target ?? '-',
+          `${newHosts ?? '-'}`,
+          `${addresses ?? '-'}`,
+          peerName ?? '-',
+        ]);
       changes.get(id)?.splice(2, 1, procedure === 'break-lock' ? 'given-up' : (outcome ?? '-'));
     }
     return [...changes.values()].map((words) => words.join(' ')).join('\n');

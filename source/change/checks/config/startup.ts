@@ -6,7 +6,6 @@ import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { pathOnHost } from '../../../cluster/host-layout.ts';
 import { fixedPeers } from '../../../cluster/members/queries.ts';
 import { isPartialMesh } from '../../../cluster/partial-mesh.ts';
-import { hasNoFullList } from '../../../cluster/rules/peer-list-rules.ts';
 import { isSameRange } from '../../../host/address.ts';
 import { matchesFilePattern } from '../../../host/files/environment-paths.ts';
 import { displayPath, formatLocation } from '../../../host/files/unit-directives.ts';
@@ -36,6 +35,7 @@ import {
   withReads,
 } from '../check.ts';
 import { hostCheck, lookUpHost, readableHosts, toRuleContext, UNKNOWN_HOST } from '../host-lookup.ts';
+import { reliesOnDiscovery } from '../membership/peer-lists.ts';
 import { obstaclesToIssues } from '../service/start.ts';
 
 // Checks of the way in which a host's systemd unit starts weave. They rest on `analyzeStartup`, whose `list` says where
@@ -68,7 +68,7 @@ export const peersComeFromFile = (
     if (issue !== null || !needsFullList) return issue;
     if (isPartialMesh(toRuleContext(context), members))
       return 'This cluster is a partial mesh, by --no-discovery, and this change would link every peer with all others. Make it by hand, or list all peers in PEERS on every host first.';
-    if (!hasNoFullList(toRuleContext(context), members)) return null;
+    if (!reliesOnDiscovery(context, members)) return null;
     return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
   }),
 });

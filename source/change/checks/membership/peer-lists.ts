@@ -1,8 +1,17 @@
 import { listHosts } from '../../../base/text/formatting.ts';
-import { allHostRefs, hostRef, joinMessages, type Message, msg } from '../../../base/text/message.ts';
+import {
+  allHostRefs,
+  consoleCommand,
+  hostRef,
+  joinMessages,
+  type Message,
+  msg,
+} from '../../../base/text/message.ts';
+import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
+import { undecidedPeers } from '../../../cluster/members/queries.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
@@ -110,6 +119,16 @@ function unlistedMembersIssue(
 export const leavesWithoutList = (context: CheckContext, id: HostAddress): boolean =>
   hostPeerList(context, id)?.length === 0 && stageOf(context.view, id).stage === 'leaving';
 
+/** Whether no host lists all of these peers. Hosts on their way in or out may be missing. */
+export function reliesOnDiscovery(context: CheckContext, members: readonly HostAddress[]): boolean {
+  const { view } = context;
+  const changing = [
+    ...undecidedPeers(view),
+    ...(changesMembers(view.change) ? changedHosts(view.change) : []),
+  ];
+  return hasNoFullList({ ...toRuleContext(context), changing }, members);
+}
+
 type ListScope = {
   /** The one host whose list is checked. By default, those of all readable members are. */
   readonly only?: HostAddress;
@@ -125,16 +144,23 @@ function incompleteListIssue(
   members: readonly HostAddress[],
   { only, leaving, joining = [] }: ListScope,
 ): CheckIssue {
-  const cluster = { ...toRuleContext(context), changing: leaving ? [leaving, ...joining] : joining };
+  // Each undecided host gets a change of its own, and these must not wait for each other.
+  const undecided = undecidedPeers(context.view);
+  const cluster = {
+    ...toRuleContext(context),
+    changing: [...(leaving ? [leaving] : []), ...joining, ...undecided],
+  };
   const checkedHosts =
     only === undefined
-      ? readableHosts(context, members).filter((id) => !leavesWithoutList(context, id))
+      ? readableHosts(context, members).filter(
+          (id) => !leavesWithoutList(context, id) && !undecided.includes(id),
+        )
       : [only];
   const results = peerListRule.check(cluster, members).filter(({ host }) => checkedHosts.includes(host));
   if (results.length === 0) return inconclusive('No other peer can tell PEERS.');
 
   const currentMembers = leaving ? [...members, leaving] : members;
-  if (hasNoFullList(toRuleContext(context), currentMembers)) {
+  if (reliesOnDiscovery(context, currentMembers)) {
     // No host lists all peers. A change that edits every list learns this from the check `peersComeFromFile` instead.
     if (only === undefined) return null;
     return msg`${NO_FULL_LIST.because} ${NO_FULL_LIST.remedy}`;
@@ -149,7 +175,12 @@ function incompleteListIssue(
   // Having no list at all is fine, because a single peer needs none.
   if (!hasListInAnyFile) return null;
   if (unconfigured.hosts.length > 0) return describeUnconfigured(context, unconfigured.hosts);
-  return unlistedMembersIssue(context, members, checkedHosts, leaving);
+  return unlistedMembersIssue(
+    context,
+    members.filter((id) => !undecided.includes(id)),
+    checkedHosts,
+    leaving,
+  );
 }
 
 /** Checks that PEERS on every member names all peers, and no host that the config lacks. */
@@ -281,4 +312,16 @@ export const warnOfOutdatedPeerLists = (): Check =>
       if (outdated.length === 0) return null;
       return warn(msg`Correct PEERS on ${listHosts(outdated)} before weave starts there again.`);
     }),
+  );
+
+/** Warns that a sync lists hosts on all peers, although somebody may have taken them out on purpose. */
+export const warnOfUndecidedPeers = (): Check =>
+  check('undecided', 'Every host in PEERS is meant to be a peer', ({ view }) =>
+    mergeIssues(
+      undecidedPeers(view).map((id) =>
+        warn(
+          msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`,
+        ),
+      ),
+    ),
   );

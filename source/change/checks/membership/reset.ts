@@ -3,7 +3,8 @@ import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { groupByOwnership, type HostReport } from '../../../cluster/ipam/owners.ts';
 import { hasStaleRing, isProvenConflict } from '../../../cluster/ipam/ring-conflicts.ts';
-import { hasStaleData } from '../../../cluster/members/removed-peers.ts';
+import { hasStaleData } from '../../../cluster/members/returned-peers.ts';
+import { hasJoined } from '../../../cluster/members/signs.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
@@ -264,6 +265,8 @@ export const allowingStop = (
     const result = original.run(context);
     const isInTheWay = (result.level === 'block' || result.level === 'unknown') && !result.unread;
     if (member || !isInTheWay || !isRunningAfterRemoval(context, id)) return result;
+    // A host that works with the peers does no harm, and a stop would only cut its containers off.
+    if (hasJoined(context.view, id) && ownsAddresses(context, id)) return result;
     if (level === 'pass') return pass(msg`Weave on ${hostRef(id)} may be stopped, since it was removed.`);
     const because = msg`Weave on ${hostRef(id)} can be stopped now, but its reset may have to wait. ${result.because}`;
     return { ...warn(because), key: 'only-stop' };
@@ -272,3 +275,8 @@ export const allowingStop = (
 
 const isRunningAfterRemoval = (context: CheckContext, id: HostAddress): boolean =>
   ['leaving', 'removed'].includes(stageOf(context.view, id).stage) && isWeaveStopped(context, id) !== true;
+
+function ownsAddresses(context: CheckContext, id: HostAddress): boolean {
+  const { report } = lookUpHost(context, id);
+  return report !== null && countOwnedAddresses(report, report.name) > 0;
+}

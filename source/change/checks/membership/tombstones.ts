@@ -119,7 +119,7 @@ const findEarlierTombstones = (
   const marksByHost = new Map(others.map((on) => [on, tombstonesOnHost(context, on) ?? []]));
   const earlier = [...marksByHost].flatMap(([on, all]) =>
     all
-      .filter((mark) => mark.run !== run && (mark.name === name || mark.address === id))
+      .filter((mark) => mark.run !== run && (name ? mark.name === name : mark.address === id))
       .map((mark) => ({ on, mark })),
   );
   return { name, marksByHost, earlier };
@@ -134,6 +134,9 @@ const ownsAddresses = (context: CheckContext, id: HostAddress, others: readonly 
 const isExecutorGone = ({ view }: CheckContext, others: readonly HostAddress[], { executor }: Tombstone) =>
   executor !== null && !others.includes(executor) && isGone(view, executor);
 
+const describeOutdatedMark = (id: HostAddress): Message =>
+  msg`${hostRef(id)} has joined again, and still has the mark of an earlier removal. Delete that first: ${consoleCommand('sync')}.`;
+
 /** Returns the issue of a tombstone whose rmpeer may have begun, although no peer that answers shows its result. */
 function earlierRmpeerIssue(
   context: CheckContext,
@@ -141,6 +144,7 @@ function earlierRmpeerIssue(
   others: readonly HostAddress[],
   mark: Tombstone,
 ): CheckIssue {
+  if (context.view.outdatedMarks.some(({ name }) => name === mark.name)) return describeOutdatedMark(id);
   const executor = mark.executor === null ? 'some peer' : hostRef(mark.executor);
   const problem = msg`${hostRef(id)} is marked as removed, and ${executor} may have run rmpeer for it`;
   if (isExecutorGone(context, others, mark))
@@ -196,6 +200,8 @@ export const noEarlierRmpeerPending = (id: HostAddress, others: readonly HostAdd
  */
 export const notRemovedAsDead = (id: HostAddress): Check =>
   checkOn([id], 'not-reclaimed', msg`${hostRef(id)} was not removed`, (context) => {
+    // Once its weave is stopped, nothing may show any more that the mark is out of date.
+    if (context.view.outdatedMarks.some(({ address }) => address === id)) return describeOutdatedMark(id);
     const mark = context.view.removed.find(({ address }) => address === id);
     if (mark === undefined) return null;
     const isWeaveDataGone = lookUpHost(context, id).facts?.leftovers.volume === false;

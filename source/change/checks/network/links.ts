@@ -66,7 +66,7 @@ const partitionAdvice = (reports: readonly HostReport[], view: ClusterView): Mes
   const isEncryptionMixed = new Set(reports.flatMap(({ report }) => report.encryption ?? [])).size > 1;
   if (anyHas('password') || isEncryptionMixed)
     return 'They run with different passwords. By hand, give all the same WEAVE_PASSWORD, and restart weave where it differs.';
-  const isRemovedPeerBackWithOldData = view.returned.some(({ isStale }) => isStale);
+  const isRemovedPeerBackWithOldData = view.returned.some(({ data }) => data === 'stale');
   if (isRemovedPeerBackWithOldData || anyHas('seeded-apart') || anyHas('ring-conflict'))
     return 'They disagree on who owns which addresses.';
   const refusals: readonly ConnectionFault[] = [...OWN_FAULTS, 'range-mismatch', 'version', 'clock'];

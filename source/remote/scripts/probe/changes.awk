@@ -1,6 +1,6 @@
 # Sums up lock.log, with a line for each of the last 100 changes of members or files, in the order of the log:
 #
-#   ID KIND OUTCOME TARGET NEW-HOSTS ADDRESSES
+#   ID KIND OUTCOME TARGET NEW-HOSTS ADDRESSES PEER-NAME
 #
 # Lists have commas, and `-` stands for nothing. A force unlock has the id of the change that it ends.
 # Quotes in the text of a note are escaped, so that no text can pass for a field.
@@ -12,6 +12,9 @@ function field(name,    value) {
   return value
 }
 
+# A note that was only half written has no line end, so the next one follows it on the same line.
+{ while (torn = index(substr($0, 2), "{\"did\":")) $0 = substr($0, torn + 1) }
+
 /^[{].*[}]$/ {
   id = field("id")
   procedure = field("procedure")
@@ -20,7 +23,7 @@ function field(name,    value) {
   if (!(id in kind)) {
     order[++count] = id
     kind[id] = procedure
-    hosts[id] = field("target") " " field("newHosts") " " field("addresses")
+    hosts[id] = field("target") " " field("newHosts") " " field("addresses") " " field("peerName")
   }
   outcome[id] = field("outcome")
 }

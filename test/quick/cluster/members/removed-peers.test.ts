@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { buildView } from '../../../../source/cluster/build-view.ts';
 import { locateHosts } from '../../../../source/cluster/identity/locate-hosts.ts';
-import { findRemovedPeers, hasStaleData } from '../../../../source/cluster/members/removed-peers.ts';
+import { findRemovedPeers } from '../../../../source/cluster/members/removed-peers.ts';
+import { hasStaleData } from '../../../../source/cluster/members/returned-peers.ts';
 import { collectFindings, describeHealth } from '../../../../source/findings/index.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';

@@ -6,13 +6,14 @@ import { buildView } from '../../../../source/cluster/build-view.ts';
 import { allHosts, type ClusterView } from '../../../../source/cluster/cluster-view.ts';
 import { renderForView } from '../../../../source/cluster/describe/names.ts';
 import { syncSources } from '../../../../source/cluster/describe/sync-sources.ts';
-import { readDecisions } from '../../../../source/cluster/members/decisions.ts';
 import { isGone, lockMembers } from '../../../../source/cluster/members/queries.ts';
 import { NO_HOST } from '../../../../source/cluster/members/removed-peers.ts';
-import { stageOf, stageOnRecord } from '../../../../source/cluster/members/stages.ts';
+import { stageOf } from '../../../../source/cluster/members/stages.ts';
 import { collectFindings } from '../../../../source/findings/index.ts';
+import { findingChanges } from '../../../../source/findings/timeline/finding-events.ts';
 import type { HostFacts } from '../../../../source/host/host-facts.ts';
 import { finishedOutcomes, readLoggedChange, targetEffects } from '../../../../source/host/logged-change.ts';
+import { offersIn } from '../../../simulation/bad-day/advice.ts';
 import { bareHost, file, known, unitFacts } from '../../../support/cluster/host-facts.ts';
 import { down, hostState, silent, withLook } from '../../../support/cluster/host-state.ts';
 import {
@@ -31,6 +32,10 @@ const d = address(3);
 const log = (...lines: string[]) => known(lines.flatMap((line) => readLoggedChange(line) ?? []));
 const [added, adding] = [`a1 add-peer finished ${d} - -`, `a2 add-peer given-up ${d} - -`];
 const [removed, removing] = [`r1 reclaim-peer finished ${d} - -`, `r2 remove-peer - ${d} - -`];
+const givenUp = `r3 remove-peer given-up ${d} - -`;
+const sync = 's1 align finished 10.0.0.1 - -';
+/** The peer name of an earlier installation at the address of d. */
+const oldName = name(8);
 const mark = {
   name: name(3),
   address: d,
@@ -51,6 +56,9 @@ type Site = {
   readonly witnesses?: string;
   readonly isMarked?: true;
   readonly markedAddress?: string;
+  readonly markedName?: string;
+  /** The log of each host that is no witness. */
+  readonly otherChanges?: readonly string[];
   readonly owns?: true;
 };
 
@@ -62,6 +70,8 @@ function hostsOf({
   witnesses = 'abc',
   isMarked,
   markedAddress = d,
+  markedName = mark.name,
+  otherChanges = [],
   owns,
 }: Site) {
   const isReset = weave.startsWith('reset');
@@ -70,9 +80,10 @@ function hostsOf({
     (host): Partial<HostFacts> => ({
       ...(host === 'd' && isReset && { ...bareHost, unit }),
       file: file(all(listedOn.includes(host) ? 4 : 3)),
+      changes: log(...otherChanges),
       ...(witnesses.includes(host) && {
         changes: log(...changes),
-        reclaimed: known(isMarked ? [{ ...mark, address: markedAddress }] : []),
+        reclaimed: known(isMarked ? [{ ...mark, address: markedAddress, name: markedName }] : []),
       }),
     }),
   );
@@ -121,12 +132,12 @@ it.each<readonly [string, string, Site]>([
   [
     'an add has listed in part',
     'joining partly-listed',
-    { weave: 'linked', listedOn: 'ad', changes: [adding] },
+    { weave: 'linked', listedOn: 'abd', changes: [adding] },
   ],
   ['a removal has only reset', 'leaving reset', { weave: 'reset', listedOn, changes: [removing] }],
   ['a removal has not touched', 'member listed', { weave: 'linked', listedOn, changes: [removing] }],
   ['is reset and disabled with its addresses', 'leaving reset', { weave: 'reset', listedOn, owns: true }],
-  ['is marked, and still listed', 'leaving marked', { weave: 'dead', listedOn, isMarked: true }],
+  ['is marked, and still listed', 'leaving only-marked', { weave: 'dead', listedOn, isMarked: true }],
   ['was removed', 'removed on-record', { weave: 'reset', changes: [added, removed] }],
   ['was removed, and links again', 'removed on-record', { weave: 'linked', changes: [removed] }],
   [
@@ -154,9 +165,70 @@ it.each<readonly [string, string, Site]>([
   [
     'was removed, and then added',
     'member listed',
-    { weave: 'linked', listedOn: 'ad', changes: [removed, added] },
+    { weave: 'linked', listedOn: 'abd', changes: [removed, added] },
   ],
   ['was added, and removed by hand', 'spare not-listed', { weave: 'reset', changes: [added] }],
+  [
+    'is marked by a removal on record',
+    'leaving marked',
+    { weave: 'dead', listedOn, isMarked: true, changes: [removing] },
+  ],
+  ['was added by hand, and is only in its own PEERS', 'unclear minority-listed', { weave: 'linked' }],
+  [
+    'was added, removed by hand, and rebooted',
+    'unclear minority-listed',
+    { weave: 'linked', changes: [added] },
+  ],
+  [
+    'an add has listed on one peer',
+    'joining minority-listed',
+    { weave: 'linked', listedOn: 'ad', changes: [adding] },
+  ],
+  [
+    'lost its data after a removal was given up and undone',
+    'member data-lost',
+    { weave: 'reset, enabled', listedOn, owns: true, changes: [givenUp, sync] },
+  ],
+  [
+    'lost its data after a removal was given up and undone by hand',
+    'member data-lost',
+    { weave: 'reset, enabled', listedOn, changes: [givenUp] },
+  ],
+  [
+    'a removal has reset before a sync',
+    'leaving reset',
+    { weave: 'reset', listedOn, changes: [givenUp, sync] },
+  ],
+  [
+    'worked as a member after an add was given up',
+    'unclear no-data',
+    { weave: 'reset', listedOn, changes: [adding, sync], witnesses: 'abcd' },
+  ],
+  [
+    'dials the peers from the address of a removed one',
+    'member observer',
+    { weave: 'linked', listedOn: '', changes: [`${removed} ${oldName}`] },
+  ],
+  [
+    'dials the peers under the name that was removed',
+    'removed on-record',
+    { weave: 'linked', listedOn: '', changes: [`${removed} ${name(3)}`] },
+  ],
+  [
+    'was removed after the logs were rotated',
+    'unclear unordered-records',
+    { weave: 'linked', listedOn: 'ad', changes: [removed], witnesses: 'bc', otherChanges: [added] },
+  ],
+  [
+    'was removed as dead, added by hand, and has died again',
+    'member listed',
+    { weave: 'dead', listedOn, isMarked: true, changes: [removed] },
+  ],
+  [
+    'has the log of another cluster',
+    'spare not-listed',
+    { weave: 'reset', changes: [removed], witnesses: 'd' },
+  ],
 ])('a host that %s is: %s', (_, expected, site) => {
   expect(Object.values(stageOf(viewOf(site), d)).join(' ')).toBe(expected);
 });
@@ -179,11 +251,24 @@ describe('a host that the config lacks', () => {
     ['spare', []],
     ['joining', [removed, adding]],
     ['member', [added]],
-    ['leaving', [added, removing]],
+    ['removed', [added, removing]],
     ['removed', [added, removed]],
     ['removed', [`r1 remove-peer finished 192.168.0.9 - ${d}`]],
   ])('is %s after %j', (stage, changes) => {
     expect(stageOf(withoutD({ weave: 'dead', changes }), d).stage).toBe(stage);
+  });
+
+  it.each([
+    ['member', [removed]],
+    ['leaving', [givenUp]],
+    ['member', [givenUp, sync]],
+  ])('and that all peers list is %s after %j', (stage, changes) => {
+    expect(stageOf(withoutD({ weave: 'dead', listedOn, changes }), d).stage).toBe(stage);
+  });
+
+  it('is an unknown peer if another one was removed at its address', () => {
+    const view = withoutD({ weave: 'linked', changes: [`${removed} ${oldName}`] });
+    expect(collectFindings(view)).toMatchObject([{ severity: 'critical', title: 'Unknown peer: d' }]);
   });
 
   it.each<readonly [string, boolean, Site]>([
@@ -208,10 +293,9 @@ describe('a host that the config lacks', () => {
     expect(findings.map((finding) => finding.title)).toEqual([title]);
   });
 
-  it('is unclear at an address that a removed and an added host have had', () => {
-    const changes = log(`r1 remove-peer finished old - ${d}`, `a1 add-peer finished new - ${d}`);
-    const decisions = readDecisions(hosts(1, [{ changes }]), (word) => word);
-    expect(stageOnRecord(decisions, d)).toBe('unclear');
+  it('has the later stage at an address that a removed and an added host have had', () => {
+    const changes = [`r1 remove-peer finished old - ${d}`, `a1 add-peer finished new - ${d}`];
+    expect(stageOf(withoutD({ weave: 'dead', changes }), d).stage).toBe('member');
   });
 
   it.each([
@@ -220,38 +304,56 @@ describe('a host that the config lacks', () => {
     ['a gateway', [], 'Find its machine'],
   ])('links under a removed peer name from the address of %s', (_, changes, advice) => {
     const view = withoutD({ weave: 'linked', isMarked: true, markedAddress: NO_HOST, changes });
-    expect(said(view).find((text) => text.includes('stale data'))).toContain(advice);
+    expect(said(view).find((text) => text.includes('removed as dead'))).toContain(advice);
   });
 });
 
-const sync = 's1 align finished 10.0.0.1 - -';
+const [cancelled, torn] = [`a3 add-peer untouched ${d} - -`, `a3 add-peer - ${d} - -`];
 it.each([
-  ['one log has both', [[removed, added]], 'join'],
-  ['a peer has missed the later one', [[added], [added, removed]], 'leave'],
+  ['one log has both', [[removed, added]], 'member'],
+  ['a peer has missed the later one', [[added], [added, removed]], 'removed'],
   [
     'only a third change connects them',
     [
       [sync, added],
       [removed, sync],
     ],
-    'join',
+    'member',
   ],
-  ['the later one has changed nothing', [[removed, `a3 add-peer untouched ${d} - -`]], 'leave'],
-  ['no log connects them', [[added], [removed]], undefined],
+  ['the later one has changed nothing', [[removed, cancelled]], 'removed'],
+  [
+    'only one log says that it has changed nothing',
+    [
+      [removed, torn],
+      [removed, cancelled],
+    ],
+    'removed',
+  ],
+  [
+    'only one log says that it was rolled back',
+    [[removed, torn], [`a3 add-peer rolled-back ${d} - -`]],
+    'removed',
+  ],
+  [
+    'one log has lost the address',
+    [['r1 remove-peer finished old - -'], [added, `r1 remove-peer finished old - ${d}`]],
+    'removed',
+  ],
+  ['no log connects them', [[added], [removed]], 'unclear'],
   [
     'the logs contradict each other',
     [
       [added, removed],
       [removed, added],
     ],
-    undefined,
+    'unclear',
   ],
-])('the later decision, if %s', (_, logs, intent) => {
+])('the stage after an add and a removal, if %s', (_, logs, stage) => {
   const given = hosts(
     logs.length,
     logs.map((lines) => ({ changes: log(...lines) })),
   );
-  expect(readDecisions(given, (word) => word).byHost.get(d)?.intent).toBe(intent);
+  expect(stageOf(buildView('c', given, { now: 1000 }), d).stage).toBe(stage);
 });
 
 it('reads the stored kinds and outcomes as the procedures mean them', () => {
@@ -281,10 +383,102 @@ describe('a removed host that runs, and is listed by a peer that was away', () =
   });
 });
 
-it('advises no source for a sync if the only full PEERS is on a host that missed the last change', () => {
-  expect(said(viewOf({ weave: 'linked', changes: [sync] }))).toEqual([
-    expect.stringContaining('Sync the config. Compare the files first'),
-  ]);
+it.each<readonly [string, string, Site]>([
+  [
+    'missed the last change',
+    'Sync the config. Compare the files first: no peer with the right PEERS took part in the last change.',
+    { weave: 'linked', listedOn: 'ab', changes: [sync], witnesses: 'cd' },
+  ],
+  [
+    'lack a change that only one host has logged',
+    'Sync the config from a.',
+    { weave: 'linked', listedOn: 'ab', changes: [sync], witnesses: 'c' },
+  ],
+])('the source of a sync, if the hosts with a full PEERS %s', (_, advice, site) => {
+  const [wrong] = hosts(4, {
+    3: { file: file(all(2)), changes: hostsOf(site)[3]?.lastReading?.facts.changes },
+  }).slice(3);
+  const given = hostsOf(site).map((host, at) =>
+    at === 3 && wrong ? { ...host, reading: wrong.reading, lastReading: wrong.lastReading } : host,
+  );
+  expect(said(buildView('c', given, { now: 1000 }))[0]).toBe(`PEERS differs on c d: ${advice}`);
+});
+
+describe('after work by hand', () => {
+  const removedAsDead = { weave: 'linked', isMarked: true, owns: true, changes: [removed] } as const;
+  const problemsOf = (site: Site) =>
+    collectFindings(viewOf(site))
+      .filter(({ id }) => id !== 'owner-unreachable')
+      .map(({ severity, title, fix, finish, remedy }) => [
+        `${severity}: ${title}`,
+        (fix ?? finish)?.kind ??
+          offersIn(remedy)
+            .map(({ kind }) => kind)
+            .sort()
+            .join(' or '),
+      ]);
+  const both = 'add-peer or remove-peer';
+
+  it.each<readonly [string, Site, string[] | null]>([
+    [
+      'a new installation in every PEERS is healthy',
+      { ...removedAsDead, markedName: oldName, listedOn },
+      null,
+    ],
+    [
+      'a new installation in no other PEERS has both ways',
+      { ...removedAsDead, markedName: oldName },
+      ['warning: Weave runs on d, which PEERS lacks', both],
+    ],
+    [
+      'the old name with new data has both ways',
+      removedAsDead,
+      ['warning: d was removed, and runs weave again', both],
+    ],
+    [
+      'the old name in every PEERS has a note',
+      { ...removedAsDead, listedOn },
+      ['info: d is marked as removed', 'align'],
+    ],
+    [
+      'the old name with a ring of its own is stale',
+      { weave: 'alone', isMarked: true, changes: [removed] },
+      ['critical: d is back with stale data', 'wipe-peer'],
+    ],
+    [
+      'a host that a reboot has brought back has both ways',
+      { weave: 'linked', changes: [added] },
+      ['warning: d is in PEERS on only some hosts', both],
+    ],
+    [
+      'a host that a reboot would bring back has a note',
+      { weave: 'reset, enabled' },
+      ['info: d will join at its next boot', both],
+    ],
+    [
+      'the old name without new addresses stays critical',
+      { ...removedAsDead, owns: undefined },
+      ['critical: d was removed, and runs weave again', 'add-peer or wipe-peer'],
+    ],
+  ])('%s', (_, site, expected) => {
+    expect(problemsOf(site).filter(([title]) => !title?.includes('Old peer list'))).toEqual(
+      expected ? [expected] : [],
+    );
+  });
+
+  it('a reset does not stop a removed host that works with the peers', () => {
+    const view = viewOf(removedAsDead);
+    expect(renderForView(view, preCheckBlockReason(view, 'wipe-peer', d) ?? '')).toBe(
+      'd agrees with the other peers, so its data is not stale. To remove it: weave-console remove d',
+    );
+  });
+
+  it('a removed host that the config lacks is not called solved when its links drop', () => {
+    const [before, after] = (['linked', 'dead'] as const).map((weave) =>
+      buildView('c', hostsOf({ weave, isMarked: true }).slice(0, 3), { now: 1000 }),
+    );
+    expect(before && after && findingChanges(before, after)).toEqual([]);
+  });
 });
 
 it('offers both ways for an unclear host, and a key for neither', () => {
