@@ -85,6 +85,18 @@ export const plants = {
       wrong: 'export const reportStalePeers = (context: FindingContext) => { if (context) return [];',
     },
   },
+  // Every peer that runs under a marked name is called stale. Found with --colleague.
+  'always-stale': {
+    file: 'source/cluster/members/returned-peers.ts',
+    right: 'ringsClash(own, report)',
+    wrong: 'true',
+  },
+  // A host that was removed by hand and has rebooted is put back by a sync. Found with --colleague.
+  'sync-brings-back': {
+    file: 'source/cluster/members/signs.ts',
+    right: 'findMinorityListed(view).includes(id)',
+    wrong: 'false',
+  },
   // Without a majority, the advised removal of a dead peer is refused. Found with --bad-days.
   'no-way-on': {
     file: 'source/change/procedures/remove-dead.ts',

@@ -91,6 +91,20 @@ it.each([
   expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
 });
 
+it.each([
+  [
+    'always-stale',
+    'seen:calm#1 die h3; seen:calm#2 reimage h3; seen:calm#2+20s hand-add h3',
+    'is called stale',
+  ],
+  ['sync-brings-back', 'seen:calm#1 hand-remove h3; seen:calm#1+20s hand-reboot h3', 'brings the removed'],
+])('notices the planted fault %s beside a colleague', async (plant, events, flaw) => {
+  const schedule = `seed 1 peers 3 literal colleague; ${events}`;
+  const { stdout } = await simulate(`--plant=${plant}`, '--schedule', schedule);
+  expect(stdout).toMatch(new RegExp(`VIOLATION of true-advice: .*${flaw}`));
+  expect((await playSchedule(parseSchedule(schedule))).violation).toBeNull();
+});
+
 it('prints a shorter schedule, and the command that repeats the failure', async () => {
   const { stdout } = await simulate('--plant=short-list', '--seed=19');
   const schedule = printedIn(stdout);
