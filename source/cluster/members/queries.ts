@@ -9,7 +9,7 @@ import { allHosts, type ClusterView, type PeerView } from '../cluster-view.ts';
 import type { LinkFault } from '../link-states.ts';
 import type { Decisions } from './decisions.ts';
 import { withMeshPeers } from './mesh-peers.ts';
-import { isSeenRunning, listingPeers, readSigns } from './signs.ts';
+import { hasJoined, isSeenRunning, listingPeers, readSigns } from './signs.ts';
 import { type HostStage, type Standing, stageOf, stageOnRecord } from './stages.ts';
 
 // Who counts, for each purpose. The answers differ for good reasons, which is why they stand together.
@@ -89,14 +89,20 @@ export const leavingPeer = (view: ClusterView): PeerView | undefined =>
 export const outsidersIn = (view: ClusterView, stage: HostStage): readonly HostState[] =>
   view.outside.filter(({ peer }) => stageOf(view, peer.address).stage === stage);
 
-/** Returns the peers that some PEERS lacks, and of which only a person knows whether they are to join or to leave. */
-export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[] =>
-  view.peers.flatMap(({ id }) => {
-    const { stage, evidence } = stageOf(view, id);
-    const isOpen = stage === 'unclear' || evidence === 'data-lost' || evidence === 'minority-listed';
-    return isOpen && listingPeers(view, id).lacking.length > 0 ? id : [];
-  }),
-);
+/** Returns the hosts on which the peers' PEERS differ, and of which only a person knows whether they are to join or to leave. */
+export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[] => {
+  const members = view.peers
+    .map(({ id }) => id)
+    .filter((id) => {
+      const { stage, evidence } = stageOf(view, id);
+      const isOpen = stage === 'unclear' || evidence === 'data-lost' || evidence === 'minority-listed';
+      return isOpen && listingPeers(view, id).lacking.length > 0;
+    });
+  const returned = outsidersIn(view, 'removed')
+    .map(({ peer }) => peer.address)
+    .filter((id) => hasJoined(view, id) && listingPeers(view, id).listing.length > 0);
+  return [...members, ...returned];
+});
 
 /** Whether the other end of a link is a host that a person has taken out. */
 export const isRemovedAddress = (decisions: Decisions, address: string): boolean =>

@@ -65,7 +65,7 @@ export const reportJoinsAtBoot = ({ spares, directory, identities }: FindingCont
     });
   });
 
-/** Holds back the advice to sync while that would list an undecided host on all peers. */
+/** Holds back the advice to sync while that would decide whether an undecided host is in or out. */
 export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView, finding: Found): Found {
   const undecided = finding.suggestedChange?.kind === SUGGEST_SYNC.kind ? undecidedPeers(view) : [];
   if (undecided.length === 0) return finding;
@@ -86,6 +86,6 @@ export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView,
     ...finding,
     suggestedChange: undefined,
     isEffect: true,
-    remedy: msg`First decide whether PEERS is to name ${listHosts(undecided)}, because a sync would put that into every file.${meanwhile}`,
+    remedy: msg`First decide whether PEERS is to name ${listHosts(undecided)}, because a sync makes all files alike.${meanwhile}`,
   };
 }

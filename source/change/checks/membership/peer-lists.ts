@@ -318,10 +318,12 @@ export const warnOfOutdatedPeerLists = (): Check =>
 export const warnOfUndecidedPeers = (): Check =>
   check('undecided', 'Every host in PEERS is meant to be a peer', ({ view }) =>
     mergeIssues(
-      undecidedPeers(view).map((id) =>
-        warn(
-          msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`,
+      undecidedPeers(view)
+        .filter((id) => view.peers.some((peer) => peer.id === id))
+        .map((id) =>
+          warn(
+            msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`,
+          ),
         ),
-      ),
     ),
   );
