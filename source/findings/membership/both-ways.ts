@@ -2,10 +2,12 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
+import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
 import { fixedPeers, undecidedPeers } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
+import { hostsInState } from '../../cluster/rules/rule.ts';
 import { startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isReset } from '../../host/peer-state.ts';
@@ -65,27 +67,27 @@ export const reportJoinsAtBoot = ({ spares, directory, identities }: FindingCont
     });
   });
 
-/** Holds back the advice to sync while that would decide whether an undecided host is in or out. */
-export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView, finding: Found): Found {
-  const undecided = finding.suggestedChange?.kind === SUGGEST_SYNC.kind ? undecidedPeers(view) : [];
-  if (undecided.length === 0) return finding;
-  // The change for an undecided host needs lists that agree on all others.
+/** Says how to list the peers that some PEERS lacks, without deciding about the `undecided` ones. */
+function adviseOnOtherPeers(view: ClusterView, undecided: readonly HostAddress[]): Message {
+  const isDecided = (id: HostAddress) => !undecided.includes(id);
   const unlisted = fixedPeers(view)
     .map(({ id }) => id)
-    .filter(
-      (id) =>
-        !undecided.includes(id) &&
-        listingPeers(view, id).lacking.some((on) => !undecided.includes(on)) &&
-        hasJoined(view, id),
-    );
-  const meanwhile =
-    unlisted.length > 0 && finding.setting === peerListRule.subject
-      ? msg` To list only ${listHosts(unlisted)} on all peers: ${consoleCommand('add', ...unlisted.map(hostRef))}.`
-      : '';
-  return {
-    ...finding,
-    suggestedChange: undefined,
-    isEffect: true,
-    remedy: msg`First decide whether PEERS is to name ${listHosts(undecided)}, because a sync makes all files alike.${meanwhile}`,
-  };
+    .filter((id) => isDecided(id) && listingPeers(view, id).lacking.some(isDecided) && hasJoined(view, id));
+  if (unlisted.length === 0) return '';
+  return msg` To list only ${listHosts(unlisted)} on all peers: ${consoleCommand('add', ...unlisted.map(hostRef))}.`;
+}
+
+/** Turns the advice to sync into a choice, while a sync would also decide whether some host is in or out. */
+export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView, finding: Found): Found {
+  const undecided = finding.suggestedChange?.kind === SUGGEST_SYNC.kind ? undecidedPeers(view) : [];
+  const [first] = undecided;
+  if (first === undefined) return finding;
+  const source = advisedSyncSource(view) ?? hostsInState(view.results.get(peerListRule.id), 'ok')[0];
+  const sync = consoleCommand('sync', ...(source ? [hostRef(source)] : []));
+  const host = hostRef(first);
+  const choice = view.peers.some(({ id }) => id === first)
+    ? msg`A sync also lists ${host} on all peers. To take it out first: ${consoleCommand('remove', host)}. If it is meant to be a peer: ${sync}.`
+    : msg`A sync also takes ${host} out of PEERS. If it is to stay out: ${sync}. If not, add it first: ${consoleCommand('add', host)}.`;
+  const others = finding.setting === peerListRule.subject ? adviseOnOtherPeers(view, undecided) : '';
+  return { ...finding, suggestedChange: undefined, isEffect: true, remedy: msg`${choice}${others}` };
 }
