@@ -19,7 +19,14 @@ const simulate = (...args: string[]) =>
 const searches: Record<
   Exclude<
     keyof typeof plants,
-    'rest-after-fault' | 'rmpeer-twice' | 'dead-end' | 'removed-comes-back' | 'no-way-on' | 'quiet-return'
+    | 'rest-after-fault'
+    | 'rmpeer-twice'
+    | 'dead-end'
+    | 'removed-comes-back'
+    | 'no-way-on'
+    | 'always-stale'
+    | 'sync-brings-back'
+    | 'quiet-return'
   >,
   readonly [invariant: string, seed: number]
 > = {
