@@ -310,6 +310,11 @@ it.each([
     'edits the config as advised',
   ],
   [
+    'an add does not list another host that may have been removed',
+    'seed 2302 peers 3 spares 2 two-networks literal colleague; seen:calm#1+0s remove anna h1; seen:calm#2+0s hand-add-halfway h1; seen:calm#2+20s hand-remove h3; seen:calm#2+40s hand-reboot h3',
+    'plans add-peer',
+  ],
+  [
     'the limit: a config with the old address of a moved host must be corrected before a resume',
     'seed 3482 peers 3 moved; 70.3s restart-together cleo; sent:change#2 cut sender receiver 90s; 75s crash cleo',
     'the config here has 10.0.0.3 instead',

@@ -2,6 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
 import { pathOnHost, withLayoutOf } from '../../cluster/host-layout.ts';
 import { listEntryFor, matchListStyle } from '../../cluster/members/list-entries.ts';
+import { undecidedPeers } from '../../cluster/members/queries.ts';
 import { passwordRule } from '../../cluster/rules/password-rules.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { clusterHealthy, clusterSettled, sameRing } from '../checks/addresses/addresses.ts';
@@ -97,9 +98,11 @@ const nextPeerList = (
   added: ReadonlyMap<HostAddress, string>,
   leaving: HostAddress | undefined,
 ): readonly string[] => {
-  const list = [...new Set(firstPeerList(context, memberIds))];
+  // One more list that names an undecided host could make it look like a settled member.
+  const settled = memberIds.filter((id) => !undecidedPeers(context.view).includes(id));
+  const list = [...new Set(firstPeerList(context, settled))];
   const hosts = resolvePeerList(context, list);
-  const missing = [...memberIds, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
+  const missing = [...settled, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
   return [
     ...list.filter((_, index) => hosts[index] !== leaving),
     ...missing.map((id) => added.get(id) ?? listEntryFor(context.view, id, [...added.values()])),
