@@ -98,11 +98,13 @@ const nextPeerList = (
   added: ReadonlyMap<HostAddress, string>,
   leaving: HostAddress | undefined,
 ): readonly string[] => {
-  // One more list that names an undecided host could make it look like a settled member.
+  // An undecided host must neither gain nor lose a list, since their number tells whether it is a member.
+  const listedByAdded = resolvePeerList(context, firstPeerList(context, [...added.keys()]));
   const settled = memberIds.filter((id) => !undecidedPeers(context.view).includes(id));
+  const kept = memberIds.filter((id) => settled.includes(id) || listedByAdded.includes(id));
   const list = [...new Set(firstPeerList(context, settled))];
   const hosts = resolvePeerList(context, list);
-  const missing = [...settled, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
+  const missing = [...kept, ...added.keys()].filter((id) => id !== leaving && !hosts.includes(id));
   return [
     ...list.filter((_, index) => hosts[index] !== leaving),
     ...missing.map((id) => added.get(id) ?? listEntryFor(context.view, id, [...added.values()])),
