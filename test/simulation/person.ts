@@ -3,6 +3,8 @@ import { chooseKind } from '../../source/change/procedures/index.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import type { ActiveChange, StartResult } from '../../source/session/change/model.ts';
+import { followNewPeers } from '../../source/session/new-peers.ts';
+import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
 import { type InOwnWords, LiteralOperator } from './bad-day/operator.ts';
 import type { Wish } from './changes.ts';
 import { type Console, openConsole } from './console.ts';
@@ -154,6 +156,11 @@ export class Person {
       onEntry: (entry) => onEntry(this, entry),
     });
     this.console = console;
+    if (this.#site.hasColleague && addresses.length < this.#site.hosts.length)
+      followNewPeers(console.session, async ({ entry }) => {
+        const address = this.#wordFor(entry);
+        return inventoryPeer({ address, host: address });
+      });
     for (let next = this.#jobs.shift(); next; next = this.#jobs.shift()) {
       this.obstacle = await next(console);
       if (this.obstacle !== null) log.say(`${this.name} gives up. ${this.obstacle}`);
