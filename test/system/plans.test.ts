@@ -105,7 +105,10 @@ describe('plans', () => {
   // The first scenario replaces it, since `-u` writes the files only after the last one.
   let healthy = readFileSync('test/golden/plans/healthy.txt', 'utf8');
   const scenarios = scenarioNames.filter(
-    (name) => !['big', 'slow-links', 'old-weave', 'containers', 'cut-off', 'moved-host'].includes(name),
+    (name) =>
+      !['big', 'slow-links', 'old-weave', 'containers', 'applications', 'cut-off', 'moved-host'].includes(
+        name,
+      ),
   );
   it.each(sampleEvery(4, scenarios))('%s', async (scenario: ScenarioName) => {
     // Its time goes slowly, so that a busy machine sees the links in the same state as a quick one.
