@@ -172,6 +172,7 @@ export const docker: StandIn = (machine, [verb, ...args]) => {
       return trafficScript(machine, args);
     case 'exec':
       return dockerExec(machine, args);
+    case 'events':
     case 'plugin':
       return result(0);
     case 'update':

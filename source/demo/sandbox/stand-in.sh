@@ -18,7 +18,6 @@ case "$PROGRAM $*" in
 'systemctl show -p UnitPath') echo "UnitPath=$root/etc/systemd/system $root/run/systemd/system"; exit ;;
 # The demo leaves this file empty if the host has no tables for nft to list.
 'nft '*) read -r tables <"$root/proc/net/nftables"; [ -n "$tables" ] || exit 0 ;;
-'docker events '*) exit 0 ;;
 # A traffic test asks which addresses containers use. The answer is empty.
 'docker inspect -f used '*) exit 0 ;;
 'docker exec -i '*' sh -c '*' traffic -p'*)
