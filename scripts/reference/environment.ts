@@ -43,6 +43,10 @@ export const peerFiles: readonly Definition[] = [
     'The audit log, with a line for each time that the lock was taken or released.',
   ],
   [
+    `${hostDefaults.stateDir}/units`,
+    'The units that the last stop of weave took down, and whether they were started again.',
+  ],
+  [
     `${hostDefaults.stateDir}/added`,
     'The added names and exposed addresses that weave has yet to get back after a stop.',
   ],
