@@ -104,6 +104,10 @@ export const undecidedPeers = memoize((view: ClusterView): readonly HostAddress[
   return [...members, ...returned];
 });
 
+/** Returns those of them that a sync would list everywhere. It keeps a removed host out, as the record says. */
+export const undecidedMembers = (view: ClusterView): readonly HostAddress[] =>
+  undecidedPeers(view).filter((id) => view.peers.some((peer) => peer.id === id));
+
 /** Whether the other end of a link is a host that a person has taken out. */
 export const isRemovedAddress = (decisions: Decisions, address: string): boolean =>
   ['leaving', 'removed'].includes(stageOnRecord(decisions, address));

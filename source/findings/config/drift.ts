@@ -6,7 +6,7 @@ import { restartAllTogether } from '../../change/procedures/restart-together.ts'
 import { syncConfig } from '../../change/procedures/sync.ts';
 import type { Severity } from '../../cluster/describe/peer-status.ts';
 import { findNewcomers } from '../../cluster/members/newcomers.ts';
-import { undecidedPeers } from '../../cluster/members/queries.ts';
+import { undecidedMembers } from '../../cluster/members/queries.ts';
 import {
   CLOCK_LIMIT,
   clockRule,
@@ -234,7 +234,7 @@ const isReportedElsewhere = (
 ): boolean => {
   if (!isAboutLists) return false;
   // The finding about such a host offers both ways.
-  if (failsOnlyFor(context, alarm.rule, undecidedPeers(context))) return true;
+  if (failsOnlyFor(context, alarm.rule, undecidedMembers(context))) return true;
   // If no host lists all peers, `reportUneditableLists` says so.
   if (lacksFullList(context)) return true;
   // The finding about the files is enough if the lists in use only repeat their mistakes.

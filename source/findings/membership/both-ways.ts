@@ -3,7 +3,7 @@ import { consoleCommand, hostRef, type Message, msg } from '../../base/text/mess
 import { seemsDead } from '../../change/history/next-change.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { advisedSyncSource } from '../../cluster/describe/sync-sources.ts';
-import { fixedPeers, undecidedPeers } from '../../cluster/members/queries.ts';
+import { fixedPeers, undecidedMembers, undecidedPeers } from '../../cluster/members/queries.ts';
 import { hasJoined, listingPeers } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
@@ -89,5 +89,8 @@ export function withoutDecidingSync<Found extends RawFinding>(view: ClusterView,
     ? msg`A sync also lists ${host} on all peers. To take it out first: ${consoleCommand('remove', host)}. If it is meant to be a peer: ${sync}.`
     : msg`A sync also takes ${host} out of PEERS. If it is to stay out: ${sync}. If not, add it first: ${consoleCommand('add', host)}.`;
   const others = finding.setting === peerListRule.subject ? adviseOnOtherPeers(view, undecided) : '';
-  return { ...finding, suggestedChange: undefined, isEffect: true, remedy: msg`${choice}${others}` };
+  // Scripts rely on the fix for a PEERS that still lists a removed host. That sync stops nothing, and brings nobody back.
+  const keepsFix = finding.setting === peerListRule.subject && undecidedMembers(view).length === 0;
+  const suggestedChange = keepsFix ? finding.suggestedChange : undefined;
+  return { ...finding, suggestedChange, isEffect: true, remedy: msg`${choice}${others}` };
 }

@@ -11,7 +11,7 @@ import { changedHosts, changesMembers } from '../../../cluster/cluster-view.ts';
 import { doubtAboutUnmatchedEntries } from '../../../cluster/describe/identity.ts';
 import { findFile } from '../../../cluster/host-layout.ts';
 import { listEntryFor } from '../../../cluster/members/list-entries.ts';
-import { undecidedPeers } from '../../../cluster/members/queries.ts';
+import { undecidedMembers, undecidedPeers } from '../../../cluster/members/queries.ts';
 import { stageOf } from '../../../cluster/members/stages.ts';
 import {
   findUnconfiguredPeers,
@@ -318,12 +318,10 @@ export const warnOfOutdatedPeerLists = (): Check =>
 export const warnOfUndecidedPeers = (): Check =>
   check('undecided', 'Every host in PEERS is meant to be a peer', ({ view }) =>
     mergeIssues(
-      undecidedPeers(view)
-        .filter((id) => view.peers.some((peer) => peer.id === id))
-        .map((id) =>
-          warn(
-            msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`,
-          ),
+      undecidedMembers(view).map((id) =>
+        warn(
+          msg`This lists ${hostRef(id)} on all peers, although it may have been removed. To take it out instead: ${consoleCommand('remove', hostRef(id))}.`,
         ),
+      ),
     ),
   );
