@@ -35,7 +35,7 @@ const testTraffic = async (screen: Screen): Promise<boolean> => {
 };
 
 /** Replaces the newest containers of each host by others with new names and ids, as short-lived jobs come and go. */
-const replaceJobs = ({ stage: { world, peers } }: DemoCluster, round: number): void => {
+const replaceJobs = ({ testbed: { world, peers } }: DemoCluster, round: number): void => {
   for (const { host } of peers) {
     const weaver = runningWeaver(host);
     if (weaver === null) continue;
@@ -60,9 +60,9 @@ const lookAround = async (screen: Screen): Promise<void> => {
 
 /** Breaks the cluster in every way, and repairs it. Rejects if the console doesn't show both. */
 export const round = async (demo: DemoCluster, screen: Screen, number: number) => {
-  const { faults, stage, peers } = demo;
-  const { world } = stage;
-  const ids = stage.peers.map(({ host }) => host.id);
+  const { faults, testbed, peers } = demo;
+  const { world } = testbed;
+  const ids = testbed.peers.map(({ host }) => host.id);
   const [hung = '', rebooted = '', killed = '', left = '', right = ''] = world.dice.shuffle(ids);
   // The menu of faults has only the first and last hosts.
   const muted = ids.at(number % 3);
@@ -74,10 +74,10 @@ export const round = async (demo: DemoCluster, screen: Screen, number: number) =
   world.hang(hung, true);
   world.exit(killed, 137);
   world.cut([left], [right]);
-  void stage.machine(rebooted).reboot();
+  void testbed.machine(rebooted).reboot();
   await lookAround(screen);
   await faults.run(`drop ${dropped}`);
-  world.cut(...stage.sides);
+  world.cut(...testbed.sides);
   await lookAround(screen);
   await untilHeader(screen, (header) => !header.includes('✔ healthy'));
   await testTraffic(screen);
@@ -85,11 +85,11 @@ export const round = async (demo: DemoCluster, screen: Screen, number: number) =
   await faults.run('heal');
   await faults.run(`unmute ${muted}`);
   world.hang(hung, false);
-  await stage.machine(killed).start();
+  await testbed.machine(killed).start();
   await lookAround(screen);
   // A failed test stays a finding until one passes, and the links take a while to come back.
   for (let attempt = 1; ; attempt++) {
-    for (const { host } of stage.peers) restoreContainers(world, host);
+    for (const { host } of testbed.peers) restoreContainers(world, host);
     if (await testTraffic(screen)) break;
     if (attempt === 20) throw new Error(`The traffic did not come back. The screen is:\n${screen.text()}`);
     await sleep(2000);

@@ -49,7 +49,7 @@ export function buildPeerViews(
       reported: reportedLinks,
       ipam: { ...ipamStatus(report), owned: share?.size ?? null, share: share?.share ?? null },
       drift: [...new Set(driftKinds)],
-      seenBy: observersByPeer(reported, directory).get(id) ?? [],
+      seenBy: seenByPeer(reported, directory).get(id) ?? [],
     };
   });
 }
@@ -92,7 +92,7 @@ function ringForPeer(
   const rings = clusters.flat();
   if (clusters.length < 2) return rings[0];
   return (
-    rings.find(({ observers }) => observers.includes(id)) ??
+    rings.find(({ reporters }) => reporters.includes(id)) ??
     rings.find(({ shares }) => shares.some((owner) => owner.name === name))
   );
 }
@@ -104,11 +104,9 @@ function shareInRing(ring: RingVersion | undefined, peerName: PeerName | undefin
 }
 
 /** Returns, for each peer, the other peers that see it. */
-const observersByPeer = memoize(
-  (reported: ReadonlyMap<HostAddress, ReportedLinks>, { ids }: PeerDirectory) => {
-    const seenBy = new Map(ids.map((id): [HostAddress, HostAddress[]] => [id, []]));
-    for (const [other, { sees }] of reported)
-      for (const id of sees) if (id !== other) seenBy.get(id)?.push(other);
-    return seenBy;
-  },
-);
+const seenByPeer = memoize((reported: ReadonlyMap<HostAddress, ReportedLinks>, { ids }: PeerDirectory) => {
+  const seenBy = new Map(ids.map((id): [HostAddress, HostAddress[]] => [id, []]));
+  for (const [other, { sees }] of reported)
+    for (const id of sees) if (id !== other) seenBy.get(id)?.push(other);
+  return seenBy;
+});

@@ -19,7 +19,7 @@ import type { ScenarioName } from './scenario-names.ts';
 import { setUpScenario } from './scenarios.ts';
 import { createHostShell } from './shell.ts';
 import { createSshServer, type KeyPair, newKey } from './ssh-server.ts';
-import { loopbackAddress, movedAddress, Stage, startRealTimeClock } from './stage.ts';
+import { loopbackAddress, movedAddress, startRealTimeClock, Testbed } from './testbed.ts';
 import { seededRandom } from './world/random.ts';
 
 /** The options of `startDemo`. */
@@ -68,7 +68,7 @@ export type DemoCluster = {
   /** The menu of faults that the user can cause and cure. */
   readonly faults: Faults;
   /** The simulation itself, for tests. */
-  readonly stage: Stage;
+  readonly testbed: Testbed;
   /** Kills all processes on the hosts, closes all servers and removes all files. Can be called twice. */
   readonly stop: () => Promise<void>;
 };
@@ -115,7 +115,7 @@ const createCleanUp = () => {
 type Context = {
   readonly options: DemoOptions;
   /** The simulated hosts and their network. */
-  readonly stage: Stage;
+  readonly testbed: Testbed;
   /** The real host that each simulated one copies. Empty for a built-in scenario. */
   readonly copies: Copies;
   readonly user: string;
@@ -131,33 +131,33 @@ const createHosts = (
   options: DemoOptions,
   folder: string,
   path: string,
-): Pick<Context, 'stage' | 'copies'> => {
+): Pick<Context, 'testbed' | 'copies'> => {
   const { scenario, release = '2.8.1', seed = Math.floor(Math.random() * 2 ** 31) } = options;
   writePrograms(join(folder, 'bin'), path, release);
   // Simulated time starts in the past, since setting up a scenario advances it.
   const epoch = Date.now() - 10 * 60_000;
-  const stage = new Stage(seededRandom(seed), epoch, folder);
-  stage.containersPerPeer = options.containers ?? null;
-  if (typeof scenario !== 'string') return { stage, copies: addCopies(stage, scenario, path) };
+  const testbed = new Testbed(seededRandom(seed), epoch, folder);
+  testbed.containersPerPeer = options.containers ?? null;
+  if (typeof scenario !== 'string') return { testbed, copies: addCopies(testbed, scenario, path) };
 
   const peers = options.peers ?? (scenario === 'big' ? 100 : 5);
   // All fresh hosts become peers of the new cluster, so there are no spares.
   const spares = scenario === 'fresh-hosts' ? 0 : 2;
-  stage.populate(peers, spares, release, options.names);
-  return { stage, copies: new Map() };
+  testbed.populate(peers, spares, release, options.names);
+  return { testbed, copies: new Map() };
 };
 
 /**
  * Starts to answer the calls of simulated programs, such as `docker`, on all hosts. The hosts' shells are real, and
  * pass these calls to this process through files (the spool). A stand-in is the function that acts as the program.
  */
-const servePrograms = ({ options, stage, tick }: Context) =>
+const servePrograms = ({ options, testbed, tick }: Context) =>
   openSpool(
-    join(stage.folder, 'requests'),
-    (host) => join(stage.folder, 'hosts', host, '.world'),
+    join(testbed.folder, 'requests'),
+    (host) => join(testbed.folder, 'hosts', host, '.world'),
     async (id, name, args) => {
       tick();
-      const machine = stage.machine(id);
+      const machine = testbed.machine(id);
       options.onProgram?.(machine.host.address, name, args);
       const standIn = standIns[name];
       if (standIn === undefined) throw new Error(`no stand-in for ${name}`);
@@ -166,9 +166,9 @@ const servePrograms = ({ options, stage, tick }: Context) =>
   );
 
 /** Creates the sshd of a host, which goes down and comes up with the host. It doesn't listen yet. */
-const createSshd = (machine: Machine, { options, stage, user, path, clientKey, tick }: Context) => {
+const createSshd = (machine: Machine, { options, testbed, user, path, clientKey, tick }: Context) => {
   const { host, files } = machine;
-  const weavePort = createStatusPort(stage.world, host, tick);
+  const weavePort = createStatusPort(testbed.world, host, tick);
   const commands = createHostShell(files.root, loginEnvironment(files.root, user, path));
   const hostKey = newKey(host.id);
   const server = createSshServer({
@@ -177,7 +177,7 @@ const createSshd = (machine: Machine, { options, stage, user, path, clientKey, t
       hasMoved(machine) && process.platform === 'linux' ? host.address : configuredAddress(machine),
     hostKey,
     clientKey,
-    delay: () => stage.delays.get(host.id) ?? 0,
+    delay: () => testbed.delays.get(host.id) ?? 0,
     exec: (command, channel) => {
       options.onCommand?.(host.address, command);
       return commands.exec(command, channel);
@@ -187,7 +187,7 @@ const createSshd = (machine: Machine, { options, stage, user, path, clientKey, t
   });
 
   let isUp = true;
-  stage.world.onChange((changed) => {
+  testbed.world.onChange((changed) => {
     if (changed !== host || changed.up === isUp) return;
     isUp = changed.up;
     if (isUp) void server.listen();
@@ -233,12 +233,12 @@ const configEntry = ({ machine, port }: Endpoint, copies: Copies) => {
 /** Writes the private key, the known_hosts file and the config with which a console reaches the hosts. */
 const writeClientFiles = (
   endpoints: readonly Endpoint[],
-  { options, stage, copies, user, clientKey }: Context,
+  { options, testbed, copies, user, clientKey }: Context,
 ) => {
   const { scenario, speed = 1, interval } = options;
-  const identity = join(stage.folder, 'id_ed25519');
+  const identity = join(testbed.folder, 'id_ed25519');
   writeFileSync(identity, clientKey.private, { mode: 0o600 });
-  const knownHostsFile = join(stage.folder, 'known_hosts');
+  const knownHostsFile = join(testbed.folder, 'known_hosts');
   writeFileSync(knownHostsFile, endpoints.map(knownHostsLine).join(''));
 
   const cluster = typeof scenario === 'string' ? `demo-${scenario}` : 'demo-copy';
@@ -252,7 +252,7 @@ const writeClientFiles = (
     quietMs: speed > 1 ? 0 : undefined,
     hosts: endpoints.map((endpoint) => configEntry(endpoint, copies)),
   };
-  const configFile = join(stage.folder, 'config.json');
+  const configFile = join(testbed.folder, 'config.json');
   const config = { schema: 1, clusters: { [cluster]: settings } };
   writeFileSync(configFile, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
   return { identity, configFile, cluster };
@@ -267,21 +267,21 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
   cleanUp.add(() => removeDemoFolder(folder));
 
   try {
-    const { stage, copies } = createHosts(options, folder, path);
+    const { testbed, copies } = createHosts(options, folder, path);
     // Simulated time follows real time only once the scenario is set up.
     let clock: ReturnType<typeof startRealTimeClock> | null = null;
     const tick = () => clock?.tick();
-    const context: Context = { options, stage, copies, user, path, clientKey: newKey('demo'), tick };
+    const context: Context = { options, testbed, copies, user, path, clientKey: newKey('demo'), tick };
 
     const spool = servePrograms(context);
     cleanUp.add(() => spool.close());
-    const sshds = [...stage.peers, ...stage.spares].map((machine) => createSshd(machine, context));
+    const sshds = [...testbed.peers, ...testbed.spares].map((machine) => createSshd(machine, context));
     for (const sshd of sshds) cleanUp.add(sshd.close);
 
     if (typeof scenario === 'string') {
-      await setUpScenario(scenario, stage);
-      addPast(stage);
-    } else await restoreCopiedState(stage, copies);
+      await setUpScenario(scenario, testbed);
+      addPast(testbed);
+    } else await restoreCopiedState(testbed, copies);
 
     const endpoints: Endpoint[] = [];
     for (const sshd of sshds) {
@@ -291,7 +291,7 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     }
     const { identity, configFile, cluster } = writeClientFiles(endpoints, context);
 
-    clock = startRealTimeClock(stage, speed);
+    clock = startRealTimeClock(testbed, speed);
     cleanUp.add(clock.stop);
 
     const logins = endpoints.map(({ machine, port }) => ({
@@ -304,10 +304,10 @@ export const startDemo = async (options: DemoOptions): Promise<DemoCluster> => {
     return {
       configFile,
       cluster,
-      peers: logins.slice(0, stage.peers.length),
-      spares: logins.slice(stage.peers.length),
-      faults: createFaultMenu(stage, servers, tick),
-      stage,
+      peers: logins.slice(0, testbed.peers.length),
+      spares: logins.slice(testbed.peers.length),
+      faults: createFaultMenu(testbed, servers, tick),
+      testbed,
       stop: cleanUp.run,
     };
   } catch (problem) {

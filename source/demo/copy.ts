@@ -7,7 +7,7 @@ import type { Machine } from './machine/machine.ts';
 import { isFork, type Release, systemByRelease } from './releases.ts';
 import { offlineScripts, standInScript } from './sandbox/scripts.ts';
 import { startTime } from './scenarios.ts';
-import type { Stage } from './stage.ts';
+import type { Testbed } from './testbed.ts';
 import { addressNumber, createContainer } from './world/containers.ts';
 import { derivePeerName, type Host, runningWeaver } from './world/host.ts';
 import { prime } from './world/ipam.ts';
@@ -24,11 +24,11 @@ export type Copies = ReadonlyMap<Machine, HostBlueprint>;
 const nearestRelease = (version: string): Release => (isFork(version) ? '2.9.0' : '2.8.1');
 
 /** Adds a simulated host with the ids, Docker version, unit, environment file and tombstones of a real one. */
-const addCopy = (stage: Stage, original: HostBlueprint, searchPath: string): Machine => {
+const addCopy = (testbed: Testbed, original: HostBlueprint, searchPath: string): Machine => {
   const { unit, startup, docker, marks: tombstones } = original;
   const release = nearestRelease(original.scriptVersion);
-  const machine = stage.add(
-    original.isPeer ? stage.peers : stage.spares,
+  const machine = testbed.add(
+    original.isPeer ? testbed.peers : testbed.spares,
     release,
     original.ip,
     original.names,
@@ -58,8 +58,8 @@ const addCopy = (stage: Stage, original: HostBlueprint, searchPath: string): Mac
 };
 
 /** Adds a simulated host for each host of the blueprint, with its files. `searchPath` is the PATH of this machine. */
-export const addCopies = (stage: Stage, blueprint: Blueprint, searchPath: string): Copies =>
-  new Map(blueprint.map((original) => [addCopy(stage, original, searchPath), original]));
+export const addCopies = (testbed: Testbed, blueprint: Blueprint, searchPath: string): Copies =>
+  new Map(blueprint.map((original) => [addCopy(testbed, original, searchPath), original]));
 
 /** Builds the simulated ring from the one that a real peer reported. */
 const buildRing = ({ ring, range, isSeededApart }: NonNullable<HostBlueprint['weave']>): Ring => {
@@ -145,8 +145,8 @@ const logFormerLink = (world: World, { address }: Host, { weave }: HostBlueprint
 };
 
 /** Brings the copies into the state of the real hosts: launches weave as it ran, and then breaks what was broken. */
-export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<void> => {
-  const { world } = stage;
+export const restoreCopiedState = async (testbed: Testbed, copies: Copies): Promise<void> => {
+  const { world } = testbed;
   const ids = new Map([...copies].map(([{ host }, { address }]) => [address, host.id]));
   for (const [machine, original] of copies) {
     const { state, cutFrom, isUdpBlocked } = original;
@@ -161,10 +161,10 @@ export const restoreCopiedState = async (stage: Stage, copies: Copies): Promise<
     if (original.state !== 'running') logFormerLink(world, host, original);
   // The peers connect in the first half of the time before the demo starts. Only then do some hang or start an
   // election.
-  await stage.pass(startTime / 2);
+  await testbed.pass(startTime / 2);
   for (const [{ host }, { state, weave }] of copies) {
     if (weave?.isPriming && host.weaver) prime(world, host.weaver);
     world.hang(host.id, state === 'hung');
   }
-  await stage.pass(startTime / 2);
+  await testbed.pass(startTime / 2);
 };

@@ -4,7 +4,7 @@ import type { Fault } from './fault.ts';
 import type { Machine } from './machine/machine.ts';
 import { systemByRelease } from './releases.ts';
 import type { SshServer } from './ssh-server.ts';
-import type { Stage } from './stage.ts';
+import type { Testbed } from './testbed.ts';
 import { trafficCures, trafficFaults } from './traffic-faults.ts';
 import { MISSING_IMAGE } from './workload.ts';
 import { runningWeaver } from './world/host.ts';
@@ -173,7 +173,7 @@ const formatHostRange = (names: readonly string[]): string => {
  * Creates the demo's menu of faults, which offers only what is possible now. `tick` brings simulated time up to date.
  */
 export const createFaultMenu = (
-  { world, peers, spares, sides }: Stage,
+  { world, peers, spares, sides }: Testbed,
   servers: ReadonlyMap<Machine, SshServer>,
   tick: () => void,
 ): Faults => {

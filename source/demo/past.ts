@@ -6,7 +6,7 @@ import type { LockNote } from '../lock/note.ts';
 import { hostPaths } from './machine/files.ts';
 import type { Machine } from './machine/machine.ts';
 import { startTime } from './scenarios.ts';
-import type { Stage } from './stage.ts';
+import type { Testbed } from './testbed.ts';
 
 // Invents a history for the demo's cluster. A scenario builds that cluster between the simulated times 0 and
 // `startTime`, when the demo starts. So something of a given age happened at `startTime - age`, which may be negative.
@@ -77,7 +77,7 @@ function backdate({ host }: Machine, { boots, messages, lastStartAge }: Past): v
 }
 
 /** Returns the audit log of the past changes: each has taken the cluster's maintenance lock, and released it. */
-function pastNotes({ world, peers }: Stage): readonly LockNote[] {
+function pastNotes({ world, peers }: Testbed): readonly LockNote[] {
   const timeOf = (age: Millis) => new Date(world.epoch + startTime - age).toISOString();
   const change = (
     age: Millis,
@@ -121,12 +121,12 @@ function pastNotes({ world, peers }: Stage): readonly LockNote[] {
  * something.
  * The past is the same in every run. A cluster that was never primed is new, and has none.
  */
-export function addPast(stage: Stage): void {
-  const { peers } = stage;
+export function addPast(testbed: Testbed): void {
+  const { peers } = testbed;
   // Priming divides the address range among the peers, which gives the ring its first tokens.
   const isPrimed = peers.some(({ host }) => host.weaver?.ring.tokens.length);
   if (!isPrimed) return;
-  const log = pastNotes(stage).map((note) => `${JSON.stringify(note)}\n`);
+  const log = pastNotes(testbed).map((note) => `${JSON.stringify(note)}\n`);
   for (const [index, machine] of peers.entries()) {
     backdate(machine, pastOf(index, peers.length));
     machine.files.folder(hostPaths.stateDir, 0o700);

@@ -53,7 +53,7 @@ type Case = {
 };
 
 /** The peer name of h3. */
-const nameOfDead = ({ demo }: Site): string => demo.stage.machine('h3').host.bridge ?? '';
+const nameOfDead = ({ demo }: Site): string => demo.testbed.machine('h3').host.bridge ?? '';
 
 /** Reboots h2 once its person has said so. */
 const rebootWhenSaid =
@@ -118,14 +118,14 @@ const cases: Readonly<Record<string, Case>> = {
     change: { kind: 'restart-peer', target: h2, args: { maintenance: true } },
     demo: { peers: 3 },
     // Weave doesn't start with the host, so the console has to start it.
-    prepare: ({ demo }) => demo.stage.machine('h2').files.remove(hostPaths.wants),
+    prepare: ({ demo }) => demo.testbed.machine('h2').files.remove(hostPaths.wants),
     points: byTurns('stop', 'work', 'start'),
     again: ['stop', 'start'],
     expects: ['containers', 'enabled'],
     onNews: rebootWhenSaid,
     commands: () => [...systemctl('stop', h2), ...systemctl('start', h2)],
     expectState: (at) => {
-      const { files } = at.demo.stage.machine('h2');
+      const { files } = at.demo.testbed.machine('h2');
       files.link(hostPaths.wants, files.path(hostPaths.unit));
       return expectRestarted(at, [h1, h2, h3]);
     },
@@ -148,10 +148,10 @@ const cases: Readonly<Record<string, Case>> = {
   'syncing the config': {
     change: { kind: 'align', target: h1 },
     demo: { peers: 3 },
-    prepare: ({ demo: { stage } }) => {
-      stage.machine('h1').files.remove(hostPaths.wants);
-      stage.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
-      stage
+    prepare: ({ demo: { testbed } }) => {
+      testbed.machine('h1').files.remove(hostPaths.wants);
+      testbed.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
+      testbed
         .machine('h3')
         .files.write(unitPlace, documentedUnit.replace('[Install]', 'Restart=always\n[Install]'));
     },

@@ -24,7 +24,7 @@ const planted =
   (plant: Plant, scenario: ScenarioName = 'containers') =>
   async (): Promise<Site> => {
     const site = await openSite(scenario, 3);
-    await site.complete(Promise.resolve(plant(site, site.stage.machine('h2'))));
+    await site.complete(Promise.resolve(plant(site, site.testbed.machine('h2'))));
     await site.pass(10_000);
     return site;
   };
@@ -36,17 +36,17 @@ const setPassword = (password: string) => (machine: Machine) =>
   edit(machine, (text) => `${text.replace(/^WEAVE_PASSWORD.*\n/m, '')}WEAVE_PASSWORD=${password}\n`);
 const encrypted = (plant: Plant) =>
   planted(async (site, h2) => {
-    site.stage.peers.forEach(setPassword('the-first'));
-    await Promise.all(site.stage.peers.map(restart));
+    site.testbed.peers.forEach(setPassword('the-first'));
+    await Promise.all(site.testbed.peers.map(restart));
     await site.clock.sleep(30_000);
     plant(site, h2);
   }, 'healthy');
 const named = <Name extends string>(open: (name: Name) => () => Promise<Site>, names: readonly Name[]) =>
   Object.fromEntries(names.map((name) => [name, open(name)]));
 
-const shortList = planted(({ stage }, h2) => stage.writeList(h2, stage.addresses.slice(0, 2)));
-const unknownName = planted(({ stage }, h2) => {
-  for (const machine of stage.peers) stage.writeList(machine, [...stage.addresses, UNKNOWN_NAME]);
+const shortList = planted(({ testbed }, h2) => testbed.writeList(h2, testbed.addresses.slice(0, 2)));
+const unknownName = planted(({ testbed }, h2) => {
+  for (const machine of testbed.peers) testbed.writeList(machine, [...testbed.addresses, UNKNOWN_NAME]);
   defect('unknown name')(h2);
 });
 
@@ -75,9 +75,11 @@ const faulty = {
   'a short PEERS': shortList,
   'a name that does not resolve': unknownName,
   'a unit that is not enabled': planted((_, h2) => h2.files.remove(hostPaths.wants)),
-  'an option that is not in use yet': planted(({ stage }) => stage.peers.map(option('--conn-limit=50'))),
+  'an option that is not in use yet': planted(({ testbed }) => testbed.peers.map(option('--conn-limit=50'))),
   'another password in one file': encrypted((_, h2) => setPassword('the-second')(h2)),
-  'a password that is not in use yet': encrypted(({ stage }) => stage.peers.map(setPassword('the-second'))),
+  'a password that is not in use yet': encrypted(({ testbed }) =>
+    testbed.peers.map(setPassword('the-second')),
+  ),
 };
 
 /** Sites on which weave would not start again on h2. */
@@ -85,7 +87,7 @@ const unstartable = {
   ...named(withDefect, ['route into the range', 'full /run', 'broken weave script', 'pruned image']),
   'a Docker that is too new': fault('upgrade'),
   'a name that does not resolve': unknownName,
-  'an option that weave lacks': planted(({ stage }) => stage.peers.map(option('--no-such-option'))),
+  'an option that weave lacks': planted(({ testbed }) => testbed.peers.map(option('--no-such-option'))),
   'a port that is taken': planted((_, h2) => h2.stop().then(() => defect('port of weave taken')(h2))),
 };
 
@@ -93,7 +95,7 @@ const HOST_SETS = [['h2'], ['h1', 'h2', 'h3'], ['h1', 'h3']];
 
 /** Hides something on these hosts and nothing on the others, and returns what the console then says. */
 async function look(site: Site, hiding = '', hosts: readonly string[] = []) {
-  for (const machine of site.stage.peers)
+  for (const machine of site.testbed.peers)
     veil(machine, (hosts.includes(machine.host.id) && hidings[hiding]) || ((output) => output));
   await site.findings();
   const { view } = site.session.snapshot();
@@ -116,7 +118,7 @@ async function forHidings(
 }
 
 /** Returns the peers whose files are like those of no other peer. */
-function oddPeers({ stage: { peers } }: Site): readonly string[] {
+function oddPeers({ testbed: { peers } }: Site): readonly string[] {
   const setupOf = ({ files, enabled }: Machine) =>
     [files.read(hostPaths.environmentFile), files.read(hostPaths.unit), enabled].join();
   const usual = peers.map(setupOf).find((setup, at, all) => all.indexOf(setup) !== at);
@@ -144,7 +146,7 @@ describe('hiding a fact never makes a fault healthy or solved, nor a difference 
 
 /** Returns what the plan to restart h2 says. */
 async function planRestart(site: Site) {
-  const target = site.stage.machine('h2').host.address;
+  const target = site.testbed.machine('h2').host.address;
   const plan = await site.complete(readPlan(site, { kind: 'restart-peer', target, reason: '' }));
   if (typeof plan === 'string') throw new Error(plan);
   const [phase] = plan.change.snapshot().run.phases;
@@ -230,8 +232,8 @@ describe('the end of a sync', () => {
     ],
     [
       'is stopped',
-      ({ stage }, h2) => {
-        stage.writeList(h2, stage.addresses.slice(0, 2));
+      ({ testbed }, h2) => {
+        testbed.writeList(h2, testbed.addresses.slice(0, 2));
         return h2.stop();
       },
       /The traffic test left out h2/,
@@ -244,7 +246,7 @@ describe('the end of a sync', () => {
 
   it("names a written file that it can't read again", async () => {
     const site = await shortList();
-    veil(site.stage.machine('h2'), (output) => {
+    veil(site.testbed.machine('h2'), (output) => {
       const change = site.changes[0]?.snapshot();
       const isFinal = change && change.run.at === change.steps.length - 1;
       return (isFinal && hidings['an unreadable environment file']?.(output)) || output;

@@ -2,7 +2,7 @@ import type { Host } from '../../scripts/lab/host.ts';
 import type { Layout } from './layout.ts';
 import type { Site } from './site.ts';
 
-/** One value of a trait, with what it does at each stage of a test. */
+/** One value of a trait, with what it does at each point of a test. */
 export type Variant = {
   /** Whether it is possible together with the traits that were drawn before it. */
   readonly fits?: (layout: Layout) => boolean;

@@ -7,7 +7,7 @@ const { openSite } = changeTest();
 
 it('gives an added name back, although the console that has stopped weave is killed', async () => {
   const site = await openSite({ peers: 2 });
-  const { world, host } = site.demo.stage.machine('h2');
+  const { world, host } = site.demo.testbed.machine('h2');
   runContainer(world, host, { name: 'shop', method: 'proxy', restartPolicy: 'always' });
   const dnsNames = ['shop.weave.local', 'orders.weave.local'];
   const shop = Object.assign(host.containers.at(-1) ?? {}, { dnsNames });

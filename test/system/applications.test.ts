@@ -16,7 +16,7 @@ describe('in simulated time', () => {
   const { openSite, openConsole, drive, confirm, asked, eventually } = memoryTest();
   const open = () => openSite({ scenario: 'applications', peers: 3 });
   const restartAll = () => begin(openConsole(), { kind: 'restart-all', target: null, reason: '' });
-  const serving = ({ demo }: MemorySite) => demo.stage.peers.map(({ services }) => services[0]?.serves());
+  const serving = ({ demo }: MemorySite) => demo.testbed.peers.map(({ services }) => services[0]?.serves());
   const screenOf = (change: ActiveChange) => {
     const { run, steps, now, log } = change.snapshot();
     const { title, lines, actions } = describeChange(run, steps, now, { log });
@@ -63,7 +63,7 @@ describe('in simulated time', () => {
     const [site, change] = [await open(), await restartAll()];
     await confirm(change, `stop:${h1}`);
     await asked(change, `stop:${h2}`);
-    site.demo.stage.machine('h1').services[0]?.stop();
+    site.demo.testbed.machine('h1').services[0]?.stop();
     await untilShown(change, /shop.service on h1 is not running/);
     await site.demo.faults.run('mend-app h1');
     expect((await drive(change, careless)).how).toBe('finished');
@@ -92,15 +92,15 @@ describe('in simulated time', () => {
     });
     const driven = drive(change, careless);
     await untilShown(change, /has failed.*waive,back/s);
-    for (const service of site.demo.stage.machine('h1').services) service.startError = null;
+    for (const service of site.demo.testbed.machine('h1').services) service.startError = null;
     change.send({ kind: 'roll-back' });
     expect([(await driven).how, serving(site)]).toEqual(['finished', [true, true, true]]);
   });
 
   it('starts the units of a side that was healed', async () => {
     const site = await openSite({ scenario: 'seeded-apart' });
-    for (const machine of site.demo.stage.peers) runReplica(machine);
-    await eventually(() => expect(site.demo.stage.peers[4]?.services[0]?.checks[0]?.hasPassed).toBe(true));
+    for (const machine of site.demo.testbed.peers) runReplica(machine);
+    await eventually(() => expect(site.demo.testbed.peers[4]?.services[0]?.checks[0]?.hasPassed).toBe(true));
     await drive(await begin(openConsole(), { kind: 'heal-split', target: null, reason: '' }), careless);
     expect(serving(site)).toEqual(Array(5).fill(true));
   });
@@ -111,7 +111,7 @@ describe('with the real scripts', () => {
 
   it('starts a unit and names its new container, although the console is killed', async () => {
     const site = await openSite({ scenario: 'applications', peers: 2 });
-    const [shop] = site.demo.stage.machine('h2').services;
+    const [shop] = site.demo.testbed.machine('h2').services;
     const dnsNames = ['shop-2.weave.local', 'orders.weave.local'];
     const old = Object.assign(shop?.container ?? {}, { dnsNames });
     const { killed, end } = await killConsoles(site, restartOfH2, pointsOf(['stop'], ['running']), careless);

@@ -61,7 +61,7 @@ describe('a saved plan', () => {
       expect(saved.procedure).toBe(kind);
       expect(violations(saved, schema, 'plan')).toEqual([]);
       expect(JSON.stringify(saved)).not.toContain(PASSWORD);
-      const { world, peers } = site.demo.stage;
+      const { world, peers } = site.demo.testbed;
       for (const [at, { host }] of peers.entries())
         if (host.containers.splice(0).length > 0) runWorkload(world, host, at * 2);
       expect(await check()).toMatchObject({

@@ -14,13 +14,13 @@ const [, h2 = '', h3 = ''] = addresses(3);
 const add = { kind: 'add-peer', target: h3, reason: '' } as const;
 
 const makeBare = ({ demo }: Site, name: string, { reachesRegistry = false } = {}) => {
-  const machine = demo.stage.machine(name);
+  const machine = demo.testbed.machine(name);
   machine.makeBare();
   machine.reachesRegistry = reachesRegistry;
 };
 
 const expectInstalled = ({ demo }: Site, name: string) => {
-  const { files, images, host } = demo.stage.machine(name);
+  const { files, images, host } = demo.testbed.machine(name);
   expect(files.read('bin/weave')).toBe(standInScript('weave', '2.8.1'));
   expect(images).toEqual(new Set(releaseImages('2.8.1')));
   expect(host.weaver).toMatchObject({ running: true, version: '2.8.1' });
@@ -73,7 +73,7 @@ it.each([
   },
 ])('tells that a new host would differ from the peers: $what', async ({ line, mtu, says }) => {
   const site = await inMemory.openSite({ peers: 2 });
-  for (const { files, host } of site.demo.stage.peers) {
+  for (const { files, host } of site.demo.testbed.peers) {
     files.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${line}\n`);
     host.path = { ...host.path, mtu };
   }

@@ -9,7 +9,7 @@ import { sampleEvery } from '../support/runner/depth.ts';
 async function withFailing(programs: string, script = 'exit 1') {
   const demo = await startDemo({ scenario: 'healthy', peers: 3, seed: 1 });
   onTestFinished(() => demo.stop());
-  for (const name of programs.split(' ')) replaceProgram(demo.stage.machine('h2'), name, script);
+  for (const name of programs.split(' ')) replaceProgram(demo.testbed.machine('h2'), name, script);
   return (format: string) => runCli(['status', '--once', '--format', format, '--config', demo.configFile]);
 }
 

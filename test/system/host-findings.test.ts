@@ -2,34 +2,34 @@ import { describe, expect, it } from 'vitest';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
-import type { Stage } from '../../source/demo/stage.ts';
+import type { Testbed } from '../../source/demo/testbed.ts';
 import { runCli } from '../support/program/cli.ts';
 import { fixes, found, readStatus } from '../support/program/status.ts';
 
 /** `status --once` on a demo whose hosts were changed behind weave's back. */
-const look = async (scenario: ScenarioName, change: (stage: Stage) => void, format = '--json') => {
+const look = async (scenario: ScenarioName, change: (testbed: Testbed) => void, format = '--json') => {
   const demo = await startDemo({ scenario, seed: 1 });
   try {
-    change(demo.stage);
+    change(demo.testbed);
     return await runCli(['status', '--once', format, '--config', demo.configFile]);
   } finally {
     await demo.stop();
   }
 };
 
-const append = (stage: Stage, index: number, lines: string): void => {
-  const files = stage.peers[index]?.files;
+const append = (testbed: Testbed, index: number, lines: string): void => {
+  const files = testbed.peers[index]?.files;
   files?.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${lines}`);
 };
 
 describe('what only the hosts can tell', () => {
   it('another password and a name that does not resolve, before anything is restarted', async () => {
-    const { code, stdout } = await look('healthy', (stage) => {
+    const { code, stdout } = await look('healthy', (testbed) => {
       for (const index of [0, 1, 2, 3, 4])
-        append(stage, index, `WEAVE_PASSWORD="${index === 2 ? 'hunter3' : 'hunter2'}"\n`);
-      const [, second] = stage.peers;
-      if (second !== undefined) stage.writeList(second, [...stage.addresses.slice(0, 4), 'nosuchhost']);
-      append(stage, 1, "WEAVE_PASSWORD='hunter2'\n");
+        append(testbed, index, `WEAVE_PASSWORD="${index === 2 ? 'hunter3' : 'hunter2'}"\n`);
+      const [, second] = testbed.peers;
+      if (second !== undefined) testbed.writeList(second, [...testbed.addresses.slice(0, 4), 'nosuchhost']);
+      append(testbed, 1, "WEAVE_PASSWORD='hunter2'\n");
     });
     expect(stdout).not.toContain('hunter');
     const document = readStatus(stdout);

@@ -47,7 +47,7 @@ describe('plan', () => {
   });
 
   it('takes align without a host, and copies from a peer that has what most have', async () => {
-    const { files } = demo.stage.machine('h1');
+    const { files } = demo.testbed.machine('h1');
     const place = 'etc/sysconfig/weave';
     const before = files.read(place) ?? '';
     files.write(place, `${before}WEAVE_MTU=1200\n`);

@@ -29,7 +29,7 @@ const followByHand = async ({ demo }: Site, plan: string): Promise<void> => {
     const place = heading ?? /^\d+ .* (h\d+)/.exec(line)?.[1];
     if (place) [hosts, file] = [place.split(' '), path ?? ''];
     const [, sign = '', text = ''] = /^ {7}([$+-]) (.*)/.exec(line) ?? [];
-    for (const { root } of sign ? hosts.map((name) => demo.stage.machine(name).files) : []) {
+    for (const { root } of sign ? hosts.map((name) => demo.testbed.machine(name).files) : []) {
       const env = loginEnvironment(root, 'root', process.env.PATH ?? '');
       // The files of a simulated host lie below its folder.
       if (sign === '$') await promisify(execFile)('sh', ['-ec', text.replaceAll(' /', ` ${root}/`)], { env });
@@ -48,7 +48,7 @@ const clusterOf = async (site: Site) => {
     files: ['etc/sysconfig/weave', unitPlace].map((place) => fileOn(site, address, place)),
     enabled: folderOn(site, address, 'etc/systemd/system/multi-user.target.wants'),
   }));
-  const dialled = site.demo.stage.world.weavers().map(({ direct }) => direct.toSorted());
+  const dialled = site.demo.testbed.world.weavers().map(({ direct }) => direct.toSorted());
   return { states, members, owned, hosts, dialled };
 };
 

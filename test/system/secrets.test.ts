@@ -202,7 +202,7 @@ describe('secrets of every kind', fullOnly, () => {
   it('stay in their files when peers are created, removed, added, restarted and synced', async () => {
     const { at, hosts, change, told, files, digests } = await opened('fresh-hosts');
     const [h1 = '', h2 = '', h3 = '', h4 = ''] = hosts;
-    const { peers } = at.demo.stage;
+    const { peers } = at.demo.testbed;
     const text = `${password('horse-battery')}${others}`;
     peers[1]?.files.write('etc/sysconfig/weave', `PEERS="${h1}"\n${text}`, 0o600);
     for (const machine of peers) machine.files.write(unitPlace, unit);
@@ -246,7 +246,7 @@ describe('secrets of every kind', fullOnly, () => {
     });
     const { at, hosts, change, told, digests } = await opened('returned-peer', questions);
     const [h1 = '', h2 = '', h3 = ''] = hosts;
-    for (const machine of at.demo.stage.peers) {
+    for (const machine of at.demo.testbed.peers) {
       machine.files.write('etc/sysconfig/weave', `PEERS="${h1} ${h2} ${h3}"\n${others}`, 0o600);
       // The reset makes a new bridge, whose MTU must not differ from that of the others.
       machine.files.write(unitPlace, unit.replace(' WEAVE_MTU=1350', ''));
@@ -275,7 +275,7 @@ describe(`secrets at random positions of every kind of line (seed ${SECRET_SEED}
       'healthy',
       undefined,
       ({ demo }) => {
-        const [first, second, third] = demo.stage.peers;
+        const [first, second, third] = demo.testbed.peers;
         const list = demo.peers.map(({ address }) => address).join(' ');
         first?.files.write('etc/sysconfig/weave', `PEERS="${list}"\n${textOf(variables)}`, 0o600);
         first?.files.write(unitPlace, documentedUnit.replace('[Install]', `${textOf(directives)}[Install]`));

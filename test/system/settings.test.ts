@@ -17,7 +17,7 @@ it('a password is retried only on the peer that did not come back', fullOnly, as
   const site = await openSite({ peers: 3 });
   const change = await begin(openConsole(), request('password'));
   await confirm(change, `password:${h1}`, { group: true });
-  const machine = site.demo.stage.machine('h3');
+  const machine = site.demo.testbed.machine('h3');
   const { system } = machine;
   await confirm(change, 'restart', {
     sabotage: () => Object.assign(machine, { system: { ...system, docker: '28.0.0' } }),
@@ -87,7 +87,7 @@ describe('set', () => {
     const change = await begin(openConsole(), request('restart-all'));
     await confirm(change, `stop:${h1}`, { group: true });
     await confirm(change, `stop:${h2}`, { rest: true });
-    const { path } = site.demo.stage.machine('h2').host;
+    const { path } = site.demo.testbed.machine('h2').host;
     path.blockingRule = { kind: 'rule', chain: 'DOCKER-USER', position: 1, target: 'DROP' };
     await waitUntil(
       change,
@@ -135,7 +135,7 @@ describe('set', () => {
 it('restart --together links peers again that run with different passwords', async () => {
   const site = await openSite({ peers: 3 });
   editAll(site, hostPaths.environmentFile, (text) => `${text}WEAVE_PASSWORD=new\n`);
-  const first = site.demo.stage.machine('h1');
+  const first = site.demo.testbed.machine('h1');
   await first.stop();
   await first.start();
   expect(await run(openConsole(), request('restart-together'), anyWarning)).toMatchObject({

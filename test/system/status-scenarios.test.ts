@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { startDemo } from '../../source/demo/cluster.ts';
 import { type ScenarioName, scenarioNames } from '../../source/demo/scenario-names.ts';
-import type { Stage } from '../../source/demo/stage.ts';
+import type { Testbed } from '../../source/demo/testbed.ts';
 import type { StatusDocument } from '../../source/findings/json/status-schema.ts';
 import { replaceProgram } from '../support/change/change-site.ts';
 import { runCli } from '../support/program/cli.ts';
@@ -209,11 +209,11 @@ const last = (address: string) => address.slice(address.lastIndexOf('.') + 1);
 const look = async (
   scenario: ScenarioName,
   peers?: number,
-  before: (stage: Stage) => void = () => {},
+  before: (testbed: Testbed) => void = () => {},
 ): Promise<{ readonly code: number | null; readonly document: StatusDocument }> => {
   const demo = await startDemo({ scenario, seed: 1, peers });
   try {
-    before(demo.stage);
+    before(demo.testbed);
     const { code, stdout, stderr } = await runCli([
       'status',
       '--once',
@@ -287,8 +287,12 @@ describe('status --once --json', () => {
   });
 
   it('healthy: a report does not count where the host says that weave is stopped, so another user sent it', async () => {
-    const { document } = await look('healthy', 3, (stage) =>
-      replaceProgram(stage.machine('h3'), 'docker', `echo '{"Status":"exited","ExitCode":0} {"Name":"no"}'`),
+    const { document } = await look('healthy', 3, (testbed) =>
+      replaceProgram(
+        testbed.machine('h3'),
+        'docker',
+        `echo '{"Status":"exited","ExitCode":0} {"Name":"no"}'`,
+      ),
     );
     expect(byPeer(document, ({ state }) => state)).toEqual({ 11: 'ready', 12: 'ready', 13: 'garbled' });
   });

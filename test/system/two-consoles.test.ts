@@ -49,7 +49,7 @@ it('refuses a second change and names who holds the lock; a paused change can be
   expect([steps[run.at]?.id, run.phases[run.at]?.phase]).toEqual(['reset', 'checking']);
   resumed.send({ kind: 'pause' });
   await resumed.ended;
-  for (const machine of site.demo.stage.peers)
+  for (const machine of site.demo.testbed.peers)
     machine.files.write('etc/sysconfig/weave', environmentOf([...three, h4]));
   const carl = inMemory.openConsole('carl');
   expect(await carl.service.resume(await unfinished(carl))).toMatchObject({
@@ -63,7 +63,7 @@ it('ignores an unfinished change that only one peer claims', async () => {
   const site = await inMemory.openSite({ peers: 3 });
   const step = { index: 2, of: 9, id: `list:${three[0]}`, sent: 'this' } as const;
   const invented = aRecord({ cluster: site.demo.cluster, peers: [h3], step, target: h4 });
-  site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
+  site.demo.testbed.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
   const change = await begin(inMemory.openConsole(), addition);
   change.send({ kind: 'pause' });
   await change.ended;
@@ -75,7 +75,7 @@ it('resumes no change that one peer alone claims to have survived', async () => 
   const step = { index: 2, of: 9, id: 'launch', sent: 'this' } as const;
   const alone = { peers: [...three, h4], survivors: [h3], cluster: site.demo.cluster };
   const invented = aRecord({ ...alone, step, target: h4 });
-  site.demo.stage.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
+  site.demo.testbed.machine('h3').files.write('var/lib/weave-console/lock.json', serializeRecord(invented));
   const warning = `Only ${h3} has this lock file.`;
   expect((await runCli(['lock', '--config', site.demo.configFile])).stdout).toContain(warning);
   expect(await openConsole().service.resume(invented)).toMatchObject({
@@ -88,7 +88,7 @@ it('resumes no change that one peer alone claims to have survived', async () => 
 it('never replaces the lock file of a later release', async () => {
   const site = await openSite({ peers: 3 });
   const [place, later] = ['var/lib/weave-console/lock.json', '{"schema":3}'];
-  site.demo.stage.machine('h3').files.write(place, later);
+  site.demo.testbed.machine('h3').files.write(place, later);
   const ran = await runCli([
     'unlock',
     '--id',
@@ -101,7 +101,7 @@ it('never replaces the lock file of a later release', async () => {
   expect(ran).toMatchObject({ code: 2, stderr: expect.stringContaining(`${place}: it has format 3`) });
   const { service } = openConsole();
   expect(await service.breakLock(await service.lock(), site.demo.cluster, 'x')).toMatchObject({ ok: false });
-  expect(site.demo.stage.machine('h3').files.read(place)).toBe(later);
+  expect(site.demo.testbed.machine('h3').files.read(place)).toBe(later);
 });
 
 let laptop: ChildProcess | null = null;

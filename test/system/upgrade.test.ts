@@ -15,7 +15,7 @@ const back = { ...upgrade, kind: 'upgrade-back', args: {} } as const;
 const expects = ['majority'];
 const oldWeave = () => openSite({ scenario: 'old-weave', peers: 2 });
 const versions = ({ demo }: Site) =>
-  demo.stage.peers.map(({ host: { weaver } }) => weaver?.running && weaver.version);
+  demo.testbed.peers.map(({ host: { weaver } }) => weaver?.running && weaver.version);
 
 describe('an upgrade', () => {
   it(
@@ -50,7 +50,7 @@ describe('an upgrade', () => {
 
   it('rolls back a peer that does not start', async () => {
     const site = await oldWeave();
-    const { files, world, host } = site.demo.stage.machine('h1');
+    const { files, world, host } = site.demo.testbed.machine('h1');
     runContainer(world, host, { name: 'shop', method: 'proxy', restartPolicy: 'always' });
     Object.assign(host.containers.at(-1) ?? {}, { dnsNames: ['shop.weave.local', 'orders.weave.local'] });
     const settings = files.read(hostPaths.environmentFile) ?? '';
@@ -84,7 +84,7 @@ describe('an upgrade', () => {
 
   it('stops no peer if the sender goes away in the middle of a copy', async () => {
     const site = await oldWeave();
-    const sender = site.demo.stage.machine('h1');
+    const sender = site.demo.testbed.machine('h1');
     site.onCommand.add((_, line) => {
       if (line.includes('images-send'))
         replaceProgram(sender, 'docker', 'echo layer; mkdir counted || sleep 60');
@@ -98,7 +98,7 @@ describe('an upgrade', () => {
       void site.demo.faults.run('drop h1');
     });
     await expect(drive(change, { expects })).rejects.toThrow(`failed The copy from ${h1} broke off`);
-    expect([...site.demo.stage.machine('h2').images].join()).not.toContain('2.9.0');
+    expect([...site.demo.testbed.machine('h2').images].join()).not.toContain('2.9.0');
     expect(site.done).toEqual([]);
   });
 });

@@ -7,7 +7,7 @@ import { scripts } from '../../remote/scripts.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { buildStages, stagesToConfirm, stepsTitle } from '../engine/stages.ts';
+import { buildTasks, stepsTitle, tasksToConfirm } from '../engine/tasks.ts';
 import { beginsJob } from '../steps/job.ts';
 import { type Step, stepCommands } from '../steps/step.ts';
 import { collapsedFileLines, effectLines, formatStepHosts } from './effects.ts';
@@ -119,19 +119,19 @@ const summaryLines = (run: Run, steps: readonly Step[]): readonly DraftLine[] =>
     .map((step) => indentedLine(`The command for ${formatStepHosts(run, [step])} is not known yet.`)),
 ];
 
-/** Returns the steps that the page covers, grouped by stage. */
+/** Returns the steps that the page covers, grouped by task. */
 function coveredSteps(run: Run): readonly (readonly Step[])[] {
-  const stages = buildStages(run);
-  if (run.at === 0) return stagesToConfirm(stages).map(({ steps }) => steps);
-  const current = stages.find(({ last: lastStepIndex }) => lastStepIndex >= run.at);
+  const tasks = buildTasks(run);
+  if (run.at === 0) return tasksToConfirm(tasks).map(({ steps }) => steps);
+  const current = tasks.find(({ last: lastStepIndex }) => lastStepIndex >= run.at);
   if (current === undefined) return [];
   const all = allSteps(run);
   return [current.steps.filter((step) => all.indexOf(step) >= run.at)];
 }
 
 /**
- * Builds the page that shows what the rest of the current stage does, first for people and then exactly as it
- * is sent. While the run is at its first step, the page covers all stages that the operator confirms.
+ * Builds the page that shows what the rest of the current task does, first for people and then exactly as it
+ * is sent. While the run is at its first step, the page covers all tasks that the operator confirms.
  * `output`: what the change's commands have printed so far.
  */
 export const commandSections = (
@@ -139,17 +139,17 @@ export const commandSections = (
   output: readonly string[] = [],
 ): readonly Section<PanelLine>[] => {
   const run = withPlannedState(given);
-  const stepsByStage = coveredSteps(run);
+  const stepsByTask = coveredSteps(run);
   const printed = { title: 'OUTPUT SO FAR', lines: output.map((text) => verbatimLine(text)) };
   const hasRun = ['verifying', 'failed', 'uncertain'].includes(run.phases[run.at]?.phase ?? '');
-  const summaries = stepsByStage.flatMap((steps) => summaryLines(run, steps));
+  const summaries = stepsByTask.flatMap((steps) => summaryLines(run, steps));
   const summary = {
     title: '',
-    lines: stepsByStage.length === 0 ? [line('Nothing more is sent.')] : summaries,
+    lines: stepsByTask.length === 0 ? [line('Nothing more is sent.')] : summaries,
   };
   const details = [
-    { title: 'NEW FILES', lines: collapsedFileLines(run, stepsByStage.flat()) },
-    ...scriptSections(run, stepsByStage.flat()),
+    { title: 'NEW FILES', lines: collapsedFileLines(run, stepsByTask.flat()) },
+    ...scriptSections(run, stepsByTask.flat()),
   ];
   // Once the command has run, its output matters more than its script.
   const sections = hasRun ? [summary, printed, ...details] : [summary, ...details, printed];

@@ -6,7 +6,7 @@ import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import { withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { currentStage, hostCount } from '../engine/stages.ts';
+import { currentTask, hostCount } from '../engine/tasks.ts';
 import { type ChangeEvidence, reconcileRecord } from '../history/reconcile.ts';
 import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages } from '../outages/describe.ts';
@@ -31,7 +31,7 @@ function checkingText(run: Run, step: Step) {
   if (run.lock.kind === 'none') return 'Checking whether this is possible. Nothing is changed.';
   if (run.at === 0) return 'Checking all hosts once more before the first step.';
   if (trafficOf(step)) return 'Testing with real packets whether containers can reach other hosts.';
-  const title = currentStage(run)?.title ?? step.title;
+  const title = currentTask(run)?.title ?? step.title;
   return msg`Checking before the next step: ${lowerFirst(title)}`;
 }
 
@@ -59,13 +59,13 @@ const currentStepPanel = (
       'Bring back a majority of the peers, or your connection to them. The change then goes on. If they are dead for good, pause: the dashboard then says how to go on without a majority.';
     return panel('warning', 'lock not confirmed', [text, advice], [leave]);
   }
-  const stage = currentStage(run);
+  const task = currentTask(run);
   const isGroupConfirmed = run.confirmedGroup !== null;
   const checkingPanel = (): DraftPanel => {
     // Steps that were confirmed together run host after host without a question. During the checks between two hosts,
     // keep showing their progress. No command runs then, so the elapsed time is null.
-    if (isGroupConfirmed && stage && run.at > stage.first && hostCount(stage.steps) > 1)
-      return runningPanel(run, step, stage, null);
+    if (isGroupConfirmed && task && run.at > task.first && hostCount(task.steps) > 1)
+      return runningPanel(run, step, task, null);
     const waited = 'since' in phase ? now - phase.since : 0;
     const clock = waited < CLOCK_AFTER ? '' : formatDuration(waited);
     return panel('busy', 'checking', [line(checkingText(run, step), { right: clock })], [leave]);
@@ -78,10 +78,10 @@ const currentStepPanel = (
         ? checkingPanel()
         : blockedPanel(run, step, now - phase.since, options);
     case 'running':
-      return runningPanel(run, step, stage, now - phase.since);
+      return runningPanel(run, step, task, now - phase.since);
     case 'verifying':
       if (isGroupConfirmed && phase.checks.length === 0 && hostsInTheWay(run).length === 0)
-        return runningPanel(run, step, stage, now - phase.since);
+        return runningPanel(run, step, task, now - phase.since);
       return verifyingPanel(run, step, phase, now);
     case 'uncertain':
       return uncertainPanel(run, step, phase);

@@ -4,7 +4,7 @@ import { allHostRefs, type Message, messageKey, msg, pathRef } from '../../base/
 import type { Confirmation } from '../../journal/entry.ts';
 import { stepCommand } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
-import { hostCount } from '../engine/stages.ts';
+import { hostCount } from '../engine/tasks.ts';
 import { commandOf, receivingHosts, type Step, stepCommands, stepDiff, stepHosts } from '../steps/step.ts';
 import { diffLine, diffLines } from './diff-lines.ts';
 import { type DraftLine, indentedLine, line, renderPanelLines, verbatimLine } from './panel.ts';

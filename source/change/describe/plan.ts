@@ -14,7 +14,7 @@ import { isLeftOut, remainingWork } from '../engine/absence.ts';
 import { runPreconditions, stepCommand } from '../engine/evaluate-step.ts';
 import { openPlan, withPlannedState } from '../engine/open-run.ts';
 import type { Run } from '../engine/run.ts';
-import { buildStages, type Stage, stageNumber, stagesToConfirm } from '../engine/stages.ts';
+import { buildTasks, type Task, taskNumber, tasksToConfirm } from '../engine/tasks.ts';
 import type { Procedure } from '../procedure.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
@@ -40,8 +40,8 @@ function listFiles(run: Run, steps: readonly Step[]): string | null {
   return [firstPath, ...otherNames].join(', ');
 }
 
-/** Returns the note beside a stage's title: that it is irreversible or optional, its files, its command, or nothing. */
-const stageSummary = (run: Run, { steps }: Stage): string => {
+/** Returns the note beside a task's title: that it is irreversible or optional, its files, its command, or nothing. */
+const taskSummary = (run: Run, { steps }: Task): string => {
   const [first] = steps;
   if (isIrreversible(run, steps)) return IRREVERSIBLE;
   const isOptionalGroup = Boolean(first?.group?.why);
@@ -57,25 +57,25 @@ const stageSummary = (run: Run, { steps }: Stage): string => {
   return stepCommand(first, run.context)?.says ?? '';
 };
 
-const isTurn = ({ steps }: Stage): boolean => steps[0]?.group?.isTurn === true;
+const isTurn = ({ steps }: Task): boolean => steps[0]?.group?.isTurn === true;
 
 /**
- * Returns the rows of a plan, one per stage. A rolling change ends with one stage ("turn") for each peer. These
+ * Returns the rows of a plan, one per task. A rolling change ends with one task ("turn") for each peer. These
  * share a row, so that the plan fits 24 lines: `3-5  Restart weave on h1, then h2 h3`.
  */
-const planRows = (run: Run, stages: readonly Stage[]) => {
-  // Without turns at the end, this index is past the last stage.
-  const firstTurn = stages.findLastIndex((stage) => !isTurn(stage)) + 1;
-  const hostsOfLaterTurns = stages.slice(firstTurn + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
-  const stagesWithRow = stages.slice(0, firstTurn + 1);
-  return stagesWithRow.map((stage, index) => {
+const planRows = (run: Run, tasks: readonly Task[]) => {
+  // Without turns at the end, this index is past the last task.
+  const firstTurn = tasks.findLastIndex((task) => !isTurn(task)) + 1;
+  const hostsOfLaterTurns = tasks.slice(firstTurn + 1).flatMap(({ steps }) => steps[0]?.on ?? []);
+  const tasksWithRow = tasks.slice(0, firstTurn + 1);
+  return tasksWithRow.map((task, index) => {
     const isRowOfTurns = index === firstTurn && hostsOfLaterTurns.length > 0;
-    const title = isRowOfTurns ? msg`${stage.title}, then ${allHostRefs(hostsOfLaterTurns)}` : stage.title;
+    const title = isRowOfTurns ? msg`${task.title}, then ${allHostRefs(hostsOfLaterTurns)}` : task.title;
     return {
-      number: isRowOfTurns ? `${index + 1}-${stages.length}` : `${index + 1}`,
+      number: isRowOfTurns ? `${index + 1}-${tasks.length}` : `${index + 1}`,
       title: renderForRun(run, title),
-      summary: stageSummary(run, stage),
-      caution: isIrreversible(run, stage.steps) ? ` (${IRREVERSIBLE})` : '',
+      summary: taskSummary(run, task),
+      caution: isIrreversible(run, task.steps) ? ` (${IRREVERSIBLE})` : '',
     };
   });
 };
@@ -87,8 +87,8 @@ export const aboutLines = ({ procedure: { about = [], aboutHosts }, context }: R
 ];
 
 /** Returns the numbered steps of a plan, each with its file or command beside it if there is room. */
-function stepLines(run: Run, stages: readonly Stage[]) {
-  const rows = planRows(run, stages);
+function stepLines(run: Run, tasks: readonly Task[]) {
+  const rows = planRows(run, tasks);
   const titleWidth = Math.max(...rows.map(({ title }) => width(title)));
   const hasRoomForSummaries =
     titleWidth + Math.max(...rows.map(({ summary }) => width(summary))) <= MAX_ROW_TEXT_WIDTH;
@@ -120,30 +120,29 @@ function countResults(run: Run): string {
 const changesLocalConfig = (run: Run): boolean => run.procedure.addressChange !== undefined;
 
 /** Says how often a person will be asked. */
-function describeConfirmations(run: Run, stages: readonly Stage[]): string {
-  if (stages.length === 0)
-    return changesLocalConfig(run) ? 'No peer needs a change.' : 'No change is needed.';
-  if (stages.length === 1) return 'You confirm this step.';
-  const turns = stages.filter(isTurn).length;
+function describeConfirmations(run: Run, tasks: readonly Task[]): string {
+  if (tasks.length === 0) return changesLocalConfig(run) ? 'No peer needs a change.' : 'No change is needed.';
+  if (tasks.length === 1) return 'You confirm this step.';
+  const turns = tasks.filter(isTurn).length;
   const rest = turns > 1 ? ', or all the rest at once after the first peer' : '';
-  return `You confirm each of the ${stages.length} steps${rest}.`;
+  return `You confirm each of the ${tasks.length} steps${rest}.`;
 }
 
 /** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
 export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
-  const stages = stagesToConfirm(buildStages(run));
+  const tasks = tasksToConfirm(buildTasks(run));
   const lines = [
     line(`${fullTitle(run)}?`, { keep: true }),
     ...aboutLines(run).map((text) => line(text)),
     '',
-    ...stepLines(run, stages),
+    ...stepLines(run, tasks),
     '',
     ...describeUncheckedResults(preCheckResults(run)).map((text) => line(text, { label: '· ' })),
-    line(`${countResults(run)}. ${describeConfirmations(run, stages)}`, { label: '✔ ' }),
+    line(`${countResults(run)}. ${describeConfirmations(run, tasks)}`, { label: '✔ ' }),
   ];
   if (ticket !== null) lines.push(`Ticket or reason: ${ticket || 'none'}`);
 
-  const hasWork = stages.length > 0 || changesLocalConfig(run);
+  const hasWork = tasks.length > 0 || changesLocalConfig(run);
   const allActions = [
     panelAction('yes', 'start (locks out other changes)', 'start'),
     ...choiceAction(run),
@@ -216,8 +215,8 @@ export const plannedRun = (procedure: Procedure, context: CheckContext): Run => 
   return withPlannedState({ ...opened, context });
 };
 
-/** Says whom a stage cuts off, whether it can be undone, and which word confirms it. */
-const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
+/** Says whom a task cuts off, whether it can be undone, and which word confirms it. */
+const riskLines = (run: Run, { steps }: Task): readonly Message[] => {
   const word = steps.find(({ confirmWord }) => confirmWord !== undefined)?.confirmWord;
   const cautions: string[] = [];
   if (isIrreversible(run, steps)) cautions.push("This can't be undone.");
@@ -225,12 +224,12 @@ const riskLines = (run: Run, { steps }: Stage): readonly Message[] => {
   return [describeOutage(run, steps) ?? '', cautions.join(' ')].filter((text) => text !== '');
 };
 
-/** Returns what `plan` prints of one stage: its title, its diffs and commands, and its risks. */
-function stageLines(run: Run, stages: readonly Stage[], stage: Stage, toLines: Printer): readonly string[] {
-  const number = stageNumber(stages, stage) ?? ' ';
-  const note = stage.note === '' ? '' : ` (${stage.note})`;
-  const lines = [...toLines(msg`${number}  ${stage.title}${note}`)];
-  const knownSteps = stage.steps.filter((step) => hasKnownEffect(run, step));
+/** Returns what `plan` prints of one task: its title, its diffs and commands, and its risks. */
+function taskLines(run: Run, tasks: readonly Task[], task: Task, toLines: Printer): readonly string[] {
+  const number = taskNumber(tasks, task) ?? ' ';
+  const note = task.note === '' ? '' : ` (${task.note})`;
+  const lines = [...toLines(msg`${number}  ${task.title}${note}`)];
+  const knownSteps = task.steps.filter((step) => hasKnownEffect(run, step));
   for (const { text, keep: isVerbatim } of effectLines(run, knownSteps, true)) {
     if (text === '') continue;
     if (isVerbatim) lines.push(`       ${renderForRun(run, text)}`.trimEnd());
@@ -239,10 +238,10 @@ function stageLines(run: Run, stages: readonly Stage[], stage: Stage, toLines: P
   const { context } = run;
   const isUnknown = (step: Step) =>
     step.action.kind === 'command' && (!context || stepCommands(step, context).length === 0);
-  const unknown = stage.steps.filter(isUnknown);
+  const unknown = task.steps.filter(isUnknown);
   if (unknown.length > 0)
     lines.push(...toLines(`What runs on ${formatStepHosts(run, unknown)} can't be worked out yet.`, '     '));
-  for (const text of riskLines(run, stage)) lines.push(...toLines(text, '     '));
+  for (const text of riskLines(run, task)) lines.push(...toLines(text, '     '));
   return lines;
 }
 
@@ -259,8 +258,8 @@ export const planPage = (
   const run = plannedRun(procedure, context);
   const toLines: Printer = (text, indent) => wrapMessage(text, runNames(run), columns, indent);
   const steps = procedure.steps(run.saved);
-  const stages = buildStages(run);
-  const shown = stages.flatMap((stage) => stage.steps);
+  const tasks = buildTasks(run);
+  const shown = tasks.flatMap((task) => task.steps);
   const planned = run.context ?? context;
   // The steps of absent peers are left out. `remaining` says what these peers will still need.
   const leftOut = steps.filter((step) => isLeftOut(step, planned));
@@ -274,7 +273,7 @@ export const planPage = (
     '',
     ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause, toLines),
     '',
-    ...stages.flatMap((stage) => stageLines(run, stages, stage, toLines)),
+    ...tasks.flatMap((task) => taskLines(run, tasks, task, toLines)),
     ...remaining.flatMap((text) => ['', ...toLines(msg`Left out: ${text}`)]),
     ...(unneededCount === 0 ? [] : ['', `No change needed for ${plural(unneededCount, 'more step')}.`]),
   ];
@@ -284,13 +283,13 @@ export const planPage = (
 export const planScripts = (procedure: Procedure, context: CheckContext): readonly string[] => {
   const run = plannedRun(procedure, context);
   const { saved } = run;
-  const stages = stagesToConfirm(buildStages(run));
+  const tasks = tasksToConfirm(buildTasks(run));
   return procedure.steps(saved).flatMap((step) => {
     if (isLeftOut(step, run.context ?? context)) return [`# (left out) ${render(step.title)}`, ''];
-    const stageIndex = stages.findIndex(({ steps }) => steps.includes(step));
+    const taskIndex = tasks.findIndex(({ steps }) => steps.includes(step));
     const isCheck = step.action.kind === 'check-only';
     const unnumbered = isCheck ? '(automatic)' : '(no change needed)';
-    const position = stageIndex >= 0 ? `${stageIndex + 1}/${stages.length}` : unnumbered;
+    const position = taskIndex >= 0 ? `${taskIndex + 1}/${tasks.length}` : unnumbered;
     const hosts = isCheck ? '' : ` [on ${stepHosts(step).join(' ')}]`;
     return [
       `# ${position} ${render(step.title)}${hosts}`,

@@ -8,8 +8,8 @@ import { stepCommand } from '../engine/evaluate-step.ts';
 import { canRollBack } from '../engine/rollback.ts';
 import type { PhaseOf, Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { isHostByHost, type Stage } from '../engine/stages.ts';
 import { isOnlyWatching, needsNoResume } from '../engine/stop-rules.ts';
+import { isHostByHost, type Task } from '../engine/tasks.ts';
 import { beginsJob } from '../steps/job.ts';
 import { commandOf, type Progress, type Step, stableTime } from '../steps/step.ts';
 import { distinctResults } from './blocked.ts';
@@ -64,10 +64,10 @@ const hostMark = ({ phases, at: currentIndex }: Run, indexes: readonly number[])
   return MARKS.running;
 };
 
-/** Returns each host of a stage that goes from host to host, with the symbol for its progress. */
-function hostProgress(run: Run, step: Step, stage: Stage | undefined) {
-  if (stage === undefined || !isHostByHost(stage.steps) || step.on === null) return [];
-  const stepsByHost = Map.groupBy(stage.steps, ({ on }) => on);
+/** Returns each host of a task that goes from host to host, with the symbol for its progress. */
+function hostProgress(run: Run, step: Step, task: Task | undefined) {
+  if (task === undefined || !isHostByHost(task.steps) || step.on === null) return [];
+  const stepsByHost = Map.groupBy(task.steps, ({ on }) => on);
   return [...stepsByHost].flatMap(([on, steps]) => {
     if (on === null) return [];
     const indexes = steps.map((hostStep) => allSteps(run).indexOf(hostStep));
@@ -76,21 +76,21 @@ function hostProgress(run: Run, step: Step, stage: Stage | undefined) {
 }
 
 /**
- * Builds the panel of a running command, with the state of each host of its stage. `elapsed` is null between
+ * Builds the panel of a running command, with the state of each host of its task. `elapsed` is null between
  * two hosts.
  */
 export const runningPanel = (
   run: Run,
   step: Step,
-  stage: Stage | undefined,
+  task: Task | undefined,
   elapsed: Millis | null,
 ): DraftPanel => {
-  const hostMarks = hostProgress(run, step, stage);
+  const hostMarks = hostProgress(run, step, task);
   const hosts = hostMarks.map(({ on, mark }) => `${mark} ${hostName(run, on)}`);
   const done = hostMarks.filter(({ mark }) => mark === MARKS.done).length;
   const isJob = beginsJob(step);
-  const ownTitle = isJob && stage ? stage.title : step.title;
-  const title = hostMarks.length > 0 ? msg`${stage?.title}: ${done} of ${hostMarks.length} done` : ownTitle;
+  const ownTitle = isJob && task ? task.title : step.title;
+  const title = hostMarks.length > 0 ? msg`${task?.title}: ${done} of ${hostMarks.length} done` : ownTitle;
   const haveLaterStepsBegun = run.phases.some(({ phase }, index) => index > run.at && phase !== 'waiting');
   // A pause takes effect after the current host if the hosts are handled one by one, otherwise after the whole step.
   const pausePoint =

@@ -5,7 +5,7 @@ import type { Confirmation } from '../../journal/entry.ts';
 import { laterTurns } from '../engine/confirmed-steps.ts';
 import type { PhaseOf, Run } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/stages.ts';
+import { hasGroupTitle, hostCount, isHostByHost, stepsTitle } from '../engine/tasks.ts';
 import { commandOf, partialRetryTitle, type Step, stepUndo } from '../steps/step.ts';
 import { mergeUndos } from '../steps/undo.ts';
 import { effectLines, effectsForLog, formatStepHosts } from './effects.ts';

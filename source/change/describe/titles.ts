@@ -10,7 +10,7 @@ import { lookUpHost } from '../checks/host-lookup.ts';
 import { isRollingBack } from '../engine/rollback.ts';
 import type { Run } from '../engine/run.ts';
 import { currentStep } from '../engine/run-update.ts';
-import { buildStages, currentStage } from '../engine/stages.ts';
+import { buildTasks, currentTask } from '../engine/tasks.ts';
 import { changeState, removalState } from '../saved-state.ts';
 
 // Builds the titles and host names in the texts about a change. A `Run` is the state of one change. Screens show a host
@@ -88,7 +88,7 @@ export const titleOfChange = (run: Run): Message => {
   if (rollback && isRollingBack(run)) return rollback.title;
   if (titleWithout === undefined || run.context === null) return title;
   // `titleWithout` is the title for when a certain step is not needed, as in the restart of a stopped peer.
-  const isStepNeeded = buildStages(run).some(({ steps }) => steps.some(({ id }) => id === titleWithout.step));
+  const isStepNeeded = buildTasks(run).some(({ steps }) => steps.some(({ id }) => id === titleWithout.step));
   return isStepNeeded ? title : titleWithout.title;
 };
 
@@ -102,6 +102,6 @@ export const fullTitle = (run: Run): string => {
   return render(titleOfChange(run), { host });
 };
 
-/** Returns the title of the current stage, or of the current step if it is in none, with full host names. */
-export const currentStageTitle = (run: Run): string =>
-  renderForRun(withFullNames(run), (currentStage(run) ?? currentStep(run))?.title ?? '');
+/** Returns the title of the current task, or of the current step if it is in none, with full host names. */
+export const currentTaskTitle = (run: Run): string =>
+  renderForRun(withFullNames(run), (currentTask(run) ?? currentStep(run))?.title ?? '');

@@ -13,7 +13,7 @@ import { currentDowntimes } from '../applications/downtimes.ts';
 import { describeMissingApplications } from '../applications/wait.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import {
-  currentStageTitle,
+  currentTaskTitle,
   fullTitle,
   hostNamePairs,
   renderForRun,
@@ -23,8 +23,8 @@ import {
 import { isRollingBack } from '../engine/rollback.ts';
 import type { EffectOf, Run, RunJournalEntry } from '../engine/run.ts';
 import { allSteps, currentStep } from '../engine/run-update.ts';
-import { currentStage, stageOfStep } from '../engine/stages.ts';
 import { hasChangedNothing, needsNoResume } from '../engine/stop-rules.ts';
+import { currentTask, taskOfStep } from '../engine/tasks.ts';
 import { currentOutages } from '../outages/run-outages.ts';
 import { findProcedure } from '../procedures/index.ts';
 import { endState } from '../saved-state.ts';
@@ -135,7 +135,7 @@ const closingDetails = (run: Run, entryContext: EntryContext) => {
   return pausedDetails(run, entryContext);
 };
 
-const titleParts = (run: Run) => entryParts({ title: (currentStage(run) ?? currentStep(run))?.title });
+const titleParts = (run: Run) => entryParts({ title: (currentTask(run) ?? currentStep(run))?.title });
 
 /** Completes an entry from the engine with details that the log needs from the run. */
 const withDetails = (entry: RunJournalEntry, run: Run): RunJournalEntry => {
@@ -143,25 +143,25 @@ const withDetails = (entry: RunJournalEntry, run: Run): RunJournalEntry => {
   const phase = run.phases[allSteps(run).findIndex(({ id }) => 'step' in entry && id === entry.step)];
   if (entry.kind === 'not-verified' && phase?.phase === 'failed') return { ...entry, changed: phase.changed };
   // This entry needs a title, since it may be the first of a resumed change.
-  // The current stage's title also fits a later step that was sent in the same batch.
+  // The current task's title also fits a later step that was sent in the same batch.
   if (entry.kind === 'uncertain' && phase?.phase === 'uncertain')
-    return { ...entry, title: currentStageTitle(run), parts: { ...entry.parts, ...titleParts(run) } };
+    return { ...entry, title: currentTaskTitle(run), parts: { ...entry.parts, ...titleParts(run) } };
   if (entry.kind !== 'override') return entry;
   const problem = run.overridden.get(`${entry.step}/${entry.check}`)?.because;
   return { ...entry, problem: loggedText(run, problem), parts: entryParts({ problem }) };
 };
 
-/** Gives the entry that ends a step the title of its stage, if that is no longer the logged one. */
+/** Gives the entry that ends a step the title of its task, if that is no longer the logged one. */
 const withFinalTitle = (entry: RunJournalEntry, run: Run, { log }: EntryContext): RunJournalEntry => {
   if (!((entry.kind === 'verified' && !entry.already) || (entry.kind === 'skipped' && entry.leftOut)))
     return entry;
   const step = allSteps(run).find(({ id }) => id === entry.step);
-  const stage = step && (step.group || step.titleFor) && stageOfStep(run, step);
-  if (!stage) return entry;
-  const title = renderForRun(withFullNames(run), stage.title);
+  const task = step && (step.group || step.titleFor) && taskOfStep(run, step);
+  if (!task) return entry;
+  const title = renderForRun(withFullNames(run), task.title);
   if (title === log.findLast((one) => one.kind === 'arrived' || one.kind === 'uncertain')?.title)
     return entry;
-  return { ...entry, title, parts: { ...entry.parts, ...entryParts({ title: stage.title }) } };
+  return { ...entry, title, parts: { ...entry.parts, ...entryParts({ title: task.title }) } };
 };
 
 /** Builds the log entry for an effect, with `parts` not yet in their stored form. */
@@ -185,7 +185,7 @@ const draftEntry = (effect: LoggedEffect, run: Run, entryContext: EntryContext):
         kind: 'arrived',
         ...stamp,
         step: effect.step,
-        title: currentStageTitle(run),
+        title: currentTaskTitle(run),
         parts: titleParts(run),
         notes: effect.saved,
       };

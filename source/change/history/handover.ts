@@ -7,7 +7,7 @@ import { renderForRun, withFullNames } from '../describe/titles.ts';
 import { mayHaveRunInJob } from '../engine/job.ts';
 import type { Run, StepPhase } from '../engine/run.ts';
 import { allSteps } from '../engine/run-update.ts';
-import { buildStages, hostCount, stepsTitle } from '../engine/stages.ts';
+import { buildTasks, hostCount, stepsTitle } from '../engine/tasks.ts';
 import { FINAL_CHECK_ID, type Step, trafficOf } from '../steps/step.ts';
 import { loggedAcceptances } from './acceptances.ts';
 import { loggedOperators } from './sessions.ts';
@@ -26,19 +26,19 @@ const stepProgress = (run: Run, step: Step, phase: StepPhase | undefined): keyof
 };
 
 /**
- * Lists the titles of a change's stages by their state. A stage whose steps differ in state is split, and
+ * Lists the titles of a change's tasks by their state. A task whose steps differ in state is split, and
  * names its hosts.
  */
 export const summarizeProgress = (run: Run): Progress => {
   const all = allSteps(run);
   const phases = new Map(all.map((step, index) => [step, run.phases[index]]));
   // Traffic tests are left out, except for the final check: they are no work that somebody could take over.
-  const stages = buildStages(run).filter(
+  const tasks = buildTasks(run).filter(
     ({ steps: [first] }) => !first || !trafficOf(first) || first.id === FINAL_CHECK_ID,
   );
 
   const titles = (state: keyof Progress) => {
-    const messages = stages.flatMap(({ title, steps }) => {
+    const messages = tasks.flatMap(({ title, steps }) => {
       const part = steps.filter((step) => stepProgress(run, step, phases.get(step)) === state);
       if (part.length === steps.length) return title;
       if (hostCount(part) > 1 && steps.every(({ on }) => on !== null))

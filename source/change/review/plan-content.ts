@@ -14,7 +14,7 @@ import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.
 import { outagesOf } from '../describe/risks.ts';
 import { fullTitle, hostName, runNames } from '../describe/titles.ts';
 import type { Run } from '../engine/run.ts';
-import { buildStages, stageNumber } from '../engine/stages.ts';
+import { buildTasks, taskNumber } from '../engine/tasks.ts';
 import type { Procedure } from '../procedure.ts';
 import { hostAddresses, type Step, stepCommands, stepDiff, stepHosts, stepUndo } from '../steps/step.ts';
 import type { PlanContent } from './plan-schema.ts';
@@ -122,7 +122,7 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
   const checks = runFirstPreconditions(procedure, currentContext);
   const warnings = checks.filter(({ level }) => level === 'warn');
   const addresses = new Set([...context.view.peers.map(({ id }) => id), ...hostAddresses(procedure.hosts)]);
-  const stages = buildStages(run);
+  const tasks = buildTasks(run);
   return {
     title: fullTitle(run),
     cluster: context.view.cluster,
@@ -130,13 +130,13 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
     about: aboutLines(run).map((line) => portableText(run, line)),
     blocked: checks.some(isBlocking),
     warnings: [...new Set(warnings.map(({ because }) => portableText(run, because)))],
-    steps: stages.flatMap((stage) => {
-      const number = stageNumber(stages, stage) ?? null;
-      return stage.steps.map((step) => stepContent(run, context, step, number));
+    steps: tasks.flatMap((task) => {
+      const number = taskNumber(tasks, task) ?? null;
+      return task.steps.map((step) => stepContent(run, context, step, number));
     }),
-    outages: stages.flatMap((stage) => {
-      const step = stageNumber(stages, stage) ?? null;
-      return outagesOf(run, stage.steps).map(({ hosts, lasts }) => ({ step, hosts: [...hosts], lasts }));
+    outages: tasks.flatMap((task) => {
+      const step = taskNumber(tasks, task) ?? null;
+      return outagesOf(run, task.steps).map(({ hosts, lasts }) => ({ step, hosts: [...hosts], lasts }));
     }),
     checks: checks.map((result) => checkContent(run, result)),
     hosts: [...addresses].map((address) => hostContent(run, context, address)),

@@ -119,7 +119,7 @@ export const primeWithoutTerminal = async (options: Options, host: string | null
     const { inventory, view } = session.snapshot();
     const { peers, space } = view;
     const target = host === null ? null : resolveHost(host, inventory, view).address;
-    const peerWithAllocation = space.rings[0]?.observers[0];
+    const peerWithAllocation = space.rings[0]?.reporters[0];
     const peer = target ?? findPrimingPeer({ peers }) ?? peerWithAllocation ?? peers[0]?.id;
     if (peer === undefined || !peers.some((peer) => peer.host.poll?.kind === 'report')) {
       print('No peer answers.');

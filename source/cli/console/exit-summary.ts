@@ -4,8 +4,8 @@ import { render, renderLines } from '../../base/text/render.ts';
 import { managedFilesAdvice } from '../../change/describe/record.ts';
 import { fullTitle, renderForRun, runNames } from '../../change/describe/titles.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { buildStages, currentStage, hostCount, stagePosition } from '../../change/engine/stages.ts';
 import { hasChangedNothing, needsNoResume } from '../../change/engine/stop-rules.ts';
+import { buildTasks, currentTask, hostCount, taskPosition } from '../../change/engine/tasks.ts';
 import { summarizeProgress } from '../../change/history/handover.ts';
 import { type ChangeEvidence, type ObservedLock, reconcileRecord } from '../../change/history/reconcile.ts';
 import { buildChangeRecord, type ChangeRecord } from '../../change/history/record.ts';
@@ -155,13 +155,13 @@ function summarizeFinished(run: Run, record: ChangeRecord | null, lockLines: rea
 }
 
 /**
- * Names the current step, as `step 3 of 5, TITLE`. The numbers count stages, the groups of steps that people see.
- * The title is that of the stage if it is on one host, and else the step's own.
+ * Names the current step, as `step 3 of 5, TITLE`. The numbers count tasks, the groups of steps that people see.
+ * The title is that of the task if it is on one host, and else the step's own.
  */
 function stepHeading(run: Run, step: Step): Message {
-  const position = formatStepPosition(stagePosition(buildStages(run), run.at));
-  const stage = currentStage(run);
-  const title = stage && hostCount(stage.steps) === 1 ? stage.title : step.title;
+  const position = formatStepPosition(taskPosition(buildTasks(run), run.at));
+  const task = currentTask(run);
+  const title = task && hostCount(task.steps) === 1 ? task.title : step.title;
   return position === '' ? title : msg`${position}, ${title}`;
 }
 

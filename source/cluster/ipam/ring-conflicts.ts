@@ -20,7 +20,7 @@ import {
 // Finds the ranges on whose owner the peers disagree, which can give two containers the same address. The difficulty is
 // that copies also differ briefly after every update, until gossip has spread it. Each entry has a token (its first
 // address), an owner and a version, and the highest version wins when peers gossip. A `RingCopy` is one copy of the
-// table; its `observers` report it.
+// table; its `reporters` report it.
 
 /** A range of addresses on whose owner the peers disagree. */
 export type RingConflict = {
@@ -120,7 +120,7 @@ function findDoubleOwners(rings: readonly RingCopy[], { directory }: Comparison)
       const owners = [other.owner, owner] as const;
       // Look the owners up by peer name alone. A name that no host has, or that several share, gives no host.
       const ownerHosts = owners.flatMap((name) => directory.byRef({ name, nickname: '' }) ?? []);
-      const peers = ownerHosts.length > 0 ? ownerHosts : [...other.ring.observers, ...ring.observers];
+      const peers = ownerHosts.length > 0 ? ownerHosts : [...other.ring.reporters, ...ring.reporters];
       found.set(token, { token, kind: 'two-owners', certain: true, lasts: true, peers, owners });
     }
   return [...found.values()];
@@ -163,7 +163,7 @@ function checkClaim(
   // The first comparison has no later poll that could confirm the conflict, so either of two signs is enough.
   if (rivalEntry.version - version >= MIN_TAKEOVER_LEAD) return conflict;
   // In a normal handover both owners claim the range for a few ms only, so to see both claims suggests a conflict.
-  const newOwnerClaimsItToo = newOwner !== null && rivalRing.observers.includes(newOwner);
+  const newOwnerClaimsItToo = newOwner !== null && rivalRing.reporters.includes(newOwner);
   return newOwnerClaimsItToo ? conflict : null;
 }
 
@@ -181,7 +181,7 @@ function findClaimedRanges(rings: readonly RingCopy[], comparison: Comparison): 
   };
   return comparison.hosts.flatMap(({ peer: { address: host }, poll }) => {
     const name = comparison.directory.refs.get(host)?.name;
-    const hostRing = rings.find(({ observers }) => observers.includes(host));
+    const hostRing = rings.find(({ reporters }) => reporters.includes(host));
     if (hostRing === undefined || poll?.kind !== 'report') return [];
     const pollStart = poll.at - poll.took;
     return hostRing.entries
@@ -218,7 +218,7 @@ function stuckRangesOf(
     const firstSeen = trackFirstSeen(entry ? staleEntryKey(entry) : `missing ${token}`);
     const mayStillCatchUp = now - firstSeen < lag;
     if (mayStillCatchUp) continue;
-    const peers = ring.observers.filter((id) => group.includes(id));
+    const peers = ring.reporters.filter((id) => group.includes(id));
     const owners = [entry?.owner ?? '', owner] as const;
     stuck.push({ token, kind: 'stuck', certain: true, lasts: true, peers, owners });
   }
@@ -230,7 +230,7 @@ function stuckRangesOf(
  */
 function findStuckRanges(rings: readonly RingCopy[], comparison: Comparison): RingConflict[] {
   return comparison.groups.flatMap((group) => {
-    const groupRings = rings.filter(({ observers }) => observers.some((id) => group.includes(id)));
+    const groupRings = rings.filter(({ reporters }) => reporters.some((id) => group.includes(id)));
     if (groupRings.length < 2) return [];
     const ranges = newestEntries(groupRings);
     return groupRings.flatMap((ring) => stuckRangesOf(ring, ranges, group, comparison));

@@ -27,7 +27,7 @@ export type OwnerShare = PeerRef & {
 /** One distinct copy of the whole ring, and the peers that hold it. It is unrelated to the `version` of an entry. */
 export type RingVersion = {
   /** The peers that report this copy. */
-  readonly observers: readonly HostAddress[];
+  readonly reporters: readonly HostAddress[];
   readonly shares: readonly OwnerShare[];
   readonly entries: readonly RingEntry[];
 };
@@ -60,18 +60,18 @@ type RingReport = {
  */
 function toRingVersion(agreeing: Group<RingReport>, referenceEntries: readonly RingEntry[]): RingVersion {
   const { entries } = agreeing[0].ipam;
-  const observers = agreeing.map(({ id }) => id);
+  const reporters = agreeing.map(({ id }) => id);
   // While containers come and go, rings differ only in version numbers, so they can reuse the shares of one ring.
   const canReuseShares =
     differOnlyInVersions(entries, referenceEntries) && entries.every(({ known }) => known);
-  if (canReuseShares) return { observers, entries, shares: sharesIfAllReachable(referenceEntries) };
+  if (canReuseShares) return { reporters, entries, shares: sharesIfAllReachable(referenceEntries) };
   // Reports that agree have the same entries, in the same order.
   const reachableEntries = entries.filter((_, at) => agreeing.some(({ ipam }) => ipam.entries[at]?.known));
-  return { observers, entries, shares: computeShares(entries, reachableEntries) };
+  return { reporters, entries, shares: computeShares(entries, reachableEntries) };
 }
 
 const mostHeldThenNewest = (a: RingVersion, b: RingVersion): number =>
-  b.observers.length - a.observers.length || versionSum(b.entries) - versionSum(a.entries);
+  b.reporters.length - a.reporters.length || versionSum(b.entries) - versionSum(a.entries);
 
 /** Collects the distinct copies of the ring that the peers report. */
 export function readAddressSpace(all: readonly HostReport[]): AddressSpace {
@@ -143,8 +143,8 @@ const wereSeededApart = (
   faults: readonly LinkFault[],
 ): boolean => {
   if (a.shares.some(({ name }) => ownersOf(b).has(name))) return false;
-  const sideOf = ({ observers }: RingVersion) =>
-    groups.filter((group) => observers.some((id) => group.includes(id))).flat();
+  const sideOf = ({ reporters }: RingVersion) =>
+    groups.filter((group) => reporters.some((id) => group.includes(id))).flat();
   const sideA = sideOf(a);
   const sideB = sideOf(b);
   if (sideA.some((id) => sideB.includes(id))) return false;

@@ -55,7 +55,7 @@ const suspectsOf = (
   const minority = minorityAbout(context, token);
   if (minority.length > 0) return minority;
   // No majority decides. Of two equal owners either may be wrong, so every peer that reports a ring is suspect.
-  if (kind === 'two-owners') return context.space.rings.flatMap(({ observers }) => observers);
+  if (kind === 'two-owners') return context.space.rings.flatMap(({ reporters }) => reporters);
   const [oldOwner] = peers;
   return oldOwner === undefined ? [] : [oldOwner];
 };

@@ -1,7 +1,7 @@
 import type { Clock, Millis } from '../../base/time.ts';
 import { stateToRecord } from '../../change/engine/record-state.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { buildStages, stagePosition } from '../../change/engine/stages.ts';
+import { buildTasks, taskPosition } from '../../change/engine/tasks.ts';
 import { buildHandover } from '../../change/history/handover.ts';
 import { changeState } from '../../change/saved-state.ts';
 import { waitFactor } from '../../cluster/slow-hosts.ts';
@@ -52,7 +52,7 @@ export const createStepAnnouncer = (
       {
         index: run.at + 1,
         of: run.phases.length,
-        place: stagePosition(buildStages(run), run.at),
+        place: taskPosition(buildTasks(run), run.at),
         id: step,
         sent,
         notes: boundedNotes(stateToRecord(run)),

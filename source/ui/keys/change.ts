@@ -8,9 +8,9 @@ import { describeGivingUp, describeGoingOn } from '../../change/describe/ways-ou
 import { hostsInTheWay } from '../../change/engine/absence.ts';
 import { currentUnresolvedChecks } from '../../change/engine/evaluate-step.ts';
 import type { Run } from '../../change/engine/run.ts';
-import { stepsTitle } from '../../change/engine/stages.ts';
 import { skipReason, stepsSkippedTogether } from '../../change/engine/step-groups.ts';
 import { canGiveUp, hasChangedNothing } from '../../change/engine/stop-rules.ts';
+import { stepsTitle } from '../../change/engine/tasks.ts';
 import { type NextChange, removalOfDead } from '../../change/history/next-change.ts';
 import { hostsToRemove, wayBackOf } from '../../change/history/next-steps.ts';
 import type { Arguments } from '../../change/params.ts';

@@ -65,10 +65,10 @@ const shareLines = (view: ClusterView, shares: readonly OwnerShare[], columns: n
 export function addressesScreen(context: ScreenContext): Drawing {
   const { model, columns } = context;
   const { range, rangeSize, rings } = model.view.space;
-  const observerNames = (ring: RingVersion): string => formatHosts(model.view, ring.observers);
+  const reporterNames = (ring: RingVersion): string => formatHosts(model.view, ring.reporters);
   const heading = (ring: RingVersion): readonly Line[] => {
-    if (rings.length === 1) return [line(` All ${ring.observers.length} peers that answer agree.`, 'good')];
-    return wrapWithLabel(' ', `${observerNames(ring)} say:`, columns - 1, 'critical');
+    if (rings.length === 1) return [line(` All ${ring.reporters.length} peers that answer agree.`, 'good')];
+    return wrapWithLabel(' ', `${reporterNames(ring)} say:`, columns - 1, 'critical');
   };
   const title = `ADDRESSES ${range ?? ''}`;
   const lines: Line[] = [];

@@ -21,7 +21,7 @@ import {
 import { currentDialog, type ScreenContext } from '../screen-context.ts';
 import { blank, type Line, line, span, wrapCommand, wrapWithLabel } from '../text/spans.ts';
 import type { ScreenOf } from '../ui-state.ts';
-import { progressBelow, progressBeside, stageLine, titleBeside } from './checklist.ts';
+import { progressBelow, progressBeside, taskLine, titleBeside } from './checklist.ts';
 import { placeholderBody, scrollPane, showQuestion } from './focus.ts';
 import { panelPane } from './panel-pane.ts';
 
@@ -141,7 +141,7 @@ function layOutProgress(context: ScreenContext, change: ChangeState) {
   const isWide = columns >= wideColumns && height >= minFramedHeight;
   const checklistShowsTitle = isWide && titleBeside(change, columns) !== null;
   const omitsSummary = isPlan || checklistShowsTitle || height <= minFramedHeight;
-  const lineAbove = omitsSummary ? null : stageLine(change, columns);
+  const lineAbove = omitsSummary ? null : taskLine(change, columns);
   const room = height - (lineAbove === null ? 0 : 1);
   const withProgress = (body: FocusBody): FocusBody => {
     if (isPlan) return body;

@@ -4,12 +4,12 @@ import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../cha
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
 import {
-  buildStages,
-  type Stage,
-  stageNumber,
-  stagePosition,
-  stagesToConfirm,
-} from '../../change/engine/stages.ts';
+  buildTasks,
+  type Task,
+  taskNumber,
+  taskPosition,
+  tasksToConfirm,
+} from '../../change/engine/tasks.ts';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describePeer, displayName, hostDisplayName } from '../../cluster/describe/peer-status.ts';
 import { outsidersIn } from '../../cluster/members/queries.ts';
@@ -35,7 +35,7 @@ import { type Line, line, lineWidth, type Span, span, withRight, wrapWithLabel }
 import { drawRows } from '../text/table.ts';
 import { windowTop } from '../ui-state.ts';
 
-const phaseSigns: Readonly<Record<Stage['phase'], Span>> = {
+const phaseSigns: Readonly<Record<Task['phase'], Span>> = {
   waiting: span('· ', 'dim'),
   checking: span('▸ ', 'key'),
   blocked: span('▲ ', 'warning'),
@@ -48,30 +48,30 @@ const phaseSigns: Readonly<Record<Stage['phase'], Span>> = {
   skipped: span('– ', 'dim'),
 };
 
-/** Draws a stage with its sign, its number and its note. A long title is wrapped. */
+/** Draws a task with its sign, its number and its note. A long title is wrapped. */
 function checklistItemLines(
   run: Run,
-  stages: readonly Stage[],
-  stage: Stage,
+  tasks: readonly Task[],
+  task: Task,
   tone: Tone,
   columns: number,
 ): readonly Line[] {
   const signWidth = 2;
-  const noteWidth = stage.note === '' ? 0 : stage.note.length + 1;
+  const noteWidth = task.note === '' ? 0 : task.note.length + 1;
   const room = columns - signWidth - noteWidth;
-  const title = renderForRun(run, stage.title);
-  const number = stageNumber(stages, stage) ?? ' ';
+  const title = renderForRun(run, task.title);
+  const number = taskNumber(tasks, task) ?? ' ';
   const [first = [], ...rest] = wrapWithLabel(`${number} `, title, room, tone);
   return [
-    withRight([phaseSigns[stage.phase], ...first], stage.note),
+    withRight([phaseSigns[task.phase], ...first], task.note),
     ...rest.map((parts) => [span('  '), ...parts]),
   ];
 }
 
-/** Returns how many of the first `limit` lines belong to stages that end within them. */
-function countLinesOfWholeStages(linesByStage: readonly (readonly Line[])[], limit: number): number {
+/** Returns how many of the first `limit` lines belong to tasks that end within them. */
+function countLinesOfWholeTasks(linesByTask: readonly (readonly Line[])[], limit: number): number {
   let count = 0;
-  for (const { length } of linesByStage) {
+  for (const { length } of linesByTask) {
     if (count + length > limit) break;
     count += length;
   }
@@ -80,7 +80,7 @@ function countLinesOfWholeStages(linesByStage: readonly (readonly Line[])[], lim
 
 /**
  * Returns the checklist of a change in at most `height` lines. If it is longer, it shows the part around the
- * current stage.
+ * current task.
  */
 function checklistPane(
   { run: given, reason }: ChangeState,
@@ -89,27 +89,21 @@ function checklistPane(
   height: number,
 ): PaneContent {
   const run = withPlannedState(given);
-  const stages = buildStages(run);
-  const currentStageIndex = stages.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
-  const linesByStage = stages.map((stage, index) =>
-    checklistItemLines(
-      run,
-      stages,
-      stage,
-      index === currentStageIndex ? 'strong' : 'plain',
-      textWidth(width),
-    ),
+  const tasks = buildTasks(run);
+  const currentTaskIndex = tasks.findIndex(({ phase }) => phase !== 'done' && phase !== 'skipped');
+  const linesByTask = tasks.map((task, index) =>
+    checklistItemLines(run, tasks, task, index === currentTaskIndex ? 'strong' : 'plain', textWidth(width)),
   );
   const page = Math.max(1, height - frameHeight);
-  const lines = linesByStage.flat();
-  const areAllDone = currentStageIndex < 0;
-  const currentLine = areAllDone ? lines.length - 1 : linesByStage.slice(0, currentStageIndex).flat().length;
+  const lines = linesByTask.flat();
+  const areAllDone = currentTaskIndex < 0;
+  const currentLine = areAllDone ? lines.length - 1 : linesByTask.slice(0, currentTaskIndex).flat().length;
   const linesAbove = Math.min(2, Math.floor(page / 4));
   const top = windowTop(currentLine - linesAbove, currentLine, page, lines.length);
-  // Cutting a wrapped title could hide which host it is about. So a stage that doesn't fit whole is left out, unless
+  // Cutting a wrapped title could hide which host it is about. So a task that doesn't fit whole is left out, unless
   // it is the current one.
-  const endOfWholeStages = countLinesOfWholeStages(linesByStage, top + page);
-  const bottom = endOfWholeStages > currentLine ? endOfWholeStages : top + page;
+  const endOfWholeTasks = countLinesOfWholeTasks(linesByTask, top + page);
+  const bottom = endOfWholeTasks > currentLine ? endOfWholeTasks : top + page;
   return {
     ...thinPane(title, width, lines.slice(top, bottom)),
     footer: reason === '' ? [] : line(` ${reason} `, 'dim'),
@@ -165,7 +159,7 @@ const minChecklistWidth = 34;
 /** The narrowest pane of peers, which is enough for the usual states. It then doesn't move while these change. */
 const minPeersWidth = 26;
 
-/** Returns the title of a change for the checklist's frame; null if it is too long, and `stageLine` must show it. */
+/** Returns the title of a change for the checklist's frame; null if it is too long, and `taskLine` must show it. */
 export function titleBeside({ run }: ChangeState, columns: number): string | null {
   const title = fullTitle(withPlannedState(run));
   return fitsTitle(title, sidePaneWidth(columns)) ? title : null;
@@ -205,14 +199,14 @@ export function progressBelow(
 }
 
 /** Draws the progress of a change in one line, for a terminal without room for the checklist. */
-export function stageLine(model: ChangeState, columns: number): Line {
+export function taskLine(model: ChangeState, columns: number): Line {
   const run = withPlannedState(model.run);
-  const stages = buildStages(run);
-  const position = run.ended?.how === 'finished' ? '' : formatStepPosition(stagePosition(stages, run.at));
+  const tasks = buildTasks(run);
+  const position = run.ended?.how === 'finished' ? '' : formatStepPosition(taskPosition(tasks, run.at));
   const withTitle = (title: string): Line => [
     span(title, 'strong'),
     span(position === '' ? '   ' : `   ${position}   `),
-    ...stagesToConfirm(stages).map(({ phase }) => phaseSigns[phase]),
+    ...tasksToConfirm(tasks).map(({ phase }) => phaseSigns[phase]),
   ];
   // To keep the current step visible, a long line drops first the addresses and then the full names.
   const withAddresses = withTitle(fullTitle(run));

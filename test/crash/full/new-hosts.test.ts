@@ -108,7 +108,7 @@ const cases: Readonly<Record<string, Case>> = {
 describe('a change with new hosts whose console is killed in each step, and resumed with a config that lacks them', () => {
   it.each(Object.entries(cases))('%s', async (_, { change, demo, prepare, steps, commands, expectState }) => {
     site = await openSite(demo);
-    const name = site.demo.stage.machine('h3').host.bridge ?? '';
+    const name = site.demo.testbed.machine('h3').host.bridge ?? '';
     prepare?.();
     const points = [...steps, 'summary'].flatMap((step, index) =>
       pointsOf([step], [index % 2 === 0 ? 'running' : 'outcome']),

@@ -26,7 +26,7 @@ it('an upgrade ends complete if a console is killed in each step, and only the f
   expect(site.done).toEqual(
     [h1, h2].flatMap((on) => ['stop', 'start'].map((verb) => `${on} systemctl ${verb} -- weave.service`)),
   );
-  for (const { host } of site.demo.stage.peers) {
+  for (const { host } of site.demo.testbed.peers) {
     expect(host.weaver).toMatchObject({ running: true, version: '2.9.0' });
     expect(['weave', 'weave.old'].map((name) => fileOn(site, host.address, `bin/${name}`))).toEqual([
       script,

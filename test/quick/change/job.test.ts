@@ -50,7 +50,7 @@ const atStop = async (kind: ChangeRequest['kind'], args = {}) => {
     }
   };
   await until('stop ready');
-  const h1 = site.stage.machine('h1');
+  const h1 = site.testbed.machine('h1');
   return {
     site,
     h1,

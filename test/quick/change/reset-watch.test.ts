@@ -3,13 +3,13 @@ import { stableTime } from '../../../source/change/steps/step.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
 import { host, inspectionOf, unitOf } from '../../support/cluster/world.ts';
 import { playChange, procedureFor } from '../../support/plans/played-change.ts';
-import type { Stage } from '../../support/plans/recorded-changes.ts';
+import type { Fixture } from '../../support/plans/recorded-changes.ts';
 
-const withUnit = (unit: Parameters<typeof unitOf>[0]) => (stage: Stage) =>
-  stage.readings.set(host('h3'), inspectionOf('h3', { unit: unitOf(unit) }));
+const withUnit = (unit: Parameters<typeof unitOf>[0]) => (fixture: Fixture) =>
+  fixture.readings.set(host('h3'), inspectionOf('h3', { unit: unitOf(unit) }));
 
-const withReport = (edit: (report: PeerReport) => Stage['reports'][string]) => (stage: Stage) => {
-  stage.reports[host('h5')] = edit(stage.reports[host('h5')] as PeerReport);
+const withReport = (edit: (report: PeerReport) => Fixture['reports'][string]) => (fixture: Fixture) => {
+  fixture.reports[host('h5')] = edit(fixture.reports[host('h5')] as PeerReport);
 };
 
 const stranger = { name: '02:00:00:00:00:99', nickname: 'stranger', uid: null, links: null };
@@ -21,7 +21,7 @@ const ownsAll = (report: PeerReport): PeerReport => ({
   },
 });
 
-it.each<[number, string, (stage: Stage) => unknown]>([
+it.each<[number, string, (fixture: Fixture) => unknown]>([
   [5, 'all peers agree and the unit is at rest', () => {}],
   [30, 'a peer does not answer', withReport(() => 'refused')],
   [
@@ -34,7 +34,7 @@ it.each<[number, string, (stage: Stage) => unknown]>([
   [30, 'the unit is about to start again', withUnit({ active: 'activating', sub: 'auto-restart' })],
 ])('the result of a reset must hold for %i s if %s', (seconds, _, arrange) => {
   const change = playChange(procedureFor('remove-peer', host('h3'))).until('reset', 'verifying');
-  arrange(change.stage);
+  arrange(change.fixture);
   change.pass();
   const { run, steps } = change.snapshot();
   const step = steps[run.at];

@@ -5,22 +5,22 @@ import { buildWeaveReport } from '../../../source/demo/world/report.ts';
 import { openHosts } from '../../support/demo/open-hosts.ts';
 
 it('adds and removes a peer with the same result as a real cluster', async () => {
-  const { stage, run, close } = await openHosts('healthy');
-  const report = (host: string) => buildWeaveReport(stage.world, stage.world.host(host).weaver as Weaver);
+  const { testbed, run, close } = await openHosts('healthy');
+  const report = (host: string) => buildWeaveReport(testbed.world, testbed.world.host(host).weaver as Weaver);
   const targets = (host: string) => [...(report(host).Router.Targets ?? [])].sort();
   const owned = (host: string, of: string) =>
     (report(host).IPAM.Entries ?? []).reduce((sum, one) => sum + (one.Nickname === of ? one.Size : 0), 0);
   const succeeds = async (host: string, line: string) =>
     expect(await run(host, line)).toMatchObject({ code: 0 });
 
-  const six = [...stage.addresses, '127.77.0.16'];
-  const added = stage.machine('h6');
+  const six = [...testbed.addresses, '127.77.0.16'];
+  const added = testbed.machine('h6');
   added.files.write(hostPaths.unit, documentedUnit);
-  stage.writeList(added, six);
+  testbed.writeList(added, six);
   await succeeds('h6', 'systemctl enable --now -- weave.service');
   await succeeds('h6', 'weave prime');
-  expect(targets('h1')).toEqual(stage.addresses);
-  for (const { host } of stage.peers) await succeeds(host.id, 'weave connect 127.77.0.16');
+  expect(targets('h1')).toEqual(testbed.addresses);
+  for (const { host } of testbed.peers) await succeeds(host.id, 'weave connect 127.77.0.16');
   for (const host of ['h1', 'h5', 'h6']) expect(targets(host)).toEqual(six);
   expect(owned('h1', 'h6')).toBe(0);
 
@@ -28,9 +28,9 @@ it('adds and removes a peer with the same result as a real cluster', async () =>
   await succeeds('h3', 'systemctl disable -- weave.service');
   await succeeds('h3', 'weave reset');
   const rest = ['h1', 'h2', 'h4', 'h5', 'h6'];
-  await stage.pass(15_000);
+  await testbed.pass(15_000);
   for (const host of rest) await succeeds(host, 'weave forget 127.77.0.13');
-  await stage.pass(5000);
+  await testbed.pass(5000);
   for (const host of rest) {
     expect(targets(host)).toEqual(six.filter((address) => address !== '127.77.0.13'));
     expect(JSON.stringify(report(host))).not.toMatch(/127\.77\.0\.13|"h3"|"IsKnownPeer":false/);

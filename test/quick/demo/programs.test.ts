@@ -24,7 +24,7 @@ it.each(['weave launch', 'iptables -F'])('refuses %s, which the console does not
 it('weave prime waits for a quorum, and ends with curl 52 if weave stops', async () => {
   const waiting = await openHosts('waiting-for-quorum');
   const stopped = waiting.run('h2', 'weave prime');
-  await waiting.stage.pass(2000);
+  await waiting.testbed.pass(2000);
   await waiting.run('h2', 'systemctl stop weave.service');
   expect(await stopped).toMatchObject({ code: 52 });
   const primed = waiting.run('h1', 'weave prime');
@@ -34,7 +34,7 @@ it('weave prime waits for a quorum, and ends with curl 52 if weave stops', async
 });
 
 it('docker gives different start times for hosts that started weave at the same moment', async () => {
-  const { world } = hosts.stage;
+  const { world } = hosts.testbed;
   Object.assign(world.host('h2').weaver ?? {}, { startedAt: world.host('h1').weaver?.startedAt });
   const startOf = async (host: string) =>
     /"StartedAt":"([^"]+)"/.exec(await out(host, `docker inspect -f '${CONTAINER_FORMAT}' weave`))?.[1] ?? '';
@@ -51,9 +51,9 @@ it('curl tests the weave port of other hosts', async () => {
   expect(await test('127.77.0.12')).toEqual([48, 'Connected']);
   expect(await test('127.77.0.16')).toEqual([7, 'refused']);
   expect(await test('nobody')).toEqual([6, 'resolve']);
-  hosts.stage.world.cut(['h1'], ['h2']);
+  hosts.testbed.world.cut(['h1'], ['h2']);
   expect(await test('127.77.0.12')).toEqual([28, 'Timeout']);
-  hosts.stage.world.heal();
+  hosts.testbed.world.heal();
 });
 
 it('curl gets the report, or exits with the code of the error', async () => {
@@ -64,20 +64,20 @@ it('curl gets the report, or exits with the code of the error', async () => {
     stdout: expect.stringMatching(/"NickName":"h1".*\n200 x\n$/),
   });
   expect(await get('h6')).toMatchObject({ code: 7, stdout: '\n000 x\n' });
-  hosts.stage.world.hang('h4', true);
+  hosts.testbed.world.hang('h4', true);
   expect(await get('h4')).toMatchObject({ code: 28 });
-  hosts.stage.world.hang('h4', false);
+  hosts.testbed.world.hang('h4', false);
 });
 
 describe('systemd', () => {
   it('reports a killed weave as failed, and restarts it if the unit says so', async () => {
-    const { files } = hosts.stage.machine('h3');
-    hosts.stage.world.exit('h3', 137);
+    const { files } = hosts.testbed.machine('h3');
+    hosts.testbed.world.exit('h3', 137);
     expect(await state('h3')).toBe('ExecMainStatus=137\nActiveState=failed\n');
     await hosts.run('h3', 'systemctl start weave.service');
     files.write(hostPaths.unit, documentedUnit.replace('[Install]', 'Restart=always\n[Install]'));
-    hosts.stage.world.exit('h3', 137);
-    await hosts.stage.pass(6000);
+    hosts.testbed.world.exit('h3', 137);
+    await hosts.testbed.pass(6000);
     expect(await state('h3')).toBe('ExecMainStatus=0\nActiveState=active\n');
   });
 
@@ -88,19 +88,19 @@ describe('systemd', () => {
   });
 
   it('starts weave at boot only if it is enabled, with a new boot id', async () => {
-    const { files } = hosts.stage.machine('h2');
+    const { files } = hosts.testbed.machine('h2');
     for (const enabled of [true, false]) {
       const before = files.read(hostPaths.bootId);
       if (!enabled) await hosts.run('h2', 'systemctl disable -- weave.service');
-      hosts.stage.machine('h2').reboot();
-      await hosts.stage.pass(60_000);
+      hosts.testbed.machine('h2').reboot();
+      await hosts.testbed.pass(60_000);
       expect(files.read(hostPaths.bootId)).not.toBe(before);
       expect(await state('h2')).toContain(`ActiveState=${enabled ? 'active' : 'inactive'}\n`);
     }
   });
 
   it('fails to start with an unknown peer or without a required file', async () => {
-    const { files } = hosts.stage.machine('h7');
+    const { files } = hosts.testbed.machine('h7');
     const start = () => hosts.run('h7', 'systemctl start weave.service');
     expect(await start()).toMatchObject({ code: 5 });
     files.write(hostPaths.unit, documentedUnit);
@@ -114,6 +114,8 @@ describe('systemd', () => {
 });
 
 it('systemctl show expands specifiers in the path of the environment file', async () => {
-  hosts.stage.machine('h4').files.write(hostPaths.unit, documentedUnit.replace('sysconfig/weave', '%N.env'));
+  hosts.testbed
+    .machine('h4')
+    .files.write(hostPaths.unit, documentedUnit.replace('sysconfig/weave', '%N.env'));
   expect(await out('h4', 'systemctl show weave.service -p EnvironmentFiles')).toContain('/etc/weave.env ');
 });

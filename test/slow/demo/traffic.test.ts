@@ -15,21 +15,21 @@ import { rootOf } from '../../support/demo/demo-root.ts';
 import { openHosts } from '../../support/demo/open-hosts.ts';
 
 const openCluster = async (scenario: ScenarioName = 'containers') => {
-  const { stage, run, close } = await openHosts(scenario, 4);
+  const { testbed, run, close } = await openHosts(scenario, 4);
   onTestFinished(close);
-  const { world, peers, spares } = stage;
+  const { world, peers, spares } = testbed;
   const server = { frozen: () => false } as SshServer;
   const servers = new Map([...peers, ...spares].map((one): [Machine, SshServer] => [one, server]));
-  const menu = createFaultMenu(stage, servers, () => {});
+  const menu = createFaultMenu(testbed, servers, () => {});
   return {
-    stage,
+    testbed,
     menu,
     /** Runs faults of the menu or commands on h2, and gives each a minute. */
     act: async (...actions: readonly string[]) => {
       for (const action of actions) {
         if (action.includes(' ')) await run('h2', action);
-        else expect(await stage.complete(menu.run(`${action} h2`))).not.toContain('not possible');
-        await stage.pass(60_000);
+        else expect(await testbed.complete(menu.run(`${action} h2`))).not.toContain('not possible');
+        await testbed.pass(60_000);
       }
     },
     send: (from: string, to: string) => sendPackets(world, world.host(from), world.host(to)),
@@ -68,10 +68,10 @@ describe('traffic between h3 and h2', () => {
   });
 
   it('fails over a cut link, and takes a detour once weave has noticed', async () => {
-    const { stage, send } = await openCluster();
-    stage.world.cut(['h2'], ['h3']);
+    const { testbed, send } = await openCluster();
+    testbed.world.cut(['h2'], ['h3']);
     expect(send('h3', 'h2')).toBe('none');
-    await stage.pass(60_000);
+    await testbed.pass(60_000);
     expect(send('h3', 'h2')).toBe('ok');
   });
 });

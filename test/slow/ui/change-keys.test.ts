@@ -7,7 +7,7 @@ import type { Model } from '../../../source/session/model.ts';
 import { createQuestions, type Questions } from '../../../source/ssh/login/questions.ts';
 import { host, inspectionOf, noContainer, traced, tracedAll, unitOf } from '../../support/cluster/world.ts';
 import { lockRecord, type PlayedMaintenance, playMaintenance } from '../../support/plans/played-change.ts';
-import { addStage, type Stage } from '../../support/plans/recorded-changes.ts';
+import { addFixture, type Fixture } from '../../support/plans/recorded-changes.ts';
 import { blindTo } from '../../support/plans/steps.ts';
 import { locks, models, partitioned, unprimed } from '../../support/screens/samples.ts';
 import { type Opened, openScreen } from '../../support/screens/screen.ts';
@@ -29,13 +29,13 @@ const withConsole = async (
   body: (at: At) => Promise<void>,
   given: {
     readonly over?: Partial<ChangeService>;
-    readonly stage?: (kind: string) => Stage;
+    readonly fixture?: (kind: string) => Fixture;
     readonly model?: Model;
     readonly rows?: number;
     readonly questions?: Questions;
   } = {},
 ): Promise<void> => {
-  const service = playMaintenance(given.over, given.stage);
+  const service = playMaintenance(given.over, given.fixture);
   const screen = openScreen({
     model: given.model ?? models.healthy(),
     columns: 100,
@@ -330,7 +330,7 @@ describe('checks that do not pass', () => {
         // The same warning about three hosts.
         expect(change.sent.map(({ kind }) => kind)).toEqual(['acknowledged', 'acknowledged', 'acknowledged']);
       },
-      { model: models.unprimed(), stage: unprimed },
+      { model: models.unprimed(), fixture: unprimed },
     ));
 
   it('are overridden by a reason and the name of the cluster', () =>
@@ -355,7 +355,7 @@ describe('checks that do not pass', () => {
         await sees('a accept');
         expect(service.change().sent).toMatchObject([{ kind: 'overridden', reason: 'seen', typed: 'prod' }]);
       },
-      { stage: partitioned },
+      { fixture: partitioned },
     ));
 
   it('have no key that overrides what must never happen', () =>
@@ -368,19 +368,19 @@ describe('checks that do not pass', () => {
         await at.sees('o does nothing here');
         expect(at.service.change().sent).toEqual([]);
       },
-      { stage: disagreeing },
+      { fixture: disagreeing },
     ));
 });
 
 /** Two peers disagree about who owns an address. */
-const disagreeing = (): Stage => {
-  const stage = addStage();
+const disagreeing = (): Fixture => {
+  const fixture = addFixture();
   const report = traced('18-golden-add/0-before', 'h1');
   const [first, second, ...rest] = report.ipam?.entries ?? [];
   if (report.ipam === null || first === undefined || second === undefined) throw new Error('no ring');
   const entries = [{ ...first, owner: second.owner }, second, ...rest];
-  stage.reports[host('h1')] = { ...report, ipam: { ...report.ipam, entries } };
-  return stage;
+  fixture.reports[host('h1')] = { ...report, ipam: { ...report.ipam, entries } };
+  return fixture;
 };
 
 it('the hosts to copy from keep their places, and say what was read of them since', () => {
@@ -457,7 +457,7 @@ it('a prime that lacks a peer says so in its plan, and R ends the watching to st
       await type('y');
       await sees('CHANGE IN PROGRESS');
       const prime = service.change().until('prime', 'running');
-      Object.assign(prime.stage.reports, tracedAll('02-prime-2of5/b-blocked', 'h1', 'h2'));
+      Object.assign(prime.fixture.reports, tracedAll('02-prime-2of5/b-blocked', 'h1', 'h2'));
       prime.ends();
       prime.pass(3);
       await sees('Start h3 or h4 or h5 (R).');
@@ -469,7 +469,7 @@ it('a prime that lacks a peer says so in its plan, and R ends the watching to st
         `plan restart-peer ${host('h3')}`,
       ]);
     },
-    { model: models.unprimed(), stage: unprimed },
+    { model: models.unprimed(), fixture: unprimed },
   ));
 
 it('a read-only console sees within 5 s who changes the cluster', async () => {
@@ -579,14 +579,14 @@ it('a failed start shows its reason at once, and o its log', () =>
       expect(screen.session.asked).toContain(`log ${host('h1')}`);
     },
     {
-      stage: () => {
-        const stage = addStage();
+      fixture: () => {
+        const fixture = addFixture();
         const failed = { unit: unitOf({ active: 'failed' }), container: noContainer, lastLine: 'disk-error' };
-        stage.readings.set(host('h1'), inspectionOf('h1', failed));
+        fixture.readings.set(host('h1'), inspectionOf('h1', failed));
         for (const name of ['h2', 'h3', 'h4', 'h5'])
-          stage.reports[host(name)] = blindTo('h1')(traced('18-golden-add/0-before', name));
-        stage.reports[host('h1')] = 'refused';
-        return stage;
+          fixture.reports[host(name)] = blindTo('h1')(traced('18-golden-add/0-before', name));
+        fixture.reports[host('h1')] = 'refused';
+        return fixture;
       },
     },
   ));

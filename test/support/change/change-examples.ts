@@ -12,13 +12,13 @@ export const PASSWORD = 'zq-old-7Hc2LmQ9x';
 
 /** Adds a line to the environment file of a host. */
 export const append = ({ demo }: Site, host: string, line: string): void => {
-  const { files } = demo.stage.machine(host);
+  const { files } = demo.testbed.machine(host);
   files.write(hostPaths.environmentFile, `${files.read(hostPaths.environmentFile)}${line}\n`, 0o600);
 };
 
 /** Gives all peers a password, and restarts them with it. */
 const encrypt = async (site: Site): Promise<void> => {
-  const { peers } = site.demo.stage;
+  const { peers } = site.demo.testbed;
   for (const { host } of peers) append(site, host.id, `WEAVE_PASSWORD=${PASSWORD}`);
   for (const verb of ['stop', 'start'])
     for (const { host } of peers) await site.demo.faults.run(`${verb} ${host.id}`);
@@ -31,7 +31,7 @@ const upgrade = { kind: 'upgrade', target: null, reason: '', args: { download: '
 const everyRouterHas =
   (expected: object) =>
   ({ demo }: Site) => {
-    for (const weaver of demo.stage.world.weavers()) expect(weaver).toMatchObject(expected);
+    for (const weaver of demo.testbed.world.weavers()) expect(weaver).toMatchObject(expected);
   };
 
 const startsOn =
@@ -40,7 +40,7 @@ const startsOn =
     const started = done
       .filter((line) => / systemctl (?:re)?start /.test(line))
       .map((line) => line.split(' ')[0]);
-    expect(started.sort()).toEqual(names.map((name) => demo.stage.machine(name).host.address));
+    expect(started.sort()).toEqual(names.map((name) => demo.testbed.machine(name).host.address));
   };
 
 /** A change as it is typed, a cluster that needs it, and its result. */

@@ -22,7 +22,7 @@ export const quickPace = {
 
 /** A demo cluster, over SSH or in memory, with what its hosts have done, and a folder for journals. */
 export type AnySite = {
-  readonly demo: Pick<DemoCluster, 'stage' | 'cluster' | 'faults'>;
+  readonly demo: Pick<DemoCluster, 'testbed' | 'cluster' | 'faults'>;
   readonly folder: string;
   /** `weave` and `systemctl` commands that change something, as `ADDRESS weave reset`. */
   readonly done: string[];
@@ -141,8 +141,8 @@ export const dropWhileRunning = ({ demo, onCommand }: Site): readonly string[] =
       if (readFileSync(running, 'utf8') === '') return;
       watcher.close();
       dropped.push(`${on} ${command}`);
-      const host = [...demo.stage.peers, ...demo.stage.spares].find((one) => one.host.address === on)?.host
-        .id;
+      const host = [...demo.testbed.peers, ...demo.testbed.spares].find((one) => one.host.address === on)
+        ?.host.id;
       void demo.faults.run(`drop ${host}`);
     });
   });
@@ -161,13 +161,13 @@ export const replaceProgram = ({ files }: Machine, name: string, script: string)
 };
 
 /** Installs a host that is off anew, and boots it. With its old machine id, weave will have its old peer name there. */
-export const reinstall = ({ demo: { stage } }: Site, id: string, machineId?: string): void => {
-  const machine = stage.machine(id);
+export const reinstall = ({ demo: { testbed } }: Site, id: string, machineId?: string): void => {
+  const machine = testbed.machine(id);
   for (const place of [hostPaths.environmentFile, hostPaths.unit, hostPaths.wants])
     machine.files.remove(place);
-  stage.world.wipe(id);
+  testbed.world.wipe(id);
   machine.host.machineId = machineId ?? machine.host.machineId;
-  stage.world.boot(id);
+  testbed.world.boot(id);
   machine.writeIds();
 };
 

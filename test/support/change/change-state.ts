@@ -31,8 +31,8 @@ const expectHealthy = async (site: AnySite, members: readonly string[]): Promise
   expect(status.peers.reduce((sum, { ipam }) => sum + (ipam?.owned ?? 0), 0)).toBe(rangeSize);
 };
 
-const allHosts = ({ demo: { stage } }: AnySite): string[] =>
-  [...stage.peers, ...stage.spares].map(({ host }) => host.address);
+const allHosts = ({ demo: { testbed } }: AnySite): string[] =>
+  [...testbed.peers, ...testbed.spares].map(({ host }) => host.address);
 
 /** Nothing of the lock is left on these hosts, and no half-written file. */
 export const expectNoLock = (site: AnySite, hosts: readonly string[] = allHosts(site)): void => {
@@ -68,7 +68,7 @@ export const expectAdded = async (
   expect(filesOf(site.demo, target).has('etc/systemd/system/multi-user.target.wants/weave.service')).toBe(
     true,
   );
-  const { world } = site.demo.stage;
+  const { world } = site.demo.testbed;
   for (const weaver of world.weavers().filter(({ host }) => before.includes(host.address)))
     expect(weaver.direct).toContain(target);
   await expectCluster(site, members);
@@ -76,7 +76,7 @@ export const expectAdded = async (
 
 /** Nobody dials, sees or calls an owner who is no member. */
 const expectForgotten = (site: AnySite, target: string): void => {
-  const { world } = site.demo.stage;
+  const { world } = site.demo.testbed;
   for (const weaver of world.weavers()) {
     expect(weaver.direct.filter((one) => one.includes(target))).toEqual([]);
     expect([...weaver.targets.keys()].filter((one) => one.includes(target))).toEqual([]);
@@ -128,7 +128,7 @@ export const expectReset = async (
   members: readonly string[],
   target: string,
 ): Promise<void> => {
-  const { world } = site.demo.stage;
+  const { world } = site.demo.testbed;
   const rings = world
     .weavers()
     .map(({ ring }) => ring.tokens.map(({ start, owner, version }) => `${start} ${owner} ${version}`).join());
@@ -158,7 +158,7 @@ export const expectRemoved = async (
   expect(more).toEqual([]);
   expect(fileOn(site, target, `etc/sysconfig/${kept}`)).toBe(environmentOf(before));
   expect(folderOn(site, target, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);
-  const { peers, spares } = site.demo.stage;
+  const { peers, spares } = site.demo.testbed;
   const gone = [...peers, ...spares].find(({ host }) => host.address === target);
   expect(gone?.unit.active).toBe('inactive');
   expect(gone?.host).toMatchObject({ weaver: null, volume: null, bridge: null });
@@ -172,13 +172,13 @@ export const expectCreated = async (site: AnySite, members: readonly string[]): 
     expect(fileOn(site, host, 'etc/sysconfig/weave')).toBe(`PEERS="${members.join(' ')}"\n`);
     expect(fileOn(site, host, 'etc/systemd/system/weave.service')).toContain('launch --no-restart $PEERS');
   }
-  for (const { direct } of site.demo.stage.world.weavers()) expect(direct).toEqual(members);
+  for (const { direct } of site.demo.testbed.world.weavers()) expect(direct).toEqual(members);
   await expectCluster(site, members);
 };
 
 /** Addresses are allocated on all peers. None has containers, so some may own nothing. */
 export const expectPrimed = async (site: AnySite, members: readonly string[]): Promise<void> => {
-  const weavers = site.demo.stage.world.weavers();
+  const weavers = site.demo.testbed.world.weavers();
   expect(weavers.map(({ ring }) => ring.tokens.length > 0)).toEqual(members.map(() => true));
   expectNoLock(site);
 };

@@ -8,14 +8,14 @@ import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { addPast } from '../../../source/demo/past.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { setUpScenario } from '../../../source/demo/scenarios.ts';
-import { loopbackAddress } from '../../../source/demo/stage.ts';
+import { loopbackAddress } from '../../../source/demo/testbed.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
 import type { World } from '../../../source/demo/world/world.ts';
 import { openJournal } from '../../../source/disk/journal.ts';
 import { openConsole } from '../../simulation/console.ts';
 import { Route } from '../../simulation/world/connection.ts';
 import { Host, isChange, unwrap } from '../../simulation/world/host.ts';
-import { createMemoryFaults, createMemoryStage } from '../../simulation/world/memory-stage.ts';
+import { createMemoryFaults, createMemoryTestbed } from '../../simulation/world/memory-testbed.ts';
 import { Process } from '../../simulation/world/process.ts';
 import { watchPrograms } from '../../simulation/world/programs.ts';
 import type { Tap } from '../../simulation/world/ssh.ts';
@@ -58,10 +58,10 @@ const hostWithLockFile = (machine: Machine): Host => {
 export const openMemorySite = async ({ scenario = 'healthy', peers = 5 }: MemoryOptions = {}) => {
   const spares = scenario === 'fresh-hosts' ? 0 : 2;
   const addressOf = (n: number) => loopbackAddress(`h${n}`);
-  const { stage, machines, configured } = createMemoryStage({ seed: 7, peers, spares, addressOf });
-  await setUpScenario(scenario, stage);
-  addPast(stage);
-  const { world } = stage;
+  const { testbed, machines, configured } = createMemoryTestbed({ seed: 7, peers, spares, addressOf });
+  await setUpScenario(scenario, testbed);
+  addPast(testbed);
+  const { world } = testbed;
   const hosts = machines.map(hostWithLockFile);
   const cluster = `demo-${scenario}`;
   const folder = mkdtempSync(join(tmpdir(), 'weave-console-change-'));
@@ -110,7 +110,7 @@ export const openMemorySite = async ({ scenario = 'healthy', peers = 5 }: Memory
 
   const stopTime = runTime(world);
   return {
-    demo: { stage, cluster, faults: createMemoryFaults(stage, allRoutes) },
+    demo: { testbed, cluster, faults: createMemoryFaults(testbed, allRoutes) },
     folder,
     done,
     /** The commands that were sent to change the cluster, as `ADDRESS write-unit`. */

@@ -39,7 +39,7 @@ export const expectMoved = async (site: Site): Promise<void> => {
   const { demo } = site;
   const members = membersAfter(demo);
   for (const on of members) expect(fileOn(site, on, 'etc/sysconfig/weave')).toBe(environmentOf(members));
-  for (const { direct } of demo.stage.world.weavers()) expect(direct).toEqual(members);
+  for (const { direct } of demo.testbed.world.weavers()) expect(direct).toEqual(members);
   const { hosts } = inventoryAt(demo.configFile);
   expect(hosts.slice(0, members.length).map(({ address, host }) => [address, host])).toEqual(
     members.map((one) => [one, one]),

@@ -9,7 +9,7 @@ export const ODD = ` a "b" 'c' $d \`e\` \\f #ü`;
 export const anyWarning = { expects: ['*'] };
 
 export const request = (kind: ChangeKind, args: Arguments = {}) => ({ kind, target: null, reason: '', args });
-export const machines = (site: AnySite) => ['h1', 'h2', 'h3'].map((name) => site.demo.stage.machine(name));
+export const machines = (site: AnySite) => ['h1', 'h2', 'h3'].map((name) => site.demo.testbed.machine(name));
 export const running = (site: AnySite) => machines(site).map(({ host }) => host.weaver?.options);
 export const files = (site: AnySite) =>
   machines(site).map(({ files }) => files.read(hostPaths.environmentFile));

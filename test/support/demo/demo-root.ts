@@ -2,8 +2,8 @@ import type { DemoCluster } from '../../../source/demo/cluster.ts';
 import type { HostFiles } from '../../../source/demo/machine/files.ts';
 
 /** Returns the files of a demo host. */
-export const filesOf = ({ stage }: Pick<DemoCluster, 'stage'>, address: string): HostFiles => {
-  const machine = [...stage.peers, ...stage.spares].find(({ host }) => host.address === address);
+export const filesOf = ({ testbed }: Pick<DemoCluster, 'testbed'>, address: string): HostFiles => {
+  const machine = [...testbed.peers, ...testbed.spares].find(({ host }) => host.address === address);
   if (machine === undefined) throw new Error(`no host ${address}`);
   return machine.files;
 };

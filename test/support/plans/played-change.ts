@@ -23,7 +23,15 @@ import type {
 } from '../../../source/session/change/model.ts';
 import { trafficTestOf } from '../cluster/containers.ts';
 import { host, peer, worldOf } from '../cluster/world.ts';
-import { addStage, five, playAdd, playRemove, removeStage, type Stage, six } from './recorded-changes.ts';
+import {
+  addFixture,
+  type Fixture,
+  five,
+  playAdd,
+  playRemove,
+  removeFixture,
+  six,
+} from './recorded-changes.ts';
 import { exampleParams } from './steps.ts';
 
 type Sent = Extract<RunEffect, { kind: 'run' }>;
@@ -56,14 +64,14 @@ const record: LockRecord = {
 export const lockRecord = record;
 
 /** What the hosts of a change are like at this moment, and the view that a console makes of them. */
-const lookAt = (stage: Stage, now: number, console: Parameters<typeof worldOf>[0]): CheckContext => {
-  const readings = [...stage.readings.values()].map((one) => ({ ...one, at: now }));
-  return worldOf({ ...console, now, looks: stage.reports, outside: stage.outside, readings });
+const lookAt = (fixture: Fixture, now: number, console: Parameters<typeof worldOf>[0]): CheckContext => {
+  const readings = [...fixture.readings.values()].map((one) => ({ ...one, at: now }));
+  return worldOf({ ...console, now, looks: fixture.reports, outside: fixture.outside, readings });
 };
 
 /** A change or its plan by the program's own rules, on recorded hosts and a clock that only a test moves. */
 export type PlayedChange = ActiveChange & {
-  readonly stage: Stage;
+  readonly fixture: Fixture;
   /** Commands that were sent: `STEP`. */
   readonly ran: string[];
   readonly sent: HumanEvent[];
@@ -77,12 +85,12 @@ export type PlayedChange = ActiveChange & {
   until(step: string, phase: StepPhase['phase']): PlayedChange;
 };
 
-const playsOf = (kind: string): ((stage: Stage) => (effect: Sent) => void) => {
+const playsOf = (kind: string): ((fixture: Fixture) => (effect: Sent) => void) => {
   if (kind === 'add-peer') return playAdd;
   return kind === 'remove-peer' ? playRemove : () => () => {};
 };
 
-const stageOf = (kind: string): Stage => (kind === 'remove-peer' ? removeStage() : addStage());
+const fixtureOf = (kind: string): Fixture => (kind === 'remove-peer' ? removeFixture() : addFixture());
 
 export const procedureFor = (kind: ChangeRequest['kind'], target: HostAddress | null): Procedure =>
   buildProcedure(
@@ -95,7 +103,7 @@ export const procedureFor = (kind: ChangeRequest['kind'], target: HostAddress | 
 export function playChange(
   procedure: Procedure,
   {
-    stage = stageOf(procedure.kind),
+    fixture = fixtureOf(procedure.kind),
     plan = false,
     reason = 'CHG-77',
     decided,
@@ -103,7 +111,7 @@ export function playChange(
   }: {
     /** The lock that `ops2` takes over, and the log that their machine has. */
     readonly resumes?: { readonly lock: LockRecord; readonly log: readonly JournalEntry[] };
-    readonly stage?: Stage;
+    readonly fixture?: Fixture;
     readonly plan?: boolean;
     readonly reason?: string;
     readonly decided?: CheckDecisions;
@@ -154,7 +162,7 @@ export function playChange(
   const opened = plan ? openPlan(procedure, now) : openRun('fae146', procedure, now, decided);
   take(resumes ? resumeRun({ ...resumes.lock, id: 'fae146' }, procedure, now) : opened);
   const change: PlayedChange = {
-    stage,
+    fixture,
     ran,
     sent,
     ended,
@@ -183,9 +191,9 @@ export function playChange(
         now += 1_000;
         const step = procedure.steps(run.saved)[run.at];
         const traffic = step && trafficOf(step);
-        const test = traffic && (stage.traffic ?? trafficTestOf(traffic.hosts));
+        const test = traffic && (fixture.traffic ?? trafficTestOf(traffic.hosts));
         // Whoever resumes finds PEERS half changed.
-        seen = lookAt(stage, now, { change: underWay, earlier: seen, anyMembers: resumes !== undefined });
+        seen = lookAt(fixture, now, { change: underWay, earlier: seen, anyMembers: resumes !== undefined });
         tell({
           kind: 'context',
           context: { ...seen, ...(test && { traffic: { step: step.id, at: now, test } }) },
@@ -199,7 +207,7 @@ export function playChange(
       const { attempt } = effect;
       const outcomes = withBatch(effect).map((one) => {
         const own = exceptions[one.step] ?? outcome;
-        if (own === done) playsOf(procedure.kind)(stage)(one);
+        if (own === done) playsOf(procedure.kind)(fixture)(one);
         log = [...log, { kind: 'outcome', ...stamp(), step: one.step, attempt, ...loggedOutcome(own) }];
         return { step: one.step, outcome: own };
       });
@@ -257,14 +265,14 @@ const noDecisions = { acknowledged: new Map(), accepted: [], overridden: new Map
 /** Plans and begins changes on recorded hosts; `over` replaces what a test wants to go another way. */
 export function playMaintenance(
   over: Partial<ChangeService> = {},
-  stage?: (kind: string) => Stage,
+  fixture?: (kind: string) => Fixture,
 ): PlayedMaintenance {
   const asked: string[] = [];
   let last: PlayedChange | null = null;
   const open = (request: ChangeRequest, more: { plan?: boolean; decided?: CheckDecisions }) => {
     last = playChange(procedureFor(request.kind, request.target), {
       reason: request.reason,
-      ...(stage && { stage: stage(request.kind) }),
+      ...(fixture && { fixture: fixture(request.kind) }),
       ...more,
     });
     return { ok: true, maintenance: last } as const;

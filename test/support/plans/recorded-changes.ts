@@ -18,7 +18,7 @@ import {
 } from '../cluster/world.ts';
 
 /** What the hosts are like: changed by the commands of the steps, as real ones would be. */
-export type Stage = {
+export type Fixture = {
   reports: Record<string, Look>;
   outside?: Record<string, PeerReport | null>;
   readings: Map<string, Inspection>;
@@ -31,7 +31,7 @@ export const six = [...five, 'h6'];
 
 const nameAt = (address: string): string => six.find((name) => host(name) === address) ?? address;
 
-export const addStage = (): Stage => ({
+export const addFixture = (): Fixture => ({
   reports: tracedAll('18-golden-add/0-before', ...five),
   outside: { [host('h6')]: null },
   readings: new Map([
@@ -43,39 +43,39 @@ export const addStage = (): Stage => ({
 export const member = (name: string, lines: string[]) => inspectionOf(name, { file: fileOf(lines) });
 
 /** The hosts of the captured addition, by step. */
-export const playAdd = (stage: Stage) => (effect: Extract<RunEffect, { kind: 'run' }>) => {
+export const playAdd = (fixture: Fixture) => (effect: Extract<RunEffect, { kind: 'run' }>) => {
   const at = host('h6');
   if (effect.step === 'write-file')
-    stage.readings.set(at, spareOf('h6', { file: fileOf([peersLine(...six), 'WEAVE_MTU=1400']) }));
+    fixture.readings.set(at, spareOf('h6', { file: fileOf([peersLine(...six), 'WEAVE_MTU=1400']) }));
   if (effect.step === 'launch') {
-    stage.reports = tracedAll('18-golden-add/3-after-launch', ...five);
-    stage.outside = tracedAll('18-golden-add/3-after-launch', 'h6');
-    stage.readings.set(at, member('h6', [peersLine(...six), 'WEAVE_MTU=1400']));
+    fixture.reports = tracedAll('18-golden-add/3-after-launch', ...five);
+    fixture.outside = tracedAll('18-golden-add/3-after-launch', 'h6');
+    fixture.readings.set(at, member('h6', [peersLine(...six), 'WEAVE_MTU=1400']));
   }
   if (effect.step.startsWith('list:'))
-    stage.readings.set(effect.on, member(nameAt(effect.on), [peersLine(...six), 'WEAVE_MTU=1400']));
+    fixture.readings.set(effect.on, member(nameAt(effect.on), [peersLine(...six), 'WEAVE_MTU=1400']));
   if (effect.step.startsWith('connect:')) {
     const after = tracedAll('18-golden-add/7-after', ...six);
-    stage.reports = { ...stage.reports, [effect.on]: after[effect.on] as PeerReport };
+    fixture.reports = { ...fixture.reports, [effect.on]: after[effect.on] as PeerReport };
   }
 };
 
-export const removeStage = (): Stage => ({
+export const removeFixture = (): Fixture => ({
   reports: tracedAll('19-golden-remove/1-before', ...six),
   readings: new Map(six.map((name) => [host(name), member(name, [peersLine(...six), 'WEAVE_MTU=1400'])])),
 });
 
 export const rest = ['h1', 'h2', 'h4', 'h5', 'h6'];
 
-export const playRemove = (stage: Stage) => (effect: Extract<RunEffect, { kind: 'run' }>) => {
+export const playRemove = (fixture: Fixture) => (effect: Extract<RunEffect, { kind: 'run' }>) => {
   const at = host('h3');
-  const there = stage.readings.get(at);
+  const there = fixture.readings.get(at);
   const before = there?.kind === 'facts' ? there.facts : factsOf('h3');
-  const become = (given: Given) => stage.readings.set(at, inspectionOf('h3', { facts: before, ...given }));
+  const become = (given: Given) => fixture.readings.set(at, inspectionOf('h3', { facts: before, ...given }));
   if (effect.step === 'disable') become({ unit: unitOf({ enabled: 'disabled' }) });
   if (effect.step === 'reset') {
-    stage.reports = {
-      ...stage.reports,
+    fixture.reports = {
+      ...fixture.reports,
       ...tracedAll('19-golden-remove/5-after-reset', ...rest),
       [at]: 'refused',
     };
@@ -86,10 +86,10 @@ export const playRemove = (stage: Stage) => (effect: Extract<RunEffect, { kind: 
     });
   }
   if (effect.step.startsWith('list:'))
-    stage.readings.set(effect.on, member(nameAt(effect.on), [peersLine(...rest), 'WEAVE_MTU=1400']));
+    fixture.readings.set(effect.on, member(nameAt(effect.on), [peersLine(...rest), 'WEAVE_MTU=1400']));
   if (effect.step.startsWith('forget:')) {
     const after = tracedAll('19-golden-remove/9-after', ...rest);
-    stage.reports = { ...stage.reports, [effect.on]: after[effect.on] as PeerReport };
+    fixture.reports = { ...fixture.reports, [effect.on]: after[effect.on] as PeerReport };
   }
   if (effect.step === 'retire-file') become({ file: noFile });
 };

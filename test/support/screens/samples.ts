@@ -8,7 +8,7 @@ import { down, facts, hostState, withLook } from '../cluster/host-state.ts';
 import { all, hosts, live } from '../cluster/mesh.ts';
 import { factsOf, host, inspectionOf, tracedAll, unitOf } from '../cluster/world.ts';
 import { lockRecord, type PlayedChange, playChange, procedureFor } from '../plans/played-change.ts';
-import { addStage, five, type Stage, six } from '../plans/recorded-changes.ts';
+import { addFixture, type Fixture, five, six } from '../plans/recorded-changes.ts';
 import { event, modelOf, NOW, recorded } from './models.ts';
 import type { Shown } from './scenes.ts';
 import { cutOff, lastTest, withContainers } from './traffic-samples.ts';
@@ -146,22 +146,22 @@ const cut = {
 } as const;
 
 /** Hosts of which only h1 and h2 run weave, before anybody ran `weave prime`. */
-export const unprimed = (): Stage => {
-  const stage = addStage();
+export const unprimed = (): Fixture => {
+  const fixture = addFixture();
   const stopped = { unit: unitOf({ active: 'inactive', sub: 'dead' }), container: stoppedHost.container };
   for (const name of five.slice(2)) {
-    stage.reports[host(name)] = 'refused';
-    stage.readings.set(host(name), inspectionOf(name, { facts: factsOf(name, stopped) }));
+    fixture.reports[host(name)] = 'refused';
+    fixture.readings.set(host(name), inspectionOf(name, { facts: factsOf(name, stopped) }));
   }
-  Object.assign(stage.reports, tracedAll('02-prime-2of5/a-before-prime', 'h1', 'h2'));
-  return stage;
+  Object.assign(fixture.reports, tracedAll('02-prime-2of5/a-before-prime', 'h1', 'h2'));
+  return fixture;
 };
 const priming = (plan = false): PlayedChange =>
-  playChange(procedureFor('prime', host('h1')), { stage: unprimed(), plan });
+  playChange(procedureFor('prime', host('h1')), { fixture: unprimed(), plan });
 
 /** Hosts of which h4 is cut off from the others. */
-export const partitioned = (): Stage => ({
-  ...addStage(),
+export const partitioned = (): Fixture => ({
+  ...addFixture(),
   reports: tracedAll('04-partition/b-85s-after', ...five),
 });
 
@@ -169,7 +169,7 @@ export const partitioned = (): Stage => ({
 export const changes = {
   plan: () => then(adding(true), (one) => one.pass(2)),
   blocked: () =>
-    then(playChange(procedureFor('add-peer', host('h6')), { plan: true, stage: partitioned() }), (one) =>
+    then(playChange(procedureFor('add-peer', host('h6')), { plan: true, fixture: partitioned() }), (one) =>
       one.pass(2),
     ),
   warning: () => then(priming(true), (one) => one.pass(2)),
@@ -177,7 +177,7 @@ export const changes = {
     then(
       priming().until('prime', 'ready'),
       (one) => {
-        Object.assign(one.stage.reports, tracedAll('02-prime-2of5/b-blocked', 'h1', 'h2'));
+        Object.assign(one.fixture.reports, tracedAll('02-prime-2of5/b-blocked', 'h1', 'h2'));
       },
       yes,
       (one) => one.ends(),

@@ -25,18 +25,18 @@ type Files = (files: Record<string, string>, n: number) => Record<string, string
 export const siteWith = async (setup: Setup, change: Files = (files) => files) => {
   const site = await openSite({ scenario: 'fresh-hosts', peers: 4, speed: 40, interval: 500 });
   onTestFinished(site.stop);
-  const { stage, configFile, cluster } = site.demo;
+  const { testbed, configFile, cluster } = site.demo;
   const config = JSON.parse(readFileSync(configFile, 'utf8'));
   for (const host of config.clusters[cluster].hosts)
     Object.assign(host, { weave: undefined, environmentFile: undefined });
   writeFileSync(configFile, JSON.stringify(config));
 
-  for (const { files } of stage.peers) files.link('opt/bin', files.path('bin'));
-  const [peers, all] = [stage.peers.slice(0, 3), [h1, h2, h3]];
+  for (const { files } of testbed.peers) files.link('opt/bin', files.path('bin'));
+  const [peers, all] = [testbed.peers.slice(0, 3), [h1, h2, h3]];
   await Promise.all(
     peers.map(async (machine, at) => {
       if (setup.type === 'none')
-        return stage.world.launch(
+        return testbed.world.launch(
           machine.host.id,
           parseWeaverOptions(argumentsByHand(setup, listOf(setup, at + 1, all))),
           '2.8.1',
@@ -49,11 +49,11 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
       return machine.start();
     }),
   );
-  for (const weaver of stage.world.weavers()) {
+  for (const weaver of testbed.world.weavers()) {
     await peers[0]?.sleep(8_000);
-    prime(stage.world, weaver);
+    prime(testbed.world, weaver);
     await peers[0]?.sleep(3_000);
-    allocate(stage.world, weaver);
+    allocate(testbed.world, weaver);
   }
   await peers[0]?.sleep(20_000);
 
@@ -109,6 +109,6 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
     plan,
     attempt,
     findings: async () => collectFindings(await view()),
-    machine: (address: string) => stage.machine(`h${addresses(4).indexOf(address) + 1}`),
+    machine: (address: string) => testbed.machine(`h${addresses(4).indexOf(address) + 1}`),
   };
 };

@@ -10,7 +10,7 @@ import { changeByCommand } from './starts.ts';
 
 const withoutPower = async (...hosts: readonly string[]): Promise<Site> => {
   const site = await openSite('healthy');
-  for (const host of hosts) site.stage.world.powerOff(host);
+  for (const host of hosts) site.testbed.world.powerOff(host);
   await site.pass(120_000);
   return site;
 };
@@ -42,8 +42,8 @@ describe('while h4 is off', () => {
       expect(record?.steps.filter(({ wasSkipped }) => wasSkipped)).toEqual([]);
       expect(record?.remaining).toEqual([`When h4 is back, ${needs} there: weave-console sync`]);
 
-      for (const host of thenOff) site.stage.world.powerOff(host);
-      site.stage.machine('h4').reboot();
+      for (const host of thenOff) site.testbed.world.powerOff(host);
+      site.testbed.machine('h4').reboot();
       await site.pass(180_000);
       const findings = await problems(site);
       expect(findings).toMatchObject([{ title: 'PEERS differs on h4', fix: { kind: 'align' } }]);
@@ -68,7 +68,7 @@ describe('while h4 is off', () => {
 
   it('a plan that is blocked by the new host gives one reason, and does not blame h4', async () => {
     const site = await withoutPower('h4');
-    await site.complete(site.stage.machine('h6').stopDocker());
+    await site.complete(site.testbed.machine('h6').stopDocker());
     const plan = (await site.complete(readPlan(site, changeByCommand(site, 'add h6')))) as Plan;
     expect(plan.blocks.map(({ check }) => check)).toEqual(['docker']);
     expect(plan.lines.join('\n')).not.toContain('h4');
@@ -113,7 +113,7 @@ it('a peer whose weave is only stopped gets the new PEERS with the others', asyn
 it('status begins with a running change, and only notes the lists that it has yet to write', async () => {
   const site = await withoutPower('h4');
   await runChange(site, 'add h6');
-  site.stage.machine('h4').reboot();
+  site.testbed.machine('h4').reboot();
   await site.pass(180_000);
   await site.findings();
   const pageWhileAdding = (target = '') => {

@@ -35,8 +35,11 @@ const cureAll = async (site: Site): Promise<void> => {
 };
 
 /** Every change, on the first and on the last peer. The last one is the odd one in most scenarios. */
-const everyChange = ({ configured, stage }: Site): readonly ChangeRequest[] => {
-  const [addresses, spare] = [configured.slice(0, stage.peers.length), configured.slice(stage.peers.length)];
+const everyChange = ({ configured, testbed }: Site): readonly ChangeRequest[] => {
+  const [addresses, spare] = [
+    configured.slice(0, testbed.peers.length),
+    configured.slice(testbed.peers.length),
+  ];
   return changeKinds.flatMap((kind) => {
     const spec = procedures[kind];
     const peers = addresses.filter((_, at) => at === 0 || at === addresses.length - 1);
@@ -74,7 +77,7 @@ const keepsPromises = async (open: () => Promise<Site>, row: Row, withPlans = fa
     const own = (await site.findings()).filter((finding) => adviceName(site, finding) === way);
     if (own[0]) await followAndWait(site, adviceOfFinding(site, own[0]));
     const isStillThere = ({ request: { target } }: Plan) =>
-      !site.configured.slice(0, site.stage.peers.length).includes(target ?? '') ||
+      !site.configured.slice(0, site.testbed.peers.length).includes(target ?? '') ||
       site.session.snapshot().view.peers.some(({ id }) => id === target);
     for (const plan of byAdvice.get(way) ?? []) if (isStillThere(plan)) await unblock(site, plan.request);
     await cureAll(site);
@@ -196,7 +199,7 @@ const openIncident = async ({
   tests,
 }: (typeof incidents)[string]): Promise<Site> => {
   const site = await openSite(on, peers);
-  await site.complete(Promise.resolve(make(site.stage, site)));
+  await site.complete(Promise.resolve(make(site.testbed, site)));
   await site.pass(after);
   if (tests === 'traffic') await site.testTraffic();
   else site.connection = tests ?? null;

@@ -16,7 +16,7 @@ const onEach =
   (work: (machine: Machine, site: Site) => unknown): Work['work'] =>
   (site, { peers }) =>
     Promise.all(
-      site.stage.peers.filter(({ host }) => peers.includes(host.address)).map((one) => work(one, site)),
+      site.testbed.peers.filter(({ host }) => peers.includes(host.address)).map((one) => work(one, site)),
     );
 
 /** Runs a cure from the demo's menu of faults. */
@@ -61,13 +61,13 @@ export const byHand: readonly Work[] = [
   {
     name: 'correct PEERS',
     says: /^Correct PEERS on \S+ by hand/,
-    work: onEach((machine, { stage }) => stage.writeList(machine)),
+    work: onEach((machine, { testbed }) => testbed.writeList(machine)),
   },
   {
     name: 'remove containers',
     says: /^Remove containers that are no longer needed/,
-    work: async ({ stage }) => {
-      for (const { host } of stage.peers) {
+    work: async ({ testbed }) => {
+      for (const { host } of testbed.peers) {
         host.containers.length = 0;
         host.weaver?.allocated.splice(0);
       }

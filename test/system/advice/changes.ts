@@ -105,7 +105,7 @@ export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[
       const typed = step.confirmWord;
       change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group: true });
       if (step.action.kind === 'human' && step.id.startsWith('work'))
-        site.stage.peers.find(({ host }) => host.address === step.on)?.reboot();
+        site.testbed.peers.find(({ host }) => host.address === step.on)?.reboot();
     }
     const warnings = phase.phase === 'blocked' ? (panelOf(site, change).accepts ?? []) : [];
     if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(render(because))))

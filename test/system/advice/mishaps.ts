@@ -1,6 +1,6 @@
 import { Machine } from '../../../source/demo/machine/machine.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
-import type { Stage } from '../../../source/demo/stage.ts';
+import type { Testbed } from '../../../source/demo/testbed.ts';
 import { SLEEVE_MTU } from '../../../source/demo/world/host.ts';
 import { firstAddress } from '../../simulation/world/addresses.ts';
 import { MemoryFiles } from '../../simulation/world/files.ts';
@@ -13,35 +13,35 @@ import { changeByCommand } from './starts.ts';
 const onH2 = (name: DefectName) => on('h2', defect(name));
 
 /** Returns a cut between h1 and h3, for which their weave gives the error of this defect. */
-const cutsLink = (name: DefectName) => (stage: Stage) => {
-  for (const id of ['h1', 'h3']) defect(name)(stage.machine(id));
-  stage.world.cut(['h1'], ['h3']);
+const cutsLink = (name: DefectName) => (testbed: Testbed) => {
+  for (const id of ['h1', 'h3']) defect(name)(testbed.machine(id));
+  testbed.world.cut(['h1'], ['h3']);
 };
 
 /** Returns a fault of the demo's menu on h2, after which the connection to web-2 is tested. */
 const breaksConnection = (verb: string) =>
   ({
     on: 'containers',
-    make: (_: Stage, { faults }: Site) => faults.run(`${verb} h2`),
+    make: (_: Testbed, { faults }: Site) => faults.run(`${verb} h2`),
     tests: { from: 'db-1', to: 'web-2:80' },
   }) as const;
 
 /** Starts a cluster of its own on the spare and on a host that is not in the config. */
-const foundOtherCluster = async (stage: Stage): Promise<void> => {
-  const { world } = stage;
+const foundOtherCluster = async (testbed: Testbed): Promise<void> => {
+  const { world } = testbed;
   const stranger = new Machine(world, world.addHost('h9', firstAddress(9)), new MemoryFiles(''), '2.8.1');
   stranger.writeIds();
   stranger.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
-  const both = [stage.machine('h4'), stranger];
+  const both = [testbed.machine('h4'), stranger];
   for (const machine of both) {
-    stage.install(machine);
-    stage.writeList(
+    testbed.install(machine);
+    testbed.writeList(
       machine,
       both.map(({ host }) => host.address),
     );
     await restart(machine);
   }
-  primeHere(stranger, stage);
+  primeHere(stranger, testbed);
 };
 
 /** What happens to hosts, to their network and to connections, beyond the demo's scenarios and its menu of faults. */
@@ -96,9 +96,9 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     row: ['other-cluster: take it out of the config'],
   },
   'the stop of a peer by a change': {
-    make: async (stage, site) => {
+    make: async (testbed, site) => {
       void carryOut(site, (await openPlan(site, changeByCommand(site, 'restart h2'))) as Plan);
-      while (stage.machine('h2').host.weaver?.running) await site.clock.sleep(100);
+      while (testbed.machine('h2').host.weaver?.running) await site.clock.sleep(100);
     },
     after: 0,
     row: ['being-changed: wait for the change'],
@@ -124,11 +124,11 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     row: ['dns-fails: restart h2'],
   },
   'a repair without a new test': {
-    make: async (stage, site) => {
+    make: async (testbed, site) => {
       await site.faults.run('drop-rule h2');
       await site.findings();
       await site.testTraffic();
-      stage.machine('h2').host.path.blockingRule = null;
+      testbed.machine('h2').host.path.blockingRule = null;
     },
     row: ['traffic-unproved: test again'],
   },
@@ -160,8 +160,8 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     row: ['connection-no-large: see the cause', 'traffic-large-packets: let large packets pass'],
   },
   'one fixed address on two hosts': {
-    make: (stage) => {
-      for (const id of ['h1', 'h2']) defect('address twice')(stage.machine(id));
+    make: (testbed) => {
+      for (const id of ['h1', 'h2']) defect('address twice')(testbed.machine(id));
     },
     row: ['container-address-duplicate: correct the fixed address'],
   },

@@ -35,7 +35,7 @@ it('a blocked plan names the finding that may be its cause, and the command for 
 it('a plan that is blocked by a reset peer names that as the cause', async () => {
   const site = await openSite('healthy');
   await site.complete(
-    Promise.resolve(mistakes['a peer that was reset and disabled by hand']?.make(site.stage, site)),
+    Promise.resolve(mistakes['a peer that was reset and disabled by hand']?.make(site.testbed, site)),
   );
   await site.pass(120_000);
   await site.findings();
@@ -51,7 +51,7 @@ it.each([
   'a sync of %s warns only in its plan, and leaves no file that everybody can read',
   async (_, old, warning) => {
     const site = await openSite('healthy', 3);
-    const { peers } = site.stage;
+    const { peers } = site.testbed;
     const settings = peers[0]?.files.read(hostPaths.environmentFile);
     const give = ({ files }: Machine, password: string) =>
       files.write(hostPaths.environmentFile, `${settings}WEAVE_PASSWORD=${password}\n`, 0o600);
@@ -60,7 +60,7 @@ it.each([
       await site.complete(Promise.all(peers.map((machine) => machine.stop().then(() => machine.start()))));
       await site.pass(60_000);
     }
-    give(site.stage.machine('h1'), 'the-new-password');
+    give(site.testbed.machine('h1'), 'the-new-password');
     await site.findings();
     const plan = (await site.complete(openPlan(site, changeByCommand(site, 'sync h1')))) as Plan;
     expect(plan.lines.filter((line) => line.startsWith('▲'))).toEqual([

@@ -29,7 +29,7 @@ const refusalOf = async (site: Site, request: ChangeRequest | string): Promise<s
 /** Returns why `set` is blocked on three peers whose unit gives the variable OPTIONS to weave. */
 const refusalOfSet = async (setting: string): Promise<string> => {
   const site = await openSite('healthy', 3);
-  for (const machine of site.stage.peers) addOption(machine, '$OPTIONS');
+  for (const machine of site.testbed.peers) addOption(machine, '$OPTIONS');
   return refusalOf(site, { ...changeByCommand(site, 'set WEAVE_DEBUG=1'), args: { settings: [setting] } });
 };
 
@@ -99,7 +99,7 @@ it.each<[string, string, (machine: Machine) => void, string]>([
   ],
 ])('%s is blocked by %s in the files', async (command, _, edit, why) => {
   const site = await openSite('healthy', 3);
-  for (const machine of site.stage.peers) edit(machine);
+  for (const machine of site.testbed.peers) edit(machine);
   expect(await refusalOf(site, command)).toContain(why);
 });
 
@@ -108,6 +108,6 @@ it.each<[string, (machine: Machine) => void, string]>([
   ['another port', (machine) => addSetting(machine, 'WEAVE_PORT=6790'), 'would dial port 6790'],
 ])('heal is blocked if the side to reset has %s', async (_, edit, why) => {
   const site = await openSite('seeded-apart');
-  for (const machine of site.stage.peers.slice(3)) edit(machine);
+  for (const machine of site.testbed.peers.slice(3)) edit(machine);
   expect(await refusalOf(site, 'heal')).toContain(why);
 });

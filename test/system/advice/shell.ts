@@ -99,11 +99,11 @@ export const commandsIn = (lines: readonly string[]): readonly string[] =>
 
 /** Pastes the commands among these lines on the host that the last sentence before them names, or else on `otherwise`. */
 export const pasteAll = async (
-  { stage }: Pick<Site, 'stage'>,
+  { testbed }: Pick<Site, 'testbed'>,
   lines: readonly string[],
   otherwise = '',
 ): Promise<void> => {
-  const machines = [...stage.peers, ...stage.spares];
+  const machines = [...testbed.peers, ...testbed.spares];
   let on = otherwise;
   for (const line of lines) {
     on = /^(?:Run on|On|Give) ([\w.]*\w)/.exec(line)?.[1] ?? on;

@@ -10,11 +10,11 @@ import { createTrafficTester } from '../../../source/session/traffic/test-traffi
 import { openConsole } from '../../simulation/console.ts';
 import { firstAddress } from '../../simulation/world/addresses.ts';
 import { Route } from '../../simulation/world/connection.ts';
-import { createMemoryFaults, createMemoryStage } from '../../simulation/world/memory-stage.ts';
+import { createMemoryFaults, createMemoryTestbed } from '../../simulation/world/memory-testbed.ts';
 import { Ssh } from '../../simulation/world/ssh.ts';
 import { DefectiveHost } from './defects.ts';
 
-export { MUTE_LASTS } from '../../simulation/world/memory-stage.ts';
+export { MUTE_LASTS } from '../../simulation/world/memory-testbed.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
@@ -30,15 +30,15 @@ export const openSite = async (
   hostnames: Readonly<Record<string, string>> = {},
 ) => {
   const spares = scenario === 'fresh-hosts' ? 0 : 1;
-  const { stage, machines, configured } = createMemoryStage({
+  const { testbed, machines, configured } = createMemoryTestbed({
     seed: 8,
     peers,
     spares,
     addressOf: firstAddress,
     hostnames,
   });
-  const { world } = stage;
-  await setUpScenario(scenario, stage);
+  const { world } = testbed;
+  await setUpScenario(scenario, testbed);
   const routes = machines.map((machine) => new Route(new DefectiveHost(machine)));
   const connect = () => {
     const {
@@ -96,7 +96,7 @@ export const openSite = async (
 
   const site = {
     ...connect(),
-    stage,
+    testbed,
     configured,
     complete,
     pass: (time: number): Promise<void> => complete(site.clock.sleep(time)),
@@ -106,7 +106,7 @@ export const openSite = async (
     changes: [] as ActiveChange[],
     /** The connection that is tested whenever the findings are asked for. */
     connection: null as { readonly from: string; readonly to: string } | null,
-    faults: createMemoryFaults(stage, routes),
+    faults: createMemoryFaults(testbed, routes),
     /** Ends the console, and starts another with the hosts that are `configured` now. */
     reopen: (): void => {
       site.close();

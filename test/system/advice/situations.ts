@@ -2,7 +2,7 @@ import { documentedUnit, hostPaths } from '../../../source/demo/machine/files.ts
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
-import type { Stage } from '../../../source/demo/stage.ts';
+import type { Testbed } from '../../../source/demo/testbed.ts';
 import { runContainer } from '../../../source/demo/world/containers.ts';
 import { handOverAddresses, prime, takeOverAddresses } from '../../../source/demo/world/ipam.ts';
 import { defect } from './defects.ts';
@@ -85,34 +85,34 @@ export const option = (word: string) => (machine: Machine) =>
   edit(machine, (text) => text.replace('PEERS="', `$&${word} `));
 export const restart = (machine: Machine) => machine.stop().then(() => machine.start());
 
-type Work = (machine: Machine, stage: Stage) => unknown;
+type Work = (machine: Machine, testbed: Testbed) => unknown;
 
 export const on =
   (id: string, ...works: readonly Work[]) =>
-  async (stage: Stage) => {
-    for (const work of works) await work(stage.machine(id), stage);
+  async (testbed: Testbed) => {
+    for (const work of works) await work(testbed.machine(id), testbed);
   };
-const onAll = (work: (machine: Machine) => void) => (stage: Stage) => stage.peers.map(work);
+const onAll = (work: (machine: Machine) => void) => (testbed: Testbed) => testbed.peers.map(work);
 
-const install: Work = (machine, stage) => stage.install(machine);
+const install: Work = (machine, testbed) => testbed.install(machine);
 const password = setting('WEAVE_PASSWORD=typed-in-by-hand');
 
 export const primeHere: Work = ({ host }, { world }) => host.weaver && prime(world, host.weaver);
 
 /** Primes h1 as a cluster of one, so that it owns all addresses, and lets the others join. `edit` changes the file of each. */
-const primeAlone = async (stage: Stage, edit: (machine: Machine) => void = () => {}): Promise<void> => {
-  const pass = (time: number) => new Promise<void>((resolve) => stage.world.after(time, resolve));
-  for (const machine of stage.peers) await machine.stop();
+const primeAlone = async (testbed: Testbed, edit: (machine: Machine) => void = () => {}): Promise<void> => {
+  const pass = (time: number) => new Promise<void>((resolve) => testbed.world.after(time, resolve));
+  for (const machine of testbed.peers) await machine.stop();
   await on(
     'h1',
-    (machine) => stage.writeList(machine, stage.addresses.slice(0, 1)),
+    (machine) => testbed.writeList(machine, testbed.addresses.slice(0, 1)),
     edit,
     restart,
     primeHere,
-  )(stage);
+  )(testbed);
   await pass(2000);
-  for (const { host } of stage.peers)
-    await on(host.id, (machine) => stage.writeList(machine), edit, restart)(stage);
+  for (const { host } of testbed.peers)
+    await on(host.id, (machine) => testbed.writeList(machine), edit, restart)(testbed);
   await pass(60_000);
 };
 
@@ -120,7 +120,7 @@ const primeAlone = async (stage: Stage, edit: (machine: Machine) => void = () =>
 export type Mistake = {
   readonly on?: ScenarioName;
   readonly peers?: number;
-  readonly make: (stage: Stage, site: Site) => unknown;
+  readonly make: (testbed: Testbed, site: Site) => unknown;
   /** How long after it the person looks, in ms. By default two minutes. */
   readonly after?: number;
   /** What the person tests then: all traffic, or the connection from a container to a name and a port. */
@@ -137,7 +137,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     row: ['password-mismatch: sync h1'],
   },
   'one peer restarted with the password of all files': {
-    make: (stage) => on('h2', () => onAll(password)(stage), restart)(stage),
+    make: (testbed) => on('h2', () => onAll(password)(testbed), restart)(testbed),
     row: ['password-mismatch: restart --together'],
   },
   'an MTU in all files': { make: onAll(setting('WEAVE_MTU=1300')), row: ['mtu-pending: set WEAVE_MTU=1300'] },
@@ -147,7 +147,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     row: ['range-pending: put the range back', 'list-drift: sync h1'],
   },
   'a peer restarted with a short list': {
-    make: on('h2', (machine, stage) => stage.writeList(machine, stage.addresses.slice(0, 2)), restart),
+    make: on('h2', (machine, testbed) => testbed.writeList(machine, testbed.addresses.slice(0, 2)), restart),
     row: ['list-drift: sync h1'],
   },
   'Restart= in one unit': {
@@ -181,7 +181,7 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     make: on(
       'h4',
       install,
-      (machine, stage) => stage.writeList(machine, []),
+      (machine, testbed) => testbed.writeList(machine, []),
       restart,
       (machine) => machine.stop(),
       ({ files }) =>
@@ -190,9 +190,9 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     row: ['leftover: weave reset --force'],
   },
   'a unit without --no-restart': {
-    make: (stage) =>
+    make: (testbed) =>
       Promise.all(
-        stage.peers.map((machine) => {
+        testbed.peers.map((machine) => {
           machine.files.write(hostPaths.unit, documentedUnit.replace('--no-restart ', ''));
           return restart(machine);
         }),
@@ -221,14 +221,14 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   'prime on a peer with too long a list': {
     on: 'idle',
     peers: 5,
-    make: async (stage) => {
-      for (const machine of stage.peers.slice(3)) await machine.stop();
+    make: async (testbed) => {
+      for (const machine of testbed.peers.slice(3)) await machine.stop();
       await on(
         'h1',
-        (machine) => stage.writeList(machine, [...stage.addresses, '10.0.0.8', '10.0.0.9']),
+        (machine) => testbed.writeList(machine, [...testbed.addresses, '10.0.0.8', '10.0.0.9']),
         restart,
         primeHere,
-      )(stage);
+      )(testbed);
     },
     row: [
       'tcp-refused: restart h4',
@@ -239,35 +239,35 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
     ],
   },
   'a list that is twice too long': {
-    make: on('h1', (machine, stage) =>
-      stage.writeList(machine, [...stage.addresses, '10.0.0.7', '10.0.0.8', '10.0.0.9']),
+    make: on('h1', (machine, testbed) =>
+      testbed.writeList(machine, [...testbed.addresses, '10.0.0.7', '10.0.0.8', '10.0.0.9']),
     ),
     row: ['list-drift: correct PEERS'],
   },
   'prime with a list that was twice too long, and is corrected': {
     on: 'idle',
-    make: async (stage) => {
+    make: async (testbed) => {
       await on(
         'h1',
-        (machine) => stage.writeList(machine, [...stage.addresses, '10.0.0.7', '10.0.0.8', '10.0.0.9']),
+        (machine) => testbed.writeList(machine, [...testbed.addresses, '10.0.0.7', '10.0.0.8', '10.0.0.9']),
         restart,
         primeHere,
-        (machine) => stage.writeList(machine),
-      )(stage);
+        (machine) => testbed.writeList(machine),
+      )(testbed);
     },
     row: ['awaiting-consensus: see the cause', 'quorum-too-big: restart h1', 'list-drift: restart h1'],
   },
   'prime on a lone peer with too short a list': {
     on: 'idle',
     peers: 5,
-    make: async (stage) => {
-      for (const machine of stage.peers) await machine.stop();
+    make: async (testbed) => {
+      for (const machine of testbed.peers) await machine.stop();
       await on(
         'h1',
-        (machine) => stage.writeList(machine, stage.addresses.slice(0, 3)),
+        (machine) => testbed.writeList(machine, testbed.addresses.slice(0, 3)),
         restart,
         primeHere,
-      )(stage);
+      )(testbed);
     },
     row: [
       'tcp-refused: restart h2',
@@ -278,9 +278,9 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   'a range that is nearly used up': {
     on: 'idle',
-    make: async (stage) => {
-      await primeAlone(stage, option('--ipalloc-range=10.99.0.0/27'));
-      const { world, host } = stage.machine('h1');
+    make: async (testbed) => {
+      await primeAlone(testbed, option('--ipalloc-range=10.99.0.0/27'));
+      const { world, host } = testbed.machine('h1');
       for (let at = 0; at < 28; at++)
         runContainer(world, host, { name: `web-${at}`, method: 'proxy', restartPolicy: 'no' });
     },
@@ -288,9 +288,9 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   'a range that is used up': {
     on: 'idle',
-    make: async (stage) => {
-      await primeAlone(stage, option('--ipalloc-range=10.99.0.0/27'));
-      const machine = stage.machine('h1');
+    make: async (testbed) => {
+      await primeAlone(testbed, option('--ipalloc-range=10.99.0.0/27'));
+      const machine = testbed.machine('h1');
       for (let at = 0; at < 30; at++)
         runContainer(machine.world, machine.host, {
           name: `web-${at}`,
@@ -303,19 +303,19 @@ export const mistakes: Readonly<Record<string, Mistake>> = {
   },
   'the only owner of addresses switched off': {
     on: 'idle',
-    make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h1')),
+    make: (testbed) => primeAlone(testbed).then(() => testbed.world.powerOff('h1')),
     row: ['all-owners-unreachable: remove-dead h1', 'owner-unreachable: remove-dead h1'],
   },
   'a peer without addresses switched off': {
     on: 'idle',
-    make: (stage) => primeAlone(stage).then(() => stage.world.powerOff('h3')),
+    make: (testbed) => primeAlone(testbed).then(() => testbed.world.powerOff('h3')),
     row: ['tcp-no-route: remove-dead h3'],
   },
   'a new address, of which no log tells': {
     on: 'moved-host',
     peers: 5,
-    make: (stage, site) => {
-      for (const { host } of stage.peers) host.log.length = 0;
+    make: (testbed, site) => {
+      for (const { host } of testbed.peers) host.log.length = 0;
       site.reopen();
     },
     row: ['not-in-config: move 10.0.0.5 127.78.0.15'],

@@ -27,7 +27,7 @@ describe('creating a cluster', () => {
 
   it('copies the file of the host that has one, password and IP range included', async () => {
     const site = await overSsh.openSite({ scenario: 'fresh-hosts', peers: 2 });
-    const { peers, world } = site.demo.stage;
+    const { peers, world } = site.demo.testbed;
     const rest = 'WEAVE_PASSWORD="correct-horse-battery"\nWEAVE_MTU=1350\n';
     peers[1]?.files.write('etc/sysconfig/weave', `PEERS="--ipalloc-range 10.40.0.0/16"\n${rest}`, 0o600);
     expect(await run(overSsh.openConsole(), create, { expects: ['hidden'] })).toMatchObject(smooth);
@@ -47,8 +47,8 @@ describe('creating a cluster', () => {
     ['dies before weave starts there', `start:${h2}`],
   ])('skips a host that %s, if the others are a majority', async (_, diesAt) => {
     const site = await openSite({ scenario: 'fresh-hosts', peers: 3 });
-    const { stage } = site.demo;
-    const die = () => stage.world.powerOff(stage.machine('h3').host.id);
+    const { testbed } = site.demo;
+    const die = () => testbed.world.powerOff(testbed.machine('h3').host.id);
     if (diesAt === null) die();
     const created = await run(openConsole(), create, {
       overrides: diesAt === null ? ['reached', 'host-reached', 'seen'] : [],
@@ -61,7 +61,7 @@ describe('creating a cluster', () => {
     expect(created).toMatchObject({ how: 'finished', already: [] });
     expect(created.last.run.saved.away).toEqual([h3]);
     expect(site.done).toEqual(commands([h1 ?? '', h2 ?? '']));
-    for (const { direct, ring } of stage.world.weavers()) {
+    for (const { direct, ring } of testbed.world.weavers()) {
       expect(direct).toEqual(addresses(3));
       expect(ring.tokens.length).toBeGreaterThan(0);
     }
@@ -83,12 +83,12 @@ describe('creating a cluster', () => {
 
   it('is refused if a host runs weave or has old data, and changes nothing', async () => {
     const site = await openSite({ scenario: 'fresh-hosts', peers: 3 });
-    const { stage } = site.demo;
-    for (const machine of [stage.machine('h2'), stage.machine('h3')]) {
-      stage.install(machine);
+    const { testbed } = site.demo;
+    for (const machine of [testbed.machine('h2'), testbed.machine('h3')]) {
+      testbed.install(machine);
       await machine.start();
     }
-    await stage.machine('h3').stop();
+    await testbed.machine('h3').stop();
     await expect(run(openConsole(), create, { givesUpAt: 'no-ring-data' })).rejects.toThrow(
       /block nothing-runs: Weave runs on 127\.77\.0\.12 .*\n.*block no-ring-data: 127\.77\.0\.13 /,
     );

@@ -16,13 +16,13 @@ const commands = (...side: readonly string[]) =>
     'systemctl enable --now -- weave.service',
   ].flatMap((command) => side.map((host) => `${host} ${command}`));
 const ringOf = ({ demo }: MemorySite, id: string) =>
-  demo.stage.machine(id).host.weaver?.ring.tokens.map(({ owner }) => owner);
+  demo.testbed.machine(id).host.weaver?.ring.tokens.map(({ owner }) => owner);
 
 describe('healing a split', () => {
   it('completes a short PEERS, stops the whole smaller side, resets it, and only then starts it', async () => {
     const site = await openSite({ scenario: 'seeded-apart' });
-    const { stage } = site.demo;
-    stage.writeList(stage.machine('h5'), [h4, h5]);
+    const { testbed } = site.demo;
+    testbed.writeList(testbed.machine('h5'), [h4, h5]);
     const kept = ringOf(site, 'h1');
     expect(await run(openConsole(), heal())).toMatchObject({ how: 'finished' });
     expect(site.done).toEqual(commands(h4, h5));

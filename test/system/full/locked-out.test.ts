@@ -15,18 +15,19 @@ afterEach(() => demo?.stop());
 
 it('tells how to mend another --password by hand where the units have the list, since neither sync nor adopt can', async () => {
   demo = await startDemo({ scenario: 'healthy', peers: 3, seed: 7, speed: 50 });
-  const { stage, configFile } = demo;
+  const { testbed, configFile } = demo;
   const giveUnit = ({ files }: Machine, password: string) => {
     files.write(
       hostPaths.unit,
-      documentedUnit.replace('$PEERS', `--password ${password} ${stage.addresses.join(' ')}`),
+      documentedUnit.replace('$PEERS', `--password ${password} ${testbed.addresses.join(' ')}`),
     );
     files.write(hostPaths.environmentFile, 'WEAVE_NO_FASTDP=1\n');
   };
-  const h3 = stage.machine('h3');
-  for (const machine of stage.peers) giveUnit(machine, machine === h3 ? 'another-password' : 'the-password');
-  await Promise.all(stage.peers.map((machine) => machine.stop()));
-  await Promise.all(stage.peers.map((machine) => machine.start()));
+  const h3 = testbed.machine('h3');
+  for (const machine of testbed.peers)
+    giveUnit(machine, machine === h3 ? 'another-password' : 'the-password');
+  await Promise.all(testbed.peers.map((machine) => machine.stop()));
+  await Promise.all(testbed.peers.map((machine) => machine.start()));
   const { inventory } = await loadCluster({ config: configFile, color: false });
   const findings = async () => {
     await h3.sleep(60_000);

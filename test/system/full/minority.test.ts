@@ -69,7 +69,7 @@ describe('two peers, one of them dead', () => {
     const left = recordOn(h1);
     if (left.kind !== 'record' || left.record.step === null) throw new Error('There is no record.');
     const step = { ...left.record.step, sent: 'earlier' } as const;
-    site.demo.stage.machine('h1').files.write(lockFile, serializeRecord({ ...left.record, step }), 0o600);
+    site.demo.testbed.machine('h1').files.write(lockFile, serializeRecord({ ...left.record, step }), 0o600);
     const record = await unfinished(ben);
     const refused = await ben.service.resume(record);
     expect(refused).toMatchObject({ ok: false, lock: { kind: 'left-behind' }, shortage: { whyNot: null } });
@@ -83,8 +83,8 @@ describe('two peers, one of them dead', () => {
   });
 
   it('become one healthy peer; the other one is reset when it comes back', async () => {
-    const { stage, faults } = site.demo;
-    const { host } = stage.machine('h2');
+    const { testbed, faults } = site.demo;
+    const { host } = testbed.machine('h2');
     const name = host.bridge ?? '';
     const anna = openConsole('anna');
     const change = await begin(anna, removeDead, await consent(anna));
@@ -104,7 +104,7 @@ describe('two peers, one of them dead', () => {
     expect(folderOn(site, h2, 'etc/systemd/system/multi-user.target.wants')).toEqual([]);
     expect(fileOn(site, h2, 'etc/sysconfig/weave')).toBe(null);
     expect(fileOn(site, h1, 'var/lib/weave-console/reclaimed') ?? '').toBe('');
-    expect(stage.world.weavers().map(({ known }) => known.size)).toEqual([0]);
+    expect(testbed.world.weavers().map(({ known }) => known.size)).toEqual([0]);
   });
 
   it('are locked by one of two consoles that both have consent', async () => {
@@ -134,7 +134,7 @@ describe('two peers, one of them dead', () => {
     const step = { index: 2, of: 8, id: 'reset', sent: 'this' } as const;
     const peers = [h1, h2];
     const left = aRecord({ procedure: 'remove-peer', target: h2, step, peers, cluster: 'demo-dead-peer' });
-    site.demo.stage.machine('h1').files.write(lockFile, serializeRecord(left), 0o600);
+    site.demo.testbed.machine('h1').files.write(lockFile, serializeRecord(left), 0o600);
     const { service } = openConsole('anna');
     const shown = await service.lock();
     expect(shown).toMatchObject({ kind: 'left-behind', record: { id: left.id } });

@@ -28,9 +28,9 @@ import { needs } from '../../support/runner/requirements.ts';
 const simulated = async (release: Release): Promise<Hosts> => {
   const demo = await startDemo({ scenario: 'fresh-hosts', peers: 2, release, speed: 100, seed: 7 });
   onTestFinished(demo.stop);
-  for (const { images } of demo.stage.peers) for (const name of releaseImages('2.8.1')) images.add(name);
+  for (const { images } of demo.testbed.peers) for (const name of releaseImages('2.8.1')) images.add(name);
   const [first, second] = JSON.parse(readFileSync(demo.configFile, 'utf8')).clusters[demo.cluster].hosts;
-  const idOf = ({ address }: HostConfig) => demo.stage.world.resolve(address)?.id;
+  const idOf = ({ address }: HostConfig) => demo.testbed.world.resolve(address)?.id;
   return {
     release,
     peers: [inventoryPeer(first), inventoryPeer(second)],
@@ -39,11 +39,11 @@ const simulated = async (release: Release): Promise<Hosts> => {
         env: loginEnvironment(rootOf(demo, address), 'root', process.env.PATH ?? ''),
       }),
     byHand: (peer, work) => {
-      const { world, host } = demo.stage.machine(`${idOf(peer)}`);
+      const { world, host } = demo.testbed.machine(`${idOf(peer)}`);
       if (work === 'run-containers') return runWorkload(world, host, 3);
       return work === 'remove-containers' ? host.containers.splice(0) : demo.faults.run(`${work} ${host.id}`);
     },
-    settle: () => demo.stage.machine('h1').sleep(6000),
+    settle: () => demo.testbed.machine('h1').sleep(6000),
     stopDocker: (peer) => demo.faults.run(`stop-docker ${idOf(peer)}`),
     installOldWeave: (peer) => writeFileSync(peer.weave, standInScript('weave', '2.8.1')),
   };

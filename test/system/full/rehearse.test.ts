@@ -72,8 +72,8 @@ it.each([
 ])('copies the containers, and %s', async (_, faults, findings) => {
   const demo = await startDemo({ scenario: 'containers', peers: 3, seed: 7 });
   for (const fault of faults) {
-    await demo.stage.complete(demo.faults.run(fault));
-    await demo.stage.pass(60_000);
+    await demo.testbed.complete(demo.faults.run(fault));
+    await demo.testbed.pass(60_000);
   }
   const snapshot = await takeSnapshot({ config: demo.configFile, color: false }).finally(demo.stop);
   const { real, cluster } = await copyOf(snapshot);
@@ -143,7 +143,7 @@ it('takes no path, command or address to connect to from a snapshot', async () =
     .replace('CHECKPOINT_DISABLE=1', 'BASH_ENV=/planted');
   const { demo, cluster, real } = await copyOf(snapshotOf(text));
   const { inventory } = cluster;
-  const { files } = demo.stage.machine('h1');
+  const { files } = demo.testbed.machine('h1');
   expect(readdirSync(join(files.root, '..'))).toEqual(['h1', 'h2', 'h3', 'h4', 'h5']);
   expect(
     JSON.stringify([
@@ -166,7 +166,7 @@ it('takes no path, command or address to connect to from a snapshot', async () =
 
 it('plans with what differs since a snapshot', async () => {
   const { demo } = await copyOf(snapshotOf(deadPeerText));
-  demo.stage.world.exit('h5', 0);
+  demo.testbed.world.exit('h5', 0);
   const { stdout } = await runCli([
     'plan',
     'restart',

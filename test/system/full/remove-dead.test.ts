@@ -18,7 +18,7 @@ let site: MemorySite;
 let name = '';
 beforeEach(async () => {
   site = await openSite({ scenario: 'dead-peer', peers: 3 });
-  name = site.demo.stage.machine('h3').host.bridge ?? '';
+  name = site.demo.testbed.machine('h3').host.bridge ?? '';
 });
 
 /** rmpeer runs once, on one host. */
@@ -93,10 +93,10 @@ describe('removing a dead peer', () => {
 });
 
 it('takes back the addresses of the old name of a reinstalled host, also if a colleague resumes', async () => {
-  const machine = site.demo.stage.machine('h3');
-  site.demo.stage.world.wipe('h3');
+  const machine = site.demo.testbed.machine('h3');
+  site.demo.testbed.world.wipe('h3');
   machine.host.machineId = 'f'.repeat(32);
-  site.demo.stage.world.boot('h3');
+  site.demo.testbed.world.boot('h3');
   const [anna, ben] = [openConsole(), openConsole('ben')];
   const titles = () => collectFindings(ben.session.snapshot().view).map(({ title }) => title);
   await eventually(() => expect(titles()).toEqual(['An old name of h3 owns addresses']));

@@ -44,7 +44,7 @@ const reboot = (site: MemorySite, host: string) => (step: string) => {
 describe('restarting a peer', () => {
   it('starts weave after a reboot if the host does not, and locks that host again first', async () => {
     const site = await openSite({ peers: 3 });
-    const { host, files } = site.demo.stage.machine('h2');
+    const { host, files } = site.demo.testbed.machine('h2');
     const { bootId } = host;
     files.remove(hostPaths.wants);
     const done = await runAndWatchLock(restart, {

@@ -84,7 +84,7 @@ describe('password', () => {
     const site = await openSite({ peers: 3 });
     const change = await begin(openConsole(), request('password'));
     await confirm(change, `password:${h1}`, { group: true });
-    const { files: own } = site.demo.stage.machine('h3');
+    const { files: own } = site.demo.testbed.machine('h3');
     const path = hostPaths.environmentFile;
     await confirm(change, 'restart', {
       sabotage: () => own.write(path, (own.read(path) ?? '').replace('PEERS="', 'PEERS="nowhere ')),
@@ -136,7 +136,7 @@ describe('a plan', () => {
       'a peer that is away',
       'password',
       {},
-      (site) => site.demo.stage.machine('h3').world.powerOff('h3'),
+      (site) => site.demo.testbed.machine('h3').world.powerOff('h3'),
       'It would keep the old password, and be cut off.',
     ],
     [

@@ -51,9 +51,9 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
     const isLast = other.kind === 'reclaim-peer' || other.kind === 'upgrade';
     if (!isLast) await tried(other);
 
-    const processes = site.demo.stage.world.weavers().map(({ pid }) => pid);
+    const processes = site.demo.testbed.world.weavers().map(({ pid }) => pid);
     const adopted = await tried({ kind: 'adopt', target: null });
-    expect(site.demo.stage.world.weavers().map(({ pid }) => pid)).toEqual(processes);
+    expect(site.demo.testbed.world.weavers().map(({ pid }) => pid)).toEqual(processes);
     // A sync that was refused has left its difference.
     if (other.kind === 'align' && (await alarms()).length > 0) return;
     expect(adopted.isDone, adopted.text).toBe(isUnderstood(setup));
@@ -71,7 +71,7 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
     expect(removed.isDone, removed.text).toBe(isUnderstood(setup));
     expect(await alarms()).toEqual([]);
     if (other.kind === 'reclaim-peer' && added.isDone) {
-      site.demo.stage.world.powerOff('h2');
+      site.demo.testbed.world.powerOff('h2');
       await machine(h1).sleep(120_000);
     }
     if (isLast) await tried(other);
@@ -87,7 +87,7 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
         ? { kind: 'password', target: null, args: { typed: new Secret('another-one') } }
         : { kind: 'set', target: null, args: { settings: ['WEAVE_MTU=1280'] } };
     const { isRefused, text, log } = await attempt(change);
-    const values = site.demo.stage.world
+    const values = site.demo.testbed.world
       .weavers()
       .map(({ options }) => (seed % 2 === 0 ? options.password : options.mtu));
     if (isRefused) expect(site.heard.filter(({ line }) => line.includes('fenced-'))).toEqual([]);

@@ -65,7 +65,7 @@ const openSite = async (by: 'script' | 'model') => {
   onTestFinished(() => fleet.close().then(demo.stop));
   const peer = inventory.hosts[0] as HostConfig;
   const shell = fleet.changing(peer.address);
-  const model = new Host(demo.stage.machine('h1'));
+  const model = new Host(demo.testbed.machine('h1'));
   model.lock.log.push(...(model.machine.files.read(`${hostPaths.stateDir}/lock.log`)?.match(/.+/g) ?? []));
   const run = async (command: Command) =>
     (await (by === 'model' ? model.run(command) : shell.change({ ...command, effect: 'changes' }))) as Result;
@@ -75,7 +75,7 @@ const openSite = async (by: 'script' | 'model') => {
       if (by === 'script') shell.open(command, resolve);
       else resolve(model.lock.open(revealInput(command).trim(), {}, 0));
     });
-  return { stage: demo.stage, peer, machine: model.machine, run, lease };
+  return { testbed: demo.testbed, peer, machine: model.machine, run, lease };
 };
 
 const upgradeTour = (peer: HostConfig): readonly Command[] => {
@@ -99,7 +99,7 @@ const upgradeTour = (peer: HostConfig): readonly Command[] => {
 };
 
 const changeTour = async (by: 'script' | 'model') => {
-  const { stage, peer, machine, run } = await openSite(by);
+  const { testbed, peer, machine, run } = await openSite(by);
   const { files, host } = machine;
   const seen: { name: string; code: number; facts: unknown; targets: unknown; ring: unknown }[] = [];
   const plain = (key: string, value: unknown) => {
@@ -114,7 +114,7 @@ const changeTour = async (by: 'script' | 'model') => {
     return typeof value === 'string' ? value.replaceAll(files.root, '') : value;
   };
   const questions = {
-    ask: stage.addresses,
+    ask: testbed.addresses,
     ports: true,
     starts: true,
     attached: true,
@@ -138,7 +138,7 @@ const changeTour = async (by: 'script' | 'model') => {
     const ring = command.name === 'weave-rmpeer' && host.volume?.ring.tokens;
     seen.push({ name: command.name, code, facts, targets: host.weaver?.direct, ring });
   };
-  const [live = '', name = ''] = ['h2', 'h3'].map((id) => stage.world.host(id).volume?.name);
+  const [live = '', name = ''] = ['h2', 'h3'].map((id) => testbed.world.host(id).volume?.name);
   const mark = { name, address: '127.77.0.13', nickname: 'h3', run: 'one', executor: peer.address };
   const [file = '', service = ''] = [hostPaths.environmentFile, hostPaths.unit].map(
     (place) => files.read(place) ?? '',

@@ -17,7 +17,7 @@ const snapshot = (name: string) => ['snapshot', '--config', demo.configFile, '-o
 beforeAll(async () => {
   demo = await startDemo({ scenario: 'dead-peer', peers: 4, seed: 7, onCommand: () => commands++ });
   const record = aRecord({
-    peers: demo.stage.addresses,
+    peers: demo.testbed.addresses,
     target: '127.77.0.14',
     reason: 'new password=reason-otter',
     step: {
@@ -28,7 +28,7 @@ beforeAll(async () => {
       notes: { file: ['ab'.repeat(32), 'note-ibis'] },
     },
   });
-  for (const { files, host } of demo.stage.peers) {
+  for (const { files, host } of demo.testbed.peers) {
     const secrets = `# comment-gecko\nWEAVE_PASSWORD=${host.id === 'h3' ? 'zebra' : 'horse'}-battery\nPROXY=http://a:walrus@b/\n`;
     files.write(
       hostPaths.environmentFile,
@@ -82,7 +82,7 @@ it('keeps the timeline: the last change, what it saw and what the hosts tell', a
   onTestFinished(two.stop);
   const log = 'journal/fa06b6-20261224-204013-e6dc.jsonl';
   cpSync(`test/fixtures/released/15eb60d/${log}`, file(`weave-console/${log}`));
-  const weaver = two.stage.world.host('h2').weaver;
+  const weaver = two.testbed.world.host('h2').weaver;
   let patch = 0;
   Object.defineProperty(weaver, 'version', { get: () => `2.8.${patch++}` });
   await runCli(['snapshot', '--watch', '3', '--config', two.configFile, '-o', file('events.json')], {

@@ -20,7 +20,7 @@ const withRestart = documentedUnit.replace('[Install]', 'Restart=always\n[Instal
 describe('syncing the config', () => {
   it('changes only what differs, and restarts nothing', async () => {
     const site = await openSite({ scenario: 'drift' });
-    const processes = () => site.demo.stage.world.weavers().map(({ pid }) => pid);
+    const processes = () => site.demo.testbed.world.weavers().map(({ pid }) => pid);
     const before = processes();
     const done = await run(openConsole(), sync);
     expect(done).toMatchObject({ how: 'finished', uncertain: [], retried: [] });
@@ -33,10 +33,10 @@ describe('syncing the config', () => {
 
   it('repeats no command when each SSH connection breaks while it runs', async () => {
     const site = await openSite({ peers: 3 });
-    const { stage } = site.demo;
-    stage.machine('h1').files.remove('etc/systemd/system/multi-user.target.wants/weave.service');
-    stage.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
-    stage.machine('h3').files.write(unitPlace, withRestart);
+    const { testbed } = site.demo;
+    testbed.machine('h1').files.remove('etc/systemd/system/multi-user.target.wants/weave.service');
+    testbed.machine('h2').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
+    testbed.machine('h3').files.write(unitPlace, withRestart);
     const dropped = dropWhileRunning(site);
     const console = openConsole();
     expect(await run(console, sync, { lookFor: 60_000 })).toMatchObject({ how: 'finished' });
@@ -51,7 +51,7 @@ describe('syncing the config', () => {
 
   it('leaves out a host that is down, after one warning', async () => {
     const site = await openSite({ scenario: 'dead-peer' });
-    site.demo.stage.machine('h3').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
+    site.demo.testbed.machine('h3').files.write('etc/sysconfig/weave', environmentOf([h1, h2]));
     const before = fileOn(site, h5, 'etc/sysconfig/weave');
     const done = await run(openConsole(), sync, {
       expects: ['reached'],
@@ -65,9 +65,9 @@ describe('syncing the config', () => {
 
   it('writes the bytes that were shown, even if the source host changes its file and lies about it', async () => {
     const site = await overSsh.openSite({ peers: 3 });
-    const h1Machine = site.demo.stage.machine('h1');
+    const h1Machine = site.demo.testbed.machine('h1');
     const { files } = h1Machine;
-    site.demo.stage.machine('h3').files.write(unitPlace, withRestart);
+    site.demo.testbed.machine('h3').files.write(unitPlace, withRestart);
     /** From now on sha256sum on h1 gives the sum of the documented unit for any file. */
     const lie = () => {
       const sum = createHash('sha256').update(documentedUnit).digest('hex');

@@ -69,7 +69,7 @@ it('tells who has removed the lock of a change, and why', async () => {
 
 it('dates a host that went down before it was opened, and trusts no audit log that others can write', async () => {
   const site = await openSite({ scenario: 'dead-peer', peers: 3 });
-  for (const { files } of site.demo.stage.peers) chmodSync(files.path(hostPaths.stateDir), 0o777);
+  for (const { files } of site.demo.testbed.peers) chmodSync(files.path(hostPaths.stateDir), 0o777);
   const { session } = openConsole('anna', { readsHistory: true });
   await expect
     .poll(() => timelineGaps(session.snapshot().view), patience)

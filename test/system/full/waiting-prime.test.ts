@@ -34,20 +34,20 @@ const says = (one: TestConsole, peer: string, ...expected: readonly RegExp[]): P
     for (const pattern of expected) expect(explain(one, peer)).toMatch(pattern);
   }).finally(one.session.pollFast());
 
-const machine = (name: string): Machine => site.demo.stage.machine(name);
+const machine = (name: string): Machine => site.demo.testbed.machine(name);
 const start = (name: string) => site.demo.faults.run(`start ${name}`);
 
 /** Restarts weave on a host with these PEERS. */
 const restart = async (name: string, list: readonly string[]): Promise<void> => {
   await machine(name).stop();
-  site.demo.stage.writeList(machine(name), list);
+  site.demo.testbed.writeList(machine(name), list);
   await machine(name).start();
 };
 
 const primeOn = (name: string): void => {
   const weaver = runningWeaver(machine(name).host);
   if (weaver === null) throw new Error(`no weave on ${name}`);
-  prime(site.demo.stage.world, weaver, () => {});
+  prime(site.demo.testbed.world, weaver, () => {});
 };
 
 const until = (holds: () => boolean) => eventually(() => expect(holds()).toBe(true));
@@ -108,7 +108,7 @@ const causes: Readonly<Record<string, Cause>> = {
       await until(() => metItself('h1'));
       primeOn('h1');
       // Too late: weave has read the list.
-      site.demo.stage.writeList(machine('h1'), five);
+      site.demo.testbed.writeList(machine('h1'), five);
       await start('h3');
     },
     explains: [

@@ -122,7 +122,7 @@ describe.concurrent('a person at the keyboard', () => {
 
   it('sees what differs in the config, and copies the files of one peer without a restart', async (test) => {
     const { demo, screen } = await begin(test, { scenario: 'drift' });
-    const pids = () => demo.stage.world.weavers().map(({ pid }) => pid);
+    const pids = () => demo.testbed.world.weavers().map(({ pid }) => pid);
     const before = pids();
     await screen.until(/quorum ok: 5 of 5/);
     screen.type('A');

@@ -5,7 +5,7 @@ import type { CheckContext } from '../../../source/change/checks/check.ts';
 import { planPage } from '../../../source/change/describe/plan.ts';
 import { withPlannedState } from '../../../source/change/engine/open-run.ts';
 import type { Run } from '../../../source/change/engine/run.ts';
-import { buildStages, stagesToConfirm } from '../../../source/change/engine/stages.ts';
+import { buildTasks, tasksToConfirm } from '../../../source/change/engine/tasks.ts';
 import { type ChangeKind, changeKinds } from '../../../source/change/procedures/index.ts';
 import { commandOf } from '../../../source/change/steps/step.ts';
 import { hostWords, parseChange } from '../../../source/cli/change/arguments.ts';
@@ -45,7 +45,7 @@ const requestOf = async (
 
 /** Without rare steps, which only the result of an earlier step can call for. */
 const countSteps = (run: Run) =>
-  stagesToConfirm(buildStages(run)).filter(({ steps }) => !steps.every((step) => commandOf(step)?.isRare))
+  tasksToConfirm(buildTasks(run)).filter(({ steps }) => !steps.every((step) => commandOf(step)?.isRare))
     .length;
 
 const readJournal = ({ folder }: Site) =>
@@ -83,7 +83,7 @@ it.each(changeKinds)('%s runs to its end, and leaves a healthy cluster', async (
     expectRealCommand(line);
   await closeConsole(anna);
 
-  const running = site.demo.stage.world.weavers().map(({ host }) => host.name);
+  const running = site.demo.testbed.world.weavers().map(({ host }) => host.name);
   expect(running.sort().join(' ')).toBe(peersAfter);
   leaves?.(site);
   const status = await statusAfter(site.demo);

@@ -20,7 +20,10 @@ it.each([
   ['remove-peer', 'h3', ['disable', 'reset', `forget:${host('h1')}`, 'retire-file']],
   ['prime', 'h1', ['prime']],
 ] as const)('what x shows of %s is what is sent, byte for byte', (kind, target, ids) => {
-  const change = playChange(procedureFor(kind, host(target)), kind === 'prime' ? { stage: unprimed() } : {});
+  const change = playChange(
+    procedureFor(kind, host(target)),
+    kind === 'prime' ? { fixture: unprimed() } : {},
+  );
   for (const id of ids) {
     const { run, steps } = change.until(id, 'ready').snapshot();
     const phase = run.phases[run.at];

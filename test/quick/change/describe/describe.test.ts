@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { questionPanel } from '../../../../source/change/describe/question.ts';
 import { openPlan } from '../../../../source/change/engine/open-run.ts';
-import { buildStages, stagePosition } from '../../../../source/change/engine/stages.ts';
+import { buildTasks, taskPosition } from '../../../../source/change/engine/tasks.ts';
 import { fileOf, host, inspectionOf, notInspected, peersLine } from '../../../support/cluster/world.ts';
 import { textOf } from '../../../support/plans/messages.ts';
 import { playChange, procedureFor } from '../../../support/plans/played-change.ts';
-import { addStage, five, member } from '../../../support/plans/recorded-changes.ts';
+import { addFixture, five, member } from '../../../support/plans/recorded-changes.ts';
 import { changes } from '../../../support/screens/samples.ts';
 
 it('asks for those hosts of a group at once that were shown together', () => {
@@ -34,12 +34,12 @@ it('asks for those hosts of a group at once that were shown together', () => {
 });
 
 it('shows each change of a group, not only that of the first host', () => {
-  const stage = addStage();
+  const fixture = addFixture();
   const set = (name: string, line: string) =>
-    stage.readings.set(host(name), member(name, [peersLine(...five), line]));
+    fixture.readings.set(host(name), member(name, [peersLine(...five), line]));
   set('h2', 'WEAVE_MTU=1300');
   set('h3', 'WEAVE_MTU=1200');
-  const change = playChange(procedureFor('align', host('h1')), { stage });
+  const change = playChange(procedureFor('align', host('h1')), { fixture });
   change.toQuestion();
   const { run, steps, now } = change.snapshot();
   const said = describeChange(run, steps, now).lines.map(({ text }) => text);
@@ -48,19 +48,19 @@ it('shows each change of a group, not only that of the first host', () => {
 
 it('counts the steps that a person confirms, and no host by itself', () => {
   const { run, steps } = changes.group().snapshot();
-  const stages = buildStages(run);
-  const places = steps.map((_, at) => stagePosition(stages, at)).map(({ index, of }) => `${index}/${of}`);
+  const tasks = buildTasks(run);
+  const places = steps.map((_, at) => taskPosition(tasks, at)).map(({ index, of }) => `${index}/${of}`);
   expect([...new Set(places)]).toEqual(['0/4', '1/4', '2/4', '3/4', '4/4', '5/4']);
 });
 
 it('plans and counts only the steps that change something', () => {
-  const stage = addStage();
+  const fixture = addFixture();
   const wrong = () => {
     const file = fileOf([peersLine('h1', 'h3', 'h4', 'h5')], { digest: 'c'.repeat(64) });
-    stage.readings.set(host('h3'), inspectionOf('h3', { file }));
+    fixture.readings.set(host('h3'), inspectionOf('h3', { file }));
   };
   const plan = () => {
-    const change = playChange(procedureFor('align', host('h1')), { stage, plan: true });
+    const change = playChange(procedureFor('align', host('h1')), { fixture, plan: true });
     change.pass(3);
     const { run, steps, now } = change.snapshot();
     return describeChange(run, steps, now).lines.map(({ text }) => text);
@@ -104,8 +104,8 @@ it.each([
 ])('shows the way from %s to another change that a check advises', (_, plan, step, way) => {
   const change = playChange(procedureFor('remove-peer', host('h3')), { plan });
   if (step) change.until(step, 'ready');
-  change.stage.readings.set(host('h3'), notInspected('h3'));
-  change.stage.reports = {};
+  change.fixture.readings.set(host('h3'), notInspected('h3'));
+  change.fixture.reports = {};
   change.pass(3);
   const { run, steps, now } = change.snapshot();
   const text = describeChange(run, steps, now)

@@ -3,7 +3,7 @@ import { planPage, planScripts } from '../../../../source/change/describe/plan.t
 import type { ChangeKind } from '../../../../source/change/procedures/index.ts';
 import { host, worldOf } from '../../../support/cluster/world.ts';
 import { playChange, procedureFor } from '../../../support/plans/played-change.ts';
-import { addStage } from '../../../support/plans/recorded-changes.ts';
+import { addFixture } from '../../../support/plans/recorded-changes.ts';
 
 const seen = (kind: ChangeKind, name: string) => {
   const procedure = procedureFor(kind, host(name));
@@ -31,7 +31,7 @@ describe('a plan', () => {
     const alone = worldOf({
       looks: Object.fromEntries(context.view.peers.map(({ id }) => [id, null])),
       outside: { [host('h6')]: null },
-      readings: [...addStage().readings.values()],
+      readings: [...addFixture().readings.values()],
     });
     expect(planPage(procedure, alone).join('\n')).toMatch(/^(✖ blocked|\? not known): /m);
   });

@@ -9,15 +9,15 @@ import { loggedAcceptances } from '../../../../source/change/history/acceptances
 import { fitsOnScreen } from '../../../../source/ui/screens/change.ts';
 import { host, peersLine } from '../../../support/cluster/world.ts';
 import { type PlayedChange, playChange, procedureFor } from '../../../support/plans/played-change.ts';
-import { addStage, five, member, type Stage } from '../../../support/plans/recorded-changes.ts';
+import { addFixture, type Fixture, five, member } from '../../../support/plans/recorded-changes.ts';
 
 const sync = procedureFor('align', host('h1'));
 
 /** h1 has these settings, and the others have none. */
-const giveSource = (stage: Stage, ...settings: string[]): Stage => {
+const giveSource = (fixture: Fixture, ...settings: string[]): Fixture => {
   for (const name of five)
-    stage.readings.set(host(name), member(name, [peersLine(...five), ...(name === 'h1' ? settings : [])]));
-  return stage;
+    fixture.readings.set(host(name), member(name, [peersLine(...five), ...(name === 'h1' ? settings : [])]));
+  return fixture;
 };
 
 const panelOf = (change: PlayedChange, height = 39) => {
@@ -32,14 +32,14 @@ const accept = (change: PlayedChange, height?: number) => {
 const HIDDEN = `The copy of h1's files has WEAVE_PASSWORD="(hidden)". What may be a secret is never shown, so read it on h1, and check that it suits every host.`;
 
 const planWithPassword = () => {
-  const plan = playChange(sync, { stage: giveSource(addStage(), 'WEAVE_PASSWORD=one'), plan: true });
+  const plan = playChange(sync, { fixture: giveSource(addFixture(), 'WEAVE_PASSWORD=one'), plan: true });
   plan.toQuestion();
   return plan;
 };
 
 const startedFrom = (plan: PlayedChange) => {
   accept(plan);
-  const change = playChange(sync, { stage: plan.stage, decided: plan.snapshot().run });
+  const change = playChange(sync, { fixture: plan.fixture, decided: plan.snapshot().run });
   change.toQuestion();
   return change;
 };
@@ -73,7 +73,7 @@ describe('the plan of a sync that copies a password', () => {
 
   it('warns again in the step if the hidden bytes have changed since', () => {
     const change = startedFrom(planWithPassword());
-    giveSource(change.stage, 'WEAVE_PASSWORD=another');
+    giveSource(change.fixture, 'WEAVE_PASSWORD=another');
     change.pass();
     expect(openChecks(change)).toEqual(['hidden']);
   });

@@ -5,7 +5,7 @@ import { describeGivingUp, describeGoingOn } from '../../../../source/change/des
 import { hostsInTheWay } from '../../../../source/change/engine/absence.ts';
 import { openPlan } from '../../../../source/change/engine/open-run.ts';
 import { stateToRecord } from '../../../../source/change/engine/record-state.ts';
-import { stepsTitle } from '../../../../source/change/engine/stages.ts';
+import { stepsTitle } from '../../../../source/change/engine/tasks.ts';
 import { buildHandover } from '../../../../source/change/history/handover.ts';
 import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import { changeState } from '../../../../source/change/saved-state.ts';
@@ -29,11 +29,11 @@ const addition = () => playChange(procedureFor('add-peer', host('h6')));
 
 /** Makes a host fail for good, whatever the recorded commands do to it afterwards. */
 function lose(change: PlayedChange, name: string): PlayedChange {
-  const { stage, pass } = change;
+  const { fixture, pass } = change;
   change.pass = (seconds) => {
-    stage.readings.set(host(name), notInspected(name));
-    if (host(name) in stage.reports) stage.reports = { ...stage.reports, [host(name)]: 'timeout' };
-    else stage.outside = { [host(name)]: null };
+    fixture.readings.set(host(name), notInspected(name));
+    if (host(name) in fixture.reports) fixture.reports = { ...fixture.reports, [host(name)]: 'timeout' };
+    else fixture.outside = { [host(name)]: null };
     pass(seconds);
   };
   change.pass();
@@ -169,7 +169,7 @@ function resumed(change: PlayedChange, sent: 'earlier' | 'this'): PlayedChange {
     handover: buildHandover(run, log),
   };
   return playChange(run.procedure, {
-    stage: change.stage,
+    fixture: change.fixture,
     resumes: { lock: { ...lockRecord, step }, log: [] },
   });
 }

@@ -57,7 +57,7 @@ describe('an edit that restarts nothing', () => {
 
   it('stops before a peer whose file has changed since the confirmation, and asks again', () => {
     const change = add().until(list('h1'), 'running');
-    change.stage.readings.set(host('h4'), member('h4', [peersLine(...five), 'WEAVE_MTU=1200']));
+    change.fixture.readings.set(host('h4'), member('h4', [peersLine(...five), 'WEAVE_MTU=1200']));
     change.until(list('h2'), 'running');
     expect(stepsIn(change, 'running')).toEqual([list('h2'), list('h3')]);
     change.toQuestion();
@@ -102,9 +102,9 @@ describe('an edit that restarts nothing', () => {
     const killed = add().until(list('h2'), 'running');
     const { run, log } = killed.snapshot();
     expect(buildHandover(run, log).mayHaveRun).toEqual([expect.stringContaining('4 peers')]);
-    const { stage } = killed;
+    const { fixture } = killed;
     for (const name of ['h2', 'h3', 'h5'])
-      stage.readings.set(host(name), member(name, [peersLine(...six), 'WEAVE_MTU=1400']));
+      fixture.readings.set(host(name), member(name, [peersLine(...six), 'WEAVE_MTU=1400']));
     const step = {
       index: run.at + 1,
       of: run.phases.length,
@@ -113,7 +113,10 @@ describe('an edit that restarts nothing', () => {
       notes: stateToRecord(run),
     } as const;
 
-    const change = playChange(run.procedure, { stage, resumes: { lock: { ...lockRecord, step }, log: [] } });
+    const change = playChange(run.procedure, {
+      fixture,
+      resumes: { lock: { ...lockRecord, step }, log: [] },
+    });
     expect([...change.snapshot().run.sent]).toEqual(expect.arrayContaining(five.map(list)));
     change.pass(10);
     expect([stepsIn(change, 'ready'), change.ran]).toEqual([[list('h4')], []]);

@@ -5,9 +5,9 @@ import type { Check, CheckLevel } from '../../../../source/change/checks/check.t
 import { readsOn, warn, withCommands } from '../../../../source/change/checks/check.ts';
 import { openPlan, openRun, resumeRun } from '../../../../source/change/engine/open-run.ts';
 import type { Run, RunEffect, RunEvent } from '../../../../source/change/engine/run.ts';
-import { buildStages } from '../../../../source/change/engine/stages.ts';
 import { maxContextAge } from '../../../../source/change/engine/step-readings.ts';
 import { needsNoResume } from '../../../../source/change/engine/stop-rules.ts';
+import { buildTasks } from '../../../../source/change/engine/tasks.ts';
 import { transition } from '../../../../source/change/engine/transition.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { type CommandAction, commandAction } from '../../../../source/change/steps/action.ts';
@@ -659,8 +659,8 @@ describe('a resumed change', () => {
     const d = resume(steps, 'c', 'earlier', { unchanged: ['a'] });
     expect(d.run().phases.map(({ phase }) => phase)).toEqual(['done', 'done', 'checking']);
     d.see(todo);
-    const stages = buildStages(d.run());
-    expect(stages.map(({ title, phase }) => `${textOf(title)} ${phase}`)).toEqual(['b done', 'c ready']);
+    const tasks = buildTasks(d.run());
+    expect(tasks.map(({ title, phase }) => `${textOf(title)} ${phase}`)).toEqual(['b done', 'c ready']);
     const here = start(...steps);
     for (let seen = 0; seen < 2; seen += 1) here.see({ 'b-after': 'block' });
     here.confirm();

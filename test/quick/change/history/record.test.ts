@@ -19,7 +19,7 @@ import {
   playChange,
   procedureFor,
 } from '../../../support/plans/played-change.ts';
-import { addStage, five } from '../../../support/plans/recorded-changes.ts';
+import { addFixture, five } from '../../../support/plans/recorded-changes.ts';
 import { changes, models } from '../../../support/screens/samples.ts';
 import { frame, plain, type Shown } from '../../../support/screens/scenes.ts';
 
@@ -59,9 +59,9 @@ const lockOf = (
 
 /** h2 runs another version, which warns. Pauses when two peers have the new PEERS. */
 const paused = (): PlayedChange => {
-  const stage = addStage();
-  stage.reports[host('h2')] = { ...traced('18-golden-add/0-before', 'h2'), version: '2.8.0' };
-  const change = adding({ stage }).until(list('h2'), 'ready').until(list('h2'), 'running');
+  const fixture = addFixture();
+  fixture.reports[host('h2')] = { ...traced('18-golden-add/0-before', 'h2'), version: '2.8.0' };
+  const change = adding({ fixture }).until(list('h2'), 'ready').until(list('h2'), 'running');
   change.send({ kind: 'pause' });
   change.toQuestion();
   return change;
@@ -72,7 +72,7 @@ describe('an add with a warning, a pause, and a resume by somebody else', () => 
     const first = paused();
     const log = which === 'same' ? first.snapshot().log : [];
     const record = logged(
-      adding({ stage: first.stage, resumes: { lock: lockOf(first), log } }).until('end', 'done'),
+      adding({ fixture: first.fixture, resumes: { lock: lockOf(first), log } }).until('end', 'done'),
     );
     expect(record.people).toEqual(['ops1@bastion', 'ops2@bastion']);
     expect(record.accepted.join()).toContain('2.8.0');
@@ -139,13 +139,13 @@ it.each([
   ['/usr/local/etc/weave.env', 'cd /usr/local/etc'],
   ['/srv/config/hosts/web1/weave/env', 'cd /srv/config/hosts/web1/weave'],
 ])('has the whole of %s, on the screen and in the record', (path, undo) => {
-  const [stage, target] = [addStage(), { ...peer('h6'), environmentFile: path }];
+  const [fixture, target] = [addFixture(), { ...peer('h6'), environmentFile: path }];
   const file = fileOf(['WEAVE_MTU=1400'], { name: path, path });
   const unitFile = unitFileOf({ lines: unitText(target).split('\n').slice(0, -1) });
-  stage.readings.set(host('h6'), spareOf('h6', { file, unitFile }));
+  fixture.readings.set(host('h6'), spareOf('h6', { file, unitFile }));
 
   const procedure = buildProcedure(procedures['add-peer'], five.map(peer), target, 'r1');
-  const change = playChange(procedure, { stage }).until('write-file', 'ready');
+  const change = playChange(procedure, { fixture }).until('write-file', 'ready');
   const screen = shownOf(change);
   const record = changePage(logged(change.until('write-file', 'running'))).join('\n');
   for (const text of [screen, record])

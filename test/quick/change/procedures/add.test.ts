@@ -484,9 +484,9 @@ describe('as a real cluster did', () => {
 
   it.each(['launch', `connect:${host('h1')}`])('fails if %s ends well and did nothing', (id) => {
     const change = play().until(id, 'running');
-    const { reports, outside } = change.stage;
+    const { reports, outside } = change.fixture;
     change.ends();
-    Object.assign(change.stage, {
+    Object.assign(change.fixture, {
       reports,
       outside: { ...outside, [host('h6')]: outside?.[host('h6')] ?? 'refused' },
     });

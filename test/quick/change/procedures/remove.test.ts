@@ -258,10 +258,10 @@ describe('as a real cluster did', () => {
 
   it.each(['reset', `forget:${host('h1')}`])('fails if %s ends well and did nothing', (id) => {
     const change = play().until(id, 'running');
-    const { reports } = change.stage;
+    const { reports } = change.fixture;
     change.ends();
     // The host is clean, and the others have heard of nothing.
-    change.stage.reports = reports;
+    change.fixture.reports = reports;
     change.pass(100);
     expect(change.snapshot().run.phases.find(({ phase }) => phase === 'failed')).toMatchObject({
       changed: 'maybe',

@@ -20,7 +20,7 @@ import {
   unitOf,
 } from '../../../support/cluster/world.ts';
 import { playChange } from '../../../support/plans/played-change.ts';
-import type { Stage } from '../../../support/plans/recorded-changes.ts';
+import type { Fixture } from '../../../support/plans/recorded-changes.ts';
 import {
   blindTo,
   changeOf,
@@ -321,7 +321,7 @@ describe('as two peers of a real cluster did', () => {
     });
   const running = () => trace('4-started', ...two);
   const off = () => ({ ...trace('2-stopped', 'h1'), [id]: 'refused' as const });
-  const stage = (runs: boolean): Stage => ({
+  const fixture = (runs: boolean): Fixture => ({
     reports: runs ? running() : off(),
     readings: new Map([
       [host('h1'), inspectionOf('h1', { file: fileOf([peersLine(...two)]) })],
@@ -334,9 +334,9 @@ describe('as two peers of a real cluster did', () => {
       .run.phases.map((phase) => (phase.phase === 'done' && phase.already ? 'already' : phase.phase));
 
   it('only starts a peer that is stopped', () => {
-    const change = playChange(restart, { stage: stage(false) }).until('start', 'running');
-    change.stage.reports = running();
-    change.stage.readings.set(id, hostAt('first', true));
+    const change = playChange(restart, { fixture: fixture(false) }).until('start', 'running');
+    change.fixture.reports = running();
+    change.fixture.readings.set(id, hostAt('first', true));
     change.ends();
     expect(phases(change.until('end', 'done'))).toEqual([
       'done',
@@ -350,18 +350,18 @@ describe('as two peers of a real cluster did', () => {
   });
 
   it.each([true, false])('waits for the reboot; the unit has started weave: %s', (started) => {
-    const change = playChange(restart, { stage: stage(true) }).until('stop', 'running');
-    change.stage.reports = off();
-    change.stage.readings.set(id, hostAt('first', false));
+    const change = playChange(restart, { fixture: fixture(true) }).until('stop', 'running');
+    change.fixture.reports = off();
+    change.fixture.readings.set(id, hostAt('first', false));
     change.ends();
     change.until('work', 'verifying').pass(30);
     expect(change.snapshot().steps[change.snapshot().run.at]?.id).toBe('work');
-    change.stage.readings.set(id, hostAt('second', started));
-    if (started) change.stage.reports = running();
+    change.fixture.readings.set(id, hostAt('second', started));
+    if (started) change.fixture.reports = running();
     else {
       change.until('start', 'running');
-      change.stage.reports = running();
-      change.stage.readings.set(id, hostAt('second', true));
+      change.fixture.reports = running();
+      change.fixture.readings.set(id, hostAt('second', true));
       change.ends();
     }
     expect(phases(change.until('end', 'done'))).toEqual([
@@ -376,17 +376,17 @@ describe('as two peers of a real cluster did', () => {
   });
 
   it('fails if the stop ends well and stopped nothing', () => {
-    const change = playChange(restart, { stage: stage(true) }).until('stop', 'running');
+    const change = playChange(restart, { fixture: fixture(true) }).until('stop', 'running');
     change.ends();
     change.pass(100);
     expect(phases(change)[2]).toBe('failed');
   });
 
   it('never ends done if the traffic does not come back', () => {
-    const change = playChange(restart, { stage: stage(false) }).until('start', 'running');
-    change.stage.reports = running();
-    change.stage.readings.set(id, hostAt('first', true));
-    change.stage.traffic = trafficTestOf(
+    const change = playChange(restart, { fixture: fixture(false) }).until('start', 'running');
+    change.fixture.reports = running();
+    change.fixture.readings.set(id, hostAt('first', true));
+    change.fixture.traffic = trafficTestOf(
       restart.hosts.map(({ address }) => address),
       () => 'none',
     );

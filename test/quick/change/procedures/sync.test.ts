@@ -24,7 +24,7 @@ import {
 } from '../../../support/cluster/world.ts';
 import { plainLines, textOf } from '../../../support/plans/messages.ts';
 import { playChange } from '../../../support/plans/played-change.ts';
-import { addStage } from '../../../support/plans/recorded-changes.ts';
+import { addFixture } from '../../../support/plans/recorded-changes.ts';
 import { changeOf, five, including, issues, worldAt } from '../../../support/plans/steps.ts';
 
 /** From h1 to the others. */
@@ -345,10 +345,10 @@ it.each([
   ['one host', ['h2'], `${host('h2')} stays as it is`],
   ['several hosts', ['h2', 'h5'], 'each host stays as it is'],
 ])('says whom a skip of the copy to %s leaves as it is', (_, names, expected) => {
-  const stage = addStage();
-  for (const name of names) stage.readings.set(host(name), inspectionOf(name, file(peersLine('h1'))));
+  const fixture = addFixture();
+  for (const name of names) fixture.readings.set(host(name), inspectionOf(name, file(peersLine('h1'))));
   const copy = sync.steps({}).find(({ on }) => on === host('h2'));
-  const { run } = playChange(sync, { stage })
+  const { run } = playChange(sync, { fixture })
     .until(copy?.id ?? '', 'ready')
     .snapshot();
   expect(copy && textOf(skipReason(run, copy))).toBe(expected);

@@ -2,7 +2,7 @@ import { createFaultMenu } from '../../../source/demo/faults.ts';
 import { Machine } from '../../../source/demo/machine/machine.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { SshServer } from '../../../source/demo/ssh-server.ts';
-import { Stage } from '../../../source/demo/stage.ts';
+import { Testbed } from '../../../source/demo/testbed.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
 import type { Faults } from '../../../source/ports.ts';
 import type { Route } from './connection.ts';
@@ -18,20 +18,20 @@ type Layout = {
 };
 
 /** Creates the hosts of a demo with their files in memory, ready for a scenario. */
-export const createMemoryStage = ({ seed, peers, spares, addressOf, hostnames = {} }: Layout) => {
-  const stage = new Stage(seededRandom(seed), Date.UTC(2026, 0, 1), '');
-  const { world } = stage;
+export const createMemoryTestbed = ({ seed, peers, spares, addressOf, hostnames = {} }: Layout) => {
+  const testbed = new Testbed(seededRandom(seed), Date.UTC(2026, 0, 1), '');
+  const { world } = testbed;
   const machines = Array.from({ length: peers + spares }, (_, at) => {
     const host = world.addHost(`h${at + 1}`, addressOf(at + 1));
     const machine = new Machine(world, host, new MemoryFiles(''), '2.8.1');
     Object.assign(host, { name: hostnames[host.id] ?? host.name });
     machine.writeIds();
     machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
-    (at < peers ? stage.peers : stage.spares).push(machine);
+    (at < peers ? testbed.peers : testbed.spares).push(machine);
     return machine;
   });
   // A config keeps these addresses if the scenario moves a host.
-  return { stage, machines, configured: machines.map(({ host }) => host.address) };
+  return { testbed, machines, configured: machines.map(({ host }) => host.address) };
 };
 
 /** How long SSH to a host stays silent, in ms. */
@@ -52,9 +52,9 @@ const serverOf = (machine: Machine, routes: readonly Route[]) => {
 };
 
 /** Creates the demo's menu of faults. Those of SSH also hit the routes that are added to `routes` later. */
-export const createMemoryFaults = (stage: Stage, routes: readonly Route[]): Faults =>
+export const createMemoryFaults = (testbed: Testbed, routes: readonly Route[]): Faults =>
   createFaultMenu(
-    stage,
-    new Map([...stage.peers, ...stage.spares].map((machine) => [machine, serverOf(machine, routes)])),
+    testbed,
+    new Map([...testbed.peers, ...testbed.spares].map((machine) => [machine, serverOf(machine, routes)])),
     () => {},
   );

@@ -26,7 +26,7 @@ const MIN_STEP: Millis = 50;
 /**
  * The simulated hosts of a demo and their network, with the helpers by which scenarios install weave and let time pass.
  */
-export class Stage {
+export class Testbed {
   readonly world: World;
   readonly peers: Machine[] = [];
   /** The hosts that are no peers yet, and can be added. */
@@ -130,7 +130,7 @@ const shortestSleep = 5;
  * Starts to advance simulated time with real time, `speed` times as fast.
  * Call `tick` to bring it up to date before acting on the world.
  */
-export const startRealTimeClock = ({ world }: Stage, speed: number) => {
+export const startRealTimeClock = ({ world }: Testbed, speed: number) => {
   const startedAt = performance.now();
   const simulatedStart = world.now;
   world.realTime = { since: simulatedStart, wall: Date.now(), speed };

@@ -9,13 +9,13 @@ import type { Run, StepPhase } from './run.ts';
 import { allSteps } from './run-update.ts';
 
 // Turns the steps of a run (a change in progress) into the shorter list that the operator sees: steps with nothing
-// to do are hidden, and the rest are grouped into numbered stages. `buildStages` is the entry point.
+// to do are hidden, and the rest are grouped into numbered tasks. `buildTasks` is the entry point.
 
 /**
  * Steps that the operator sees as one: consecutive steps of a group, such as the same work on several hosts, or a
  * single step.
  */
-export type Stage = {
+export type Task = {
   readonly title: Message;
   readonly steps: readonly Step[];
   /** The index of its first step among all steps of the run. */
@@ -31,7 +31,7 @@ export type Stage = {
   readonly note: string;
 };
 
-/** The phases, most urgent first. A stage has the first of them that any of its steps has. */
+/** The phases, most urgent first. A task has the first of them that any of its steps has. */
 const phasesByUrgency: readonly StepPhase['phase'][] = [
   'failed',
   'uncertain',
@@ -68,14 +68,14 @@ export const hasGroupTitle = (run: Run, steps: readonly Step[]): boolean => {
 export const stepsTitle = (run: Run, steps: readonly Step[]): Message => {
   const [first] = steps;
   const all = [...new Set(steps.flatMap(stepHosts))];
-  // A step for several hosts at once stays in its stage if one of them is left out.
+  // A step for several hosts at once stays in its task if one of them is left out.
   const present = steps.some(({ on }) => on === null) ? withoutLeftOutHosts(run, all) : all;
   if (hasGroupTitle(run, steps)) return first?.group?.title(present.length) ?? '';
   return (present.length < all.length && first?.titleFor?.(present)) || (first?.title ?? '');
 };
 
-/** Returns the `note` of a stage with these steps and phases. */
-const stageNote = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
+/** Returns the `note` of a task with these steps and phases. */
+const taskNote = (steps: readonly Step[], phases: readonly StepPhase[]): string => {
   const finishedCount = phases.filter(({ phase }) => phase === 'done' || phase === 'skipped').length;
   const isWaiting = phases.every(({ phase }) => phase === 'waiting');
   if (steps[0]?.action.kind === 'check-only') return 'automatic';
@@ -164,24 +164,24 @@ const stepsWithWork = (run: Run): readonly Step[] => {
 };
 
 /**
- * Returns the phase by which a step counts in its stage. A skipped step counts as done if the stage also has its
+ * Returns the phase by which a step counts in its task. A skipped step counts as done if the task also has its
  * fallback: the step that does the same work in another way.
  */
 const shownPhase = (
   step: Step | undefined,
   phase: StepPhase | undefined,
-  stage: readonly Step[],
+  task: readonly Step[],
 ): StepPhase | undefined => {
   const isReplaced =
-    phase?.phase === 'skipped' && stage.some(({ id }) => id === commandOf(step)?.fallback?.step);
+    phase?.phase === 'skipped' && task.some(({ id }) => id === commandOf(step)?.fallback?.step);
   return isReplaced ? { phase: 'done', already: false } : phase;
 };
 
 /**
- * Groups the steps of a run into the stages that the operator sees, without the pre-check and steps that have
+ * Groups the steps of a run into the tasks that the operator sees, without the pre-check and steps that have
  * nothing to do.
  */
-export const buildStages = (run: Run): readonly Stage[] => {
+export const buildTasks = (run: Run): readonly Task[] => {
   const all = allSteps(run);
   const groups: Step[][] = [];
   for (const step of stepsWithWork(run)) {
@@ -200,48 +200,48 @@ export const buildStages = (run: Run): readonly Stage[] => {
       first: indexes[0] ?? 0,
       last: indexes.at(-1) ?? 0,
       phase: phasesByUrgency.find((phase) => phases.some((state) => state.phase === phase)) ?? 'waiting',
-      note: stageNote(steps, phases),
+      note: taskNote(steps, phases),
     };
   });
 };
 
-/** Returns the stages that the operator confirms: all but those that only run checks. */
-export const stagesToConfirm = (stages: readonly Stage[]): readonly Stage[] =>
-  stages.filter(({ steps }) => steps[0]?.action.kind !== 'check-only');
+/** Returns the tasks that the operator confirms: all but those that only run checks. */
+export const tasksToConfirm = (tasks: readonly Task[]): readonly Task[] =>
+  tasks.filter(({ steps }) => steps[0]?.action.kind !== 'check-only');
 
 /**
- * Returns the number of a stage among those that the operator confirms, from 1. A stage that only runs checks has
+ * Returns the number of a task among those that the operator confirms, from 1. A task that only runs checks has
  * none.
  */
-export const stageNumber = (stages: readonly Stage[], stage: Stage): number | null => {
-  const index = stagesToConfirm(stages).indexOf(stage);
+export const taskNumber = (tasks: readonly Task[], task: Task): number | null => {
+  const index = tasksToConfirm(tasks).indexOf(task);
   return index < 0 ? null : index + 1;
 };
 
-/** Returns the stage of a step. One that was left out is in none, and gets that of its group. */
-export const stageOfStep = (run: Run, step: Step): Stage | undefined => {
-  const stages = buildStages(run);
+/** Returns the task of a step. One that was left out is in none, and gets that of its group. */
+export const taskOfStep = (run: Run, step: Step): Task | undefined => {
+  const tasks = buildTasks(run);
   return (
-    stages.find(({ steps }) => steps.includes(step)) ??
-    stages.find(({ steps }) => step.group && steps[0]?.group?.id === step.group.id)
+    tasks.find(({ steps }) => steps.includes(step)) ??
+    tasks.find(({ steps }) => step.group && steps[0]?.group?.id === step.group.id)
   );
 };
 
-/** Returns the stage that contains the current step, if there is one. */
-export const currentStage = (run: Run): Stage | undefined =>
-  buildStages(run).find(({ first, last }) => first <= run.at && run.at <= last);
+/** Returns the task that contains the current step, if there is one. */
+export const currentTask = (run: Run): Task | undefined =>
+  buildTasks(run).find(({ first, last }) => first <= run.at && run.at <= last);
 
 /**
- * Returns the position of the step with index `at` among the stages that the operator confirms: `{ index: 2, of: 5 }`
- * in the second of five. The index is 0 at the pre-check, and `of + 1` after the last stage.
+ * Returns the position of the step with index `at` among the tasks that the operator confirms: `{ index: 2, of: 5 }`
+ * in the second of five. The index is 0 at the pre-check, and `of + 1` after the last task.
  */
-export const stagePosition = (stages: readonly Stage[], at: number): StepPosition => {
-  const toConfirm = stagesToConfirm(stages);
-  // A step that has nothing to do belongs to the next stage.
-  const stageIndex = toConfirm.findIndex(({ last }) => at <= last);
+export const taskPosition = (tasks: readonly Task[], at: number): StepPosition => {
+  const toConfirm = tasksToConfirm(tasks);
+  // A step that has nothing to do belongs to the next task.
+  const taskIndex = toConfirm.findIndex(({ last }) => at <= last);
   const of = toConfirm.length;
   const isAtPreCheck = at === 0 && toConfirm[0]?.first !== 0;
   if (isAtPreCheck) return { index: 0, of };
-  const isPastLastStage = stageIndex < 0;
-  return { index: isPastLastStage ? of + 1 : stageIndex + 1, of };
+  const isPastLastTask = taskIndex < 0;
+  return { index: isPastLastTask ? of + 1 : taskIndex + 1, of };
 };
