@@ -4,7 +4,6 @@ import type { HostAddress, HostConfig } from '../host/inventory.ts';
 import { readHostCommand } from '../remote/read-host.ts';
 import { isPeerName } from '../remote/weave.ts';
 import type { PeerName } from '../weave/peer-report.ts';
-import { describeApplications } from './applications/plan.ts';
 import { withApplicationChecks, withRestoreSteps } from './applications/steps.ts';
 import { readsOn } from './checks/check.ts';
 import { hostsFullyRead } from './checks/hosts.ts';
@@ -193,9 +192,10 @@ export const buildProcedure = (
   const named = { target: checklist.target ?? null, newHosts: newIds };
   const testedHosts = trafficScope(spec, hostAddresses(members), named, checklist.resetHosts);
   const subjects = [...changedHosts(named), ...(checklist.resetHosts ?? [])];
+  const leftOutObservers = spec.effect === 'restarts-all' ? observers : [];
   const steps = warningOfObservers(
     withSharedSteps(spec, checklist, hosts, testedHosts, subjects, runId),
-    spec.effect === 'restarts-all' ? observers : [],
+    leftOutObservers,
   );
 
   /** Returns the command that reads the facts of a host that the step at `position` needs. */
@@ -213,11 +213,8 @@ export const buildProcedure = (
     // The checklist overrides this if it has a target.
     target: null,
     ...checklist,
-    aboutHosts: (context) => [
-      ...(checklist.aboutHosts?.(context) ?? []),
-      ...describeApplications(steps(initialState), hostAddresses(hosts), context),
-    ],
     kind,
+    leftOutObservers,
     ...(newIds.length > 0 && { newHosts: newIds }),
     hosts,
     initialState,

@@ -96,6 +96,8 @@ export type Procedure = Checklist &
     readonly kind: string;
     /** The hosts that the command names after the target, if there are any. */
     readonly newHosts?: readonly HostAddress[];
+    /** The observers, if it is a change of all other peers. */
+    readonly leftOutObservers?: readonly HostAddress[];
     /** The saved state that a run starts with, including the parameters. */
     readonly initialState: SavedState;
     /** Returns the command that reads a host for the step at `position`. */

@@ -114,7 +114,7 @@ const causesRegardlessOfCheck = (finding: Finding, block: CheckRecord, plan: Pla
 };
 
 /** Whether a plan is the change that a finding suggests. A suggestion without a target matches any target. */
-const isFixedBy = ({ suggestedChange: fix }: Finding, plan: Plan): boolean => {
+export const isFixedBy = ({ suggestedChange: fix }: Finding, plan: Plan): boolean => {
   if (fix?.kind !== plan.kind) return false;
   return fix.target === null || fix.target === plan.target;
 };

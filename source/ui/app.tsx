@@ -5,6 +5,7 @@ import { errorMessage } from '../base/text/formatting.ts';
 import { describeChange } from '../change/describe/describe.ts';
 import type { ChangeKind } from '../change/procedures/index.ts';
 import { describeLikelyCause } from '../findings/likely-cause.ts';
+import { describeOpenFindings } from '../findings/open-findings.ts';
 import type { HostConfig } from '../host/inventory.ts';
 import type { Faults } from '../ports.ts';
 import type { Model } from '../session/model.ts';
@@ -26,7 +27,6 @@ import { pendingQuestionKey } from './keys/change.ts';
 import type { Ui } from './keys/key-binding.ts';
 import { textWidth } from './pane-content.ts';
 import { type ScreenContext, watchedEvidence } from './screen-context.ts';
-import { fitsOnScreen } from './screens/change.ts';
 import { filterItems, menuItems, refreshLabels } from './screens/menu.ts';
 import type { ShownFrame } from './shown-frame.ts';
 import {
@@ -85,7 +85,7 @@ function changePanel(
   context: Omit<ScreenContext, 'panel'>,
   planned: ChangeUiState['planned'],
 ): ScreenContext['panel'] {
-  const { change, state, lock, model, columns, height } = context;
+  const { change, state, lock, model } = context;
   if (change === null) return null;
   const isTypingTicket = state.at.screen === 'dialog' && state.at.dialog.purpose === 'ticket';
   return describeChange(change.run, change.steps, change.now, {
@@ -95,7 +95,7 @@ function changePanel(
     keepsLog: !model.inventory.copy,
     starting: planned === null ? null : lock.busy,
     likelyCause: (blocks) => describeLikelyCause(model.view, change.run.procedure, blocks),
-    fits: fitsOnScreen(columns, height),
+    openFindings: () => describeOpenFindings(model.view, change.run.procedure),
   });
 }
 

@@ -12,7 +12,6 @@ import {
   leaveAction,
   line,
   lockHintLines,
-  type Panel,
   type PanelAction,
   panel,
   panelAction,
@@ -22,7 +21,7 @@ import {
 import { distinctReasons } from './reasons.ts';
 import { titleOfChange } from './titles.ts';
 import { waitingPanel } from './waiting.ts';
-import { warningsPanel } from './warnings.ts';
+import { warningPanel } from './warnings.ts';
 
 // Builds the panel for a step of a change that can't start. `blocks` are the results of the checks that stop it: those
 // that failed, or could not be made.
@@ -49,13 +48,6 @@ export const hasOwnAdvice = (blocks: readonly CheckRecord[]): boolean =>
 
 /** A function that returns lines about the known problem of the cluster that explains these blocks, if any. */
 export type LikelyCause = (blocks: readonly CheckRecord[]) => readonly Message[];
-
-/** What the panel of a blocked step needs to know from outside the change. */
-export type BlockedOptions = {
-  /** Whether a panel fits on the screen. Warnings that don't fit are shown after the others. */
-  readonly fits?: (panel: Panel) => boolean;
-  readonly likelyCause?: LikelyCause;
-};
 
 /** Whether a run is still a plan: it has not taken the lock. */
 const isPlan = (run: Run): boolean => run.lock.kind === 'none';
@@ -106,14 +98,9 @@ function blockedActions(run: Run, step: Step, blocks: readonly CheckRecord[]): r
 }
 
 /** Builds the panel of a step whose preconditions don't pass: what blocks it or, if nothing does, its warnings. */
-export const blockedPanel = (
-  run: Run,
-  step: Step,
-  waited: Millis,
-  { fits, likelyCause }: BlockedOptions,
-): DraftPanel => {
+export const blockedPanel = (run: Run, step: Step, waited: Millis, likelyCause?: LikelyCause): DraftPanel => {
   const blocks = currentUnresolvedChecks(run).filter(({ level }) => level !== 'warn');
-  if (blocks.length === 0) return warningsPanel(run, fits);
+  if (blocks.length === 0) return warningPanel(run);
   const waiting = waitingPanel(run, step, waited);
   if (waiting !== null) return waiting;
   if (waitsForLogin(run, blocks))

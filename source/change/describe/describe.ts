@@ -1,5 +1,5 @@
 import { endSentence, formatDuration, lowerFirst } from '../../base/text/formatting.ts';
-import { msg } from '../../base/text/message.ts';
+import { type Message, msg } from '../../base/text/message.ts';
 import type { Millis } from '../../base/time.ts';
 import type { JournalEntry } from '../../journal/entry.ts';
 import { hostsInTheWay, isUnreachable } from '../engine/absence.ts';
@@ -12,7 +12,7 @@ import { buildChangeRecord } from '../history/record.ts';
 import { describeOpenOutages } from '../outages/describe.ts';
 import { currentOutages } from '../outages/run-outages.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
-import { type BlockedOptions, blockedPanel } from './blocked.ts';
+import { blockedPanel, type LikelyCause } from './blocked.ts';
 import { endedPanel } from './ended.ts';
 import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
 import { planPanel } from './plan.ts';
@@ -40,7 +40,7 @@ const currentStepPanel = (
   given: Run,
   steps: readonly Step[],
   now: Millis,
-  { ticket = '', ...options }: PanelOptions,
+  { ticket = '', openFindings = () => [], likelyCause }: PanelOptions,
 ): DraftPanel => {
   // A plan has saved nothing yet, so its later steps are shown with the state that it is expected to save.
   const run = given.lock.kind === 'none' ? withPlannedState(given) : given;
@@ -72,11 +72,11 @@ const currentStepPanel = (
   };
   switch (phase.phase) {
     case 'ready':
-      return isPlan ? planPanel(run, ticket) : questionPanel(run, step, phase);
+      return isPlan ? planPanel(run, ticket, openFindings()) : questionPanel(run, step, phase);
     case 'blocked':
       return currentUnresolvedChecks(run).length === 0
         ? checkingPanel()
-        : blockedPanel(run, step, now - phase.since, options);
+        : blockedPanel(run, step, now - phase.since, likelyCause);
     case 'running':
       return runningPanel(run, step, task, now - phase.since);
     case 'verifying':
@@ -103,7 +103,10 @@ function withOpenOutages(run: Run, shown: DraftPanel): DraftPanel {
 }
 
 /** What a panel shows besides the state of the run. */
-type PanelOptions = BlockedOptions & {
+type PanelOptions = {
+  likelyCause?: LikelyCause;
+  /** Returns the lines of a plan about what is critical in the cluster now. */
+  openFindings?: () => readonly Message[];
   /** The ticket of a plan; null while it is being typed. */
   ticket?: string | null;
   /** What is being done to start a plan, such as taking the lock. */

@@ -112,7 +112,7 @@ export type Panel<Text = string> = {
   readonly actions: readonly PanelAction<Text>[];
   /** Text for the line under the panel. */
   readonly below: readonly PanelLine<Text>[];
-  /** The warnings that the panel shows. Its `accept` action accepts these, and no others. */
+  /** The results behind the warning that the panel shows. Its `accept` action accepts these, and no others. */
   readonly accepts?: readonly CheckRecord[];
 };
 

@@ -19,6 +19,7 @@ import type { Procedure } from '../procedure.ts';
 import { commandOf, optionalReason, type Step, stepCommands, stepHosts } from '../steps/step.ts';
 import { hasOwnAdvice, type LikelyCause } from './blocked.ts';
 import { effectLines, formatStepHosts, hasKnownEffect, shownPath } from './effects.ts';
+import { expectedLines } from './expected.ts';
 import { cancelAction, choiceAction, type DraftPanel, line, panel, panelAction } from './panel.ts';
 import { distinctReasons } from './reasons.ts';
 import { describeOutage, isIrreversible } from './risks.ts';
@@ -31,6 +32,8 @@ import { groupWarnings } from './warnings.ts';
 const MAX_ROW_TEXT_WIDTH = 64;
 
 const IRREVERSIBLE = "can't be undone";
+
+const EXPECTED_SIGN = '• ';
 
 /** Lists the files that the steps write, the first with its full path and the others by name. Null if none. */
 function listFiles(run: Run, steps: readonly Step[]): string | null {
@@ -128,15 +131,20 @@ function describeConfirmations(run: Run, tasks: readonly Task[]): string {
   return `You confirm each of the ${tasks.length} steps${rest}.`;
 }
 
-/** Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed. */
-export const planPanel = (run: Run, ticket: string | null): DraftPanel => {
+/**
+ * Builds the panel that lists the steps of a plan and offers to start it. `ticket` is null while it is being typed.
+ * `openFindings` are the lines about what is critical in the cluster now.
+ */
+export const planPanel = (run: Run, ticket: string | null, openFindings: readonly Message[]): DraftPanel => {
   const tasks = tasksToConfirm(buildTasks(run));
   const lines = [
     line(`${fullTitle(run)}?`, { keep: true }),
     ...aboutLines(run).map((text) => line(text)),
+    ...expectedLines(run).map((text) => line(text, { label: EXPECTED_SIGN })),
     '',
     ...stepLines(run, tasks),
     '',
+    ...openFindings.map((text) => line(text, { tone: 'critical', label: '✖ ' })),
     ...describeUncheckedResults(preCheckResults(run)).map((text) => line(text, { label: '· ' })),
     line(`${countResults(run)}. ${describeConfirmations(run, tasks)}`, { label: '✔ ' }),
   ];
@@ -173,11 +181,14 @@ const commandLines = ({ hosts }: Procedure, step: Step, context: CheckContext): 
 /** A function that returns the lines to print for a message. */
 type Printer = (text: Message, indent?: string) => readonly string[];
 
+/** What a printed plan says of the cluster's findings: the cause of a block, or else what is critical. */
+type PlanFindings = { readonly likelyCause?: LikelyCause; readonly openFindings?: readonly Message[] };
+
 /** Lists the checks that block, warn or could not look, and counts those that passed. */
 const checkSummaryLines = (
   run: Run,
   checks: readonly CheckRecord[],
-  likelyCause: LikelyCause,
+  { likelyCause = () => [], openFindings = [] }: PlanFindings,
   toLines: Printer,
 ): readonly string[] => {
   const failed = checks.filter(isBlocking);
@@ -192,6 +203,7 @@ const checkSummaryLines = (
 
   const lines = [...sentences('block', '✖ blocked:'), ...sentences('unknown', '? not known:')];
   if (failed.length > 0 && !hasOwnAdvice(shown)) lines.push(...below(likelyCause(shown)));
+  if (failed.length === 0) lines.push(...openFindings.flatMap((text) => toLines(msg`✖ ${text}`)));
   for (const { shown: warning, alsoOf } of groupWarnings(checks)) {
     lines.push(...resultLines('▲ warning:', warning));
     if (alsoOf.length > 0) lines.push(...below([msg`The same is true of ${allHostRefs(alsoOf)}.`]));
@@ -215,13 +227,15 @@ export const plannedRun = (procedure: Procedure, context: CheckContext): Run => 
   return withPlannedState({ ...opened, context });
 };
 
-/** Says whom a task cuts off, whether it can be undone, and which word confirms it. */
+/** Says whom a task cuts off by a reset, whether it can be undone, and which word confirms it. */
 const riskLines = (run: Run, { steps }: Task): readonly Message[] => {
   const word = steps.find(({ confirmWord }) => confirmWord !== undefined)?.confirmWord;
   const cautions: string[] = [];
   if (isIrreversible(run, steps)) cautions.push("This can't be undone.");
   if (word) cautions.push(`You type ${word} to confirm.`);
-  return [describeOutage(run, steps) ?? '', cautions.join(' ')].filter((text) => text !== '');
+  return [describeOutage(run, steps, { isOnlyLasting: true }) ?? '', cautions.join(' ')].filter(
+    (text) => text !== '',
+  );
 };
 
 /** Returns what `plan` prints of one task: its title, its diffs and commands, and its risks. */
@@ -252,7 +266,7 @@ function taskLines(run: Run, tasks: readonly Task[], task: Task, toLines: Printe
 export const planPage = (
   procedure: Procedure,
   context: CheckContext,
-  likelyCause: LikelyCause = () => [],
+  findings: PlanFindings = {},
   columns?: number,
 ): readonly string[] => {
   const run = plannedRun(procedure, context);
@@ -270,8 +284,9 @@ export const planPage = (
   return [
     ...toLines(`${fullTitle(run)}?`),
     ...aboutLines(run).flatMap((text) => toLines(text, '  ')),
+    ...expectedLines(run).flatMap((text) => toLines(msg`${EXPECTED_SIGN}${text}`, '  ')),
     '',
-    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), likelyCause, toLines),
+    ...checkSummaryLines(run, runFirstPreconditions(procedure, context), findings, toLines),
     '',
     ...tasks.flatMap((task) => taskLines(run, tasks, task, toLines)),
     ...remaining.flatMap((text) => ['', ...toLines(msg`Left out: ${text}`)]),

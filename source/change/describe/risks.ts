@@ -73,30 +73,42 @@ function describeReturn(context: CheckContext, hosts: readonly HostAddress[]): s
     : "until attached again, by weave's proxy or by hand";
 }
 
-const describeLoss = (run: Run, context: CheckContext, outage: Outage): Message | null => {
-  const { lasts } = outage;
-  const hosts = outage.hosts.filter((id) => lasts === 'for-good' || !isWeaveStopped(context, id));
+/** Says how long the containers of an outage are without the weave network. */
+export function describeTimeWithout(run: Run, context: CheckContext, { hosts, lasts }: Outage): string {
   const started = allSteps(run).filter(startsWeave).flatMap(stepHosts);
   const rejoins = lasts === 'for-good' && hosts.every((id) => started.includes(id));
-  const time = rejoins ? describeReturn(context, hosts) : describeDuration(lasts, waitFactor(context.view));
+  return rejoins ? describeReturn(context, hosts) : describeDuration(lasts, waitFactor(context.view));
+}
+
+/** Says that the containers on these hosts lose the weave network for that `time`. Null if they have none. */
+export function describeLoss(
+  context: CheckContext,
+  hosts: readonly HostAddress[],
+  time: string,
+): Message | null {
   if (!areContainersKnown(context, hosts))
     return msg`The containers on ${listHosts(hosts)} lose the weave network ${time}.`;
   const { total, occupied, names } = describeContainers(context, hosts);
   if (total === 0) return null;
   const verb = total === 1 ? 'loses' : 'lose';
   return msg`${plural(total, 'container')} on ${listHosts(occupied)} ${verb} the weave network ${time}: ${names}.`;
-};
+}
 
 /**
  * Says whose containers these steps cut off, and for how long. Null if they cut none off, as where weave is
- * down already.
+ * down already. With `isOnlyLasting`, it leaves out what ends with the start of weave.
  */
-export const describeOutage = (run: Run, steps: readonly Step[]): Message | null => {
+export const describeOutage = (
+  run: Run,
+  steps: readonly Step[],
+  { isOnlyLasting = false } = {},
+): Message | null => {
   const { context } = run;
   if (context === null) return null;
-  const losses = outagesOf(run, steps)
-    .map((outage) => describeLoss(run, context, outage))
-    .filter((loss) => loss !== null);
+  const losses = outagesOf(run, steps).flatMap(({ lasts, hosts: all }) => {
+    const hosts = all.filter((id) => lasts === 'for-good' || !(isOnlyLasting || isWeaveStopped(context, id)));
+    return describeLoss(context, hosts, describeTimeWithout(run, context, { hosts, lasts })) ?? [];
+  });
   return losses.length === 0 ? null : joinMessages(losses);
 };
 

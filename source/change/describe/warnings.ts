@@ -1,5 +1,4 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
-import { plural } from '../../base/text/formatting.ts';
 import { allHostRefs, hostsIn, msg } from '../../base/text/message.ts';
 import { type CheckRecord, resultKey, resultTexts } from '../checks/check.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
@@ -12,15 +11,13 @@ import {
   leaveAction,
   line,
   lockHintLines,
-  type Panel,
   panel,
   panelAction,
-  renderPanel,
 } from './panel.ts';
 import { titleOfChange } from './titles.ts';
 
 // The operator must accept the warnings of a step's checks before the step can run. This file merges warnings that say
-// the same of different hosts, and builds the panel that asks to accept them.
+// the same of different hosts, and builds the panel that asks to accept one.
 
 /** One warning as a person sees it. It may stand for the results of several checks. */
 type Warning = {
@@ -80,40 +77,31 @@ const warningLines = ({ shown, alsoOf }: Warning) => [
   ...(alsoOf.length === 0 ? [] : [indentedLine(msg`The same is true of ${allHostRefs(alsoOf)}.`)]),
 ];
 
-function acceptLabel(count: number): string {
-  if (count === 1) return 'accept';
-  return count === 2 ? 'accept both' : `accept all ${count}`;
+/** Returns the title of the first of `pending` warnings, with its place among all that the current step has. */
+function warningTitle({ phases, at }: Run, pending: number): string {
+  const phase = phases[at];
+  const total = Math.max(pending, phase?.phase === 'blocked' ? groupWarnings(phase.checks).length : 0);
+  return total === 1 ? '1 warning' : `warning ${total - pending + 1} of ${total}`;
 }
 
-/**
- * Builds the panel that shows the open warnings together, and asks to accept them. It has only as many as
- * `fits` allows, so that one key never accepts what isn't on the screen; the others come next.
- */
-export const warningsPanel = (run: Run, fits: (panel: Panel) => boolean = () => true): DraftPanel => {
+/** Builds the panel that asks to accept the first open warning. Each has its own, so that no key accepts one unread. */
+export const warningPanel = (run: Run): DraftPanel => {
   const pending = groupWarnings(currentUnresolvedChecks(run));
+  const shown = pending.slice(0, 1);
+  const accepts = shown.flatMap(({ results }) => results);
   // A choice that asks a question may be the answer to a warning.
   const choice = run.context && run.procedure.choice?.(run.context);
   const questionAction = choice && 'prompt' in choice ? choiceAction(run) : [];
-  const panelWithFirst = (count: number): DraftPanel => {
-    const shown = pending.slice(0, count);
-    const accepts = shown.flatMap(({ results }) => results);
-    const total = plural(pending.length, 'warning');
-    const next = count < pending.length ? `, and show the other ${pending.length - count}` : ' and continue';
-    const built = panel(
-      'warning',
-      count < pending.length ? `${count} of ${total}` : total,
-      [
-        ...(run.lock.kind === 'none' ? [msg`${titleOfChange(run)}?`, ''] : []),
-        ...shown.flatMap((warning, index) =>
-          index === 0 ? warningLines(warning) : ['', ...warningLines(warning)],
-        ),
-        ...lockHintLines(run, accepts.flatMap(resultTexts), { canGoOn: true }),
-      ],
-      [panelAction('accept', `${acceptLabel(count)}${next}`, 'accept'), ...questionAction, leaveAction(run)],
-    );
-    return { ...built, accepts };
-  };
-  let count = 1;
-  while (count < pending.length && fits(renderPanel(run, panelWithFirst(count + 1)))) count += 1;
-  return panelWithFirst(count);
+  const accept = pending.length > 1 ? 'accept, and show the next' : 'accept and continue';
+  const built = panel(
+    'warning',
+    warningTitle(run, pending.length),
+    [
+      ...(run.lock.kind === 'none' ? [msg`${titleOfChange(run)}?`, ''] : []),
+      ...shown.flatMap(warningLines),
+      ...lockHintLines(run, accepts.flatMap(resultTexts), { canGoOn: true }),
+    ],
+    [panelAction('accept', accept, 'accept'), ...questionAction, leaveAction(run)],
+  );
+  return { ...built, accepts };
 };

@@ -24,7 +24,7 @@ import { defineParams } from '../params.ts';
 import { type Checklist, defineProcedure, type ProcedureInput } from '../procedure.ts';
 import { defineState, flagField } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
-import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
+import { restartTogether } from '../steps/restart-together.ts';
 import {
   captureForRollback,
   describeNoRollback,
@@ -82,7 +82,7 @@ function describeNewPassword({ isChosen }: NewPassword, all: readonly string[]):
   const turnOff = consoleCommand('password', '--off');
   return {
     title: 'Set a new password on all peers',
-    about: [origin, OUTAGE],
+    about: [origin],
     aboutHosts: (context) => {
       const reports = all.map((id) => lookUpHost(context, id).report);
       const notes: string[] = [];
@@ -108,7 +108,6 @@ function describeNewPassword({ isChosen }: NewPassword, all: readonly string[]):
 /** Returns the texts of the change that removes the password from the peers `all`. */
 const describeRemoval = (all: readonly string[]): Omit<Checklist, 'steps'> => ({
   title: 'Turn encryption off on all peers',
-  about: [OUTAGE],
   aboutHosts: (context) => describeNoRollback(context, all),
   undo: msg`${consoleCommand('password')}.`,
 });

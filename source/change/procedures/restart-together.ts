@@ -5,7 +5,7 @@ import { warn } from '../checks/check.ts';
 import { passwordInUse } from '../checks/config/password.ts';
 import { checkRule } from '../checks/reports.ts';
 import { defineProcedure } from '../procedure.ts';
-import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
+import { restartTogether } from '../steps/restart-together.ts';
 import { finalCheck, hostAddresses, preCheck } from '../steps/step.ts';
 import { nothingToUndo } from '../steps/undo.ts';
 
@@ -40,7 +40,6 @@ export const restartAllTogether = defineProcedure({
     ];
     return {
       title: 'Restart all peers together',
-      about: [OUTAGE],
       undo: nothingToUndo().text,
       steps: () => steps,
     };

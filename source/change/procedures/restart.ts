@@ -21,7 +21,7 @@ import {
   warnOfAbsentPeers,
 } from '../checks/membership/peers.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
-import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/links.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { answeringPeerReports, checkRule } from '../checks/reports.ts';
@@ -84,7 +84,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
         clocksInSync(all),
         ...restartWarnings(id),
-        warnOfContainerOutage([id], { mayReboot: pauseForReboot }),
+        warnOfContainersAtRestart([id], { mayReboot: pauseForReboot }),
       ],
       expects: { hosts: others, answer: 'weave' },
       saveState: (context) => ({

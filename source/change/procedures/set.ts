@@ -20,7 +20,7 @@ import { type Checklist, defineProcedure, type ProcedureInput } from '../procedu
 import { defineState, listField, numberField, type SavedState } from '../saved-state.ts';
 import { editSettingsSteps } from '../steps/edit-settings.ts';
 import { bridgesHaveMtu, currentMtu, setMtuStep, withMtuRepair } from '../steps/mtu.ts';
-import { OUTAGE, restartTogether } from '../steps/restart-together.ts';
+import { restartTogether } from '../steps/restart-together.ts';
 import { rollingRestart } from '../steps/rolling-restart.ts';
 import {
   captureForRollback,
@@ -39,11 +39,13 @@ import { type SettingsChange, setParams } from './params/set.ts';
 /** The hosts that ran with the new values at the pre-check, and the MTU that most bridges had then. */
 const setState = defineState({ hostsWithNewValues: listField('settled'), oldMtu: numberField('old-mtu') });
 
+const RESTART_TOGETHER = 'The peers get the value, and are restarted together.';
+
 const ROLLOUT_TEXTS: Readonly<Record<Rollout, string>> = {
   restart: 'The peers get the value and are restarted, one at a time.',
   reboot: 'The hosts get the value one at a time, and you reboot each.',
-  together: OUTAGE,
-  mtu: OUTAGE,
+  together: RESTART_TOGETHER,
+  mtu: RESTART_TOGETHER,
 };
 
 const MAX_VALUE_LENGTH_IN_TITLE = 24;

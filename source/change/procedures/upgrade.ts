@@ -25,7 +25,7 @@ import {
 import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
-import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { findJobPart } from '../checks/service/job.ts';
@@ -262,8 +262,7 @@ function upgradePreCheck(
       ...(target.place === 'old' ? [targetScriptPresent(toUpgrade, target)] : []),
       withReads(
         readsOn(toUpgrade, 'upgrade'),
-        warnOfContainerOutage(toUpgrade, {
-          mayReboot: false,
+        warnOfContainersAtRestart(toUpgrade, {
           isSpared: (context, id) => isOnTargetRelease(context, id, target),
         }),
       ),

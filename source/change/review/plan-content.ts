@@ -10,6 +10,7 @@ import { passedVariables } from '../../host/startup/startup.ts';
 import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { shownPath } from '../describe/effects.ts';
+import { expectedLines } from '../describe/expected.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
 import { outagesOf } from '../describe/risks.ts';
 import { fullTitle, hostName, runNames } from '../describe/titles.ts';
@@ -127,7 +128,7 @@ export const planContent = (procedure: Procedure, currentContext: CheckContext):
     title: fullTitle(run),
     cluster: context.view.cluster,
     procedure: procedure.kind,
-    about: aboutLines(run).map((line) => portableText(run, line)),
+    about: [...aboutLines(run), ...expectedLines(run)].map((line) => portableText(run, line)),
     blocked: checks.some(isBlocking),
     warnings: [...new Set(warnings.map(({ because }) => portableText(run, because)))],
     steps: tasks.flatMap((task) => {

@@ -113,9 +113,14 @@ const isOfThisRelease = ({ version = packageJson.version }: Reviewed): boolean =
 
 const checkLabels = { warn: 'warning', block: 'blocked', unknown: 'not known', pass: 'passed' };
 
+/** The checks that warned in plans up to 0.6.0 of what may be an expected line now. */
+const NOW_EXPECTED = ['observers'];
+
 /** Compares the checks that don't pass. A failure's text may contain a time, so only its id counts. */
 const checkDifferences = (reviewed: Reviewed, { checks: now }: PlanContent): readonly Difference[] => {
-  const { checks: before } = reviewed;
+  const before = reviewed.checks.filter(
+    ({ id }) => !NOW_EXPECTED.includes(id) || now.some((check) => check.id === id),
+  );
   const warningKey = createWarningKey(reviewed, isOfThisRelease(reviewed));
   const keyOf = (check: Check) =>
     `${check.id} ${check.level} ${check.level === 'warn' ? warningKey(check) : ''}`;

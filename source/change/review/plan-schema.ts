@@ -93,10 +93,16 @@ export const planSchema = z
     procedure: text.describe('The kind of change, such as add-peer'),
     at: z.iso.datetime(),
     version: text.describe('The version of weave-console that made the plan'),
-    about: texts,
+    about: texts.describe('The lines below the title, with what to expect. They are not compared'),
     blocked: z.boolean().describe('Whether a check blocks the change'),
     locked: z.boolean().describe('Whether another change was running or unfinished'),
     warnings: texts.describe('The texts of the checks with the level warn'),
+    criticalFindings: z
+      .array(z.object({ id: text, title: text }))
+      .optional()
+      .describe(
+        'The critical findings that were open, except those that the change is for. They are not compared',
+      ),
     steps: z.array(step).describe('The steps that have something to do, in their order'),
     outages: z.array(outage).describe('The expected outages, in their order'),
     checks: z.array(check).describe('The results of the pre-check'),
@@ -116,4 +122,7 @@ export const planSchema = z
 export type PlanDocument = z.infer<typeof planSchema>;
 
 /** The part of a plan that follows from the hosts alone, and so can be made again for a comparison. */
-export type PlanContent = Omit<PlanDocument, 'schema' | 'request' | 'at' | 'version' | 'locked' | 'checksum'>;
+export type PlanContent = Omit<
+  PlanDocument,
+  'schema' | 'request' | 'at' | 'version' | 'locked' | 'criticalFindings' | 'checksum'
+>;

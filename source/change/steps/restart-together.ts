@@ -19,7 +19,7 @@ import {
   weaveAnswers,
 } from '../checks/membership/peers.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
-import { RESTART_SECONDS, warnOfContainerOutage } from '../checks/network/containers.ts';
+import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { noPartition } from '../checks/network/links.ts';
 import { checkRule } from '../checks/reports.ts';
 import {
@@ -44,9 +44,6 @@ import { nothingToUndo } from './undo.ts';
 
 // Restarts weave on several peers at the same time. That is needed for a setting that all peers must share, such as the
 // password: a peer that restarted alone with a new one could not link with the others.
-
-/** The line of a plan that names the outage. */
-export const OUTAGE = `All containers lose the weave network at the same time, for about ${RESTART_SECONDS.together} s.`;
 
 /** Checks that the peers agree on the ring or that none has one yet. */
 const ringsAgree = (ids: readonly HostAddress[]) => sameRing(ids, { orNone: true });
@@ -150,7 +147,7 @@ export const restartTogether = (members: readonly HostConfig[], ifLeftOut: strin
         warnOfRiskyStart(all),
         warnOfClosedPorts(all, all),
         ...all.map(restartsWithSameVersion),
-        warnOfContainerOutage(all, { mayReboot: false, isTogether: true }),
+        warnOfContainersAtRestart(all),
       ].map((check) => unlessPeerIsAway(all, check)),
     ],
     /** What that `preCheck` must save: the name and the addresses of each peer, which it must have again afterwards. */

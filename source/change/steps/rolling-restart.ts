@@ -10,7 +10,7 @@ import { warnOfRiskyStart } from '../checks/config/startup.ts';
 import { majorityRemainsWithout, sameNetworkSettings } from '../checks/membership/peers.ts';
 import { dialsPortOfOthers } from '../checks/membership/rejoin.ts';
 import { warnOfClosedPorts } from '../checks/network/closed-ports.ts';
-import { warnOfContainerOutage } from '../checks/network/containers.ts';
+import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
@@ -82,7 +82,7 @@ export const rollingRestart = (
       warnOfClosedPorts(all, all),
       warnOfOnlyRelay(all),
       ...all.flatMap(restartWarnings),
-      warnOfContainerOutage(all, { mayReboot: pauseForReboot }),
+      warnOfContainersAtRestart(all, { mayReboot: pauseForReboot }),
       // One peer stands for all, since only one is stopped at a time.
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),
     ],

@@ -13,6 +13,7 @@ import { systemClock } from '../../disk/clock.ts';
 import { formatPlan, savePlan, withChecksum } from '../../disk/plan-file.ts';
 import { loadSnapshot } from '../../disk/snapshot-file.ts';
 import { describeLikelyCause } from '../../findings/likely-cause.ts';
+import { describeOpenFindings, openFindings } from '../../findings/open-findings.ts';
 import type { HostAddress, Inventory } from '../../host/inventory.ts';
 import { isLocked, lockLine } from '../../session/change/lock-view.ts';
 import { loadCluster, optionsForChange } from '../cluster/choose-cluster.ts';
@@ -122,6 +123,7 @@ const planDocument = ({ procedure, context, lock, request }: PlanWithLock) =>
     version: packageJson.version,
     locked: isLocked(lock),
     ...planContent(procedure, context),
+    criticalFindings: openFindings(context.view, procedure).map(({ id, title }) => ({ id, title })),
   });
 
 /** Returns the lines of a plan as people read it. */
@@ -130,7 +132,10 @@ function planLines({ procedure, context }: PlanWithLock) {
   return planPage(
     procedure,
     { ...context, view },
-    (blocks) => describeLikelyCause(view, procedure, blocks),
+    {
+      likelyCause: (blocks) => describeLikelyCause(view, procedure, blocks),
+      openFindings: describeOpenFindings(view, procedure),
+    },
     process.stdout.columns,
   );
 }

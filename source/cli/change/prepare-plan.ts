@@ -15,7 +15,7 @@ import type { LockView } from '../../session/change/lock-view.ts';
 import { createHostReader } from '../../session/read-host.ts';
 import { clusterForChange } from '../cluster/choose-cluster.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { connect, outsideHostReacher, withPoll } from '../cluster/connect.ts';
+import { connect, outsideHostReacher, withLastTraffic, withPoll } from '../cluster/connect.ts';
 import { resolveHosts, withImpliedArguments } from '../find/find-host.ts';
 import { readLock, refuseNewerLock } from '../lock.ts';
 import { hostWords, type TypedChange, typedWords } from './arguments.ts';
@@ -61,7 +61,7 @@ export const withPlan = async <T>(
   const planAndWork = async (view: ClusterView, read: PlanParts['read']) => {
     const lock = refuseNewerLock(await readLock(inventory, view, read));
     const args = withImpliedArguments(kind, hostNames, typed.args, view);
-    const prepared = await preparePlan(inventory, view, {
+    const prepared = await preparePlan(inventory, withLastTraffic(view, connections), {
       kind,
       words: hostNames,
       args,

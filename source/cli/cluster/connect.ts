@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { systemClock } from '../../disk/clock.ts';
 import { createIdentityStore } from '../../disk/known-peers.ts';
+import { loadLastTraffic } from '../../disk/last-traffic.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
 import type { ChangingShell, RemoteShell } from '../../ports.ts';
 import { createHostPoller } from '../../session/polling/host-poller.ts';
@@ -117,3 +118,9 @@ export const withPoll = async <T>(
     await parts.close();
   }
 };
+
+/** Returns a view with the last traffic test. That on this machine is of the real hosts, so a copy brings its own. */
+export const withLastTraffic = (view: ClusterView, { parts }: Connections): ClusterView => ({
+  ...view,
+  traffic: (parts.inventory.copy ? parts.lastTraffic : loadLastTraffic(parts.inventory)) ?? undefined,
+});

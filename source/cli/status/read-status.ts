@@ -8,14 +8,14 @@ import {
   changedHosts,
   type RunningChange,
 } from '../../cluster/cluster-view.ts';
-import { loadLastTraffic, saveLastTraffic } from '../../disk/last-traffic.ts';
+import { saveLastTraffic } from '../../disk/last-traffic.ts';
 import { statusDocument } from '../../findings/json/status-document.ts';
 import type { StatusDocument } from '../../findings/json/status-schema.ts';
 import type { MeasuredCluster } from '../../findings/metrics.ts';
 import type { Inventory } from '../../host/inventory.ts';
 import { findingGivenLock, type LockView, lockDocument } from '../../session/change/lock-view.ts';
 import { type TrafficRequest, testTraffic } from '../../session/traffic/test-traffic.ts';
-import { type Connections, withPoll } from '../cluster/connect.ts';
+import { type Connections, withLastTraffic, withPoll } from '../cluster/connect.ts';
 import { readLock } from '../lock.ts';
 
 /** All that `status` prints at one moment. */
@@ -66,10 +66,8 @@ export const refuseTestIfReadOnly = ({ readOnly, cluster }: Inventory): void => 
  */
 export const readStatus = (connections: Connections, test?: TrafficRequest): Promise<Status> =>
   withPoll(connections, async (polled, read) => {
-    const { inventory, clock, lastTraffic } = connections.parts;
-    // The traffic test saved on this machine is of the real hosts. A copy, such as a snapshot, doesn't use it.
-    const previousTest = inventory.copy ? lastTraffic : loadLastTraffic(inventory);
-    let view = { ...polled, traffic: previousTest ?? undefined };
+    const { inventory, clock } = connections.parts;
+    let view = withLastTraffic(polled, connections);
     if (test) {
       // The hosts were read a moment ago.
       const traffic = await testTraffic(

@@ -353,7 +353,7 @@ export const changeKeys: readonly KeyBinding[] = [
     onlyIfQuestionWasRead((current) => confirm(current, 'rest')),
   ),
   stepKey('choice', 'm', 'modify the plan, as the box offers', modifyPlan),
-  stepKey('accept', 'a', 'accept the warnings in the box', onlyIfQuestionWasRead(acceptWarnings)),
+  stepKey('accept', 'a', 'accept the warning in the box', onlyIfQuestionWasRead(acceptWarnings)),
   stepKey('override', 'o', 'override the failed check', override),
   stepKey('log', 'o', 'after a failed start: the log', showLog),
   stepKey('start', 'R', 'start a peer that prime waits for', startStoppedPeer),

@@ -83,15 +83,6 @@ function linesBelowPane(context: ScreenContext, run: Run, panel: Panel): readonl
   return lines;
 }
 
-/**
- * Returns a function that tells whether a panel is wholly on a screen of this size. It leaves room for the
- * header, the line above the pane, a notice and the key bar.
- */
-export const fitsOnScreen =
-  (columns: number, height: number) =>
-  (panel: Panel): boolean =>
-    paneHeight(panelPane(panel, columns)) <= height - 4;
-
 /** The fewest lines below the pane in which the list of checks is of use. */
 const roomForChecks = 6;
 

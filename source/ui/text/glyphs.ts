@@ -20,6 +20,7 @@ export const asciiFor: ReadonlyMap<string, string> = new Map(
     '✖': 'x',
     '▲': '!',
     '·': '.',
+    '•': '*',
     '▸': '>',
     '…': '~',
     '─': '-',

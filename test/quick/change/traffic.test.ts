@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { msg } from '../../../source/base/text/message.ts';
 import { type CheckContext, runChecks } from '../../../source/change/checks/check.ts';
+import type { Procedure } from '../../../source/change/procedure.ts';
 import type { ChangeKind } from '../../../source/change/procedures/index.ts';
 import { endState, type SavedState } from '../../../source/change/saved-state.ts';
 import { trafficOf } from '../../../source/change/steps/step.ts';
@@ -152,42 +153,35 @@ describe('containers', () => {
     containers: containersOf(attached, over),
   });
 
-  it.each<[string, ChangeKind, string | null, string]>([
+  const occupied = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
+
+  it.each<[string, Procedure, string]>([
     [
-      'a restart of all',
-      'restart-all',
-      null,
-      "5 containers on h2 h4 will lose the weave network until weave is back, for at least 10 s on each host: c n m p web. After a reboot 3 won't come back without help: n (restart policy no), m (attached by hand), p (on --net weave).",
+      'a maintenance of all',
+      maintenanceOf(five, null),
+      "warn: If you reboot h2, 3 containers won't come back without help: n (restart policy no), m (attached by hand), p (on --net weave).",
     ],
     [
-      'a restart of one',
-      'restart-peer',
-      'h4',
-      '1 container on h4 will lose the weave network until weave is back, for at least 10 s: web. After a reboot all come back by themselves.',
+      'a maintenance that all survive',
+      maintenanceOf(five, 'h4'),
+      'pass: No container on h4 needs help to come back',
     ],
-    [
-      'an upgrade',
-      'upgrade',
-      null,
-      '5 containers on h2 h4 will lose the weave network until weave is back, for about 10 s on each host: c n m p web.',
-    ],
+    ['a restart', changeOf('restart-peer', five, 'h2'), 'pass: No container on h2 needs help to come back'],
+    ['an upgrade', changeOf('upgrade', five), 'pass: No container on h1 h2 h3 h4 h5 needs help to come back'],
     [
       'a removal',
-      'remove-peer',
-      'h2',
-      "4 containers on h2 will lose the weave network: c n m p. Start them on another host first. A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: c n.",
+      changeOf('remove-peer', five, 'h2'),
+      "warn: When weave is reset, 4 containers on h2 will lose the weave network: c n m p. Start them on another host first. A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: c n.",
     ],
-  ])('get one warning before %s', (_, kind, target, expected) => {
-    const context = healthy({ hosts: { h2: on([c, n, m, p]), h4: on([container('web')]) } });
-    const change = kind.startsWith('restart') ? maintenanceOf(five, target) : changeOf(kind, five, target);
-    expect(said('preflight', 'containers', context, change)).toBe(`warn: ${expected}`);
+  ])('get a warning only if they need help after %s', (_, change, expected) => {
+    expect(said('preflight', 'containers', occupied, change)).toBe(expected);
   });
 
   it('are not promised back by a unit that resets weave', () => {
     const [resetting] = recordedWorld('reset-at-each-start').readings.values();
     const context = healthy({ hosts: { h2: { ...resetting?.facts, ...on([c]) } } });
     expect(said('preflight', 'containers', context)).toBe(
-      "warn: 1 container on h2 will lose the weave network: c. On h2 only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.",
+      "warn: When the unit resets weave at its restart, 1 container on h2 will lose the weave network: c. Only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.",
     );
   });
 
@@ -201,7 +195,7 @@ describe('containers', () => {
         changeOf('remove-peer', five, 'h2'),
       ),
     ).toBe(
-      'warn: 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Start them on another host first.',
+      'warn: When weave is reset, 50,000 containers on h2 will lose the weave network: c0 c1 c2 c3 c4 and 49,995 more. Start them on another host first.',
     );
   });
 

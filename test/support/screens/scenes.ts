@@ -2,6 +2,7 @@ import { renderToString } from 'ink';
 import { createElement } from 'react';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import { describeLikelyCause } from '../../../source/findings/likely-cause.ts';
+import { describeOpenFindings } from '../../../source/findings/open-findings.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import type { Model } from '../../../source/session/model.ts';
 import { Screen as ScreenComponent } from '../../../source/ui/components/screen.tsx';
@@ -10,7 +11,6 @@ import { draw, screenContent } from '../../../source/ui/draw.ts';
 import { changeStateKey as changeState } from '../../../source/ui/drawing.ts';
 import { type LockInfo, unknownLock } from '../../../source/ui/hooks/use-change.ts';
 import type { ScreenContext } from '../../../source/ui/screen-context.ts';
-import { fitsOnScreen } from '../../../source/ui/screens/change.ts';
 import { initialUiState, type Screen, type UiState } from '../../../source/ui/ui-state.ts';
 import { WALL } from './models.ts';
 
@@ -63,7 +63,7 @@ export const screenContextFor = (shown: Shown, columns: number, rows: number): S
             ticket: shown.ticket ?? '',
             log: change.log,
             likelyCause: (blocks) => describeLikelyCause(shown.model.view, change.run.procedure, blocks),
-            fits: fitsOnScreen(columns, rows - 1),
+            openFindings: () => describeOpenFindings(shown.model.view, change.run.procedure),
           }),
     lock: { ...unknownLock, view: { kind: 'free' }, ...shown.lock },
     state: stateOf(shown),

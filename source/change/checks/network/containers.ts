@@ -16,8 +16,8 @@ import {
 } from '../check.ts';
 import { checkHostFacts, factsOfHosts, isWeaveStopped, lookUpHost } from '../host-lookup.ts';
 
-// Warns of the containers that lose the weave network when weave restarts or is reset. What becomes of one depends on
-// the `method` by which it joined: `weave attach`, weave's Docker API `proxy`, or its Docker network `plugin`.
+// Warns of the containers that don't get the weave network back by themselves after a change. That depends on
+// the `method` by which each joined: `weave attach`, weave's Docker API `proxy`, or its Docker network `plugin`.
 
 /** How many containers a warning lists by name. */
 const NAMED_CONTAINERS = 5;
@@ -75,37 +75,23 @@ const warnIfContainersUnknown = (context: CheckContext, id: HostAddress) =>
     return warn(msg`Which containers on ${hostRef(id)} use weave is not known: ${listing.because}.`);
   });
 
-/** The parts from which the text of a warning is built. */
-type WarningParts = {
-  /** For example, "3 containers on h1 will lose the weave network". */
-  readonly loss: Message;
-  /** The names of the first few containers. */
-  readonly names: string;
-  /** How many of the affected hosts have containers. */
-  readonly hostCount: number;
-};
+/** Returns the warning about the containers of some hosts, or null if they are not at risk. */
+type ContainerRisk = (context: CheckContext, hosts: readonly HostAddress[]) => Message | null;
 
-/**
- * Creates a check that gives one warning for all containers on the affected hosts, a subset of `ids`.
- * `formatWarning` is called only if there are containers.
- */
-const containerWarning = (
+/** Creates a check that gives one warning for all containers on those of `ids` that are affected. */
+const containerCheck = (
   ids: readonly HostAddress[],
-  findAffectedHosts: (context: CheckContext) => readonly HostAddress[],
-  formatWarning: (containers: readonly Container[], parts: WarningParts, context: CheckContext) => Message,
+  title: Message,
+  isAffected: (context: CheckContext, id: HostAddress) => boolean,
+  risks: readonly ContainerRisk[],
 ): Check =>
   withReads(
     readsOn(ids, 'attached'),
-    check('containers', msg`No container on ${listHosts(ids)} loses its network`, (context): CheckIssue => {
-      const hosts = findAffectedHosts(context);
-      const { containers, total, names, occupied } = describeContainers(context, hosts);
-      const unknownContainerIssues = hosts.map((id) => warnIfContainersUnknown(context, id));
-      const loss = msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network`;
+    check('containers', title, (context): CheckIssue => {
+      const hosts = ids.filter((id) => isAffected(context, id));
       const issue = mergeIssues([
-        containers.length > 0
-          ? warn(formatWarning(containers, { loss, names, hostCount: occupied.length }, context))
-          : null,
-        ...unknownContainerIssues,
+        ...risks.map((risk) => risk(context, hosts)).map((text) => text && warn(text)),
+        ...hosts.map((id) => warnIfContainersUnknown(context, id)),
       ]);
       if (issue?.level !== 'warn') return issue;
       // The text varies as containers come and go.
@@ -113,56 +99,67 @@ const containerWarning = (
     }),
   );
 
+/** Says "3 containers on h1 will lose the weave network: a b c". Null if these hosts have none. */
+function describeLoss(context: CheckContext, hosts: readonly HostAddress[]): Message | null {
+  const { total, names, occupied } = describeContainers(context, hosts);
+  if (total === 0) return null;
+  return msg`${plural(total, 'container')} on ${listHosts(occupied)} will lose the weave network: ${names}`;
+}
+
+const lossByResettingUnit: ContainerRisk = (context, hosts) => {
+  const loss = describeLoss(
+    context,
+    hosts.filter((id) => unitResetsWeave(context, id)),
+  );
+  return (
+    loss &&
+    msg`When the unit resets weave at its restart, ${loss}. Only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.`
+  );
+};
+
+const lossByReboot: ContainerRisk = (context, hosts) => {
+  const lostOn = (id: HostAddress) => attachedContainers(context, id).filter(whyLostByReboot);
+  const occupied = hosts.filter((id) => !unitResetsWeave(context, id) && lostOn(id).length > 0);
+  const lost = occupied.flatMap(lostOn).map((one) => `${one.name} (${whyLostByReboot(one)})`);
+  if (lost.length === 0) return null;
+  return msg`If you reboot ${listHosts(occupied)}, ${plural(lost.length, 'container')} won't come back without help: ${listSome(lost, ', ')}.`;
+};
+
+const lossByReset: ContainerRisk = (context, hosts) => {
+  const loss = describeLoss(context, hosts);
+  const { containers } = describeContainers(context, hosts);
+  const proxied = containers.filter(({ method }) => method === 'proxy').map(({ name }) => name);
+  const proxyNote =
+    proxied.length > 0
+      ? ` A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: ${listSome(proxied)}.`
+      : '';
+  return (
+    loss &&
+    msg`When weave is reset, ${loss}. Start ${containers.length === 1 ? 'it' : 'them'} on another host first.${proxyNote}`
+  );
+};
+
 /**
- * Warns of the containers that lose the weave network while weave restarts on these hosts. With `mayReboot`
- * it also names those that a reboot would lose. `isTogether` says that all restart at once. `isSpared` leaves
- * out a host that turns out to need no restart.
+ * Warns of the containers that won't be back on the weave network after a restart of weave on these hosts or, with
+ * `mayReboot`, after their reboot. `isSpared` leaves out a host that turns out to need no restart.
  */
-export const warnOfContainerOutage = (
+export const warnOfContainersAtRestart = (
   ids: readonly HostAddress[],
   {
-    mayReboot,
-    isTogether,
+    mayReboot = false,
     isSpared,
   }: {
-    readonly mayReboot: boolean;
-    readonly isTogether?: true;
+    readonly mayReboot?: boolean;
     readonly isSpared?: (context: CheckContext, id: HostAddress) => boolean;
-  },
+  } = {},
 ): Check =>
-  containerWarning(
+  containerCheck(
     ids,
-    (context) => ids.filter((id) => !isWeaveStopped(context, id) && !isSpared?.(context, id)),
-    (containers, { loss, names, hostCount }, context) => {
-      const { occupied } = describeContainers(context, ids);
-      const resetHosts = occupied.filter((id) => unitResetsWeave(context, id) && !isSpared?.(context, id));
-      if (resetHosts.length > 0)
-        return msg`${loss}: ${names}. On ${listHosts(resetHosts)} only those of weave's proxy get it back, and they can never be restarted. Start each on another host first.`;
-      if (isTogether) return msg`${loss} until weave is back: ${names}.`;
-      const estimate = mayReboot ? 'at least' : 'about';
-      const perHost = hostCount > 1 ? ' on each host' : '';
-      const outage = msg`${loss} until weave is back, for ${estimate} ${RESTART_SECONDS.alone} s${perHost}: ${names}.`;
-      if (!mayReboot) return outage;
-      const lost = containers
-        .filter(whyLostByReboot)
-        .map((container) => `${container.name} (${whyLostByReboot(container)})`);
-      if (lost.length === 0) return msg`${outage} After a reboot all come back by themselves.`;
-      const count = formatCount(lost.length);
-      return msg`${outage} After a reboot ${count} won't come back without help: ${listSome(lost, ', ')}.`;
-    },
+    msg`No container on ${listHosts(ids)} needs help to come back`,
+    (context, id) => !isWeaveStopped(context, id) && !isSpared?.(context, id),
+    mayReboot ? [lossByResettingUnit, lossByReboot] : [lossByResettingUnit],
   );
 
 /** Warns of the containers that lose the weave network when weave is reset on these hosts. */
 export const warnOfContainersAtReset = (...ids: readonly HostAddress[]): Check =>
-  containerWarning(
-    ids,
-    () => ids,
-    (containers, { loss, names }) => {
-      const proxied = containers.filter(({ method }) => method === 'proxy').map(({ name }) => name);
-      const proxyNote =
-        proxied.length > 0
-          ? ` A container of weave's proxy can't start again afterwards, even if you stop it now, and must be recreated: ${listSome(proxied)}.`
-          : '';
-      return msg`${loss}: ${names}. Start ${containers.length === 1 ? 'it' : 'them'} on another host first.${proxyNote}`;
-    },
-  );
+  containerCheck(ids, msg`No container on ${listHosts(ids)} loses its network`, () => true, [lossByReset]);

@@ -6,7 +6,6 @@ import { describeChange } from '../../../../source/change/describe/describe.ts';
 import { groupWarnings } from '../../../../source/change/describe/warnings.ts';
 import { currentUnresolvedChecks } from '../../../../source/change/engine/evaluate-step.ts';
 import { loggedAcceptances } from '../../../../source/change/history/acceptances.ts';
-import { fitsOnScreen } from '../../../../source/ui/screens/change.ts';
 import { host, peersLine } from '../../../support/cluster/world.ts';
 import { type PlayedChange, playChange, procedureFor } from '../../../support/plans/played-change.ts';
 import { addFixture, type Fixture, five, member } from '../../../support/plans/recorded-changes.ts';
@@ -20,13 +19,13 @@ const giveSource = (fixture: Fixture, ...settings: string[]): Fixture => {
   return fixture;
 };
 
-const panelOf = (change: PlayedChange, height = 39) => {
+const panelOf = (change: PlayedChange) => {
   const { run, steps, now } = change.snapshot();
-  return describeChange(run, steps, now, { fits: fitsOnScreen(80, height) });
+  return describeChange(run, steps, now);
 };
 
-const accept = (change: PlayedChange, height?: number) => {
-  for (const { check } of panelOf(change, height).accepts ?? []) change.send({ kind: 'acknowledged', check });
+const accept = (change: PlayedChange) => {
+  for (const { check } of panelOf(change).accepts ?? []) change.send({ kind: 'acknowledged', check });
 };
 
 const HIDDEN = `The copy of h1's files has WEAVE_PASSWORD="(hidden)". What may be a secret is never shown, so read it on h1, and check that it suits every host.`;
@@ -38,7 +37,7 @@ const planWithPassword = () => {
 };
 
 const startedFrom = (plan: PlayedChange) => {
-  accept(plan);
+  while (panelOf(plan).kind === 'warning') accept(plan);
   const change = playChange(sync, { fixture: plan.fixture, decided: plan.snapshot().run });
   change.toQuestion();
   return change;
@@ -48,21 +47,19 @@ const openChecks = (change: PlayedChange) =>
   currentUnresolvedChecks(change.snapshot().run).map(({ check }) => check);
 
 describe('the plan of a sync that copies a password', () => {
-  it('shows its own warnings and those of later steps together, and one answer accepts them', () => {
+  it('asks for each warning by itself, also for those of later steps', () => {
     const plan = planWithPassword();
-    const warnings = panelOf(plan).lines.filter(({ text }) => text.startsWith('▲'));
-    expect(warnings.map(({ text }) => text)).toEqual(
-      expect.arrayContaining([expect.stringContaining('The running peers do not encrypt'), `▲ ${HIDDEN}`]),
-    );
-    accept(plan);
+    const asked: string[][] = [];
+    while (panelOf(plan).kind === 'warning') {
+      const { title, lines } = panelOf(plan);
+      asked.push([title, ...lines.map(({ text }) => text).filter((text) => text.startsWith('▲'))]);
+      accept(plan);
+    }
+    expect(asked).toEqual([
+      ['warning 1 of 2', expect.stringContaining('The running peers do not encrypt')],
+      ['warning 2 of 2', `▲ ${HIDDEN}`],
+    ]);
     expect(panelOf(plan).kind).toBe('plan');
-  });
-
-  it('accepts only the warnings that are wholly on a low screen, and then shows the rest', () => {
-    const plan = planWithPassword();
-    expect(panelOf(plan, 12).title).toMatch(/^1 of \d warnings$/);
-    accept(plan, 12);
-    expect(panelOf(plan).lines.map(({ text }) => text)).toContain(`▲ ${HIDDEN}`);
   });
 
   it('leaves no warning to the steps, so that one answer covers all hosts, and all is on record', () => {

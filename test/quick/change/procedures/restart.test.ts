@@ -111,7 +111,7 @@ describe('before a peer is stopped', () => {
       facts({ unit: unitOf({ enabled: 'enabled-runtime' }) }),
     ],
     ['the weave script has a different version', 'warn version:h2', facts({ scriptVersion: known('2.8.0') })],
-    ['containers are attached', 'warn containers', h2({ containers: containersOf([attached('web')]) })],
+    ['containers are attached', '', h2({ containers: containersOf([attached('web')]) })],
     ['the host clock is skewed', 'block clock', h2({ skew: 1_000_000 })],
     ['the data volume is gone', 'block ring-kept', h2({ leftovers: lostData })],
     [

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { planPage } from '../../../../source/change/describe/plan.ts';
 import { problemKinds } from '../../../../source/change/history/endings.ts';
 import { planChange, preCheckBlockReason } from '../../../../source/change/planning.ts';
 import { changeKinds, procedures, runningChange } from '../../../../source/change/procedures/index.ts';
@@ -511,6 +512,16 @@ describe('an observer', () => {
     if (typeof plan === 'string') throw new Error(plan);
     expect(plan.hosts.map((host) => host.address)).toEqual(all(3));
     expect(plan.steps({})[0]?.preconditions.map(({ id }) => id)).toContain('observers');
+  });
+
+  it('is only a line of the plan where the peers restart one by one', () => {
+    const inventory = { cluster: 'c', hosts: allHosts(view).map(({ peer }) => peer) };
+    const plan = planChange('restart-all', null, { inventory, view }, { saved: {} });
+    if (typeof plan === 'string') throw new Error(plan);
+    const page = planPage(plan, { now: view.at, view, readings: new Map(), saved: {} });
+    expect(page.filter((line) => line.includes('observers'))).toEqual([
+      expect.stringMatching(/^ {2}• This change leaves out the observers: \S+\.$/),
+    ]);
   });
 
   it.each([

@@ -1,0 +1,49 @@
+import { groupsBy } from '../../base/majority.ts';
+import { listHosts } from '../../base/text/formatting.ts';
+import { type Message, msg } from '../../base/text/message.ts';
+import { describeApplications } from '../applications/plan.ts';
+import type { CheckContext } from '../checks/check.ts';
+import { isWeaveStopped } from '../checks/host-lookup.ts';
+import type { Run } from '../engine/run.ts';
+import { buildTasks } from '../engine/tasks.ts';
+import { describeLeftOutObservers } from '../steps/observers.ts';
+import { hostAddresses } from '../steps/step.ts';
+import { describeLoss, describeTimeWithout, outagesOf } from './risks.ts';
+
+// What a change does as a matter of course, such as the outage of a restart. A plan says it once, and its `y` covers it.
+// These lines are never compared with a saved plan, and never repeat a question. A risk is the warning of a check instead.
+
+/** Returns the lines of a plan about one subject; none if there is nothing to say. */
+type Expectation = (run: Run, context: CheckContext) => readonly Message[];
+
+/** Sums up the outages that end with a start of weave. The loss by a reset is a risk. */
+const passingOutages: Expectation = (run, context) => {
+  const outages = buildTasks(run)
+    .flatMap(({ steps }) => outagesOf(run, steps))
+    .map(({ hosts, lasts }) => ({ lasts, hosts: hosts.filter((id) => !isWeaveStopped(context, id)) }))
+    .filter(({ hosts, lasts }) => lasts !== 'for-good' && hosts.length > 0);
+  return groupsBy(outages, ({ lasts }) => `${lasts}`).map((alike) => {
+    const outage = { lasts: alike[0].lasts, hosts: [...new Set(alike.flatMap(({ hosts }) => hosts))] };
+    const several = alike.length > 1 ? ', one host at a time' : ', all at the same time';
+    const time = `${describeTimeWithout(run, context, outage)}${outage.hosts.length > 1 ? several : ''}`;
+    return (
+      describeLoss(context, outage.hosts, time) ??
+      msg`Weave is down on ${listHosts(outage.hosts)} ${time}. No container there uses it now.`
+    );
+  });
+};
+
+const applications: Expectation = ({ procedure: { steps, initialState, hosts } }, context) =>
+  describeApplications(steps(initialState), hostAddresses(hosts), context);
+
+const observers: Expectation = ({ procedure: { steps, initialState, leftOutObservers = [] } }) =>
+  describeLeftOutObservers(steps(initialState), leftOutObservers);
+
+/** The subjects, in the order of their lines. */
+const EXPECTATIONS: readonly Expectation[] = [passingOutages, applications, observers];
+
+/** Returns the lines of a plan that say what to expect. */
+export function expectedLines(run: Run): readonly Message[] {
+  const { context } = run;
+  return context === null ? [] : EXPECTATIONS.flatMap((describe) => describe(run, context));
+}

@@ -1,0 +1,79 @@
+import { describe, expect, it } from 'vitest';
+import { planPage } from '../../../../source/change/describe/plan.ts';
+import type { Procedure } from '../../../../source/change/procedure.ts';
+import { planContent } from '../../../../source/change/review/plan-content.ts';
+import { planDifferences } from '../../../../source/change/review/plan-differences.ts';
+import { container, containersOf } from '../../../support/cluster/containers.ts';
+import { changeOf, five, maintenanceOf, worldAt } from '../../../support/plans/steps.ts';
+
+const healthy = worldAt('18-golden-add/0-before');
+const running = (...names: string[]) => ({ containers: containersOf(names.map((name) => container(name))) });
+const occupied = healthy({ hosts: { h2: running('db', 'api'), h4: running('web') } });
+const restart = changeOf('restart-peer', five, 'h2');
+
+const linesAbout = (change: Procedure, pattern: RegExp) =>
+  planPage(change, occupied)
+    .filter((line) => pattern.test(line))
+    .map((line) => line.trim().replaceAll(/10\.77\.0\.1(\d)/g, 'h$1'));
+
+describe('a plan says the outage once, and without a warning', () => {
+  it.each<[string, Procedure, string]>([
+    ['a restart', restart, '2 containers on h2 lose the weave network for about 10 s: db api.'],
+    [
+      'a restart of a host without containers',
+      changeOf('restart-peer', five, 'h1'),
+      'Weave is down on h1 for about 10 s. No container there uses it now.',
+    ],
+    [
+      'a maintenance',
+      maintenanceOf(five, 'h4'),
+      '1 container on h4 loses the weave network until weave is started again: web.',
+    ],
+    [
+      'a restart of all',
+      changeOf('restart-all', five),
+      '3 containers on h2 h4 lose the weave network for about 10 s, one host at a time: db api web.',
+    ],
+    [
+      'a restart together',
+      changeOf('restart-together', five),
+      '3 containers on h2 h4 lose the weave network for about 6 s, all at the same time: db api web.',
+    ],
+    [
+      'a new password',
+      changeOf('password', five),
+      '3 containers on h2 h4 lose the weave network for about 6 s, all at the same time: db api web.',
+    ],
+  ])('of %s', (_, change, expected) => {
+    expect(linesAbout(change, /weave network|is down on|^▲.*container/)).toEqual([`• ${expected}`]);
+  });
+});
+
+it('does not call the loss by a reset expected', () => {
+  expect(linesAbout(changeOf('remove-peer', five, 'h2'), /•|^▲/)).toEqual([
+    expect.stringMatching(/^▲ warning: When weave is reset, 2 containers on h2 will lose/),
+  ]);
+});
+
+describe('a saved plan', () => {
+  const plan = planContent(restart, occupied);
+
+  it('has the outage among its lines, and no warning of it', () => {
+    expect([plan.about, plan.warnings]).toEqual([[expect.stringContaining('about 10 s: db api.')], []]);
+  });
+
+  it('holds although other containers run now', () => {
+    expect(planDifferences(plan, planContent(restart, healthy()))).toEqual([]);
+  });
+
+  it.each([
+    ['containers', true],
+    ['observers', false],
+  ])('holds although its release warned of the %s', (id, varies) => {
+    const checks = [
+      ...plan.checks.filter((check) => check.id !== id),
+      { id, level: 'warn' as const, text: 'As 0.6.0 said it.', details: [], varies },
+    ];
+    expect(planDifferences({ ...plan, checks, version: '0.5.0' }, plan)).toEqual([]);
+  });
+});
