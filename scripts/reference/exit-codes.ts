@@ -6,7 +6,7 @@ const meanings: Record<keyof typeof exitCode, string> = {
   failed: 'The command failed, or `find` found no container.',
   usage: 'An option, the config, a file or the login is wrong, or the command needs a terminal.',
   degraded:
-    '`status`: there are findings, a peer is not ready, the last traffic test failed, or a change is unfinished. `plan`: a check blocks the change. `apply`: the plan no longer holds, or is blocked. `traffic`: traffic fails. A change: it finished, but traffic fails, containers are missing, an edit was undone, or the host that it was about is lost.',
+    '`status`: there are findings, a peer is not ready, the last traffic test failed, or a change is unfinished. `plan`: a check blocks the change. `apply`: the plan no longer holds, or is blocked. `traffic`: traffic fails. A change: it finished, but traffic fails, a container or unit is not back, an edit was undone, or the host that it was about is lost.',
   noQuorum: '`status`: there is no quorum, or `weave prime` is waiting. `prime`: the cluster is not primed.',
   noAnswer: 'No peer answers.',
   locked: '`lock`, `unlock`, `plan`, `apply` and `prime`: the cluster is locked, or a change is unfinished.',

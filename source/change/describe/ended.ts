@@ -2,6 +2,7 @@ import { type Message, shellRef } from '../../base/text/message.ts';
 import { appendProse, formatLine, type TextLine } from '../../base/text/render.ts';
 import { titleWithoutAddresses } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
+import { hasUndoToTell, noteFacts } from './note.ts';
 import {
   type DraftLine,
   type DraftPanel,
@@ -14,7 +15,7 @@ import {
   pastedLine,
   verbatimLine,
 } from './panel.ts';
-import { formatLabeledValue, type LabeledValue, recordFacts } from './record.ts';
+import { formatLabeledValue } from './record.ts';
 
 // Builds the last panel of a change from its record, which is a summary of this console's log. A change can be paused
 // and resumed on another console, so some of its steps may have run "elsewhere", and be missing in that log.
@@ -55,24 +56,6 @@ const endings: Readonly<Record<ChangeRecord['end'], Ending>> = {
     advice: 'Somebody else may be changing the cluster now. Nothing more was run from here.',
   },
   open: { kind: 'warning', title: 'not finished' },
-};
-
-/** Returns the rows for a finished change: what was changed, and what was skipped. */
-const doneFacts = ({ steps, doneElsewhere }: ChangeRecord): readonly LabeledValue[] => {
-  const changed = steps.filter(({ hosts, confirmed, wasDone, wasSkipped, wasUncertain }) => {
-    const wasSent = hosts.length > 0;
-    // A step that only checks is done, too, but has changed nothing.
-    if (wasDone) return wasSent || confirmed.length > 0 || wasUncertain;
-    return wasSent && !wasSkipped;
-  });
-  const leftOut = steps
-    .filter(({ wasSkipped }) => wasSkipped)
-    .map(({ title, wasDone }) => (wasDone ? `${title} (in part)` : title));
-  const ifUnchanged = doneElsewhere.length > 0 ? 'nothing more' : 'nothing';
-  return [
-    ['Changed', changed.map(({ title }) => title).join(', ') || ifUnchanged],
-    ['Skipped', leftOut.join(', ') || 'none'],
-  ];
 };
 
 /** The column at which the value of a `factLine` begins, after its indent and its label. */
@@ -124,13 +107,10 @@ export const endedPanel = (
   const adviceLines = advice === undefined ? [] : ['', advice];
   const isDone = record.end === 'finished';
 
-  const facts: (readonly [string, Message])[] = [...recordFacts(record)];
   const wasEndedHere = record.endedBy === undefined;
-  if (isDone && wasEndedHere) facts.push(...doneFacts(record));
   const log = keepsLog
     ? shellRef(`weave-console history show ${record.opened.run}`)
     : 'not kept after the rehearsal';
-  facts.push(['Log', log]);
 
   const lines = [...resultLines(record), ...record.notChecked.map((text) => line(text, { label: '· ' }))];
   if (wasEndedHere && record.end !== 'moved-on' && record.stillStopped.length > 0)
@@ -138,8 +118,9 @@ export const endedPanel = (
   if (record.next.length > 0) lines.push('', ...textLines(record.next));
   // How to resume comes first, because long names may push the end of the panel to a second page.
   if (resume !== undefined) lines.push(...adviceLines, pastedLine(resume));
-  lines.push('', ...facts.map(factLine));
-  if (isDone) lines.push(...undoLines(record));
+  lines.push('', ...noteFacts(record).map(factLine));
+  if (isDone && hasUndoToTell(record)) lines.push(...undoLines(record));
+  lines.push(factLine(['Log', log]));
   if (resume === undefined) lines.push(...adviceLines);
   // If a tool such as Ansible manages the changed files, it needs these lines, too.
   if (managed) lines.push('', `${managed.advice}:`, ...managed.lines.map((text) => verbatimLine(text)));

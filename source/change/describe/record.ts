@@ -13,7 +13,7 @@ import type { RecordedStep } from '../history/steps.ts';
 /** A row in the summary of a change, such as `['Who', 'anna@desk']`. */
 export type LabeledValue = readonly [name: string, value: string];
 
-const withoutEmptyValues = (rows: readonly LabeledValue[]): readonly LabeledValue[] =>
+export const withoutEmptyValues = (rows: readonly LabeledValue[]): readonly LabeledValue[] =>
   rows.filter(([, value]) => value !== '');
 
 /** Formats an ISO time as `2026-11-23 03:02`. */
@@ -42,8 +42,11 @@ export const progressFacts = ({ done, skipped, mayHaveRun, notDone }: Handover):
 export const warningFacts = (accepted: readonly string[]): readonly LabeledValue[] =>
   accepted.map((text, index) => [accepted.length === 1 ? 'Warnings' : `Warning ${index + 1}`, text]);
 
-/** Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress. */
-export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
+/**
+ * Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress.
+ * `isBrief` leaves out the rows that only say that there was no reason or no warning.
+ */
+export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): readonly LabeledValue[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
   const beganInThisLog = opened.how === 'new';
   const noWarnings = beganInThisLog ? 'none accepted' : 'none on record here';
@@ -56,9 +59,9 @@ export const recordFacts = (record: ChangeRecord): readonly LabeledValue[] => {
   return withoutEmptyValues([
     ['Who', people.join(', resumed by ')],
     ['When', `${isoDay(opened.at)}, ${times} UTC${earlierLogNote}`],
-    ['Reason', opened.reason || 'none given'],
+    ['Reason', opened.reason || (isBrief ? '' : 'none given')],
     ['Plan file', opened.plan ?? ''],
-    ...warningFacts(accepted.length > 0 ? accepted : [noWarnings]),
+    ...warningFacts(accepted.length > 0 || isBrief ? accepted : [noWarnings]),
     ['No majority', missingHostsNote],
     ...record.outages.map((text): LabeledValue => ['Outage', text]),
     ...record.downtimes.map((text): LabeledValue => ['Downtime', text]),

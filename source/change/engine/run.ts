@@ -111,6 +111,8 @@ export type Run = {
   readonly confirmedGroup: ReadonlyMap<string, Secret> | null;
   /** The operator's reason for each step of a group that they skipped as a whole, by step id. */
   readonly skipping: ReadonlyMap<string, string>;
+  /** The steps at which the operator went on without an application, in this session. */
+  readonly waivedAt?: readonly string[];
   /** Whether a pause was requested while a command ran. The run pauses once that step is complete. */
   readonly pausing: boolean;
   /** Set if the run ended before its last step for good: by the operator, or for lack of a host that it relies on. */

@@ -212,7 +212,7 @@ const onWaive = (before: Run, step: Step, { applications }: EventOf<'waive'>, no
       results.map(({ awaited }) => awaited),
     ),
   };
-  const run = { ...before, saved, confirmedGroup: null };
+  const run = { ...before, saved, confirmedGroup: null, waivedAt: [...(before.waivedAt ?? []), step.id] };
   const reason = msg`${joinMessages(results.map(({ because }) => because))} A person decided to go on without ${results.length === 1 ? 'it' : 'them'}.`;
   const entry = {
     kind: 'acknowledged',

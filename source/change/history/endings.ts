@@ -29,7 +29,8 @@ export const problemTexts = {
   incomplete: 'finished, but its host is lost',
   traffic: 'finished, but traffic fails',
   undone: 'finished, but an edit was undone',
-  containers: 'finished, but containers are missing',
+  /** A container, a unit, a health check, or an added name or address. */
+  containers: 'finished, but not everything is back',
   untested: 'finished, but traffic is not proved',
 } as const;
 

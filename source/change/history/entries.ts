@@ -54,7 +54,7 @@ const loggedText = (run: Run, message: Message | null | undefined): string | und
 };
 
 /** Returns what is still wrong after the final check; undefined if nothing is. */
-const remainingProblems = (run: Run) => {
+export const remainingProblems = (run: Run) => {
   const {
     trafficFaults = [],
     lostContainers = [],

@@ -1,4 +1,11 @@
-import { hostsIn, type Message, messageKey, replaceHost, uniqueMessages } from '../../base/text/message.ts';
+import {
+  hostsIn,
+  joinMessages,
+  type Message,
+  messageKey,
+  replaceHost,
+  uniqueMessages,
+} from '../../base/text/message.ts';
 import type { Confirmation, JournalEntry } from '../../journal/entry.ts';
 import { FINAL_CHECK_ID } from '../steps/step.ts';
 import type { LogReader } from './log-reader.ts';
@@ -13,6 +20,8 @@ import type { LogReader } from './log-reader.ts';
  */
 export type RecordedStep = {
   readonly title: string;
+  /** The title with its hosts as data. */
+  readonly heading: Message;
   readonly result: string;
   /** Whether the step succeeded, or was skipped on purpose. */
   readonly fine: boolean;
@@ -150,7 +159,7 @@ const loggedConfirmations = (
 
 /** Merges the log entries that belong to one title into a step. The latest result of each step id counts. */
 const buildRecordedStep = (
-  title: string,
+  heading: Message,
   entries: readonly AttributedEntry[],
   reader: LogReader,
 ): RecordedStep => {
@@ -171,7 +180,8 @@ const buildRecordedStep = (
     ),
   );
   return {
-    title,
+    title: say(heading),
+    heading,
     result: summarizeResults(latest, fine) || textWithoutResults,
     fine,
     wasDone: !isUnfinished && latest.some(isDone),
@@ -191,10 +201,13 @@ const buildRecordedStep = (
 
 /** Returns the steps in a log, except those that needed no change. */
 export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): readonly RecordedStep[] => {
-  const steps: { readonly title: string; readonly entries: AttributedEntry[] }[] = [];
-  const continueWith = (title: string) => {
-    if (title !== steps.at(-1)?.title) steps.push({ title, entries: [] });
+  const steps: { readonly title: Message; readonly entries: AttributedEntry[] }[] = [];
+  const continueWith = (title: Message) => {
+    const last = steps.at(-1);
+    if (!last || reader.say(title) !== reader.say(last.title)) steps.push({ title, entries: [] });
   };
+  const titleOf = (entry: Parameters<LogReader['messages']>[0]) =>
+    joinMessages(reader.messages(entry, 'title'));
   let by = '';
   let currentStepId = '';
   for (const entry of log) {
@@ -203,14 +216,13 @@ export const loggedSteps = (log: readonly JournalEntry[], reader: LogReader): re
     if ((entry.kind === 'arrived' || entry.kind === 'uncertain') && entry.step !== currentStepId) {
       currentStepId = entry.step;
       // An old log has no titles. It shows the step id, with `stop:ADDRESS` as `stop:NAME`.
-      const title =
-        entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : reader.text(entry, 'title');
+      const title = entry.title === undefined ? entry.step.replace(/(?<=:).*/, reader.host) : titleOf(entry);
       continueWith(title);
     }
     steps.at(-1)?.entries.push({ ...entry, by });
     if ((entry.kind === 'verified' || entry.kind === 'skipped') && entry.title !== undefined) {
       const entries = steps.pop()?.entries ?? [];
-      continueWith(reader.text(entry, 'title'));
+      continueWith(titleOf(entry));
       steps.at(-1)?.entries.push(...entries);
     }
   }

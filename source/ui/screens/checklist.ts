@@ -1,5 +1,6 @@
 import { groupsBy } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
+import { unpassedNote } from '../../change/describe/task-outcome.ts';
 import { fullTitle, renderForRun, titleOfChange, withFullNames } from '../../change/describe/titles.ts';
 import { withPlannedState } from '../../change/engine/open-run.ts';
 import type { Run } from '../../change/engine/run.ts';
@@ -57,13 +58,15 @@ function checklistItemLines(
   columns: number,
 ): readonly Line[] {
   const signWidth = 2;
-  const noteWidth = task.note === '' ? 0 : task.note.length + 1;
+  const unpassed = unpassedNote(run, task);
+  const note = unpassed ?? task.note;
+  const noteWidth = note === '' ? 0 : note.length + 1;
   const room = columns - signWidth - noteWidth;
   const title = renderForRun(run, task.title);
   const number = taskNumber(tasks, task) ?? ' ';
   const [first = [], ...rest] = wrapWithLabel(`${number} `, title, room, tone);
   return [
-    withRight([phaseSigns[task.phase], ...first], task.note),
+    withRight([phaseSigns[unpassed ? 'blocked' : task.phase], ...first], note),
     ...rest.map((parts) => [span('  '), ...parts]),
   ];
 }

@@ -76,7 +76,7 @@ it('sums up only what was changed, without the step that was skipped on all host
   change.until(`forget:${host('h1')}`, 'ready').send({ kind: 'skip', reason: 'no harm' });
   const { run, steps, now, log } = change.until('end', 'done').snapshot();
   const said = describeChange(run, steps, now, { log }).lines.map(({ text }) => text);
-  expect(said.find((text) => text.startsWith('Changed'))).not.toContain('Disconnect');
+  expect(said.find((text) => text.startsWith('Steps run'))).not.toContain('Disconnect');
   expect(said.find((text) => text.startsWith('Skipped'))).toMatch(/Tidy up$/);
 });
 

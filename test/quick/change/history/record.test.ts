@@ -209,6 +209,6 @@ it('counts a step as no change if its command was sent and then skipped, as a pu
         : entry,
     );
   const shown = shownOf({ ...change, snapshot: () => ({ ...change.snapshot(), log }) });
-  expect(shown).toMatch(/Changed +Configure h6, Start weave on h6, Update PEERS on 5 peers +┃/);
+  expect(shown).toMatch(/Steps run +Configure h6, Start weave on h6, Update PEERS on 5 peers +┃/);
   expect(shown).toMatch(/Skipped +Connect 5 peers to h6/);
 });
