@@ -8,9 +8,9 @@ import {
   countContainers,
   type HostContainers,
 } from '../host/containers.ts';
+import { type Known, unknownFact } from '../host/facts/known.ts';
 import { currentReading, currentReport, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
-import { type Known, unknownFact } from '../host/probe-fields.ts';
 import { compareNumerically } from '../host/release.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { displayName } from './describe/peer-status.ts';
@@ -24,7 +24,7 @@ export const currentContainers = (host: HostState): Known<HostContainers> => {
   const reading = currentReading(host);
   if (reading === null) return unknownFact('the host was not read yet');
   if (reading.kind === 'none') return unknownFact(reading.why.text);
-  return reading.facts.containers ?? unknownFact('the host did not list them');
+  return reading.facts.containers;
 };
 
 /** Returns how many containers a host has on the weave network; null if that is not known. */

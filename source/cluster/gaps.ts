@@ -1,14 +1,11 @@
 import { memoize } from '../base/memoize.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
-import {
-  type GapReason,
-  gapsInFacts,
-  type HostGap,
-  isReadAsRoot,
-  NEEDS_ROOT,
-  unsupported,
-} from '../host/gaps.ts';
-import { currentHost, currentReading, currentReport } from '../host/host-state.ts';
+import { isReadAsRoot } from '../host/facts/account.ts';
+import { type GapReason, type HostGap, NEEDS_ROOT, unsupported } from '../host/facts/fact-gaps.ts';
+import { knownValue } from '../host/facts/known.ts';
+import { gapsInFacts } from '../host/gaps.ts';
+import { type HostFacts, isDockerDown, startsAtBoot } from '../host/host-facts.ts';
+import { currentHost, currentReading, currentReport, type HostState } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import type { ClusterView, PeerView } from './cluster-view.ts';
 import { describeFilters } from './traffic/describe-filters.ts';
@@ -46,9 +43,41 @@ export function readingGaps({ host, state }: Pick<PeerView, 'host' | 'state'>): 
   ];
 }
 
-/** Returns what was not checked on the peers. */
-export const listGaps = memoize((view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Gap[] => [
+/** Whether weave can't run on a host, since Docker is missing or stopped there and no unit would start it. */
+function isDormant(facts: HostFacts): boolean {
+  const { container, unit } = facts;
+  if (container.known || !unit.known) return false;
+  const lacksDocker = container.reason === 'no-tool' || (isDockerDown(facts) && isReadAsRoot(facts));
+  return lacksDocker && (unit.value.load === 'not-found' || startsAtBoot(unit.value.enabled) === false);
+}
+
+/** Returns the gaps in what was read of a host that is no member. It may be switched off, or have no weave yet. */
+function outsiderGaps(host: HostState): readonly HostGap[] {
+  const { poll } = host;
+  if (poll === null) return [];
+  if (poll.kind === 'silent' && poll.why.layer === 'ssh') {
+    const isShutOut = poll.why.kind === 'auth' || poll.why.kind === 'host-key';
+    return isShutOut ? [{ subject: 'host', cause: 'rights', because: 'the login fails' }] : [];
+  }
+  const reading = currentReading(host);
+  if (reading === null) return [{ subject: 'host', ...PENDING }];
+  if (reading.kind === 'none') return [{ subject: 'host', ...whyNotRead(reading.why) }];
+  const { facts } = reading;
+  if (isDormant(facts)) return [];
+  const hasNoUnit = knownValue(facts.unit)?.load === 'not-found';
+  // Only the paths of the peers are judged.
+  return gapsInFacts(facts, null).filter(({ subject }) => !(hasNoUnit && subject === 'config'));
+}
+
+/** The part of a view from which its gaps follow. */
+export type GapView = Pick<ClusterView, 'peers' | 'outside' | 'elsewhere' | 'traffic'>;
+
+/** Returns what was not checked on the hosts that findings can be about. */
+export const listGaps = memoize((view: GapView): readonly Gap[] => [
   ...view.peers.flatMap((peer) => readingGaps(peer).map((gap) => ({ ...gap, host: peer.id }))),
+  ...view.outside
+    .filter(({ peer }) => !view.elsewhere.has(peer.address))
+    .flatMap((host) => outsiderGaps(host).map((gap) => ({ ...gap, host: host.peer.address }))),
   ...untestedFilters(view).map(
     (path): Gap => ({
       host: path.id,
@@ -62,7 +91,7 @@ export const listGaps = memoize((view: Pick<ClusterView, 'peers' | 'traffic'>): 
 /** Returns why too few peers have shown their lock. */
 function whyLockUnknown(view: ClusterView): GapReason {
   const read = view.peers.flatMap(({ host }) => currentHost(host).facts ?? []);
-  const unread = listGaps(view).find(({ subject }) => subject === 'host');
+  const unread = view.peers.flatMap(readingGaps).find(({ subject }) => subject === 'host');
   if (!read.every(isReadAsRoot)) return NEEDS_ROOT;
   if (unread) return { cause: unread.cause, because: unread.because };
   if (read.some(({ tools }) => !tools.includes('flock'))) return unsupported('a host has no flock');
@@ -70,6 +99,6 @@ function whyLockUnknown(view: ClusterView): GapReason {
   return { cause: 'failed', because: 'too few peers have shown it' };
 }
 
-/** Returns the gaps of the peers, and that of the lock, which belongs to no single host. */
+/** Returns the gaps of the hosts, and that of the lock, which belongs to no single host. */
 export const gapsWithLock = (view: ClusterView, lock?: LockState): readonly HostGap[] =>
   lock === 'unknown' ? [...listGaps(view), { subject: 'lock', ...whyLockUnknown(view) }] : listGaps(view);

@@ -63,7 +63,7 @@ export const loggedFallback = ({ peers }: Peers, { from, to }: LinkEnd) => {
   const sender = peers.find(({ id }) => id === from);
   const receiver = peers.find(({ id }) => id === to);
   return (
-    sender && currentHost(sender.host).facts?.path?.sleeveSince?.find(({ peer }) => peer === receiver?.name)
+    sender && currentHost(sender.host).facts?.path.sleeveSince?.find(({ peer }) => peer === receiver?.name)
   );
 };
 
@@ -114,7 +114,7 @@ export type StaleFlows = {
 const staleFlowsOnHost = (view: Peers, id: HostAddress, ends: readonly Fallback[]): StaleFlows | null => {
   const peer = view.peers.find((candidate) => candidate.id === id);
   const { report, facts } = peer ? currentHost(peer.host) : {};
-  const containersByMac = facts?.path?.containerMacs;
+  const containersByMac = facts?.path.containerMacs;
   const flows = (report?.flows ?? []).flatMap(({ mac, tunnels }) => {
     // Only the flows of running containers count. If these containers are not known, all flows do.
     if (containersByMac && !containersByMac.has(mac)) return [];

@@ -21,7 +21,7 @@ import { ADDRESS_CONFLICT, hasAddressConflict } from '../cluster/ipam/quorum.ts'
 import { countSides } from '../cluster/ipam/sides.ts';
 import { findMoves } from '../cluster/members/moves.ts';
 import { staysOut } from '../cluster/members/stages.ts';
-import { isFailedReading } from '../host/gaps.ts';
+import { isFailedReading } from '../host/facts/fact-gaps.ts';
 import { currentHost } from '../host/host-state.ts';
 import type { HostAddress } from '../host/inventory.ts';
 import { isBeingChecked } from '../host/peer-state.ts';

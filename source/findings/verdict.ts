@@ -1,6 +1,6 @@
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { gapsWithLock, type LockState } from '../cluster/gaps.ts';
-import { isFailedReading } from '../host/gaps.ts';
+import { isFailedReading } from '../host/facts/fact-gaps.ts';
 import { collectFindings } from './index.ts';
 
 /**

@@ -1,6 +1,7 @@
 import { clean } from '../base/text/clean.ts';
 import { isIpv4 } from './address.ts';
-import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
+import { type Known, knownFact } from './facts/known.ts';
+import { type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 
 // Parses what the probe prints about the path of the containers' packets. They go over a bridge to weave's router,
 // which sends them on in the kernel (fast datapath), or falls back to doing it in its own process (sleeve).
@@ -32,9 +33,8 @@ const FILTER_KINDS = ['firewalld', 'nftables', 'iptables-legacy', 'iptables-nft'
 /** A broken network device (`link`, as in `ip link`) between the bridge and the router. */
 export type RouterLinkFault = { readonly link: string; readonly fault: 'down' | 'off-bridge' | 'missing' };
 
-/** The path that the traffic of containers takes on one host. */
-export type BridgeFacts = {
-  readonly bridge: Known<Bridge>;
+/** What else the probe has seen of the bridge and the firewall. */
+export type PathDetails = {
   /** `fastdp`: containers are linked to the datapath itself. Absent for a plain bridge without fast datapath. */
   readonly kind?: 'bridged_fastdp' | 'fastdp';
   readonly routerLinkFaults: readonly RouterLinkFault[];
@@ -51,8 +51,6 @@ export type BridgeFacts = {
   }[];
   /** The names of the running containers by their MAC addresses on weave. Read only after a fallback to sleeve. */
   readonly containerMacs?: ReadonlyMap<string, string>;
-  /** Null while weave is stopped. */
-  readonly firewall: Known<FirewallVerdict> | null;
   /** The network device and the port of weaveDNS, if the INPUT chain drops the lookups of containers. */
   readonly droppedLookups?: {
     readonly link: string;
@@ -80,11 +78,13 @@ export type BridgeFacts = {
   readonly conntrack: { readonly count: number; readonly max: number } | null;
 };
 
-/** Whether the probe has printed a field, or a reason for not knowing it. */
-const wasProbed = (fields: ProbeFields, name: string): boolean =>
-  fields.first(name) !== undefined || fields.why(name) !== undefined;
+/** The path that the traffic of containers takes on one host. */
+export type BridgeFacts = PathDetails & {
+  readonly bridge: Known<Bridge>;
+  readonly firewall: Known<FirewallVerdict>;
+};
 
-const readBridge = (fields: ProbeFields): Known<Bridge> => {
+export const readBridge = (fields: ProbeFields): Known<Bridge> => {
   const [state, mtuText] = splitFirstWord(fields.first('bridge') ?? '');
   const mtu = parseInteger(mtuText);
   if (state === 'missing') return knownFact({ state });
@@ -105,9 +105,7 @@ const parseBlocking = ([kind, chain, position, target]: readonly string[]): Bloc
   };
 };
 
-/** Parses what the firewall does with packets between containers; null if the probe has not looked. */
-const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
-  if (!wasProbed(fields, 'firewall')) return null;
+export const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> => {
   // Packets that stay in the datapath never meet the chain FORWARD.
   if (fields.first('bridge-kind') === 'fastdp' && fields.first('firewall'))
     return knownFact({ kind: 'accepts' });
@@ -118,7 +116,7 @@ const readFirewall = (fields: ProbeFields): Known<FirewallVerdict> | null => {
 };
 
 /** Reads `LINK PORT VERDICT` for the lookups that the INPUT chain drops. An older snapshot lacks the verdict. */
-const readDroppedLookups = (fields: ProbeFields): Pick<BridgeFacts, 'droppedLookups'> => {
+const readDroppedLookups = (fields: ProbeFields): Pick<PathDetails, 'droppedLookups'> => {
   const line = fields.first('firewall-drops-dns') ?? '';
   const [, link, port, verdictText = ''] = /^(\w[\w.-]{0,14}) (\d{1,5})(?: (.*))?$/.exec(line) ?? [];
   if (!link) return {};
@@ -130,7 +128,7 @@ const readDroppedLookups = (fields: ProbeFields): Pick<BridgeFacts, 'droppedLook
 };
 
 /** Reads `PROTOCOL VERDICT` for the packets to weave's port that the INPUT chain drops. */
-const readDroppedLinks = (fields: ProbeFields): BridgeFacts['droppedLinks'] =>
+const readDroppedLinks = (fields: ProbeFields): PathDetails['droppedLinks'] =>
   fields.all('firewall-drops-link').flatMap((line) => {
     const [protocol, ...words] = line.split(' ');
     const verdict = parseBlocking(words);
@@ -154,7 +152,7 @@ const readFilters = (fields: ProbeFields): readonly UnjudgedFilter[] =>
 /** Parses the facts about fast datapath, and about connections that have fallen back to sleeve. */
 const readDatapath = (
   fields: ProbeFields,
-): Pick<BridgeFacts, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {
+): Pick<PathDetails, 'kind' | 'downVxlan' | 'sleeveSince' | 'containerMacs'> => {
   const kind = fields.first('bridge-kind');
   const downVxlan = fields.first('vxlan-down') ?? '';
   // A line is `PEER TIME`, or `PEER TIME recent`.
@@ -177,7 +175,7 @@ const readDatapath = (
 };
 
 /** Parses a line such as `iptables-legacy weave`. The second word is there if that backend has weave's rules. */
-const readOtherIptables = (fields: ProbeFields): Pick<BridgeFacts, 'otherIptables'> => {
+const readOtherIptables = (fields: ProbeFields): Pick<PathDetails, 'otherIptables'> => {
   const [tool, content] = splitFirstWord(fields.first('firewall-other') ?? '');
   const hasWeaveRules = content === 'weave';
   if (tool === 'iptables-legacy') return { otherIptables: { backend: 'legacy', hasWeaveRules } };
@@ -187,23 +185,17 @@ const readOtherIptables = (fields: ProbeFields): Pick<BridgeFacts, 'otherIptable
 
 const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing)$/;
 
-/**
- * Reads the facts about the path of traffic from the probe's output; undefined for an older snapshot, which has none.
- */
-export const readBridgeFacts = (fields: ProbeFields): BridgeFacts | undefined => {
-  if (!wasProbed(fields, 'bridge')) return undefined;
+export const readPathDetails = (fields: ProbeFields): PathDetails => {
   const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
   const digest = fields.first('firewall-digest');
   return {
     ...readDroppedLookups(fields),
     droppedLinks: readDroppedLinks(fields),
     ...readDatapath(fields),
-    bridge: readBridge(fields),
     routerLinkFaults: fields.all('router-link').flatMap((line) => {
       const [, link, fault] = ROUTER_LINK.exec(line) ?? [];
       return link ? { link, fault: fault as RouterLinkFault['fault'] } : [];
     }),
-    firewall: readFirewall(fields),
     unjudgedFilters: readFilters(fields),
     runsUfw: fields.first('firewall-ufw') === 'yes',
     ...(fields.first('firewall-firewalld') === 'yes' && { hasFirewalldChains: true }),

@@ -1,7 +1,8 @@
 import { clean } from '../base/text/clean.ts';
 import { decodeSocketAddress, isIpv4, isIpv4Range } from './address.ts';
+import { type Known, knownFact } from './facts/known.ts';
 import { readDeviceAddresses } from './own-addresses.ts';
-import { type Known, knownFact, type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
+import { type ProbeFields, parseInteger, splitFirstWord } from './probe-fields.ts';
 import {
   isContainerId,
   readUnattached,
@@ -79,8 +80,6 @@ export type HostContainers = {
   readonly unlisted?: number;
   /** Set if the `dnsNames` of some containers are not all that they have. */
   readonly hasUnlistedNames?: true;
-  /** Set if weave runs, but has not told its names and addresses. */
-  readonly areNamesUnknown?: true;
   /** Running containers that have lost their link, although weave still has an address for them. */
   readonly detached: readonly Pick<Container, 'id' | 'name' | 'addresses'>[];
   /** The ids of all running containers that are not on the weave network. */
@@ -230,14 +229,10 @@ const parseForeignName = (line: string): ForeignName | readonly [] => {
   return owner && address && name ? { owner, address, name: clean(name, 253) } : [];
 };
 
-/** Reads the containers from the probe's output; undefined for an older snapshot, which has none. */
-export const readContainers = (fields: ProbeFields): Known<HostContainers> | undefined => {
+export const readContainers = (fields: ProbeFields): Known<HostContainers> => {
   // A list that lacks some containers must not pass for the whole one.
-  if (fields.all('timed-out').includes('docker')) return fields.unknown('containers');
-  if (fields.first('containers-known') !== 'yes') {
-    const hasProbeTried = fields.why('containers') !== undefined;
-    return hasProbeTried ? fields.unknown('containers') : undefined;
-  }
+  if (fields.hasTimedOut('docker') || fields.first('containers-known') !== 'yes')
+    return fields.unknown('containers');
   // A container that is just stopping has no link either. It counts as detached only if the probe has confirmed it.
   const isConfirmed = (id: string) =>
     fields.all('unlinked-confirmed').some((fullId) => fullId.startsWith(id));
@@ -266,7 +261,6 @@ export const readContainers = (fields: ProbeFields): Known<HostContainers> | und
     ...(unattached.length > 0 && { unattached }),
     dnsEntries,
     ...(fields.first('unlisted-names') && { hasUnlistedNames: true }),
-    ...(fields.why('names') && { areNamesUnknown: true }),
     ...(hasOddNames && { hasOddNames }),
     ...(fields.first('masquerades-known') && { masqueraded: fields.all('masquerades').filter(isIpv4Range) }),
     dns: readDns(fields),

@@ -1,7 +1,8 @@
 import type { Millis } from '../base/time.ts';
 import type { PeerName } from '../weave/peer-report.ts';
+import { type Known, knownFact, unknownFact } from './facts/known.ts';
 import type { HostFacts } from './host-facts.ts';
-import { type Known, knownFact, ProbeFields, parseInteger, unknownFact } from './probe-fields.ts';
+import { ProbeFields, parseInteger } from './probe-fields.ts';
 import { describeReason } from './reasons.ts';
 import { readUnitEvents, type UnitEvent, type UnitMessage } from './unit-events.ts';
 

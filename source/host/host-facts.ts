@@ -1,15 +1,9 @@
 import type { Secret } from '../base/text/secret.ts';
-import type { ApplicationFacts } from './applications/application-facts.ts';
-import type { BridgeFacts } from './bridge-facts.ts';
-import type { HostContainers } from './containers.ts';
+import type { BridgeFacts, PathDetails } from './bridge-facts.ts';
+import type { Account } from './facts/account.ts';
+import { type Known, knownValue } from './facts/known.ts';
+import type { DeclaredFacts } from './facts/table.ts';
 import type { Directive } from './files/unit-directives.ts';
-import type { JobRecord } from './job.ts';
-import type { LoggedChange } from './logged-change.ts';
-import type { OwnAddress } from './own-addresses.ts';
-import type { InUse } from './ports-in-use.ts';
-import type { Known } from './probe-fields.ts';
-import type { Tombstone } from './tombstone.ts';
-import type { UpgradeFacts } from './upgrade-facts.ts';
 
 // The types of what the probe reports about a host. It reads more for a change than for monitoring.
 
@@ -31,16 +25,6 @@ export type UnitFacts = {
   readonly restart: string;
   /** A salted digest of the parts of the unit and its drop-ins that `Setup` omits. It serves only to compare hosts. */
   readonly digest: string | null;
-};
-
-/** The state of weave's container, from `docker inspect weave`. */
-export type ContainerFacts = {
-  /** Docker's word, such as `running` or `exited`; `absent` without a container. */
-  readonly status: string;
-  readonly exitCode: number | null;
-  readonly restartPolicy: string | null;
-  /** When it was last started, in Docker's words. */
-  readonly startedAt?: string;
 };
 
 /**
@@ -158,121 +142,46 @@ export type Setup = {
 /** The result of a TCP connection attempt from one host to another. */
 export type PortReachability = 'open' | 'refused' | 'unreachable' | 'timeout' | 'unknown';
 
-/** Whether an earlier weave left its container, its data volume and its bridge on a host. Null means not known. */
-type Leftovers = {
-  readonly container: boolean | null;
-  readonly volume: boolean | null;
-  readonly bridge: boolean | null;
-};
-
-/** The version of a Docker daemon, and the API versions that it accepts. Older snapshots lack `newestApi`. */
-export type Docker = { readonly version: string; readonly oldestApi: string; readonly newestApi?: string };
-
-export type Disk = { readonly folder: string; readonly freeKib: number };
-
-/** The result of running the host's weave script with a command that changes nothing. */
-export type Trial =
-  | { readonly kind: 'passed'; readonly hasAskedRouter: boolean }
-  | { readonly kind: 'skipped'; readonly why: Known<never> }
-  | { readonly kind: 'timed-out'; readonly subcommand: string }
-  | { readonly kind: 'failed'; readonly subcommand: string; readonly error: string | null };
-
-/** The facts that decide whether weave can start on a host. Null means not known. */
-export type StartFacts = {
-  readonly docker: Docker | 'podman' | null;
+/** What a host says about its next start only if there is something to say. */
+export type StartDetails = {
   /** Versions, the port and `consensus`, if the unit sets them. Only snapshots without `Setup` have these. */
   readonly unitVariables: Readonly<Record<string, string>>;
   /** Whether the unit, or a variable other than PEERS, has `--ipalloc-range`. Only for snapshots without `Setup`. */
   readonly isRangeGiven: boolean;
   /** Whether WEAVE_DOCKER_ARGS passes DOCKER_API_VERSION to weave's container. */
   readonly isApiPassed: boolean;
-  /** The file systems that a new container needs, and that are full. */
-  readonly shortages?: readonly { readonly of: 'space' | 'inodes'; readonly folder: string }[];
-  /** The folders whose disk is full except for the reserve of root. */
-  readonly onReserve?: readonly string[];
-  /** Set if one of these file systems could not be measured. */
-  readonly isDiskUnknown?: true;
   readonly lacksDockerRules?: true;
 
-  // The fields below are read only for a change that starts weave; `systemd` also for a file with flaws.
-  /** The version of systemd. */
-  readonly systemd: number | null;
+  // The fields below are read only for a change.
   /** The path at which the weave script should be, if it is missing. */
   readonly missingScript: string | null;
-  /** The images of weave on the host, without registry and owner, as in `weaveexec:2.8.1`. */
-  readonly images: readonly string[] | null;
-  /** The fullest of the disks that Docker writes to. */
-  readonly disk: Disk | null;
-  /** The backend of the host's own iptables. */
-  readonly iptables?: 'nft' | 'legacy' | null;
-  /** Set if `iptables` is nft, and is not known to forward the packets of containers without weave's own rules. */
-  readonly needsWeaveRules?: true;
-  /** Missing if none was asked for, or if the host lacks root, the script or a running Docker. */
-  readonly trial?: Trial;
   /** The path of the config of root's Docker client, if it sends a container's requests for 127.0.0.1 to a proxy. */
   readonly clientProxy?: string;
   /** The files beside which a trial write has failed. */
   readonly writeErrors?: readonly { readonly path: string; readonly error: string }[];
 };
 
-/** All that the probe script reports about a host. Its texts are safe to print. */
-export type HostFacts = {
-  readonly hostname: string;
-  readonly user: string;
-  /** Whether the SSH user is root. */
-  readonly root: boolean;
-  /** Whether sudo works without a password; null if not tried. */
-  readonly sudo: boolean | null;
-  /** What sudo said when it refused. */
-  readonly sudoRefusal?: string;
-  /** Set if sudoers allows this account only a list of commands. It is read only for a change. */
-  readonly isSudoLimited?: true;
-  /** The programs that ran out of time, such as `docker`. */
-  readonly timedOut?: readonly string[];
-  readonly machineId: Known<string>;
-  readonly bootId: Known<string>;
-  /** Wall clock of the host at the end of the reading, in ms since 1970. */
-  readonly clock: Known<number>;
+/** Weave's unit and its files. Their gaps follow from how the host starts weave: see `startup/setup-gaps.ts`. */
+type SetupFacts = {
   readonly unit: Known<UnitFacts>;
-  readonly container: Known<ContainerFacts>;
-  /** Version of the weave script, read from its text. */
-  readonly scriptVersion: Known<string>;
   /** The environment file that this console's config names. If it names none, the one with the list of peers. */
   readonly file: FileState;
   /** How the host starts weave. Older snapshots lack it. */
   readonly setup?: Setup;
-  /** Which of the programs that this console needs are installed. */
-  readonly tools: readonly string[];
-  /** The lines in which a change has saved added names and addresses here. Read with the names; missing if there are none. */
-  readonly keptAdditions?: Known<readonly string[]>;
-  /** The record of its last job. Read only on request; missing or null if it has none that can be read. */
-  readonly job?: JobRecord | null;
-  /** The tombstones on this host: the peers that were removed as dead. */
-  readonly reclaimed: Known<readonly Tombstone[]>;
-  /** Oldest first. It is missing if none is on record. */
-  readonly changes?: Known<readonly LoggedChange[]>;
-  /** Destinations of all routes except those of weave. */
-  readonly routes: Known<readonly string[]>;
-  /**
-   * The addresses at which other hosts may reach this one.
-   * Missing if they could not be listed, and in older snapshots.
-   */
-  readonly addresses?: readonly OwnAddress[];
-  readonly start: StartFacts;
-  /** What the containers' packets pass on this host, such as the bridge and the firewall. Older snapshots lack it. */
-  readonly path?: BridgeFacts;
-  /** The containers on this host. Older snapshots lack them. */
-  readonly containers?: Known<HostContainers>;
+  /** Read only for a change. */
+  readonly unitFile: UnitFile;
+};
 
-  // The fields below are read only where weave doesn't run, or for a change.
-  readonly leftovers: Leftovers;
+/** What the probe adds to explain the facts, and its answers about single addresses. Their absence proves nothing. */
+export type Details = {
+  readonly start: StartDetails;
+  readonly path: PathDetails;
   /** Log lines that say why weave died: an overlapping route, or a name that doesn't resolve. */
   readonly fatalLogLines: readonly string[];
   /** The last line of a failed unit's log that says more than that it failed. */
   readonly lastLine: string | null;
 
   // The fields below are read only for a change.
-  readonly unitFile: UnitFile;
   /** Whether each name that the change asked for resolves on this host; null if not known. */
   readonly resolves: ReadonlyMap<string, boolean | null>;
   /** The own address from which this host sends to each address, by its routes. */
@@ -281,20 +190,18 @@ export type HostFacts = {
   readonly reaches: ReadonlyMap<string, PortReachability>;
   /** Whether the UDP port of fast datapath was seen to be open, for the addresses that refuse weave's port. */
   readonly udpReaches?: ReadonlyMap<string, boolean>;
-  /** Whether a command of a change still runs there. */
-  readonly running: boolean | null;
-  /**
-   * The addresses at both ends of the SSH connection, as the host sees them, and the routes that lead over weave's
-   * bridge.
-   */
-  readonly sshPath?: { readonly ends: readonly string[]; readonly weaveRoutes: readonly string[] };
-  /** The sockets and network links in use. They are also read where the unit has failed. */
-  readonly inUse?: InUse;
-  readonly upgrade?: UpgradeFacts;
-  readonly applications?: ApplicationFacts;
   /** The version of Docker that an update of the packages would install. */
   readonly dockerUpdate?: string;
 };
+
+/** All that the probe reports about a host. Its texts are safe to print. A new fact goes into `facts/table.ts`. */
+export type HostFacts = DeclaredFacts &
+  Account &
+  SetupFacts &
+  Details & {
+    /** Set for a snapshot of the first format, whose probe passed over much in silence. */
+    readonly isFromFirstFormat?: true;
+  };
 
 const NOT_AT_BOOT = /^(?:disabled|enabled-runtime|(?:masked|linked)(?:-runtime)?)$/;
 
@@ -305,20 +212,32 @@ export const startsAtBoot = (enabled: string): boolean | null => {
   return null;
 };
 
-/**
- * Names the parts of an earlier weave on a host (container, data, bridge) whose state equals `value`.
- * Pass true for those that are present, or null for those that are not known.
- */
-export const leftoverNames = (
-  { container, volume, bridge }: Leftovers,
-  value: boolean | null,
-): readonly string[] => {
-  const names: string[] = [];
-  if (container === value) names.push('a weave container');
-  if (volume === value) names.push('weave data (weavedb)');
-  if (bridge === value) names.push('a weave bridge');
-  return names;
-};
+/** Whether a host has weave's data volume; undefined if that is not known. */
+export const hasDataVolume = (facts: HostFacts | null | undefined): boolean | undefined =>
+  knownValue(facts?.leftovers)?.volume;
+
+/** Whether each part of an earlier weave is on a host. A part is missing if that is not known. */
+type Leftovers = { readonly container?: boolean; readonly volume?: boolean; readonly bridge?: boolean };
+
+export const leftoversOf = ({ leftovers, leftBridge }: HostFacts): Leftovers => ({
+  ...knownValue(leftovers),
+  bridge: knownValue(leftBridge),
+});
+
+/** Names the parts that are there (true), or of which that is not known (undefined). */
+export const leftoverNames = ({ container, volume, bridge }: Leftovers, isThere: true | undefined) =>
+  Object.entries({
+    'a weave container': container,
+    'weave data (weavedb)': volume,
+    'a weave bridge': bridge,
+  }).flatMap(([name, state]) => (state === isThere ? name : []));
+
+/** Returns all that is known of the path that the packets of containers take on a host. */
+export const trafficPathOf = ({ path, bridge, firewall }: HostFacts): BridgeFacts => ({
+  ...path,
+  bridge,
+  firewall,
+});
 
 /** Whether a file begins with a byte order mark, which makes systemd misread its first line. */
 export const hasByteOrderMark = ({ flaws }: Pick<FileState, 'flaws'>): boolean =>

@@ -1,8 +1,10 @@
 import type { Millis } from '../base/time.ts';
 import type { PeerReport } from '../weave/peer-report.ts';
 import type { ConnectionProblem } from './connection-problem.ts';
+import type { ContainerFacts } from './facts/docker.ts';
+import { knownValue } from './facts/known.ts';
 import { type HostHistory, runKey } from './history.ts';
-import type { ContainerFacts, HostFacts, UnitFacts } from './host-facts.ts';
+import type { HostFacts, UnitFacts } from './host-facts.ts';
 import type { HostAddress, HostConfig, Route } from './inventory.ts';
 import type { LoggedChange } from './logged-change.ts';
 import type { Slowness } from './slowness.ts';
@@ -181,6 +183,5 @@ export const updateHost = (host: HostState, event: HostEvent): HostState => {
 
 /** Returns the changes in a host's audit log, as it was last read. */
 export function loggedChanges({ lastReading }: HostState): readonly LoggedChange[] {
-  const changes = lastReading?.facts.changes;
-  return changes?.known ? changes.value : [];
+  return knownValue(lastReading?.facts.changes) ?? [];
 }

@@ -3,6 +3,7 @@ import { hostRef, type Message, msg } from '../base/text/message.ts';
 import type { Millis } from '../base/time.ts';
 import { ipamPhase, type PeerReport } from '../weave/peer-report.ts';
 import { type ConnectionProblem, reasonMayBeAlive } from './connection-problem.ts';
+import { hasDataVolume } from './host-facts.ts';
 import { currentHost, currentReading, type Host, type HostState } from './host-state.ts';
 import type { HostAddress } from './inventory.ts';
 import { pendingSettings } from './startup/pending-settings.ts';
@@ -77,7 +78,7 @@ export function isInstalled(state: HostState): boolean | null {
 
 /** Whether weave's container and its data are gone from a host, as after `weave reset`. */
 export const isReset = ({ facts, container, report }: Host): boolean =>
-  report === null && container?.status === 'absent' && facts?.leftovers.volume === false;
+  report === null && container?.status === 'absent' && hasDataVolume(facts) === false;
 
 /**
  * Whether a failed start has left weave's container behind, which makes the next start fail, too. A router with other

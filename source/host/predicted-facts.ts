@@ -1,10 +1,10 @@
 import { memoize } from '../base/memoize.ts';
 import { Secret } from '../base/text/secret.ts';
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../weave/settings.ts';
+import { knownFact } from './facts/known.ts';
 import { parseEnvironmentPaths } from './files/environment-paths.ts';
 import { effectiveDirectives, parseDirectives } from './files/unit-directives.ts';
 import type { FileState, HostFacts, Setup, UnitFacts } from './host-facts.ts';
-import { knownFact } from './probe-fields.ts';
 import { environmentFiles } from './startup/effective-unit.ts';
 import { mergeListIntoSettings, parseVariables, selectListFile } from './startup/read-setup.ts';
 import { launchVariable } from './startup/startup.ts';

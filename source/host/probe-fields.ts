@@ -1,6 +1,7 @@
 import { decodeLossless } from '../base/text/bytes.ts';
 import { clean } from '../base/text/clean.ts';
 import { Secret } from '../base/text/secret.ts';
+import { type Known, knownFact, UNREPORTED, type Unknown, unknownFact } from './facts/known.ts';
 import { describeReason, type ProbeReason } from './reasons.ts';
 
 // The probe is a shell script that runs on each host and prints its facts, one field per line.
@@ -8,37 +9,16 @@ import { describeReason, type ProbeReason } from './reasons.ts';
 /** Matches a line of the probe's output: `= FIELD TEXT`, or `! FIELD REASON` for a fact that is not known. */
 export const FIELD_LINE = /^([=!]) ([a-z-]+) ?(.*)$/s;
 
-/**
- * A fact, or why it is not known: `because` for people, and the probe's `reason` word for logic.
- * Unknown never means absent or failed.
- */
-export type Known<T> =
-  | { readonly known: true; readonly value: T }
-  | { readonly known: false; readonly because: string; readonly reason?: ProbeReason };
-
 /** The first line of the probe's output. Without it, the output doesn't come from the probe. */
 export const HOST_BEGIN = 'weave-console-host 1';
 
 /** The last line of the probe's output. Without it, the output is cut off. */
 export const HOST_END = 'weave-console-host 1 end';
 
-/** The program behind each field that has a time limit. If it ran out of time, that is why the field is not known. */
-const PROGRAM_BY_FIELD: Readonly<Record<string, string>> = {
-  unit: 'systemctl',
-  container: 'docker',
-  containers: 'docker',
-  firewall: 'iptables',
-};
-
 /** The most lines of a file that are accepted. Longer files are too slow to compare. */
 const MAX_FILE_LINES = 1_000;
 /** The most bytes of a file that the probe sends, including the dot that marks its end. */
 const MAX_FILE_BYTES = 65_537;
-
-/** Wraps a value as a known fact. */
-export const knownFact = <T>(value: T): Known<T> => ({ known: true, value });
-/** Returns a fact that is not known, with the reason. */
-export const unknownFact = (because = 'the host did not say'): Known<never> => ({ known: false, because });
 
 /** Parses a decimal integer; null for anything else. */
 export const parseInteger = (text: string | undefined): number | null =>
@@ -93,15 +73,16 @@ export class ProbeFields {
     return this.#reasons.get(name) || undefined;
   }
 
+  hasTimedOut(program: string): boolean {
+    return this.all('timed-out').includes(program);
+  }
+
   /** Returns why a field of the probe is not known. */
-  unknown(name: string): Known<never> {
+  unknown(name: string): Unknown {
     const given = this.why(name);
-    const program = PROGRAM_BY_FIELD[name];
-    const saysTimeoutAlready = given === 'docker-slow';
-    if (program && !saysTimeoutAlready && this.all('timed-out').includes(program))
-      return unknownFact(`${program} ran out of time`);
+    if (given === undefined) return UNREPORTED;
     // Output saved by earlier releases has a clause in place of a reason word. Logic needs the word for this one.
-    const why = given === 'docker does not answer on this host' ? 'docker-down' : (given ?? '');
+    const why = given === 'docker does not answer on this host' ? 'docker-down' : given;
     const because = describeReason('probe', why);
     return because
       ? { known: false, because, reason: splitFirstWord(why)[0] as ProbeReason }

@@ -15,8 +15,10 @@ const findMismatch = (state: HostState, { name, ip }: ExpectedPeer): string | nu
   if (report !== null && name !== null)
     return report.name === name ? null : `its weave is the peer ${report.name}, not ${name}`;
   if (name !== null) return `no weave answers there, although the peer ${name} is running`;
-  if (ip === null || facts?.addresses === undefined) return 'its addresses could not be compared';
-  return facts.addresses.some((address) => address.ip === ip) ? null : `it doesn't have the address ${ip}`;
+  if (ip === null || !facts?.addresses.known) return 'its addresses could not be compared';
+  return facts.addresses.value.some((address) => address.ip === ip)
+    ? null
+    : `it doesn't have the address ${ip}`;
 };
 
 /** Returns the problem of a route that has led to this host, unless the host proves to be the expected peer. */

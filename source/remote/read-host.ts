@@ -1,5 +1,6 @@
 import { Secret } from '../base/text/secret.ts';
 import { parseHostPort } from '../host/address.ts';
+import { EXTRAS, type Extra } from '../host/facts/extras.ts';
 import type { HostConfig, StartSetting } from '../host/inventory.ts';
 import {
   ADDRESS_WORD,
@@ -30,38 +31,15 @@ import { isWeaveAddress } from './weave.ts';
 // `ProbeOptions`, to read more.
 
 /** The extra facts that a change wants of a host, beyond those that polling reads. */
-export type ProbeOptions = {
+export type ProbeOptions = Readonly<Partial<Record<Extra, boolean>>> & {
   /** Entries of PEERS to look up on the host. Invalid entries are skipped. */
   readonly ask?: readonly string[];
   /** Also tests whether the host reaches their weave ports. Weave logs each attempt as a failed handshake. */
   readonly ports?: boolean;
   /** Returns the port for an entry that names none. */
   readonly portOf?: (entry: string) => number;
-  /**
-   * The restart policies of the containers, and what `weave ps` adds to their list.
-   * It starts a short-lived container.
-   */
-  readonly attached?: boolean;
-  /** All names that the peer has in weaveDNS, and the host names of its containers. */
-  readonly names?: boolean;
-  /** What decides whether weave can start there: images, disk space, the versions of systemd and iptables. */
-  readonly starts?: boolean;
-  /** Runs the weave script with a command that changes nothing. It starts a short-lived container. */
-  readonly trial?: boolean;
   /** The files beside which a small write is tried. */
   readonly writes?: readonly string[];
-  /** The installed, new and old weave scripts, and the images with their architecture. */
-  readonly upgrade?: boolean;
-  /** Which Docker an update would install. */
-  readonly packages?: boolean;
-  /** The arguments and the password of the running weave, to write a unit for it, and the ports in use. */
-  readonly launch?: boolean;
-  /** The addresses at both ends of the SSH connection. */
-  readonly ssh?: boolean;
-  /** The record of the host's last job. */
-  readonly job?: boolean;
-  /** The units around weave's, the clients of its proxy, and the health of containers. */
-  readonly applications?: boolean;
   /** Further units to read with the `applications`. */
   readonly units?: readonly string[];
   /** Reads less: of Docker only the state of weave's container, and no firewall. */
@@ -127,21 +105,6 @@ const EXTENDED_PROBE = probeInput(scripts.probeExtended, { ...PROBE_VARIABLES, .
 
 const BARE_IPV6 = /^[0-9A-Fa-f:]{2,45}$/;
 
-/** The options that are passed to the probe by name, as a list with commas. */
-const EXTRAS = [
-  'attached',
-  'names',
-  'starts',
-  'trial',
-  'upgrade',
-  'packages',
-  'launch',
-  'ssh',
-  'job',
-  'applications',
-  'files',
-] as const;
-
 /**
  * Returns a setting as an argument of the probe.
  * If the config doesn't give it, a `?` in front says that it is only a guess.
@@ -163,7 +126,7 @@ const optionArguments = (
   options: ProbeOptions,
   addresses: readonly string[],
 ): readonly string[] => {
-  const extras = EXTRAS.filter((extra) => options[extra]);
+  const extras = [...EXTRAS, 'files' as const].filter((extra) => options[extra]);
   // To the script, `-` means "none": no extras here, and no port to test below.
   const args = [extras.join() || '-', ...layoutArguments(peer)];
   if (options.starts && peer.layout?.hasUnit === false)

@@ -1,13 +1,14 @@
 import { REDACTED } from '../base/text/secret.ts';
 import type { ConnectionProblem } from '../host/connection-problem.ts';
+import type { Alias, Pseudonyms } from '../host/facts/disguise.ts';
 import { analyzeStartup } from '../host/startup/startup.ts';
 import { parseLockRecord, serializeRecord } from '../lock/record.ts';
-import { anonymizeTraffic, createContainerAnonymizer } from './anonymize-containers.ts';
 import { createFactAnonymizer } from './anonymize-facts.ts';
+import { anonymizeTraffic } from './anonymize-traffic.ts';
 import { restorePoll, restoreReading, rewriteFacts } from './answers.ts';
 import { configuredRanges, keepScriptDefaults, withoutFalseDifferences } from './comparable-launch.ts';
 import type { Snapshot, SnapshotHost } from './format.ts';
-import { type Alias, createAlias, PEER_NAME } from './pseudonyms.ts';
+import { createAlias, createContainerAlias, PEER_NAME } from './pseudonyms.ts';
 
 // A snapshot stores what each host answered: weave's JSON report, the facts from a script, and the lock. It also has
 // the events of the console's timeline. `alias` gives a word the same pseudonym in all of them, so they still agree.
@@ -77,12 +78,7 @@ const anonymizeLockRecord = (alias: Alias, raw: string | null): string | null =>
 };
 
 /** Anonymises the stored answers of a host, whose address is a pseudonym already. */
-const anonymizeHost = (
-  host: SnapshotHost,
-  alias: Alias,
-  ranges: readonly string[],
-  anonymizeContainers: ReturnType<typeof createContainerAnonymizer>,
-): SnapshotHost => {
+const anonymizeHost = (host: SnapshotHost, { alias, containerId, ranges }: Pseudonyms): SnapshotHost => {
   const { address, report, facts, lock } = host;
   const anonymousProblem = ({ help: _, ...why }: ConnectionProblem) => ({
     problem: { ...why, text: `${address}: no answer from ${why.layer} (${why.kind}).` },
@@ -106,10 +102,8 @@ const anonymizeHost = (
     }
     const anonymizeFact = createFactAnonymizer(
       // The default values of the weave script name no site, so they get no pseudonym.
-      keepScriptDefaults(alias),
-      keptRanges,
+      { alias: keepScriptDefaults(alias), containerId, ranges: keptRanges },
       argumentVariables,
-      anonymizeContainers,
     );
     return {
       ...facts,
@@ -153,10 +147,10 @@ export const anonymizeSnapshot = (snapshot: Snapshot): Snapshot => {
   const ranges: string[] = [];
   for (const poll of polls)
     if (poll.kind === 'report' && poll.report.ipam?.range) ranges.push(poll.report.ipam.range);
-  const containers = createContainerAnonymizer(alias, ranges);
+  const pseudonyms = { alias, containerId: createContainerAlias(), ranges };
   // Pseudonyms are numbered by first use. The addresses get theirs first, so that the hosts keep their order.
   const renamed = snapshot.hosts.map((host) => ({ ...host, address: alias(host.address) }));
-  const hosts = renamed.map((host) => anonymizeHost(host, alias, ranges, containers));
+  const hosts = renamed.map((host) => anonymizeHost(host, pseudonyms));
   const records = snapshot.records?.map((record) => ({
     ...record,
     name: alias(record.name),

@@ -6,6 +6,7 @@ import { whyNoAnswer } from '../lock/answers.ts';
 import type { Outcome } from '../remote/command.ts';
 import { LOCK_WORD } from '../remote/lock/files.ts';
 import { readReport } from '../weave/read-report.ts';
+import { ASKED_NOW, withoutUnaskedFacts } from './asked-facts.ts';
 import type { SnapshotHost } from './format.ts';
 
 // A snapshot is a file from which a cluster can be viewed without SSH. It stores three answers of each host: weave's
@@ -44,14 +45,14 @@ export const restorePoll = ({ report }: SnapshotHost): PollResult => {
 export const storedFacts = (reading: HostReading, stdout: string): SnapshotHost['facts'] =>
   reading.kind === 'none'
     ? storedProblem(reading.why)
-    : { skew: reading.skew, lines: linesBetween(stdout, HOST_BEGIN, HOST_END) };
+    : { skew: reading.skew, lines: linesBetween(stdout, HOST_BEGIN, HOST_END), asked: ASKED_NOW };
 
 /** Restores the reading from a host in a snapshot, by parsing the stored output of the probe. */
 export const restoreReading = ({ facts, settings }: SnapshotHost): HostReading => {
   if ('problem' in facts) return { kind: 'none', at: 0, why: facts.problem };
   const read = readHostFacts([HOST_BEGIN, ...facts.lines, HOST_END].join('\n'), settings.environmentFile);
   return read.kind === 'facts'
-    ? { ...read, at: 0, skew: facts.skew }
+    ? { kind: 'facts', facts: withoutUnaskedFacts(read.facts, facts.asked), at: 0, skew: facts.skew }
     : { kind: 'none', at: 0, why: { kind: 'protocol', layer: 'ssh', text: read.why } };
 };
 

@@ -1,6 +1,6 @@
 import { bridgeMtu } from '../cluster/traffic/path-faults.ts';
 import type { Container } from '../host/containers.ts';
-import type { HostFacts } from '../host/host-facts.ts';
+import { type HostFacts, trafficPathOf } from '../host/host-facts.ts';
 import { isSafeWord } from './safe-copy.ts';
 
 // A blueprint describes how to build a simulated copy of a real host from a snapshot of its facts. This file covers the
@@ -23,13 +23,13 @@ export type ContainerBlueprint = Pick<
  * Facts that are missing, as in an older snapshot, get healthy defaults.
  */
 export const pathBlueprint = (facts: HostFacts | null) => {
-  const path = facts?.path;
-  const containers = facts?.containers?.known ? facts.containers.value : undefined;
+  const path = facts && trafficPathOf(facts);
+  const containers = facts?.containers.known ? facts.containers.value : undefined;
   return {
     bridge: path?.bridge.known ? path.bridge.value.state : 'up',
     mtu: path ? bridgeMtu(path) : null,
     routerLinkFaults: path?.routerLinkFaults ?? [],
-    firewall: path?.firewall?.known ? path.firewall.value : ({ kind: 'accepts' } as const),
+    firewall: path?.firewall.known ? path.firewall.value : ({ kind: 'accepts' } as const),
     runsFirewalld: path?.unjudgedFilters.some(({ kind }) => kind === 'firewalld') ?? false,
     foreignNames: containers?.foreignNames?.filter(({ name }) => isSafeWord(name)) ?? [],
     conntrack: path?.conntrack ?? null,
@@ -38,7 +38,7 @@ export const pathBlueprint = (facts: HostFacts | null) => {
 
 /** Describes the containers of a host that are on the weave network, or have lost their link to it. */
 export const containerBlueprints = (facts: HostFacts | null): readonly ContainerBlueprint[] => {
-  if (!facts?.containers?.known) return [];
+  if (!facts?.containers.known) return [];
   const { attached, detached } = facts.containers.value;
   const linked = attached.map(({ brokenLink, ...container }) => ({
     ...container,

@@ -2,7 +2,9 @@ import { createNumbering } from '../base/text/numbering.ts';
 import { allHosts, type ClusterView, type PeerView } from '../cluster/cluster-view.ts';
 import { bridgeMtu, groupByMtu } from '../cluster/traffic/path-faults.ts';
 import { isIpv4 } from '../host/address.ts';
-import { type Docker, startsAtBoot } from '../host/host-facts.ts';
+import type { Docker } from '../host/facts/docker.ts';
+import { knownValue } from '../host/facts/known.ts';
+import { hasDataVolume, startsAtBoot } from '../host/host-facts.ts';
 import { createHost, currentHost, type Host } from '../host/host-state.ts';
 import { DEFAULT_RANGE } from '../host/startup/network-obstacles.ts';
 import { analyzeStartup, launchPeers } from '../host/startup/startup.ts';
@@ -270,7 +272,7 @@ const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint =>
   const { id, report, facts } = host;
   const peer = view.peers.find((other) => other.id === id);
   const installation = facts ?? typicalPeer?.facts;
-  const docker = installation?.start.docker ?? null;
+  const docker = knownValue(installation?.docker) ?? null;
   const isUnreadMember = facts === null && peer !== undefined;
   const original: Original = {
     host,
@@ -281,7 +283,7 @@ const copyHost = (host: Host, index: number, cluster: Cluster): HostBlueprint =>
   };
   const { ip, names } = copyAddressAndNames(original, index, cluster);
   // A host that could not be read is assumed to have weave's data if it is a member.
-  const mayHaveWeaveData = facts ? facts.leftovers.volume !== false : peer !== undefined;
+  const mayHaveWeaveData = facts ? hasDataVolume(facts) !== false : peer !== undefined;
   const hadWeave = report !== null || mayHaveWeaveData;
   const machineIdentity = facts?.machineId.known ? facts.machineId.value : id;
   return {

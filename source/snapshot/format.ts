@@ -84,8 +84,8 @@ const host = z.lazy(() =>
       z.object({ via, garbled: text(500) }),
       noAnswer,
     ]),
-    /** What the host script printed between its first and last line. */
-    facts: z.union([z.object({ skew: z.number().nullable(), lines }), noAnswer]),
+    /** What the probe printed between its first and last line, and the first field of each fact that it knew of. */
+    facts: z.union([z.object({ skew: z.number().nullable(), lines, asked: lines.optional() }), noAnswer]),
     /** What the script that reads the lock printed, and the lock file. */
     lock: z.union([z.object({ lines, record: z.string().max(MAX_LOCK_BYTES).nullable() }), noAnswer]),
   }),

@@ -1,10 +1,8 @@
 import { createNumbering } from '../base/text/numbering.ts';
 import { REDACTED } from '../base/text/secret.ts';
 import { isIpv4 } from '../host/address.ts';
+import type { Alias } from '../host/facts/disguise.ts';
 import { displayPath } from '../host/files/unit-directives.ts';
-
-/** A function that returns the pseudonym of a word. The same word always gets the same one. */
-export type Alias = (word: string) => string;
 
 /** Matches the name of a weave peer, which looks like a MAC address. */
 export const PEER_NAME = /(?:[0-9a-f]{2}:){5}[0-9a-f]{2}/;
@@ -55,4 +53,10 @@ export const createAlias = (seen: Set<string>): Alias => {
     return word.replace(/[^.@]+/g, (label) => `n${labelNumber(label.toLowerCase())}`);
   };
   return alias;
+};
+
+/** Returns a function that replaces a container's id by a serial number that looks like a short id. */
+export const createContainerAlias = (): Alias => {
+  const numberOf = createNumbering();
+  return (word) => `c${numberOf(word.slice(0, 12)).toString(16).padStart(11, '0')}`;
 };

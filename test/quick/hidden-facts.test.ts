@@ -195,7 +195,7 @@ describe('on a healthy cluster', () => {
     const site = await scenario('healthy')();
     const passedIn = (lines: readonly string[]) => Number(/(\d+) checks passed/.exec(lines.join())?.[1]);
     const before = await planRestart(site);
-    await look(site, 'no field trial', ['h2']);
+    await look(site, 'no fact trial', ['h2']);
     const { lines } = await planRestart(site);
     expect(passedIn(lines)).toBe(passedIn(before.lines) - 1);
     expect(lines.join()).toContain('Not checked on h2: trial of the weave script');

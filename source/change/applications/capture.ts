@@ -109,7 +109,7 @@ function watchedHosts(saved: SavedState, ids: readonly HostAddress[]): readonly 
 /** A retry keeps the list of the first attempt, whose losses a new list would hide. */
 function captureAttachments(context: CheckContext, id: HostAddress): SavedState {
   if (expectsContainers(context.saved, id)) return {};
-  if (lookUpHost(context, id).facts?.containers?.known === false) return saveAttachments(null, id);
+  if (lookUpHost(context, id).facts?.containers.known === false) return saveAttachments(null, id);
   const containers = attachedContainers(context, id);
   return containers.length > 0 ? saveAttachments(containers, id) : {};
 }
@@ -155,7 +155,8 @@ const baselineIsKnown = (ids: readonly HostAddress[]): Check =>
       const unknown = hostsWhere(
         context,
         ids,
-        ({ applications: found }) => found && !(found.graph.known && found.containers.known),
+        ({ applications: found }) =>
+          found.known && !(found.value.graph.known && found.value.containers.known),
       );
       if (unknown.length === 0) return null;
       return inconclusive(

@@ -105,7 +105,7 @@ function lossOn(
   wasReset: boolean,
 ): LostContainer | null {
   const { facts, report } = lookUpHost(context, id);
-  if (!facts?.containers?.known) return null;
+  if (!facts?.containers.known) return null;
   const loss = findLoss(before, facts.containers.value, report?.ipam?.defaultSubnet ?? '', wasReset);
   const unit = loss && unitOn(context, id, withOwner(context, id, before).unit);
   return loss && unit ? { ...loss, commands: startUnitCommands(unit) } : loss;
@@ -137,7 +137,7 @@ const lostContainers = (
   wasReset: boolean,
 ): readonly LostContainer[] | null => {
   const before = savedAttachments(context.saved, id);
-  if (before === undefined || !lookUpHost(context, id).facts?.containers?.known) return null;
+  if (before === undefined || !lookUpHost(context, id).facts?.containers.known) return null;
   const applications = new Set(savedBaseline(context.saved, id)?.applications?.map(({ name }) => name));
   return before
     .flatMap((container) =>

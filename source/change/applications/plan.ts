@@ -4,9 +4,10 @@ import type { ApplicationFacts } from '../../host/applications/application-facts
 import { findDependents, isFinishedWork } from '../../host/applications/dependents.ts';
 import { findStarters, type Starter } from '../../host/applications/starters.ts';
 import { isUp } from '../../host/applications/units.ts';
-import { type GapSubject, whyUnknown } from '../../host/gaps.ts';
+import { whyUnknown } from '../../host/facts/fact-gaps.ts';
+import type { Known } from '../../host/facts/known.ts';
+import type { GapSubject } from '../../host/facts/subjects.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
-import type { Known } from '../../host/probe-fields.ts';
 import { unitsFile } from '../../remote/restore.ts';
 import { typedPath } from '../../remote/typed-line.ts';
 import {

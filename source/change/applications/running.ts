@@ -2,6 +2,7 @@ import type { ApplicationFacts } from '../../host/applications/application-facts
 import type { ContainerState } from '../../host/applications/container-states.ts';
 import { findDependents, isBatchJob, isFinishedWork } from '../../host/applications/dependents.ts';
 import type { RelatedUnit } from '../../host/applications/units.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { CheckContext } from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
@@ -14,7 +15,7 @@ import type { Application } from './baseline.ts';
 export const STEADY_TIME = 10_000;
 
 export const applicationsOn = (context: CheckContext, id: HostAddress): ApplicationFacts | undefined =>
-  lookUpHost(context, id).facts?.applications;
+  knownValue(lookUpHost(context, id).facts?.applications);
 
 /** Returns a unit of a host, if it was read. */
 export function unitOn(context: CheckContext, id: HostAddress, name: string | null): RelatedUnit | undefined {

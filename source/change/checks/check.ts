@@ -16,9 +16,9 @@ import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describeGaps } from '../../cluster/describe/gaps.ts';
 import type { Gap } from '../../cluster/gaps.ts';
 import type { TrafficTest } from '../../cluster/traffic/traffic-test.ts';
+import type { Extra } from '../../host/facts/extras.ts';
 import type { HostReading } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
-import type { ProbeOptions } from '../../remote/read-host.ts';
 import { changeState, type SavedState } from '../saved-state.ts';
 
 // Defines checks, and the helpers that build and combine them. A change to the cluster is a list of steps, each guarded
@@ -68,6 +68,9 @@ export type AwaitedApplication = {
   readonly hasFailed: boolean;
 };
 
+/** Gaps in the facts of hosts, and sentences about anything else that was not checked. */
+type CheckGaps = readonly (Gap | Message)[];
+
 type CheckResult = {
   readonly level: CheckLevel;
   /** The explanation for the user, which names the hosts. */
@@ -96,19 +99,14 @@ type CheckResult = {
   readonly missing?: readonly HostAddress[];
   /** The application whose absence is the only cause of this result. */
   readonly awaited?: AwaitedApplication;
-  /** What an `unchecked` result could not look at. */
-  readonly gaps?: readonly Gap[];
-  /** Set for a warning that only says that a fact is missing. */
-  readonly isUnchecked?: true;
+  /** What the check could not look at, whatever its level. */
+  readonly gaps?: CheckGaps;
   /** The results that this one was merged from. */
   readonly merged?: readonly CheckResult[];
 };
 
-/** A fact that a host reports only on request, because reading it is slow or reveals secrets. */
-export type ExtraFact = Exclude<
-  keyof ProbeOptions,
-  'ask' | 'ports' | 'portOf' | 'writes' | 'units' | 'files'
->;
+/** What a check can ask a host for, besides the usual facts. */
+export type ExtraFact = Extra | 'backups';
 
 /** One host that a check reads, and what it needs from there besides the usual facts. */
 export type HostRead = {
@@ -158,12 +156,18 @@ export type CheckIssue = CheckResult | Message | null;
 /** Returns a result that lets the step go on. */
 export const pass = (because: Message): CheckResult => ({ level: 'pass', because });
 /** Returns a result that lets the step go on, although the statement of its check is not proved. */
-export const unchecked = (because: Message): CheckResult => ({ level: 'unchecked', because });
+export const unchecked = (because: Message): CheckResult => ({
+  level: 'unchecked',
+  because,
+  gaps: [because],
+});
 /** Returns the result of a check that these gaps kept from looking; null if there are none. */
-export const uncheckedFor = (gaps: readonly Gap[]): CheckResult | null =>
-  gaps.length === 0 ? null : { ...unchecked(joinMessages(describeGaps(gaps))), gaps };
+export const uncheckedFor = (gaps: CheckGaps): CheckResult | null =>
+  gaps.length === 0 ? null : { level: 'unchecked', because: joinMessages(describeCheckGaps(gaps)), gaps };
 /** Returns a result that a person must accept before the step goes on. */
 export const warn = (because: Message): CheckResult => ({ level: 'warn', because });
+/** Returns a warning that only says what could not be checked. */
+export const warnOfGap = (because: Message): CheckResult => ({ ...warn(because), gaps: [because] });
 /** Returns a warning that a person may accept only if they know that the condition holds. */
 export const warnUnless = (condition: string, facts: Message): CheckResult => ({
   ...warn(msg`${facts} Accept only if ${condition}.`),
@@ -309,8 +313,10 @@ export const amendResults = (
 
 /** Returns the check with its warnings turned into results of the given level. A missing fact never passes. */
 export const warningsAs = (level: 'pass' | 'block', original: Check): Check =>
-  amendResults('warn', original, ({ because, isUnchecked }) =>
-    level === 'pass' && isUnchecked ? unchecked(because) : { level, because },
+  amendResults('warn', original, (warning) =>
+    level === 'block'
+      ? withGaps(block(warning.because), unsaidGaps(warning))
+      : (uncheckedFor(warning.gaps ?? []) ?? pass(warning.because)),
   );
 
 const MAX_SENTENCES = 5;
@@ -323,37 +329,47 @@ function limitSentences(sentences: readonly Message[]): readonly Message[] {
   return [...sentences.slice(0, MAX_SENTENCES), `${surplus} more like this.`];
 }
 
-/** Says what these results left unchecked. A gap that several of them share is named once. */
-export function describeUncheckedResults(results: readonly CheckResult[]): readonly Message[] {
-  const parts = results.filter(({ level }) => level === 'unchecked').flatMap(partsOfResult);
-  return uniqueMessages([
-    ...describeGaps(parts.flatMap(({ gaps = [] }) => gaps)),
-    ...parts.filter(({ gaps }) => !gaps).map(({ because }) => because),
-  ]);
-}
+const isGap = (item: Gap | Message): item is Gap => typeof item !== 'string' && 'subject' in item;
 
-function mergeUnchecked(results: readonly CheckResult[]): CheckResult | null {
-  const merged = results.filter(({ level }) => level === 'unchecked').flatMap(partsOfResult);
-  return merged.length === 0
-    ? null
-    : { ...unchecked(joinMessages(describeUncheckedResults(merged))), merged };
-}
+/** A gap that several results share is named once. */
+const describeCheckGaps = (gaps: CheckGaps): readonly Message[] =>
+  uniqueMessages([
+    ...describeGaps(gaps.filter(isGap)),
+    ...gaps.filter((item): item is Message => !isGap(item)),
+  ]);
+
+/** Returns the gaps of a result, without those that its warnings name already. */
+const unsaidGaps = (result: CheckResult): CheckGaps =>
+  result.gaps?.filter(
+    (gap) => !partsOfResult(result).some(({ level, because }) => level === 'warn' && because === gap),
+  ) ?? [];
+
+const withGaps = ({ gaps: _, ...result }: CheckResult, gaps: CheckGaps): CheckResult =>
+  gaps.length === 0 ? result : { ...result, gaps };
+
+/** Says what these results left unchecked. */
+export const describeUncheckedResults = (results: readonly CheckResult[]): readonly Message[] =>
+  describeCheckGaps(results.flatMap(unsaidGaps));
 
 /**
- * Merges issues into one result with the worst level and their sentences, the worst first. Returns null if
- * all pass.
+ * Merges issues into one result with the worst level and their sentences, the worst first. It has the gaps of
+ * all. Returns null if all pass.
  */
 export const mergeIssues = (issues: readonly CheckIssue[]): CheckResult | null => {
   const results = issues.filter((issue) => issue !== null).map(asResult);
   const failures = LEVELS_BY_SEVERITY.flatMap((level) => results.filter((result) => result.level === level));
   const [worst] = failures;
-  if (!worst) return mergeUnchecked(results);
+  const gaps = results.flatMap((result) => result.gaps ?? []);
+  if (!worst) return uncheckedFor(gaps);
   const shown = limitSentences(uniqueMessages(failures.map(({ because }) => because)));
   const allDetails = uniqueMessages(failures.flatMap((failure) => failure.details ?? []));
   const details = allDetails.slice(0, MAX_SENTENCES);
 
   const merged = failures.flatMap((failure) => failure.merged ?? failure);
-  return { ...worst, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) };
+  return withGaps(
+    { ...worst, because: joinMessages(shown), merged, ...(details.length > 0 && { details }) },
+    gaps,
+  );
 };
 
 /**
@@ -399,7 +415,11 @@ function withoutAbsentHosts(result: CheckResult, absent: readonly HostAddress[])
   const rest = parts.filter((part) => !isExcused(part));
   if (rest.length === parts.length) return result;
   const hosts = [...new Set(parts.filter(isExcused).flatMap(lackedBy))];
-  return mergeIssues(rest) ?? pass(msg`${hostsWithVerb(hosts, 'is', 'are')} left out of this check`);
+  const gaps = unsaidGaps(result).filter((gap) => !isGap(gap) || !absent.includes(gap.host));
+  return (
+    mergeIssues([...rest, uncheckedFor(gaps)]) ??
+    pass(msg`${hostsWithVerb(hosts, 'is', 'are')} left out of this check`)
+  );
 }
 
 /**

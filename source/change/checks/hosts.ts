@@ -1,8 +1,9 @@
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
 import type { Gap } from '../../cluster/gaps.ts';
 import { CLOCK_LIMIT, clockRule, clockSpread } from '../../cluster/rules/consistency-rules.ts';
-import { gapsInFacts, isReadAsRoot } from '../../host/gaps.ts';
-import { type HostFacts, leftoverNames } from '../../host/host-facts.ts';
+import { isReadAsRoot } from '../../host/facts/account.ts';
+import { gapsInFacts } from '../../host/gaps.ts';
+import { type HostFacts, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { explainShellError, LIMITED_SUDO } from '../../remote/shell-errors.ts';
 import {
@@ -131,19 +132,22 @@ export const canRunAsRoot = (...hosts: readonly HostAddress[]): readonly Check[]
 export const dockerRuns = (...hosts: readonly HostAddress[]): Check =>
   checkEachHost(hosts, 'docker', msg`${titleSubject(hosts)} runs docker`, (context, id) =>
     checkHostFacts(context, id, ({ leftovers }) =>
-      // Null means that Docker could not be asked whether weave's container exists.
-      leftovers.container === null ? msg`Docker doesn't answer on ${hostRef(id)}. Start it first.` : null,
+      // A change always has Docker list its containers for these.
+      leftovers.known ? null : msg`Docker doesn't answer on ${hostRef(id)}. Start it first.`,
     ),
   );
 
 /** Returns an issue that lists what is left of weave on a host, followed by `advice`. */
 export const leftoversIssue = (context: CheckContext, id: HostAddress, advice: string): CheckIssue =>
-  checkHostFacts(context, id, ({ leftovers: parts, container }) => {
-    // Each part of weave is true if it is there, false if it is gone, and null if that is not known.
-    const left = container.known ? { ...parts, container: container.value.status !== 'absent' } : parts;
+  checkHostFacts(context, id, (facts) => {
+    const { container } = facts;
+    const left = {
+      ...leftoversOf(facts),
+      ...(container.known && { container: container.value.status !== 'absent' }),
+    };
     const present = leftoverNames(left, true);
     if (present.length > 0) return msg`${hostRef(id)} still has ${present.join(', ')}.${advice}`;
-    const unknown = leftoverNames(left, null);
+    const unknown = leftoverNames(left, undefined);
     if (unknown.length === 0) return null;
     return inconclusive(msg`Whether ${hostRef(id)} still has ${unknown.join(', ')} is not known.`);
   });

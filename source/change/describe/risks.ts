@@ -54,7 +54,7 @@ export const outagesOf = (run: Run, steps: readonly Step[]): readonly Outage[] =
 };
 
 const areContainersKnown = (context: CheckContext, hosts: readonly HostAddress[]): boolean =>
-  hosts.every((id) => lookUpHost(context, id).facts?.containers?.known);
+  hosts.every((id) => lookUpHost(context, id).facts?.containers.known);
 
 function describeDuration(lasts: Outage['lasts'], slowness: number): string {
   if (lasts === 'for-good') return 'for good';

@@ -2,7 +2,7 @@ import { waitFactor } from '../../cluster/slow-hosts.ts';
 import type { Outcome } from '../../remote/command.ts';
 import { jobCommand, outcomeOfPart } from '../../remote/job.ts';
 import type { CheckContext } from '../checks/check.ts';
-import { findJobPart, hasReachedStart } from '../checks/service/job.ts';
+import { findJobPart, hasReachedStart, whyNoJobRecord } from '../checks/service/job.ts';
 import type { HostCommand } from '../steps/action.ts';
 import { beginsJob, restOfJob } from '../steps/job.ts';
 import { commandOf, isAlreadyDone, requireHost, type Step, startsWeave, stepHosts } from '../steps/step.ts';
@@ -46,6 +46,17 @@ export function withRestOfJob(
   return { commands: commands.map(asJob), jobCommands };
 }
 
+/** The outcome of a command that may have run in a job. Its postconditions must tell. */
+const lostWithRecord = (because: string): Outcome => ({
+  kind: 'lost',
+  why: {
+    kind: 'protocol',
+    layer: 'ssh',
+    text: `The host's record of the restart can't be read: ${because}.`,
+  },
+  stdout: '',
+});
+
 /**
  * Returns how a job has ended the command of this later step. Null if the step is still to be sent: the job didn't get
  * to it, or this is a retry, or the job has left some names to the console, which knows the other hosts.
@@ -54,6 +65,8 @@ export function outcomeFromJob(run: Run, step: Step, context: CheckContext): Out
   const { id, job, isRestore } = step;
   if (job === undefined || job.steps[0] === id || run.sent.has(id)) return null;
   const [outcome] = stepHosts(step).flatMap((on) => {
+    const noRecord = run.sent.has(job.steps[0] ?? '') && whyNoJobRecord(context, on);
+    if (noRecord) return lostWithRecord(noRecord);
     const part = hasReachedStart(context, on, job) ? findJobPart(context, on, job, id) : undefined;
     return (part && outcomeOfPart(part)) ?? [];
   });

@@ -1,4 +1,5 @@
 import type { Millis } from '../../base/time.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { parseInteger } from '../../host/probe-fields.ts';
 import type { LoggedOutage } from '../../journal/outage.ts';
@@ -66,6 +67,11 @@ export function runsOldWeave(context: CheckContext, id: HostAddress): boolean | 
   return container.status === 'running' && open?.oldStart === startWord(context, id);
 }
 
+/** Whether this step was sent to stop a weave that is gone by now. */
+export const hasEndedOldWeave = (context: CheckContext, id: HostAddress, step: string): boolean =>
+  savedOutages(context.saved).some(({ host, open }) => host === id && open?.step === step) &&
+  runsOldWeave(context, id) === false;
+
 /** Returns the outage that begins if this step is sent now; none if weave is stopped already. */
 export function beginOutage(
   context: CheckContext,
@@ -98,7 +104,7 @@ function isBack(context: CheckContext, id: HostAddress, oldStart: string): boole
 export function settleOutage(context: CheckContext, outage: HostOutage, change: string): HostOutage {
   const { open, host, announced } = outage;
   if (open === undefined || !isBack(context, host, open.oldStart)) return outage;
-  const job = lookUpHost(context, host).facts?.job;
+  const job = knownValue(lookUpHost(context, host).facts?.job);
   const parts = job?.change === change && job.parts[0]?.step === open.step ? job.parts : [];
   const startedAt = startTime(context, host);
   const lastEnd = parts.at(-1)?.end;

@@ -1,5 +1,6 @@
 import { consoleCommand, hostRef, msg, shellRef } from '../../base/text/message.ts';
 import { unitRule } from '../../cluster/rules/consistency-rules.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { downloadUrl, type Release } from '../../host/release.ts';
 import { unitName } from '../../remote/unit.ts';
@@ -69,7 +70,7 @@ import { type CreateChoice, choosesNetwork, createParams } from './params/create
 
 /** Returns the hosts' weave scripts if all have the same version. Otherwise none: a person must choose one. */
 const agreedScripts = (context: CheckContext, ids: readonly HostAddress[]): readonly Release[] => {
-  const scripts = factsOfHosts(context, ids).map(({ upgrade }) => upgrade?.scripts.installed);
+  const scripts = factsOfHosts(context, ids).map(({ upgrade }) => knownValue(upgrade)?.scripts.installed);
   const versions = new Set(scripts.map((script) => script?.version));
   return versions.size === 1 ? scripts.flatMap((script) => script ?? []) : [];
 };

@@ -7,7 +7,12 @@ import { displayPath } from '../../host/files/unit-directives.ts';
 import { redactUnit } from '../../host/files/unit-redaction.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { passedVariables } from '../../host/startup/startup.ts';
-import { type CheckContext, type CheckRecord, isBlocking } from '../checks/check.ts';
+import {
+  type CheckContext,
+  type CheckRecord,
+  describeUncheckedResults,
+  isBlocking,
+} from '../checks/check.ts';
 import { lookUpHost } from '../checks/host-lookup.ts';
 import { shownPath } from '../describe/effects.ts';
 import { aboutLines, plannedRun, runFirstPreconditions } from '../describe/plan.ts';
@@ -91,11 +96,13 @@ function stepContent(
 
 function checkContent(run: Run, result: CheckRecord): PlanContent['checks'][number] {
   const { check, level, because, details = [], varies = false } = result;
+  const gaps = level === 'unchecked' ? [] : describeUncheckedResults([result]);
   return {
     id: check,
     // Earlier releases refuse a plan with a level that they don't know.
     ...(level === 'unchecked' ? { level: 'pass', notChecked: true } : { level }),
     text: portableText(run, because),
+    ...(gaps.length > 0 && { gaps: gaps.map((gap) => portableText(run, gap)) }),
     ...(level === 'warn' && { parts: storedParts(because, { path: runNames(run).path }) }),
     details: details.map((detail) => portableText(run, detail)),
     varies,

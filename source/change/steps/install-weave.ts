@@ -1,6 +1,7 @@
 import { memoize } from '../../base/memoize.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../base/text/message.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
@@ -111,7 +112,7 @@ const imagesFor = (id: HostAddress, { release, imageSettings, needScript }: Need
 /** Returns the `imageSettings` of the host whose settings are copied. An invalid value counts as not set. */
 function imageSettingsOf(source: HostFacts | null): readonly string[] {
   const validOrEmpty = (value: string | null | undefined) => (value && isImageName(value) ? value : '');
-  const dockerHubUser = source?.upgrade?.owner;
+  const dockerHubUser = knownValue(source?.upgrade)?.owner;
   const weaveVersion = source && launchVariable(source, 'WEAVE_VERSION');
   return [validOrEmpty(dockerHubUser), validOrEmpty(weaveVersion)];
 }
@@ -135,14 +136,14 @@ const findNeeds = (
   for (const host of hosts) {
     const id = host.address;
     const { facts } = lookUpHost(context, id);
-    if (!facts?.upgrade) continue;
+    if (!facts?.upgrade.known) continue;
 
     const script = usableScript(host, facts);
     const getsNewScript = !scripts.some(({ digest }) => digest === script?.digest);
     if (getsNewScript) needScript.push(id);
 
     const images = imagesToLaunch(release, imageSettings, getsNewScript);
-    if (imagesMissingOnHost(facts.upgrade, images).length > 0) needImages.push(id);
+    if (imagesMissingOnHost(facts.upgrade.value, images).length > 0) needImages.push(id);
   }
   if (needScript.length === 0 && needImages.length === 0) return null;
   return { release, needScript, imageSettings, needImages };

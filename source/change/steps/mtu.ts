@@ -17,8 +17,8 @@ import { hostAddresses, type Step, type StepFields, step } from './step.ts';
 
 /** Returns the MTU of weave's bridge on a host; null if it has none, or that is not known. */
 export const currentMtu = (context: CheckContext, id: HostAddress): number | null => {
-  const networkPath = lookUpHost(context, id).facts?.path;
-  return networkPath ? bridgeMtu(networkPath) : null;
+  const { facts } = lookUpHost(context, id);
+  return facts && bridgeMtu(facts);
 };
 
 /** Returns the hosts whose bridge is known to have another MTU. */
@@ -44,8 +44,8 @@ export const bridgesHaveMtu = (ids: readonly HostAddress[], mtu: Mtu): Check => 
     return mergeIssues([
       withOtherMtu.length === 0 ? null : msg`The bridge on ${listHosts(withOtherMtu)} has another MTU.`,
       ...ids.map((id) =>
-        checkHostFacts(context, id, ({ path }) => {
-          if (path?.bridge.known) return null;
+        checkHostFacts(context, id, ({ bridge }) => {
+          if (bridge.known) return null;
           return inconclusive(msg`The MTU of the bridge on ${hostRef(id)} is not known.`);
         }),
       ),

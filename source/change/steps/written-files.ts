@@ -2,8 +2,9 @@ import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { commandLines, consoleCommand, hostRef, type Message, msg } from '../../base/text/message.ts';
 import { formatLine, renderLines } from '../../base/text/render.ts';
+import { isReadAsRoot } from '../../host/facts/account.ts';
+import { NEEDS_ROOT } from '../../host/facts/fact-gaps.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
-import { isReadAsRoot, NEEDS_ROOT } from '../../host/gaps.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { environmentFiles } from '../../host/startup/effective-unit.ts';
 import {

@@ -1,6 +1,7 @@
 import type { ClusterView } from '../../cluster/cluster-view.ts';
 import { describeRow } from '../../cluster/describe/peer-status.ts';
 import { collectFindings, type Finding } from '../../findings/index.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -17,7 +18,7 @@ const comparedFacts = (
   if (peer === undefined) return null;
   const { name, state, links, share, files } = describeRow(view, peer);
   const { facts } = currentHost(peer.host);
-  const docker = facts?.start.docker;
+  const docker = knownValue(facts?.docker);
   return {
     name,
     'peer name': peer.name,

@@ -2,6 +2,7 @@ import { groupsBy, mostCommon } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import { formatNameRange, plural } from '../../base/text/formatting.ts';
 import { REDACTED } from '../../base/text/secret.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { displayPath } from '../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { Host } from '../../host/host-state.ts';
@@ -94,12 +95,12 @@ const rangeOf: ValueOf = ({ report }) => {
 };
 
 const mtuOf: ValueOf = ({ facts }) => {
-  const bridge = facts?.path?.bridge;
+  const bridge = facts?.bridge;
   return bridge?.known && bridge.value.state !== 'missing' ? `${bridge.value.mtu}` : null;
 };
 
 const dockerOf: ValueOf = ({ facts }) => {
-  const docker = facts?.start.docker;
+  const docker = knownValue(facts?.docker);
   return typeof docker === 'string' ? docker : docker?.version;
 };
 

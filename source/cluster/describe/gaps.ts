@@ -1,9 +1,9 @@
 import { groupsBy } from '../../base/majority.ts';
 import { endSentence, listHosts } from '../../base/text/formatting.ts';
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
-import { GAP_SUBJECTS, type HostGap } from '../../host/gaps.ts';
-import type { ClusterView } from '../cluster-view.ts';
-import { type Gap, listGaps } from '../gaps.ts';
+import type { HostGap } from '../../host/facts/fact-gaps.ts';
+import { GAP_SUBJECTS } from '../../host/facts/subjects.ts';
+import { type Gap, type GapView, listGaps } from '../gaps.ts';
 import { describeFilters } from '../traffic/describe-filters.ts';
 import { untestedFilters } from '../traffic/path-faults.ts';
 
@@ -31,7 +31,7 @@ const LISTED_CAUSES: readonly Gap['cause'][] = ['failed', 'rights', 'unsupported
 
 /** Returns the sentences that say what was not checked in a cluster, or only in the subjects that `isWanted` picks. */
 export function describeUnchecked(
-  view: Pick<ClusterView, 'peers' | 'traffic'>,
+  view: GapView,
   isWanted: (gap: Gap) => boolean = () => true,
 ): readonly Message[] {
   const gaps = listGaps(view).filter(isWanted);
@@ -45,5 +45,9 @@ export function describeUnchecked(
 }
 
 /** Says where the path of the containers' packets was not checked. */
-export const describeUncheckedPaths = (view: Pick<ClusterView, 'peers' | 'traffic'>): readonly Message[] =>
-  describeUnchecked(view, ({ subject }) => ['host', 'firewall', 'bridge'].includes(subject));
+export const describeUncheckedPaths = (view: GapView): readonly Message[] =>
+  describeUnchecked(
+    view,
+    ({ host, subject }) =>
+      ['host', 'firewall', 'bridge'].includes(subject) && view.peers.some(({ id }) => id === host),
+  );

@@ -56,7 +56,7 @@ export const syncSources = memoize((view: ClusterView): readonly SyncSource[] =>
     });
   const withLog = fixedPeers(view).flatMap(({ id, host }) => {
     const { facts } = currentHost(host);
-    return facts?.reclaimed.known === true && facts.changes?.known !== false ? id : [];
+    return facts?.reclaimed.known === true && facts.changes.known ? id : [];
   });
   const upToDate = findUpToDateHosts(view.roster.decisions.logs, withLog);
   const withWrongList = hostsInState(checked.find(({ rule }) => rule === peerListRule)?.results, 'problem');

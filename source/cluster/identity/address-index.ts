@@ -1,5 +1,6 @@
 import { lazy, memoize, memoizeByList } from '../../base/memoize.ts';
 import { hostPart, LOOPBACK, portSuffix, shortName } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import { type HostAddress, loginName } from '../../host/inventory.ts';
 import { loginInUse } from '../../host/routes.ts';
@@ -43,7 +44,7 @@ export const selfConnectionAddresses = ({ lastReport }: HostState): readonly str
   lastReport ? selfDialledEndpoints(lastReport.report.connections) : [];
 
 export const interfaceAddresses = ({ lastReading }: HostState): readonly string[] =>
-  lastReading?.facts.addresses?.map(({ ip }) => ip) ?? [];
+  knownValue(lastReading?.facts.addresses)?.map(({ ip }) => ip) ?? [];
 
 /** Returns what the config and SSH call a host. */
 export const loginsOf = (host: HostState): readonly string[] => {

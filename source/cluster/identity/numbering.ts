@@ -1,4 +1,5 @@
 import { formatIpv4, hostPart, ipv4Range, isIpv4 } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -32,7 +33,7 @@ export const inferFromNumbering = (
   const listed = new Set([...entries].map(hostPart));
   // For each host that was read: its address in PEERS minus its login address.
   const offsets = withIpLogin.flatMap(({ peer, lastReading }) => {
-    const listedAddress = lastReading?.facts.addresses?.find(({ ip }) => listed.has(ip));
+    const listedAddress = knownValue(lastReading?.facts.addresses)?.find(({ ip }) => listed.has(ip));
     return listedAddress ? toNumber(listedAddress.ip) - toNumber(peer.host) : [];
   });
   const [offset = 0] = offsets;

@@ -1,3 +1,4 @@
+import { hasDataVolume } from '../../host/host-facts.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { configuredPeerName } from '../../host/startup/startup-settings.ts';
@@ -21,7 +22,7 @@ const mayHaveName = ({ lastReport, lastReading }: HostState, { name, nickname }:
   const facts = lastReading?.facts;
   if (lastReport) return lastReport.report.name === name;
   return (
-    configuredPeerName(facts) === name || (facts?.hostname === nickname && facts.leftovers.volume !== false)
+    configuredPeerName(facts) === name || (facts?.hostname === nickname && hasDataVolume(facts) !== false)
   );
 };
 

@@ -1,4 +1,5 @@
 import { hostPart, isIp, isSameHostName, shortName } from '../../host/address.ts';
+import { hasDataVolume } from '../../host/host-facts.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type PeerName, type PeerRef, type PeerReport, ringEntries } from '../../weave/peer-report.ts';
@@ -103,7 +104,7 @@ function claimsByNickname(members: readonly HostState[], granted: Granted, locat
     (host) =>
       !granted.has(host.peer.address) &&
       currentReport(host) === null &&
-      (nameless.includes(host) || host.lastReading?.facts.leftovers.volume !== false),
+      (nameless.includes(host) || hasDataVolume(host.lastReading?.facts) !== false),
   );
   const unnamedCount = nameless.filter((host) => namesOf(host).length === 0).length;
   // A peer whose nickname fits nobody may have taken the place of any of these hosts.

@@ -1,4 +1,5 @@
 import { hostPart, isIp, isIpv4, rangesOverlap } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import { type HostAddress, type HostConfig, loginName } from '../../host/inventory.ts';
 import { addressesWithin, type OwnAddress } from '../../host/own-addresses.ts';
@@ -23,7 +24,7 @@ export type ClusterAddress =
 
 /** Returns the addresses that a host had at its last reading; undefined if they are not known. */
 export const ownAddressesOf = (view: ClusterView, id: HostAddress): readonly OwnAddress[] | undefined =>
-  allHosts(view).find(({ peer }) => peer.address === id)?.lastReading?.facts.addresses;
+  knownValue(allHosts(view).find(({ peer }) => peer.address === id)?.lastReading?.facts.addresses);
 
 const onlyOneOf = (ips: readonly string[], networks: readonly string[]): ClusterAddress => {
   const [ip, other] = ips;

@@ -1,5 +1,6 @@
 import { majorityOf } from '../../base/majority.ts';
 import { memoizeByList } from '../../base/memoize.ts';
+import { hasDataVolume } from '../../host/host-facts.ts';
 import { currentHost, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { isReset, runsWeave } from '../../host/peer-state.ts';
@@ -44,8 +45,8 @@ export const findFormerPeers = (
   // If most lists lack a running peer, it is they that are outdated, as after an `add` that was given up.
   if (rarelyListed.some(runsWeave)) return [];
   const isFormerPeer = (host: HostState): boolean => {
-    const hasData = host.reading?.kind === 'facts' ? host.reading.facts.leftovers.volume : null;
-    return hasData === null ? areAllKnownPeersAmong(hosts.filter((other) => other !== host)) : !hasData;
+    const hasData = host.reading?.kind === 'facts' ? hasDataVolume(host.reading.facts) : undefined;
+    return hasData === undefined ? areAllKnownPeersAmong(hosts.filter((other) => other !== host)) : !hasData;
   };
   return rarelyListed.filter(isFormerPeer).map(({ peer }) => peer.address);
 };

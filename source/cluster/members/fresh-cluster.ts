@@ -1,4 +1,5 @@
 import { majorityOf } from '../../base/majority.ts';
+import { hasDataVolume } from '../../host/host-facts.ts';
 import { currentHost, type HostState } from '../../host/host-state.ts';
 
 /** Whether weave ever ran on this host. */
@@ -7,7 +8,7 @@ export const everRan = (host: HostState): boolean => {
   return (
     host.lastReport !== null ||
     (container !== null && container.status !== 'absent') ||
-    host.lastReading?.facts.leftovers.volume === true
+    hasDataVolume(host.lastReading?.facts) === true
   );
 };
 

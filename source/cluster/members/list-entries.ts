@@ -9,6 +9,7 @@ import {
   rangesOverlap,
   shortName,
 } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { HostFacts } from '../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -36,7 +37,8 @@ const addressInSubnetOf = (
   id: HostAddress,
   neighbours: readonly string[],
 ): string | undefined => {
-  const hostAddresses = view.peers.find((peer) => peer.id === id)?.host.lastReading?.facts.addresses ?? [];
+  const hostAddresses =
+    knownValue(view.peers.find((peer) => peer.id === id)?.host.lastReading?.facts.addresses) ?? [];
   const adjacent = hostAddresses.filter(({ subnet }) =>
     neighbours.some((neighbour) => rangesOverlap(subnet, neighbour)),
   );

@@ -1,4 +1,5 @@
 import { hostPart, isIp, isLoopback, rangesOverlap } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { currentReport, type HostState, newHostState } from '../../host/host-state.ts';
 import type { ExpectedPeer } from '../../host/inventory.ts';
 import { allHosts, type ClusterView } from '../cluster-view.ts';
@@ -49,7 +50,7 @@ export const ownClusterAddresses = (host: HostState, listed: ListedMembers): rea
   const otherMemberIps = listed.members.flatMap((entry) =>
     entry === listed.itself ? [] : (ipOf(entry, listed) ?? []),
   );
-  const hostAddresses = host.lastReading?.facts.addresses ?? [];
+  const hostAddresses = knownValue(host.lastReading?.facts.addresses) ?? [];
   const adjacent = hostAddresses.filter(({ subnet }) =>
     otherMemberIps.some((ip) => rangesOverlap(subnet, ip)),
   );

@@ -1,4 +1,5 @@
 import { hostPart } from '../../host/address.ts';
+import { hasDataVolume } from '../../host/host-facts.ts';
 import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { EntryResolver } from '../identity/locate-hosts.ts';
@@ -63,7 +64,7 @@ export const withMeshPeers = (
       return peerNames.has(lastReport.report.name) || ownerNicknames.has(lastReport.report.nickname);
     // A nickname is the host name by default. Weave's data volume shows that weave did run on this host.
     if (lastReading)
-      return lastReading.facts.leftovers.volume === true && ownerNicknames.has(lastReading.facts.hostname);
+      return hasDataVolume(lastReading.facts) === true && ownerNicknames.has(lastReading.facts.hostname);
     return [...ownerNicknames].some((nickname) => hostOf(nickname) === peer.address);
   };
   const reportedPeers = hosts.filter(isPeer).map(({ peer }) => peer.address);

@@ -1,6 +1,7 @@
 import { type Group, groupsBy } from '../../base/majority.ts';
 import { memoizeByList } from '../../base/memoize.ts';
 import { withoutDefaultPort } from '../../host/address.ts';
+import { hasDataVolume } from '../../host/host-facts.ts';
 import type { HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
@@ -89,7 +90,7 @@ export const findForeignHosts = (hosts: readonly HostState[], hostOf: EntryResol
       return mainHostsWithRing.some((other) => other.peer !== peer);
     }
     // PEERS alone doesn't make a host part of a cluster: weave must have run there.
-    const mayHaveWeaveData = lastReading?.facts.leftovers.volume !== false;
+    const mayHaveWeaveData = hasDataVolume(lastReading?.facts) !== false;
     return lastReport !== null || mayHaveWeaveData;
   };
 

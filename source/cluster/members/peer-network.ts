@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import { hostPart, isIpv4, isLoopback, rangesOverlap } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import type { OwnAddress } from '../../host/own-addresses.ts';
 import { launchPeers } from '../../host/startup/startup.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -21,7 +22,7 @@ export const findPeerNetwork = memoize(({ peers }: Pick<ClusterView, 'peers'>): 
     (hostFacts) => launchPeers(hostFacts)?.map((entry) => hostFacts.file.resolved[entry] ?? entry) ?? [],
   );
   const listed = [...new Set(resolvedEntries)].map(hostPart).filter((ip) => isIpv4(ip) && !isLoopback(ip));
-  const hostAddresses = facts.flatMap(({ addresses = [] }) => addresses);
+  const hostAddresses = facts.flatMap(({ addresses }) => knownValue(addresses) ?? []);
   const subnets = new Set(hostAddresses.filter(({ ip }) => listed.includes(ip)).map(({ subnet }) => subnet));
   const otherSubnets = new Set(
     hostAddresses.map(({ subnet }) => subnet).filter((subnet) => !subnets.has(subnet)),

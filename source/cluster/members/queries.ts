@@ -1,5 +1,6 @@
 import { memoize } from '../../base/memoize.ts';
 import { hostPart, withoutDefaultPort } from '../../host/address.ts';
+import { hasDataVolume } from '../../host/host-facts.ts';
 import type { HostState } from '../../host/host-state.ts';
 import { currentHost } from '../../host/host-state.ts';
 import type { HostAddress, HostConfig, Inventory } from '../../host/inventory.ts';
@@ -140,7 +141,7 @@ export const hasNoWeaveData = ({ peers, outside, space }: ClusterView, id: HostA
   const peerNames = peers.map(({ name }) => name);
   return (
     currentHost(host).container?.status === 'absent' &&
-    host.reading.facts.leftovers.volume === false &&
+    hasDataVolume(host.reading.facts) === false &&
     space.rings.length > 0 &&
     space.rings.every(({ shares }) => shares.every(({ name }) => peerNames.includes(name)))
   );

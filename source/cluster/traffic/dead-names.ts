@@ -31,7 +31,7 @@ const findControlAddress = (facts: HostFacts, peer: HostConfig): string => {
 export const deadNames = memoize(({ peers }: Pick<ClusterView, 'peers'>): readonly DeadName[] => {
   const fullyListedHosts = peers.flatMap(({ id, host }) => {
     const { facts, report } = currentHost(host);
-    if (!report || !facts?.containers?.known || facts.containers.value.unlisted) return [];
+    if (!report || !facts?.containers.known || facts.containers.value.unlisted) return [];
     return { ...facts.containers.value, id, facts, peer: host.peer, range: report.ipam?.range ?? '' };
   });
   const suspects = fullyListedHosts.flatMap(({ id, facts, peer, range, foreignNames = [] }) =>

@@ -1,8 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { memoize } from '../../base/memoize.ts';
 import type { BlockingVerdict, BridgeFacts } from '../../host/bridge-facts.ts';
-import type { HostFacts } from '../../host/host-facts.ts';
-import { isContainerRunning } from '../../host/host-facts.ts';
+import { type HostFacts, isContainerRunning, trafficPathOf } from '../../host/host-facts.ts';
 import { currentReading, currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -38,12 +37,12 @@ export const isUnitStarting = ({ unit }: HostFacts): boolean =>
 export const trafficPaths = memoize(({ peers }: Peers): readonly TrafficPath[] =>
   peers.flatMap(({ id, host }) => {
     const facts = currentReport(host)?.ready ? currentFacts(host) : null;
-    return facts?.path && !isUnitStarting(facts) ? { ...facts.path, id, facts } : [];
+    return facts && !isUnitStarting(facts) ? { ...trafficPathOf(facts), id, facts } : [];
   }),
 );
 
 /** Returns the MTU of a host's bridge; null if it has none, or that is not known. */
-export const bridgeMtu = ({ bridge }: BridgeFacts): number | null =>
+export const bridgeMtu = ({ bridge }: Pick<BridgeFacts, 'bridge'>): number | null =>
   bridge.known && bridge.value.state !== 'missing' ? bridge.value.mtu : null;
 
 /** Returns the hosts grouped by the MTU of their bridge, the most common first. */
@@ -65,7 +64,7 @@ export const cutOffContainers = ({ containers }: HostFacts): readonly string[] =
 
 /** Returns how a host's FORWARD chain seems to drop all packets between containers; null if it doesn't. */
 export const blockingVerdict = ({ firewall }: BridgeFacts): BlockingVerdict | null =>
-  firewall?.known && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule')
+  firewall.known && (firewall.value.kind === 'policy' || firewall.value.kind === 'rule')
     ? firewall.value
     : null;
 

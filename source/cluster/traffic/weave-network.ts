@@ -1,4 +1,5 @@
 import { hostPart, isIpv4 } from '../../host/address.ts';
+import { knownValue } from '../../host/facts/known.ts';
 import { currentReport } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import type { ClusterView } from '../cluster-view.ts';
@@ -24,7 +25,7 @@ export const routersOf = (view: Pick<ClusterView, 'peers'>, id: HostAddress): Ro
   const listedAddresses = findPeerNetwork(view).listed;
   const allAddresses = new Set([...connectedAddresses, ...listedAddresses]);
 
-  const interfaceAddresses = host?.lastReading?.facts.addresses ?? [];
+  const interfaceAddresses = knownValue(host?.lastReading?.facts.addresses) ?? [];
   const ownAddresses = [id, ...interfaceAddresses.map(({ ip }) => ip)];
   const peers = [...allAddresses].filter((ip) => isIpv4(ip) && !ownAddresses.includes(ip)).sort();
   return { peers, port: findWeavePort(view, id) };

@@ -2,7 +2,7 @@ import { listHosts } from '../../base/text/formatting.ts';
 import { joinMessages, type Message, msg, uniqueMessages } from '../../base/text/message.ts';
 import { lastKnownRange } from '../../cluster/cluster-view.ts';
 import { peerListRule } from '../../cluster/rules/peer-list-rules.ts';
-import { hasByteOrderMark, leftoverNames } from '../../host/host-facts.ts';
+import { hasByteOrderMark, leftoverNames, leftoversOf } from '../../host/host-facts.ts';
 import { isRunning } from '../../host/peer-state.ts';
 import {
   dockerRulesObstacle,
@@ -87,7 +87,7 @@ const routeOverlapObstacle = (host: AnyHost, range: string | null): Obstacle | n
 /** Returns an obstacle if a stopped host has old weave data. A member with a unit is meant to keep its data. */
 const leftoverObstacle = (host: AnyHost): Obstacle | null => {
   const isPresent = true;
-  const parts = host.facts === null ? [] : leftoverNames(host.facts.leftovers, isPresent);
+  const parts = host.facts === null ? [] : leftoverNames(leftoversOf(host.facts), isPresent);
   const isMember = 'state' in host;
   const isMemberWithUnit = isMember && host.unit?.load !== 'not-found';
   if (parts.length === 0 || !isWeaveStopped(host) || isMemberWithUnit) return null;

@@ -226,8 +226,8 @@ const diagnoseStoppedSource = (view: ClusterView, test: ConnectionTest): Diagnos
   const peer = view.peers.find(({ id }) => id === from.host);
   const [target] = targetContainers;
   if (!test.notTested || peer?.state !== 'stopped' || !target) return null;
-  const path = currentFacts(peer.host)?.path;
-  if (!path || bridgeMtu(path) !== SLEEVE_MTU) return null;
+  const facts = currentFacts(peer.host);
+  if (!facts || bridgeMtu(facts) !== SLEEVE_MTU) return null;
   const apart = whyHostsAreApart(view, from, target);
   return apart ? noPath(test, apart) : null;
 };

@@ -2,7 +2,7 @@ import * as z from 'zod';
 import { hostStages } from '../../cluster/members/stages.ts';
 import { driftRules } from '../../cluster/rules/consistency-rules.ts';
 import { problemKinds } from '../../host/connection-problem.ts';
-import { gapCauses } from '../../host/gaps.ts';
+import { gapCauses } from '../../host/facts/known.ts';
 import { peerStates } from '../../host/peer-state.ts';
 import { ipamPhases } from '../../weave/peer-report.ts';
 import { fixKinds } from '../finding.ts';

@@ -9,7 +9,7 @@ import type { OutdatedMark, ReturnedPeer } from '../../cluster/members/returned-
 import { hasJoined } from '../../cluster/members/signs.ts';
 import { type Standing, stageOf } from '../../cluster/members/stages.ts';
 import { hostPart } from '../../host/address.ts';
-import { startsAtBoot } from '../../host/host-facts.ts';
+import { hasDataVolume, startsAtBoot } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { runsWeave } from '../../host/peer-state.ts';
 import { SYNC_ADVICE } from '../../host/sync-advice.ts';
@@ -118,7 +118,7 @@ function reportOutdatedMark(
 
 /** Reports a removed peer whose weave is stopped now, but would start with its old data at the next boot. */
 const reportStartAtBoot = ({ address, nickname }: RemovedPeer, host: Member | Spare | undefined) => {
-  const wouldStartStale = host?.unit && startsAtBoot(host.unit.enabled) && host.facts?.leftovers.volume;
+  const wouldStartStale = host?.unit && startsAtBoot(host.unit.enabled) && hasDataVolume(host.facts);
   if (!wouldStartStale) return [];
   return findingAbout([host], {
     id: 'removed-came-back',

@@ -7,7 +7,8 @@ import { cutOffContainersTitle } from '../../cluster/traffic/failures.ts';
 import { type TrafficPath, trafficPaths } from '../../cluster/traffic/path-faults.ts';
 import type { Container, HostContainers } from '../../host/containers.ts';
 import { relinkCommands } from '../../host/containers.ts';
-import type { HostFacts } from '../../host/host-facts.ts';
+import { knownValue } from '../../host/facts/known.ts';
+import { type HostFacts, trafficPathOf } from '../../host/host-facts.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { quote } from '../../remote/quote.ts';
 import { adviceWithCommands, type FindingContext, findingAbout, repairOn } from '../finding.ts';
@@ -77,10 +78,10 @@ const reportLostNames = ({ id }: Host, { attached }: HostContainers) => {
  * Returns the findings about the containers of one host.
  * There may be hundreds, so the result is cached until the host's facts change.
  */
-const reportForHost = memoize(({ path, containers }: HostFacts, id: HostAddress) => {
-  if (!path || !containers?.known) return [];
-  const host = { ...path, id };
-  const all = containers.value;
+const reportForHost = memoize((facts: HostFacts, id: HostAddress) => {
+  const all = knownValue(facts.containers);
+  if (all === undefined) return [];
+  const host = { ...trafficPathOf(facts), id };
   return [...reportBrokenLinks(host, all), ...reportDetached(host, all), ...reportLostNames(host, all)];
 });
 

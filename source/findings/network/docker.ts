@@ -97,7 +97,7 @@ const reportFailedStarts = ({ id, containers: { unattached = [] } }: Host) => {
 /** Reports hosts on which no new container could join the network, or on which one has failed to. */
 export const reportDockerFaults = (context: FindingContext) => {
   const hosts = trafficPaths(context).flatMap(({ id, facts }) =>
-    facts.containers?.known ? { id, containers: facts.containers.value } : [],
+    facts.containers.known ? { id, containers: facts.containers.value } : [],
   );
   return hosts.flatMap((host) => [
     ...reportLostData(host),

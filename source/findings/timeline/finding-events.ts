@@ -1,9 +1,9 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { messageKey } from '../../base/text/message.ts';
-import { allHosts, type ClusterView, type PeerView } from '../../cluster/cluster-view.ts';
+import { allHosts, type ClusterView } from '../../cluster/cluster-view.ts';
 import { hostDisplayName, type StyledText } from '../../cluster/describe/peer-status.ts';
 import { gapsInFacts } from '../../host/gaps.ts';
-import { currentReport } from '../../host/host-state.ts';
+import { currentReport, type HostState } from '../../host/host-state.ts';
 import type { HostAddress } from '../../host/inventory.ts';
 import { type Fix, fixCommand } from '../finding.ts';
 import {
@@ -166,26 +166,27 @@ function isSolved(finding: Finding, view: ClusterView): boolean {
 
 /** Whether a peer or host gives less information than before. A finding that vanishes then may not be solved. */
 function knowsLess(previous: ClusterView, next: ClusterView): boolean {
-  const after = new Map(next.peers.map((peer) => [peer.id, peer]));
-  return previous.peers.some((peer) => {
-    const now = after.get(peer.id);
+  const after = new Map(allHosts(next).map((host) => [host.peer.address, host]));
+  return allHosts(previous).some((host) => {
+    const now = after.get(host.peer.address);
     if (now === undefined) return false;
-    const hasLostFacts = peer.host.reading?.kind === 'facts' && now.host.reading?.kind !== 'facts';
-    return answerLevel(now) < answerLevel(peer) || hasLostFacts || hasNewGap(peer, now);
+    const hasLostFacts = host.reading?.kind === 'facts' && now.reading?.kind !== 'facts';
+    // Outside of the cluster, a weave that has stopped is what solves a finding.
+    const isMember = !previous.outside.includes(host) && !next.outside.includes(now);
+    return (isMember && answerLevel(now) < answerLevel(host)) || hasLostFacts || hasNewGap(host, now);
   });
 }
 
-/** Whether the reading of a peer lacks something that the one before had. */
-function hasNewGap(before: PeerView, now: PeerView): boolean {
+/** Whether the reading of a host lacks something that the one before had. */
+function hasNewGap(before: HostState, now: HostState): boolean {
   // What is read only of a running weave was never known of a stopped one.
-  const report = currentReport(before.host);
-  const gapsOf = ({ host: { lastReading } }: PeerView) =>
-    lastReading ? gapsInFacts(lastReading.facts, report) : [];
+  const report = currentReport(now) && currentReport(before);
+  const gapsOf = ({ lastReading }: HostState) => (lastReading ? gapsInFacts(lastReading.facts, report) : []);
   return gapsOf(now).some(({ subject }) => gapsOf(before).every((old) => old.subject !== subject));
 }
 
 /** Returns how much of a host answers: 2 if weave does, 1 if only SSH works, otherwise 0. */
-function answerLevel({ host: { poll } }: PeerView): 0 | 1 | 2 {
+function answerLevel({ poll }: HostState): 0 | 1 | 2 {
   if (poll?.kind === 'report') return 2;
   return poll?.kind === 'silent' && poll.why.layer === 'weave' ? 1 : 0;
 }

@@ -1,5 +1,6 @@
 import { clean } from '../../base/text/clean.ts';
-import { type Known, knownFact, type ProbeFields, parseInteger } from '../probe-fields.ts';
+import { type Known, knownFact } from '../facts/known.ts';
+import { type ProbeFields, parseInteger } from '../probe-fields.ts';
 import {
   type ContainerExit,
   type ContainerRef,
@@ -64,9 +65,7 @@ function parseProxyClient(line: string): ProxyClient {
   };
 }
 
-/** Reads the applications from the probe's output; undefined if they were not asked for. */
-export function readApplicationFacts(fields: ProbeFields): ApplicationFacts | undefined {
-  if (fields.first('applications-read') === undefined) return undefined;
+export function readApplicationFacts(fields: ProbeFields): ApplicationFacts {
   const unlessFailed = <Value>(field: string, value: Value | undefined): Known<Value> =>
     fields.why(field) || value === undefined ? fields.unknown(field) : knownFact(value);
   const units = readRelatedUnits(fields);

@@ -1,13 +1,15 @@
 import { endSentence, listNames } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
-import { type GapReason, isReadAsRoot, NEEDS_ROOT, notReported, whyUnknown } from '../gaps.ts';
+import { gapIn } from '../facts/fact-gaps.ts';
+import { knownValue } from '../facts/known.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { fatalObstacle, type Obstacle, type ObstacleResult, possibleObstacle } from './obstacle.ts';
 
 // Every command of the weave script is a container. So a host on which none can start can't start, stop or reset weave.
 
 /** Returns an obstacle if a file system that each new container needs is full. */
-export function roomObstacle({ start: { shortages = [] } }: HostFacts): Obstacle | null {
+export function roomObstacle(facts: HostFacts): Obstacle | null {
+  const shortages = knownValue(facts.shortages)?.filter(({ of }) => of !== 'user-space') ?? [];
   const of = shortages[0]?.of;
   if (of === undefined) return null;
   const folders = listNames([
@@ -22,14 +24,15 @@ export function roomObstacle({ start: { shortages = [] } }: HostFacts): Obstacle
 }
 
 /** Returns a possible obstacle if only root can still write to such a file system. A trial shows whether that is enough. */
-export const reserveObstacle = ({ start: { onReserve = [] } }: HostFacts): Obstacle | null =>
-  onReserve.length === 0
-    ? null
-    : possibleObstacle(
-        (on) =>
-          msg`The disk of ${listNames(onReserve)} on ${on} is full, except for what it reserves for root.`,
-        'Free some space there soon.',
-      );
+export function reserveObstacle(facts: HostFacts): Obstacle | null {
+  const folders =
+    knownValue(facts.shortages)?.flatMap(({ of, folder }) => (of === 'user-space' ? folder : [])) ?? [];
+  if (folders.length === 0) return null;
+  return possibleObstacle(
+    (on) => msg`The disk of ${listNames(folders)} on ${on} is full, except for what it reserves for root.`,
+    'Free some space there soon.',
+  );
+}
 
 /** Returns an obstacle if Docker's own firewall rules were flushed. Weave puts its rules back, and Docker doesn't. */
 export const dockerRulesObstacle = ({ start }: HostFacts): Obstacle | null =>
@@ -43,21 +46,11 @@ export const dockerRulesObstacle = ({ start }: HostFacts): Obstacle | null =>
 const proxyRemedy = (path: string): string =>
   `${path} gives containers a web proxy, which weave then asks for its own router. Add 127.0.0.1 to "noProxy" there.`;
 
-function whyNoTrial(facts: HostFacts): GapReason {
-  const {
-    start: { trial },
-    container,
-    scriptVersion,
-  } = facts;
-  if (!isReadAsRoot(facts)) return NEEDS_ROOT;
-  const needed = trial?.kind === 'skipped' ? [trial.why] : [container, scriptVersion];
-  return needed.map((fact) => whyUnknown(facts, fact)).find(Boolean) ?? notReported(facts);
-}
-
 /** Returns an obstacle if the trial of the weave script has failed, and a gap if it has not run. */
 export function trialObstacle(facts: HostFacts): ObstacleResult {
-  const { trial, clientProxy } = facts.start;
-  if (trial === undefined || trial.kind === 'skipped') return { subject: 'trial', ...whyNoTrial(facts) };
+  if (!facts.trial.known) return gapIn(facts, 'trial');
+  const trial = facts.trial.value;
+  const { clientProxy } = facts.start;
   if (trial.kind === 'passed') {
     // Only a running router can be asked for its status, so a trial may miss the proxy.
     if (clientProxy === undefined || trial.hasAskedRouter) return null;

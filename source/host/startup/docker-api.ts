@@ -1,7 +1,8 @@
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
+import type { Docker } from '../facts/docker.ts';
 import { withoutVariable, withVariable } from '../files/environment-edit.ts';
 import { listValue } from '../files/environment-file.ts';
-import type { Docker, HostFacts } from '../host-facts.ts';
+import type { HostFacts } from '../host-facts.ts';
 import { isOlderVersion } from '../release.ts';
 import { analyzeStartup, launchOption, launchVariable } from './startup.ts';
 
@@ -19,8 +20,8 @@ export const withApiOption = (dockerArgs: string, api: string | null): string =>
   `${dockerArgs.replace(API_OPTION, '')}${api ? ` -e ${API_VARIABLE}=${api}` : ''}`.trim();
 
 /** Returns the Docker of a host; null if it is not known, or is Podman. */
-export const dockerOf = ({ start: { docker } }: HostFacts): Docker | null =>
-  docker === 'podman' ? null : docker;
+export const dockerOf = ({ docker }: HostFacts): Docker | null =>
+  docker.known && docker.value !== 'podman' ? docker.value : null;
 
 export const isTooNew = (api: string, { newestApi }: Docker): boolean =>
   newestApi !== undefined && isOlderVersion(newestApi, api);

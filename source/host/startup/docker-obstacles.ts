@@ -1,6 +1,8 @@
 import { consoleCommand, type Message, msg } from '../../base/text/message.ts';
 import { API_VARIABLE, DOCKER_ARGS_VARIABLE } from '../../weave/settings.ts';
-import type { Docker, HostFacts } from '../host-facts.ts';
+import type { Docker } from '../facts/docker.ts';
+import { knownValue } from '../facts/known.ts';
+import type { HostFacts } from '../host-facts.ts';
 import { isOlderVersion, isVersion, NEWER_API_SINCE, NEWEST_VERSION } from '../release.ts';
 import { isTooNew, neededApi, spokenApis, withApiOption } from './docker-api.ts';
 import { nextVersion } from './next-version.ts';
@@ -39,10 +41,10 @@ const unknownFit = ({ version, oldestApi }: Docker): Obstacle =>
  * `newerWeave` is the advice on how to get another release.
  */
 export const releaseObstacle = (facts: HostFacts, newerWeave: Message = UPGRADE_FIRST): Obstacle | null => {
-  const { docker } = facts.start;
+  const docker = knownValue(facts.docker);
   if (docker === 'podman')
     return fatalObstacle((on) => msg`The docker command on ${on} is Podman, and weave needs Docker.`, '');
-  if (docker === null)
+  if (docker === undefined)
     return uncheckedObstacle(
       (on) => msg`The version of Docker on ${on} is not known.`,
       'It may refuse weave.',
@@ -56,9 +58,9 @@ export const releaseObstacle = (facts: HostFacts, newerWeave: Message = UPGRADE_
 
 /** Returns why the Docker of a host refuses weave with the files that the host has, or may; null if it accepts it. */
 export const dockerObstacle = (facts: HostFacts): Obstacle | null => {
-  const { docker } = facts.start;
+  const docker = knownValue(facts.docker);
   const ofRelease = releaseObstacle(facts);
-  if (docker === null || docker === 'podman') return ofRelease;
+  if (docker === undefined || docker === 'podman') return ofRelease;
   // The docker commands in the script of every release obey the variable.
   const apiSetting = launchVariable(facts, API_VARIABLE);
   if (apiSetting !== null && isTooNew(apiSetting, docker)) {

@@ -1,4 +1,5 @@
 import { type Message, msg } from '../../base/text/message.ts';
+import { knownFact } from '../facts/known.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { isOlderVersion, isVersion, NEWER_API_SINCE } from '../release.ts';
 import { dockerOf, isTooNew } from './docker-api.ts';
@@ -23,7 +24,7 @@ export const describeDockerUpdate = (facts: HostFacts): Message | null => {
   const weave = nextVersion(facts);
   if (version === undefined || !isVersion(weave)) return null;
   const oldestApi = oldestApiOf(version);
-  const obstacle = dockerObstacle({ ...facts, start: { ...facts.start, docker: { version, oldestApi } } });
+  const obstacle = dockerObstacle({ ...facts, docker: knownFact({ version, oldestApi }) });
   const update = `An update would bring Docker ${version}.`;
   if (obstacle === null) return `${update} Weave ${weave} starts with it.`;
 

@@ -1,4 +1,5 @@
 import { type Message, msg } from '../../base/text/message.ts';
+import { knownValue } from '../facts/known.ts';
 import { describeHiddenNames } from '../files/redaction.ts';
 import type { FileFlaw, HostFacts } from '../host-facts.ts';
 import { SYNC_ADVICE } from '../sync-advice.ts';
@@ -33,7 +34,7 @@ type LocatedFlaw = FileFlaw & { readonly path: string; readonly affected: string
 /** Returns the flaws in a host's environment files that matter with its version of systemd. */
 const findFlaws = (facts: HostFacts): readonly LocatedFlaw[] => {
   // A systemd of unknown version counts as old.
-  const continuesComments = (facts.start.systemd ?? 0) < COMMENTS_END_SINCE;
+  const continuesComments = (knownValue(facts.systemd) ?? 0) < COMMENTS_END_SINCE;
   const flaws: LocatedFlaw[] = [];
   for (const file of new Set([facts.file, ...analyzeStartup(facts).files])) {
     // A flaw that names no variable affects the whole file. In the file with the peers, their variable matters most.

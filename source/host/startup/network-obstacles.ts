@@ -2,6 +2,7 @@ import { memoize } from '../../base/memoize.ts';
 import { listNames } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../address.ts';
+import { knownValue } from '../facts/known.ts';
 import type { HostFacts } from '../host-facts.ts';
 import { iptablesBackend, isVersion, LAST_WITH_LEGACY } from '../release.ts';
 import { nextVersion } from './next-version.ts';
@@ -13,22 +14,22 @@ import { launchOption } from './startup.ts';
  * The router then puts its rules in other tables than Docker's, or dies at its start.
  */
 export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
-  const { iptables } = facts.start;
+  const iptables = knownValue(facts.iptables);
   if (!isVersion(weave)) return null;
   if (iptablesBackend(weave) === 'legacy') {
-    if (iptables !== 'nft' || !facts.start.needsWeaveRules) return null;
+    if (!iptables?.needsWeaveRules) return null;
     const risk = "Docker's policy may then drop all packets between containers.";
     return possibleObstacle(
       (on) => msg`iptables on ${on} uses nf_tables, and weave ${weave} writes legacy rules. ${risk}`,
       'Switch the host to iptables-legacy and reboot it first, or use weave 2.9.0 or later.',
     );
   }
-  if (iptables === null)
+  if (iptables === undefined)
     return uncheckedObstacle(
       (on) => msg`The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
       'Check that iptables -V there says nf_tables.',
     );
-  if (iptables !== 'legacy') return null;
+  if (iptables.backend !== 'legacy') return null;
   const risk = 'Weave may not start, or traffic may be dropped.';
   return possibleObstacle(
     (on) => msg`iptables on ${on} is legacy, and weave ${weave} always uses nft. ${risk}`,

@@ -1,7 +1,7 @@
 import { groupsBy } from '../../base/majority.ts';
 import { listHosts } from '../../base/text/formatting.ts';
 import { type Message, messageKey } from '../../base/text/message.ts';
-import type { HostGap } from '../gaps.ts';
+import type { HostGap } from '../facts/fact-gaps.ts';
 import type { HostAddress } from '../inventory.ts';
 
 /** A reason why weave won't start on a host, or not as its files say. It is shown to the user. */
@@ -10,10 +10,11 @@ export type Obstacle = {
   readonly because: (hosts: Message) => Message;
   /** What the user should do about it. */
   readonly remedy: Message;
-  /** `fatal`: the problem is certain. `doubt`: weave may start all the same. */
-  readonly weight: 'fatal' | 'doubt';
-  /** Set if the doubt is only that a fact is missing. */
-  readonly isUnchecked?: true;
+  /**
+   * `fatal`: the problem is certain. `doubt`: weave may start all the same. With the other two a fact is missing: a
+   * person must accept that (`unchecked`), or the step must wait for it (`undecided`).
+   */
+  readonly weight: 'fatal' | 'doubt' | 'unchecked' | 'undecided';
 };
 
 /** What a search for an obstacle ends with: the obstacle, the gap that kept it from looking, or null if all is clear. */
@@ -47,6 +48,13 @@ export const fatalObstacle: ObstacleFactory = (because, remedy) => ({ because, r
 export const possibleObstacle: ObstacleFactory = (because, remedy) => ({ because, remedy, weight: 'doubt' });
 /** Creates the doubt about a missing fact that matters so much that a person must accept it. */
 export const uncheckedObstacle: ObstacleFactory = (because, remedy) => ({
-  ...possibleObstacle(because, remedy),
-  isUnchecked: true,
+  because,
+  remedy,
+  weight: 'unchecked',
+});
+/** Creates the obstacle of a missing fact that a step can't do without. */
+export const undecidedObstacle = (because: Obstacle['because']): Obstacle => ({
+  because,
+  remedy: '',
+  weight: 'undecided',
 });

@@ -1,7 +1,9 @@
 import { listNames } from '../../base/text/formatting.ts';
 import { msg } from '../../base/text/message.ts';
-import { type HostGap, notReported, unsupported, whyUnknown } from '../gaps.ts';
-import type { ContainerFacts, HostFacts } from '../host-facts.ts';
+import type { ContainerFacts } from '../facts/docker.ts';
+import { type HostGap, unsupported, whyUnknown } from '../facts/fact-gaps.ts';
+import { knownValue } from '../facts/known.ts';
+import type { HostFacts } from '../host-facts.ts';
 import {
   FAST_DATAPATH,
   type Listener,
@@ -29,9 +31,12 @@ const portsToOpen = (facts: HostFacts, { status }: ContainerFacts): readonly Lis
  * The same port on another address is harmless, such as systemd-resolved on 127.0.0.53:53.
  */
 export const portObstacle = (facts: HostFacts): ObstacleResult => {
-  const { inUse, unit, container } = facts;
-  if (!container.known || !inUse)
-    return { subject: 'ports', ...(whyUnknown(facts, container) ?? notReported(facts)) };
+  const { unit, container } = facts;
+  const inUse = knownValue(facts.inUse);
+  if (!container.known || !inUse) {
+    const reason = whyUnknown(facts, container.known ? facts.inUse : container);
+    return reason && { subject: 'ports', ...reason };
+  }
   // A weave that is just starting may have opened its ports since its container was read.
   if (unit.known && unit.value.sub.startsWith('start'))
     return { subject: 'ports', ...unsupported('weave is just starting') };

@@ -47,7 +47,7 @@ const contextOf = ({ onH3 = [db], file, ...own }: State) =>
     hosts: {
       h2: {
         containers: containersOf([shop], { dnsEntries: [], bridgeAddresses: [], ...own }),
-        keptAdditions: file && { known: true, value: file },
+        keptAdditions: { known: true, value: file ?? [] },
       },
       h3: { containers: containersOf(onH3) },
     },

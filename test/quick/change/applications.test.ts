@@ -38,11 +38,11 @@ function contextAt(
   more: Partial<HostContainers> = {},
 ): CheckContext {
   const applications = applicationsOf(...lines);
-  const states = applications?.containers.known ? applications.containers.value : [];
+  const states = applications.containers.known ? applications.containers.value : [];
   const { running = [], exited = [] } = Object.groupBy(states, ({ status }) => status);
   const attached = running.map(({ name, id }) => container(name, { id }));
   const facts = {
-    applications,
+    applications: known(applications),
     clock: known(timeAt(seconds)),
     container: known({
       status: 'running',

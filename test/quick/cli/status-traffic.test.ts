@@ -27,7 +27,7 @@ const status = (facts: Record<string, Partial<HostFacts>>, test?: TrafficTest) =
 };
 
 const firewalld = (rulesDigest: string) => ({
-  h2: { path: pathOf({ unjudgedFilters: [{ kind: 'firewalld' }], rulesDigest }) },
+  h2: { ...pathOf({ unjudgedFilters: [{ kind: 'firewalld' }], rulesDigest }) },
 });
 const passed = lastTest(undefined, { [h2]: { rulesDigest: '1' } });
 const failed = lastTest(failing('none', h2), {
@@ -67,7 +67,7 @@ it.each<[string, Parameters<typeof status>, number, string[], string[]]>([
   ],
   [
     'does not call a host proved that is cut off now',
-    [{ h2: { path: pathOf({ bridge: known({ state: 'down', mtu: 65_535 }) }) } }, passed],
+    [{ h2: { ...pathOf({ bridge: known({ state: 'down', mtu: 65_535 }) }) } }, passed],
     3,
     ['cut off', 'now outdated'],
     ['proved'],

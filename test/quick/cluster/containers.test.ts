@@ -7,6 +7,7 @@ import {
   peerAddressUse,
 } from '../../../source/cluster/ipam/address-use.ts';
 import { searchResult } from '../../../source/findings/json/find-document.ts';
+import { UNREPORTED } from '../../../source/host/facts/known.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { container, containersOf } from '../../support/cluster/containers.ts';
 import { silent } from '../../support/cluster/host-state.ts';
@@ -73,10 +74,10 @@ describe('a search', () => {
     ],
     [
       'the snapshot is old',
-      hostsWith({ h1: { containers: undefined } }),
+      hostsWith({ h1: { containers: UNREPORTED } }),
       'db',
       'unknown',
-      /on h1 .*did not list/,
+      /on h1 .*did not report/,
     ],
     [
       'the address is foreign',

@@ -13,6 +13,7 @@ import {
   describeHealth,
   trackFindingTimes,
 } from '../../../source/findings/index.ts';
+import { UNREPORTED } from '../../../source/host/facts/known.ts';
 import type { HostFacts } from '../../../source/host/host-facts.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { problemFromError } from '../../../source/ssh/ssh-problems.ts';
@@ -27,6 +28,7 @@ import {
   file,
   hostFacts,
   known,
+  leftoverFacts,
   startFacts,
   stoppedHost,
   unitFacts,
@@ -174,7 +176,7 @@ const lagging = (at: number) =>
 
 const firstOf = (owner: number) => ({ entries: [entry('10.32.0.0', owner, 1, true, 256)] });
 const ghost = { ipam: { entries: [entry('10.32.0.0', 8, 0, false)] } };
-const oldData = { leftovers: { container: false, volume: true, bridge: true } };
+const oldData = { ...leftoverFacts({ container: false, volume: true, bridge: true }) };
 /** Four linked peers, of which the config has three. */
 const withUnknown = (host: Partial<HostFacts> = {}, report: (id: number) => Over = () => ({})) =>
   hosts(4, { 0: host, 1: host, 2: host }, [], {
@@ -229,12 +231,12 @@ const adding = (over: Over): ClusterView => {
 /** Problems, by the id that they must give. */
 /** Three peers whose path is fine, but for what is given of the second. */
 const onPath = (path: Parameters<typeof pathOf>[0], more: Partial<HostFacts> = {}): ClusterView =>
-  files({ path: pathOf() }, { path: pathOf(path), ...more }, { path: pathOf() });
+  files({ ...pathOf() }, { ...pathOf(path), ...more }, { ...pathOf() });
 const afterTest = (
   ...given: [Parameters<typeof trafficTestOf>[1], Parameters<typeof trafficTestOf>[2]?]
 ): ClusterView => buildView('c', hosts(3), { now: 1000, traffic: trafficTestOf(all(3), ...given) });
 const asksForMtu = (mtu: number) => ({
-  path: pathOf({ bridge: known({ state: 'up', mtu }) }),
+  ...pathOf({ bridge: known({ state: 'up', mtu }) }),
   file: file(all(3), { settings: { WEAVE_MTU: '1300' } }),
 });
 
@@ -313,7 +315,7 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'dns-name-dead': view(
     hosts(1, {
       0: {
-        path: pathOf(),
+        ...pathOf(),
         containers: containersOf([], {
           foreignNames: [
             { owner: 'weave:extern', address: '10.32.9.9', name: 'db.weave.local' },
@@ -645,24 +647,20 @@ const problems: Readonly<Record<string, ClusterView>> = {
   'range-overlap: a spare': view([...hosts(3), spare({ routes: known(['10.0.0.0/8']) })]),
   'docker-mismatch: weave still runs': files(
     {},
-    { start: startFacts({ docker: { version: '28.5.2', oldestApi: '1.24' } }) },
+    { ...startFacts({ docker: { version: '28.5.2', oldestApi: '1.24' } }) },
     {},
   ),
   'no-new-containers: a full /run': files(
     {},
-    { start: startFacts({ shortages: [{ of: 'space', folder: '/run' }] }) },
+    { ...startFacts({ shortages: [{ of: 'space', folder: '/run' }] }) },
     {},
   ),
   'no-new-containers: only root has room': files(
     {},
-    { start: startFacts({ onReserve: ['/var/lib/docker'] }) },
+    { ...startFacts({ shortages: [{ of: 'user-space', folder: '/var/lib/docker' }] }) },
     {},
   ),
-  "no-new-containers: Docker's rules are gone": files(
-    {},
-    { start: startFacts({ lacksDockerRules: true }) },
-    {},
-  ),
+  "no-new-containers: Docker's rules are gone": files({}, { ...startFacts({ lacksDockerRules: true }) }, {}),
   'unit-failed: a damaged database': isDown({
     ...stoppedHost,
     unit: known(unitFacts({ active: 'failed', result: 'exit-code' })),
@@ -730,7 +728,10 @@ const normal: Readonly<Record<string, ClusterView>> = {
   'a host that is added, and knows the addresses of the others': adding({ ipam: { entries: ring(3) } }),
   'a clean spare': view([
     ...hosts(5),
-    spare({ leftovers: { container: false, volume: false, bridge: false }, routes: known(['10.0.0.0/24']) }),
+    spare({
+      ...leftoverFacts({ container: false, volume: false, bridge: false }),
+      routes: known(['10.0.0.0/24']),
+    }),
   ]),
   'a spare without SSH': view([...hosts(3), hostState(address(8), null)]),
   'unknown leftovers': view([...hosts(3), spare({})]),
@@ -806,7 +807,7 @@ describe('findings', () => {
     const foreignNames = [{ owner: 'a'.repeat(64), address: '10.32.9.10', name: 'web.weave.local' }];
     const site = files({
       file: file(all(1), { settings: { WEAVE_HTTP_ADDR: given } }),
-      path: pathOf(),
+      ...pathOf(),
       containers: containersOf([], { foreignNames }),
     });
     expect(textOf({ site })).toContain(`curl -X DELETE 'http://${expected}/name/`);
@@ -1108,7 +1109,7 @@ it.each([
   ['those of one are not known', ['db'], null, 'on the smaller side only'],
 ])('advises the cheaper reset of two equal owners: %s', (_, first, second, advice) => {
   const has = (names: readonly string[] | null) => ({
-    containers: names ? containersOf(names.map((one) => container(one))) : undefined,
+    containers: names ? containersOf(names.map((one) => container(one))) : UNREPORTED,
   });
   const owns = (id: number) => ({ ipam: { entries: taken(3, 2, id, 103) } });
   const states = hosts(2, { 0: has(first), 1: has(second) }, [], { 0: owns(0), 1: owns(1) });

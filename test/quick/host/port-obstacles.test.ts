@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { UNREPORTED } from '../../../source/host/facts/known.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { connectionLimit } from '../../../source/host/startup/connection-limit.ts';
@@ -15,7 +16,7 @@ const inUse = (lines: readonly string[]) => {
     ...lines,
   ];
   const read = readHostFacts([HOST_BEGIN, ...fields.map((line) => `= ${line}`), HOST_END, ''].join('\n'));
-  return read.kind === 'facts' ? read.facts.inUse : undefined;
+  return read.kind === 'facts' ? read.facts.inUse : UNREPORTED;
 };
 
 it.each([

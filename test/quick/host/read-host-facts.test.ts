@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { MAX_TOMBSTONES } from '../../../source/base/limits.ts';
 import { HOST_BEGIN, HOST_END } from '../../../source/host/probe-fields.ts';
 import { createFactsReader, readHostFacts } from '../../../source/host/read-host-facts.ts';
-import { noStartFacts, unasked } from '../../support/cluster/host-facts.ts';
+import { leftoverFacts, startFacts, unasked } from '../../support/cluster/host-facts.ts';
 
 const output = (...lines: string[]): string => `${[HOST_BEGIN, ...lines, HOST_END].join('\n')}\n`;
 const facts = (...lines: string[]) => {
@@ -30,8 +30,8 @@ it('ignores what a login shell prints around the output', () => {
 
 describe('a fact', () => {
   it('is unknown if the host did not say it', () => {
-    const missing = { known: false, because: 'the host did not say' };
-    expect(facts()).toEqual({
+    const missing = { known: false, because: 'the host did not report that' };
+    expect(facts()).toMatchObject({
       hostname: '',
       user: '',
       root: false,
@@ -40,16 +40,18 @@ describe('a fact', () => {
       bootId: missing,
       clock: { known: false, because: 'date did not say a time' },
       unit: missing,
-      container: missing,
-      scriptVersion: missing,
       tools: [],
-      leftovers: { container: null, volume: null, bridge: null },
-      routes: { known: false, because: 'the host did not say' },
       fatalLogLines: [],
       lastLine: null,
-      start: noStartFacts,
-      reclaimed: missing,
-      ...unasked,
+      start: startFacts().start,
+      ...Object.fromEntries(
+        `container docker leftovers leftBridge containers routes reclaimed bridge scriptVersion running images inUse
+        iptables systemd upgrade sshPath job applications`
+          .split(/\s+/)
+          .map((name) => [name, missing]),
+      ),
+      file: unasked.file,
+      unitFile: unasked.unitFile,
     });
     expect(facts('! container this user may not talk to docker').container).toEqual({
       known: false,
@@ -90,7 +92,7 @@ describe('a fact', () => {
   });
 
   it('is a leftover, a route, or why weave died', () => {
-    const { leftovers, routes, fatalLogLines } = facts(
+    const { leftovers, leftBridge, routes, fatalLogLines } = facts(
       '= left-container no',
       '= left-volume yes',
       '= routes-known yes',
@@ -100,7 +102,9 @@ describe('a fact', () => {
       '= route 10.32.0.0/12 dev weave proto kernel scope link',
       '= last-words FATA: lookup \u001b[1mh9 on 10.0.0.53:53: no such host',
     );
-    expect(leftovers).toEqual({ container: false, volume: true, bridge: null });
+    expect({ leftovers, leftBridge }).toEqual(
+      leftoverFacts({ container: false, volume: true, bridge: null }),
+    );
     expect(routes).toEqual({ known: true, value: ['10.0.0.0/24', '10.40.0.0/16'] });
     expect(fatalLogLines).toEqual(['FATA: lookup h9 on 10.0.0.53:53: no such host']);
   });

@@ -190,21 +190,21 @@ it('asks for the password that sudo wants, and then tests', async () => {
 });
 
 it('takes the cause of a failure from a new reading', async () => {
-  const later = hosts(3, { 0: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } });
+  const later = hosts(3, { 0: { ...pathOf({ firewall: known({ kind: 'policy' }) }) } });
   const { test } = await run({ [A]: SILENT, [B]: SILENT, [C]: SILENT }, { later });
   expect(test.hosts.map(({ faults }) => faults)).toEqual([['firewall'], [], []]);
 });
 
 it('does not report a fault that was mended since the last reading', async () => {
-  const states = hosts(3, { 0: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } });
+  const states = hosts(3, { 0: { ...pathOf({ firewall: known({ kind: 'policy' }) }) } });
   expect((await run({}, { states, later: hosts(3) })).verdict).toBe('ok');
 });
 
 it('lets packets that arrive overrule a reading of the rules, for as long as these stay', async () => {
-  const path = pathOf({ firewall: known({ kind: 'policy' }), rulesDigest: '1' });
-  const { test, verdict, findings } = await run({}, { states: hosts(3, { 0: { path } }) });
+  const dropping = (rulesDigest: string) => pathOf({ firewall: known({ kind: 'policy' }), rulesDigest });
+  const { test, verdict, findings } = await run({}, { states: hosts(3, { 0: dropping('1') }) });
   expect([verdict, findings]).toEqual(['ok', []]);
-  const changed = buildView('c', hosts(3, { 0: { path: { ...path, rulesDigest: '2' } } }), {
+  const changed = buildView('c', hosts(3, { 0: dropping('2') }), {
     now: 1000,
     traffic: test,
   });
@@ -233,7 +233,7 @@ describe('where weave has no address to spare', () => {
   });
 
   it('stand-ins overrule no reading of the rules', async () => {
-    const states = withoutIpam(hosts(2, { 0: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } }));
+    const states = withoutIpam(hosts(2, { 0: { ...pathOf({ firewall: known({ kind: 'policy' }) }) } }));
     expect((await run({}, { states })).verdict).toBe('failed');
   });
 });

@@ -3,6 +3,7 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { HostConfig, Route } from '../../../source/host/inventory.ts';
 import { wrongHostProblem } from '../../../source/host/routes.ts';
 import { connectByRoutes } from '../../../source/ssh/routed-host.ts';
+import { known } from '../../support/cluster/host-facts.ts';
 import { down, problem } from '../../support/cluster/host-state.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { hosts } from '../../support/cluster/mesh.ts';
@@ -60,7 +61,9 @@ it('searches until a route works, and then keeps that route', async () => {
   expect(host.link.route?.()?.kind).toBe('jump');
 });
 
-const [running] = hosts(1, { 0: { addresses: [{ ip: '10.0.0.1', subnet: '10.0.0.0/24' }] } }) as [HostState];
+const [running] = hosts(1, { 0: { addresses: known([{ ip: '10.0.0.1', subnet: '10.0.0.0/24' }]) } }) as [
+  HostState,
+];
 const stopped = { ...running, poll: down };
 
 it.each([

@@ -8,6 +8,7 @@ import { parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { LockPeer } from '../../support/lock/lock-peer.ts';
 import { applicationFields } from './application-scripts.ts';
 import { bridgeFields } from './bridge-script.ts';
+import { exampleAnswers } from './example-answers.ts';
 import { modeOf } from './files.ts';
 import { call, passwordIn, sha256 } from './programs.ts';
 import { upgradeFields } from './upgrade-scripts.ts';
@@ -201,6 +202,8 @@ export const hostScript = async (
     is('tool', 'flock\ncurl\ndocker\nsystemctl\ntimeout\nsha256sum\nawk\nsudo\njournalctl'),
     isDeep ? flag('running', isBusy) + inspect(machine, questions, login) : '',
     job ? is('job', job) : '',
+    job === null ? flag('job-absent', true) : '',
+    exampleAnswers(questions[0], runningWeaver(host) !== null),
     container && questions[0]?.includes('launch')
       ? is('container-launch', `${config.join('\n').trimEnd()}.`)
       : '',

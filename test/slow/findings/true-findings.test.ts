@@ -194,7 +194,7 @@ it('takes the quorum for right that the unit chose by consensus=N', () => {
   const ipam = { entries: [], paxos: { elector: true, known: 1, quorum: 3 } };
   const foundWith = (unitVariables: Record<string, string>) =>
     collectFindings(
-      buildView('c', hosts(3, { 0: { start: startFacts({ unitVariables }) } }, [], { 0: { ipam } }), {
+      buildView('c', hosts(3, { 0: { ...startFacts({ unitVariables }) } }, [], { 0: { ipam } }), {
         now: 1000,
       }),
     ).map(({ id }) => id);
@@ -206,7 +206,7 @@ it('offers no start that a check blocks, and says why', () => {
   const bench = clusterOf(3);
   const docker = { version: '28.0.1', oldestApi: '1.24' };
   const offer = () => collectFindings(bench.view()).find(({ id }) => id === 'launched-by-hand');
-  bench.facts.set('h3', { unit: unitOf({ active: 'inactive' }), start: startFacts({ docker }) });
+  bench.facts.set('h3', { unit: unitOf({ active: 'inactive' }), ...startFacts({ docker }) });
   expect(offer()?.fix).toBeUndefined();
   expect(offer()?.blocked).toContain(docker.version);
   expect(bench.plan('restart-peer', 'h3')).toContain(`blocked: ${offer()?.blocked}`);

@@ -1,7 +1,7 @@
 import type { TestedHost, TestedPair, TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
 import type { Container, HostContainers } from '../../../source/host/containers.ts';
-import { known, openPath } from './host-facts.ts';
+import { known, openPath, pathFacts } from './host-facts.ts';
 
 /** A container that the proxy has started and that comes back after a reboot. Its id follows from its name. */
 export const container = (name: string, over: Partial<Container> = {}): Container => ({
@@ -20,12 +20,9 @@ export const container = (name: string, over: Partial<Container> = {}): Containe
 export const containersOf = (attached: readonly Container[], over: Partial<HostContainers> = {}) =>
   known<HostContainers>({ attached, detached: [], otherIds: [], stoppedIds: [], ...over });
 
-/** The fact `path` of a host on which all is well, but for `over`. */
-export const pathOf = (over: Partial<BridgeFacts> = {}): BridgeFacts => ({
-  ...openPath(),
-  conntrack: { count: 10, max: 262_144 },
-  ...over,
-});
+/** The facts about the path of a host on which all is well, but for `over`. */
+export const pathOf = (over: Partial<BridgeFacts> = {}) =>
+  pathFacts({ ...openPath(), conntrack: { count: 10, max: 262_144 }, ...over });
 
 /** A test of all pairs of these hosts. `resultOf` gives the results that aren't `ok`. */
 export const trafficTestOf = (

@@ -17,7 +17,7 @@ export const fastdpHosts = (
     readFileSync(`test/fixtures/fastdp/${recording}.json`, 'utf8').replaceAll('10.79.0.1', '10.0.0.'),
   );
   const facts = reports.map((_, at) => ({
-    path: pathOf({ bridge: known({ state: 'up', mtu: 1376 }), ...paths[`h${at + 1}`] }),
+    ...pathOf({ bridge: known({ state: 'up', mtu: 1376 }), ...paths[`h${at + 1}`] }),
   }));
   return hosts(3, { ...facts }).map((host, at) => {
     const poll = told(reportOf(edit(JSON.stringify(reports[at]), `h${at + 1}`)));

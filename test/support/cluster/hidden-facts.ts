@@ -1,3 +1,7 @@
+import { type Fact, readFact } from '../../../source/host/facts/fact.ts';
+import { allFacts, factTable } from '../../../source/host/facts/table.ts';
+import { HOST_END, ProbeFields } from '../../../source/host/probe-fields.ts';
+
 // Ways to hide a fact, each as what it makes of the probe's output. test/system/hidden-facts.test.ts has the real probe.
 
 export type Hiding = (output: string) => string;
@@ -15,8 +19,9 @@ const all =
   (output) =>
     hidings.reduce((text, hide) => hide(text), output);
 
-const CONTAINERS =
-  'containers-known|\\w+-containers?|unlinked-confirmed|foreign-name|name-servers|docker-fault';
+const fieldsOf = ({ fields }: Fact<unknown>): string => Object.keys(fields).join('|');
+
+const CONTAINERS = fieldsOf(factTable.containers);
 const FIREWALL = 'firewall\\S*';
 const UNIT_TEXT = 'unit-(?:read|source|line|digest|content|file-digest|path)';
 const FILE_TEXT = 'environment\\S*|file-(?:content|digest|flaw)';
@@ -63,33 +68,29 @@ export const byFailure: Readonly<Record<string, Hiding>> = {
   'output that ends halfway': (output) => output.slice(0, output.length / 2),
 };
 
-/** A list goes together with the field that vouches for it: without its entries alone, the host would lie. */
-const FIELDS = [
-  ...[
-    'uid',
-    'unit',
-    'unit-read',
-    'unit-line',
-    'unit-source',
-    'unit-digest',
-    'file',
-    'environment',
-    'environment-secret',
-  ],
-  ...['container', 'container-arguments', 'running-password-digest', 'docker', 'script-version', 'address'],
-  ...['firewall', 'bridge', 'clock-ms', 'trial', 'resolved|unresolved'],
-  ...[
-    'routes-known|route',
-    'images-known|image',
-    'ports-known|port-in-use',
-    'reclaimed-known|reclaimed',
-    CONTAINERS,
-  ],
-];
+/** The fields of the unit and its files, which are no declared facts. */
+const SETUP_FIELDS = `uid unit unit-read unit-line unit-source unit-digest file environment environment-secret
+  container-arguments running-password-digest resolved|unresolved`.split(/\s+/);
+
+/** Hides a fact as the probe does if its program fails. */
+export const failureOf =
+  (fact: Fact<unknown>): Hiding =>
+  (output) =>
+    without(fieldsOf(fact))(output).replace(
+      HOST_END,
+      `! ${Object.keys(fact.fields)[0]} failed a program\n$&`,
+    );
 
 /** All ways to hide a fact, by name. */
 export const hidings: Readonly<Record<string, Hiding>> = {
   ...byRights,
   ...byFailure,
-  ...Object.fromEntries(FIELDS.map((fields) => [`no field ${fields.split('|')[0]}`, without(fields)])),
+  ...Object.fromEntries(SETUP_FIELDS.map((fields) => [`no field ${fields.split('|')[0]}`, without(fields)])),
+  ...Object.fromEntries(allFacts.map(([name, fact]) => [`a failed reading of ${name}`, failureOf(fact)])),
+  // Where silence is an answer, a host that keeps silent would lie.
+  ...Object.fromEntries(
+    allFacts
+      .filter(([, fact]) => !readFact(fact, new ProbeFields([])).known)
+      .map(([name, fact]) => [`no fact ${name}`, without(fieldsOf(fact))]),
+  ),
 };

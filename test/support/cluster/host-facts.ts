@@ -1,5 +1,9 @@
 import type { BridgeFacts } from '../../../source/host/bridge-facts.ts';
-import type { ContainerFacts, HostFacts, StartFacts, UnitFacts } from '../../../source/host/host-facts.ts';
+import type { ContainerFacts } from '../../../source/host/facts/docker.ts';
+import { UNASKED, UNREPORTED } from '../../../source/host/facts/known.ts';
+import type { FactValue } from '../../../source/host/facts/table.ts';
+import type { HostFacts, StartDetails, UnitFacts } from '../../../source/host/host-facts.ts';
+import { exampleFacts } from './example-facts.ts';
 
 export const known = <T>(value: T) => ({ known: true, value }) as const;
 
@@ -22,25 +26,48 @@ export const containerFacts = (over: Partial<ContainerFacts> = {}): ContainerFac
   ...over,
 });
 
-export const startFacts = (over: Partial<StartFacts> = {}): StartFacts => ({
-  docker: { version: '20.10.24', oldestApi: '1.12' },
-  unitVariables: {},
-  isRangeGiven: false,
-  isApiPassed: false,
-  systemd: 252,
-  missingScript: null,
-  images: ['2.8.1', '2.8.2', '2.9.0'].flatMap((tag) => [`weave:${tag}`, `weaveexec:${tag}`]),
-  disk: { folder: '/var/lib/docker', freeKib: 5_000_000 },
-  trial: { kind: 'passed', hasAskedRouter: true },
-  ...over,
+const knownUnlessNull = <T>(value: T | null) => (value === null ? UNREPORTED : known(value));
+
+/** What decides whether weave starts, as plain values. Null stands for a fact that the host did not report. */
+export type StartFacts = StartDetails & {
+  readonly [Name in
+    | 'docker'
+    | 'systemd'
+    | 'images'
+    | 'disk'
+    | 'trial'
+    | 'iptables'
+    | 'shortages']: FactValue<Name> | null;
+};
+
+export const startFacts = ({
+  docker = { version: '20.10.24', oldestApi: '1.12' },
+  systemd = 252,
+  images = ['2.8.1', '2.8.2', '2.9.0'].flatMap((tag) => [`weave:${tag}`, `weaveexec:${tag}`]),
+  disk = { folder: '/var/lib/docker', freeKib: 5_000_000 },
+  trial = { kind: 'passed', hasAskedRouter: true },
+  iptables = { backend: 'nft' },
+  shortages = [],
+  ...details
+}: Partial<StartFacts> = {}) => ({
+  docker: knownUnlessNull(docker),
+  systemd: knownUnlessNull(systemd),
+  images: knownUnlessNull(images),
+  disk: knownUnlessNull(disk),
+  trial: knownUnlessNull(trial),
+  iptables: knownUnlessNull(iptables),
+  shortages: knownUnlessNull(shortages),
+  start: { unitVariables: {}, isRangeGiven: false, isApiPassed: false, missingScript: null, ...details },
 });
 
-export const noStartFacts = startFacts({
-  docker: null,
-  systemd: null,
-  images: null,
-  disk: null,
-  trial: undefined,
+/** What an earlier weave has left. Null stands for a part that the host did not report. */
+export const leftoverFacts = ({
+  container,
+  volume,
+  bridge,
+}: Record<'container' | 'volume' | 'bridge', boolean | null>) => ({
+  leftovers: container === null || volume === null ? UNREPORTED : known({ container, volume }),
+  leftBridge: knownUnlessNull(bridge),
 });
 
 export const unknownFact = { known: false, because: 'no shell' } as const;
@@ -70,15 +97,11 @@ export const unasked = {
   resolves: new Map(),
   reaches: new Map(),
   udpReaches: new Map(),
-  running: null,
-} as const;
-
-/** What a probe leaves out where weave runs. */
-export const notAsked = {
-  leftovers: { container: null, volume: null, bridge: null },
-  routes: unknownFact,
-  fatalLogLines: [],
-  lastLine: null,
+  running: UNASKED,
+  inUse: UNREPORTED,
+  upgrade: UNASKED,
+  sshPath: UNASKED,
+  applications: UNASKED,
 } as const;
 
 /** A bridge and a firewall that let all packets pass. */
@@ -92,8 +115,12 @@ export const openPath = (mtu = 65_535): BridgeFacts => ({
   conntrack: null,
 });
 
+/** Returns a path as the facts of its host. */
+export const pathFacts = ({ bridge, firewall, ...path }: BridgeFacts) => ({ bridge, firewall, path });
+
 export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
   return {
+    ...exampleFacts,
     hostname: 'h1',
     user: 'root',
     root: true,
@@ -105,12 +132,16 @@ export function hostFacts(over: Partial<HostFacts> = {}): HostFacts {
     container: known(containerFacts()),
     scriptVersion: known('2.8.1'),
     tools: [],
-    start: startFacts(),
+    ...startFacts(),
     ...unasked,
     file: { ...unasked.file, state: 'there' },
-    ...notAsked,
+    leftovers: UNASKED,
+    leftBridge: UNASKED,
+    addresses: UNASKED,
+    fatalLogLines: [],
+    lastLine: null,
     routes: known([]),
-    path: openPath(),
+    ...pathFacts(openPath()),
     containers: known({ attached: [], detached: [], otherIds: [], stoppedIds: [] }),
     reclaimed: { known: true, value: [] },
     ...over,
@@ -131,7 +162,7 @@ export const stoppedHost = {
 
 /** A host without weave's unit and without its container. */
 export const bareHost = {
-  leftovers: { container: false, volume: false, bridge: false },
+  ...leftoverFacts({ container: false, volume: false, bridge: false }),
   container: known(containerFacts({ status: 'absent' })),
   unit: known(unitFacts({ load: 'not-found', active: 'inactive', enabled: '' })),
 };

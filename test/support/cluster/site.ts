@@ -9,7 +9,7 @@ import type { HostState } from '../../../source/host/host-state.ts';
 import type { IdentityRecord } from '../../../source/host/identity-record.ts';
 import type { Connection, PeerReport } from '../../../source/weave/peer-report.ts';
 import { textOf } from '../plans/messages.ts';
-import { stoppedHost } from './host-facts.ts';
+import { known, stoppedHost } from './host-facts.ts';
 import { down, hostState, silent, told } from './host-state.ts';
 import { meshReport } from './mesh.ts';
 import { factsOf, fileOf, inspectionOf, notInspected } from './world.ts';
@@ -85,7 +85,11 @@ export function answersOf(machines: readonly Machine[], former: readonly Machine
       ip: own,
       subnet: own.replace(/\d+$/, '0/24'),
     }));
-    const facts = factsOf(hostname, { file, addresses, ...(state === 'stopped' && stoppedHost) });
+    const facts = factsOf(hostname, {
+      file,
+      addresses: known(addresses),
+      ...(state === 'stopped' && stoppedHost),
+    });
     const bootId = { known: true, value: id } as const;
     const reading = inspectionOf(hostname, { facts: { ...facts, bootId }, host: id, at: 1000 });
     return hostState(id, state === 'up' ? told(reportOf(one, machines, former)) : down, { reading });

@@ -15,7 +15,7 @@ import { parseVariables } from '../../../source/host/startup/read-setup.ts';
 import { unitText } from '../../../source/remote/unit.ts';
 import { joinArguments, parseLaunchOptions, parsePeers } from '../../../source/weave/launch-arguments.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
-import { hostFacts, known, openPath, unitFacts } from './host-facts.ts';
+import { hostFacts, known, leftoverFacts, openPath, pathFacts, unitFacts } from './host-facts.ts';
 import { hostState, silent, told } from './host-state.ts';
 import { inventoryPeer } from './inventory-peer.ts';
 import { reportOf, traceAddress, traceBytes } from './traces.ts';
@@ -177,15 +177,15 @@ export const factsOf = (name: string, given: Partial<HostFacts> = {}): HostFacts
   clock: known(1_700_000_000_000),
   unit: known(unitFacts({ digest: 'd'.repeat(64) })),
   tools: ['flock', 'curl', 'docker', 'systemctl', 'timeout', 'sha256sum', 'awk'],
-  leftovers: { container: true, volume: true, bridge: true },
+  ...leftoverFacts({ container: true, volume: true, bridge: true }),
   routes: known(['10.77.0.0/24', '172.17.0.0/16']),
   file: memberFile,
   unitFile: unitFileOf(),
   resolves: new Map(six.map((id) => [id, true])),
   reaches: new Map(six.map((id) => [id, id === host('h6') ? 'refused' : 'open'])),
-  path: openPath(1400),
-  inUse: { sockets: [], links: [], linkAddresses: new Map() },
-  running: false,
+  ...pathFacts(openPath(1400)),
+  inUse: known({ sockets: [], links: [], linkAddresses: new Map() }),
+  running: known(false),
   ...given,
 });
 
@@ -231,7 +231,7 @@ export const spareOf = (name: string, given: Given = {}) =>
       container: noContainer,
     }),
     file: noFile,
-    leftovers: { container: false, volume: false, bridge: false },
+    ...leftoverFacts({ container: false, volume: false, bridge: false }),
     ...given,
   });
 

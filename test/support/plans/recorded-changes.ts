@@ -1,6 +1,7 @@
 import type { RunEffect } from '../../../source/change/engine/run.ts';
 import type { TrafficTest } from '../../../source/cluster/traffic/traffic-test.ts';
 import type { PeerReport } from '../../../source/weave/peer-report.ts';
+import { leftoverFacts } from '../cluster/host-facts.ts';
 import {
   factsOf,
   fileOf,
@@ -82,7 +83,7 @@ export const playRemove = (fixture: Fixture) => (effect: Extract<RunEffect, { ki
     become({
       unit: unitOf({ active: 'inactive', sub: 'dead', enabled: 'disabled' }),
       container: noContainer,
-      leftovers: { container: false, volume: false, bridge: false },
+      ...leftoverFacts({ container: false, volume: false, bridge: false }),
     });
   }
   if (effect.step.startsWith('list:'))

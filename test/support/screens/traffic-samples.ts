@@ -16,7 +16,7 @@ export const hostsWith = (over: Readonly<Record<string, Partial<HostFacts>>> = {
     if (host.lastReading === null) return host;
     const facts = {
       ...host.lastReading.facts,
-      path: pathOf(),
+      ...pathOf(),
       containers: containersOf([]),
       ...over[names[at] ?? ''],
     };
@@ -46,7 +46,7 @@ export const someContainers = {
 
 const noRoot = {
   root: false,
-  path: pathOf({ firewall: { known: false, because: 'that needs root' } }),
+  ...pathOf({ firewall: { known: false, because: 'that needs root' } }),
   containers: { known: false, because: 'Docker does not list them for this user', reason: 'unlisted' },
 } as const;
 
@@ -75,6 +75,6 @@ export const cutOff = (): Model => {
     [h2]: { faults: ['firewall'] },
     [h5]: { notTested: 'it needs root, and sudo wants a password', dns: 'unknown' },
   });
-  const hosts = hostsWith({ h2: { path: pathOf({ firewall: known({ kind: 'policy' }) }) } });
+  const hosts = hostsWith({ h2: { ...pathOf({ firewall: known({ kind: 'policy' }) }) } });
   return tested(modelOf(hosts), last);
 };

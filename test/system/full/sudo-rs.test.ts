@@ -87,7 +87,7 @@ describe('with uutils and sudo-rs', needs('uutils and sudo-rs', 'mounts'), () =>
           clock: { value: expect.toSatisfy((at: number) => at >= before && at <= Date.now()) },
           file: { state: 'there', peers: ['10.0.0.1'], mode: '400', writable: true },
           unitFile: { mode: '400' },
-          start: { disk: { freeKib: expect.any(Number) } },
+          disk: { value: { freeKib: expect.any(Number) } },
         },
       });
     });

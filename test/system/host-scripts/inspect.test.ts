@@ -11,6 +11,7 @@ import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { commandLine, revealInput } from '../../../source/remote/command.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
+import { leftoverFacts } from '../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'weave-inspect-'));
@@ -72,7 +73,7 @@ describe('the reading of a host', () => {
     const it = inspected(text);
     expect(it).toMatchObject({
       scriptVersion: { known: true, value: '2.8.1' },
-      leftovers: { container: true, volume: true, bridge: true },
+      ...leftoverFacts({ container: true, volume: true, bridge: true }),
       routes: { known: true, value: ['10.77.0.0/24', '10.40.0.0/16'] },
       file: {
         path: at('env'),
@@ -144,11 +145,11 @@ describe('the reading of a host', () => {
     rmSync(at('env'), { force: true });
     expect(inspected(null)).toMatchObject({
       file: { state: 'missing', digest: null, peers: null, writable: true, obstacle: null },
-      leftovers: { container: null, volume: null, bridge: null },
+      ...leftoverFacts({ container: null, volume: null, bridge: null }),
       routes: { known: false, because: 'ip route list failed', reason: 'failed' },
     });
     stubs({ docker: 'echo web', ip: '[ "$5" = lo ]' });
-    expect(inspected(null).leftovers).toEqual({ container: false, volume: false, bridge: false });
+    expect(inspected(null)).toMatchObject(leftoverFacts({ container: false, volume: false, bridge: false }));
   });
 
   it.each([
@@ -181,7 +182,7 @@ describe('the reading of a host', () => {
     writeFileSync(at('weave'), `#!/bin/sh\nSCRIPT_VERSION=1\nprintf '%s' '${forged}'\n`, { mode: 0o755 });
     const text = `A="\n${forged}"\nPEERS=a\n`;
     expect(inspected(text)).toMatchObject({
-      leftovers: { container: true },
+      leftovers: { value: { container: true } },
       file: { digest: createHash('sha256').update(text).digest('hex'), peers: ['a'] },
       routes: { known: true, value: [] },
     });

@@ -2,10 +2,12 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { encodeLossless } from '../../../source/base/text/bytes.ts';
 import { configuredConsensus } from '../../../source/cluster/ipam/election.ts';
+import { knownValue } from '../../../source/host/facts/known.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { fileObstacle } from '../../../source/host/startup/file-obstacles.ts';
 import { launchVariable } from '../../../source/host/startup/startup.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
+import { known } from '../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
@@ -45,13 +47,12 @@ it('reads what a start needs', () => {
     launchVariable(facts, 'WEAVE_PORT'),
     configuredConsensus(facts),
   ]).toEqual(['1.44', null, 5]);
-  expect(facts.start).toMatchObject({
-    docker: { version: '29.0.1', oldestApi: '1.44', newestApi: '1.52' },
-    isApiPassed: true,
-    systemd: 252,
-    missingScript: '/nowhere/weave',
-    images: ['weave:2.9.0'],
-    disk: { folder: '/srv/docker', freeKib: 12 },
+  expect(facts).toMatchObject({
+    docker: known({ version: '29.0.1', oldestApi: '1.44', newestApi: '1.52' }),
+    systemd: known(252),
+    images: known(['weave:2.9.0']),
+    disk: known({ folder: '/srv/docker', freeKib: 12 }),
+    start: { isApiPassed: true, missingScript: '/nowhere/weave' },
   });
 });
 
@@ -59,7 +60,7 @@ it.each([
   '[ $1 = --version ] && echo podman version 4.9.3',
   '[ $# = 1 ] && echo Server: Podman Engine || echo 5.2.0 1.24',
 ])('knows Podman: %s', (docker) => {
-  expect(read({ docker }).start.docker).toBe('podman');
+  expect(read({ docker }).docker).toEqual(known('podman'));
 });
 
 it.each([
@@ -166,7 +167,7 @@ it.each([
   ['iptables v1.4.21', 'legacy'],
   ['', null],
 ])('reads the backend of %j', (said, backend) => {
-  expect(read({ iptables: `echo '${said}'` }).start.iptables).toBe(backend);
+  expect(knownValue(read({ iptables: `echo '${said}'` }).iptables)?.backend ?? null).toBe(backend);
 });
 
 /** A simulated host, which has its files below its folder. */
@@ -207,8 +208,8 @@ it.each<[string, string, Record<string, string>, string | null]>([
     docker: `[ $1 != info ] || printf '%s\\n' /srv/docker '${driver}'`,
     df: 'case $2 in */bad) exit 1 ;; /srv/docker) echo sdb 9 1 800 1% / ;; *) echo sda 9 9 12 99% / ;; esac',
   };
-  const { start, folder } = hostWith(stubs, files, { starts: true });
-  expect(start.disk?.folder.replace(folder, '') ?? null).toBe(expected);
+  const { disk, folder } = hostWith(stubs, files, { starts: true });
+  expect(knownValue(disk)?.folder.replace(folder, '') ?? null).toBe(expected);
 });
 
 it.each([

@@ -1,7 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { knownValue } from '../../../source/host/facts/known.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
+import { known } from '../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { stubHost } from '../../support/shell/stub-host.ts';
 
@@ -45,9 +47,12 @@ describe('the trial of the weave script', () => {
     ['a poll', {}, undefined, []],
     ['a reading without a trial', {}, { starts: true }, []],
   ])('with %s', (_, stubs, options, calls) => {
-    const { lines, start } = probe(stubs, { ...recording, env: 'WEAVE_PORT=6790\n' }, options);
-    const ifAsked = calls.length > 0 ? 'passed' : 'skipped';
-    expect([lines('calls'), start.trial?.kind]).toEqual([calls, options?.trial ? ifAsked : undefined]);
+    const { lines, trial } = probe(stubs, { ...recording, env: 'WEAVE_PORT=6790\n' }, options);
+    const ifAsked = calls.length > 0 ? 'passed' : 'no-image';
+    expect([lines('calls'), trial.known ? trial.value.kind : trial.reason]).toEqual([
+      calls,
+      options?.trial ? ifAsked : 'unreported',
+    ]);
   });
 
   it.each([
@@ -63,8 +68,8 @@ describe('the trial of the weave script', () => {
     ],
     ['a time limit', 'exit 124', { kind: 'timed-out', subcommand: 'docker-bridge-ip' }],
   ])('reports %s, and removes its container', (_, body, trial) => {
-    const { start, lines } = probe({}, { weave: weave(body) }, { trial: true });
-    expect(start.trial).toMatchObject(trial);
+    const { trial: result, lines } = probe({}, { weave: weave(body) }, { trial: true });
+    expect(result).toMatchObject(known(trial));
     expect(lines('docker-calls')).toContainEqual(
       expect.stringMatching(/^rm -f -v weave-console-trial-\d+-status$/),
     );
@@ -108,18 +113,18 @@ it.each([
 ])('a poll sees that /run and Docker are short of %s', (_, stat, blocks, expected) => {
   const [, , free, total] = stat.split(' ');
   const df = `[ $1 = -Pi ] && echo a ${total} 1 ${free} || echo a ${blocks}`;
-  const { start, lines } = probe({ stat: `echo ${stat}`, df }, {});
-  expect(start.shortages?.map(({ of }) => of) ?? []).toEqual(expected);
+  const { shortages, lines } = probe({ stat: `echo ${stat}`, df }, {});
+  expect(knownValue(shortages)?.map(({ of }) => of)).toEqual(expected);
   expect(lines('docker-calls').some((call) => call.startsWith('info'))).toBe(expected.length > 0);
 });
 
 it.each([
-  ['root has its reserve', '1000000 950000 0', [0, 2]],
-  ['root has filled ext4, too', '1000000 983616 0', [2, 0]],
+  ['root has its reserve', '1000000 950000 0', ['user-space', 'user-space']],
+  ['root has filled ext4, too', '1000000 983616 0', ['space', 'space']],
 ])('a poll tells of a full disk whether %s', (_, blocks, expected) => {
   const df = `[ $1 = -Pi ] && echo a 9000 1 9000 || echo a ${blocks}`;
-  const { start } = probe({ stat: 'echo 0 4096 9000 9000', df }, {});
-  expect([start.shortages?.length, start.onReserve?.length]).toEqual(expected);
+  const { shortages } = probe({ stat: 'echo 0 4096 9000 9000', df }, {});
+  expect(knownValue(shortages)?.map(({ of }) => of)).toEqual(expected);
 });
 
 describe("Docker's own rules", () => {
@@ -147,8 +152,8 @@ describe("Docker's own rules", () => {
     ],
     ['are not judged if its settings are unknown', rules('', ''), {}, undefined],
   ])('%s', (_, stubs, files, isLacking) => {
-    const { start, path } = probe(stubs, files);
-    expect([start.lacksDockerRules, path?.firewall?.known]).toEqual([isLacking, true]);
+    const { start, firewall } = probe(stubs, files);
+    expect([start.lacksDockerRules, firewall.known]).toEqual([isLacking, true]);
   });
 });
 
@@ -219,7 +224,7 @@ describe('an error beside a password that is made of words', () => {
 it('cuts an error of 300 kB on the host', () => {
   const files = { weave: weave('cat {}/error; exit 1'), error: `docker: bad ${'x'.repeat(300_000)}\n` };
   const stubs = { systemctl: systemctl('ActiveState=failed'), journalctl: 'cat {}/error' };
-  const { start, lastLine } = probe(stubs, files, { trial: true });
+  const { trial, lastLine } = probe(stubs, files, { trial: true });
   const cut = expect.stringMatching(/^docker: bad ?$/);
-  expect([start.trial, lastLine]).toMatchObject([{ error: cut }, cut]);
+  expect([trial, lastLine]).toMatchObject([known({ error: cut }), cut]);
 });

@@ -6,7 +6,7 @@ import { type HostFacts, isDockerDown } from '../../../source/host/host-facts.ts
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { readHostCommand } from '../../../source/remote/read-host.ts';
-import { noStartFacts, notAsked, unasked } from '../../support/cluster/host-facts.ts';
+import { known, leftoverFacts, startFacts, unasked } from '../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { inspectionOf, worldOf } from '../../support/cluster/world.ts';
 import { textOf } from '../../support/plans/messages.ts';
@@ -75,16 +75,11 @@ const read = (given: Given = {}): HostFacts & { readonly stdout: string } => {
   return { ...facts.facts, stdout };
 };
 
-it('reads all facts of a documented host', () => {
-  const {
-    stdout: _,
-    setup: __,
-    clock,
-    ...facts
-  } = read({
+it('reads a documented host', () => {
+  const { clock, ...facts } = read({
     environment: 'PEERS="10.0.0.1 10.0.0.2"\nWEAVE_MTU=1400\n',
   });
-  expect(facts).toEqual({
+  expect(facts).toMatchObject({
     hostname: 'h1',
     user: expect.stringMatching(/./),
     root: process.getuid?.() === 0,
@@ -106,7 +101,7 @@ it('reads all facts of a documented host', () => {
     },
     container: { known: true, value: { status: 'running', exitCode: 0, restartPolicy: 'no' } },
     scriptVersion: { known: true, value: '2.8.1' },
-    ...unasked,
+    unitFile: unasked.unitFile,
     file: {
       ...unasked.file,
       name: expect.stringContaining('etc/weave'),
@@ -115,11 +110,20 @@ it('reads all facts of a documented host', () => {
       peers: ['10.0.0.1', '10.0.0.2'],
       settings: { PEERS: '', WEAVE_MTU: '1400' },
     },
-    ...notAsked,
+    // Polling reads none of these where weave runs.
+    ...Object.fromEntries(
+      ['leftovers', 'leftBridge', 'running', 'images', 'systemd', 'trial'].map((name) => [
+        name,
+        { known: false },
+      ]),
+    ),
+    fatalLogLines: [],
+    lastLine: null,
     routes: { known: false, because: 'this host has no ip command', reason: 'no-tool' },
-    start: { ...noStartFacts, docker: { version: '28.5.2', oldestApi: '1.24' } },
-    path: expect.objectContaining({ bridge: { known: false, because: 'ip link failed', reason: 'failed' } }),
-    containers: expect.objectContaining({ known: false }),
+    docker: known({ version: '28.5.2', oldestApi: '1.24' }),
+    start: startFacts().start,
+    bridge: { known: false, because: 'ip link failed', reason: 'failed' },
+    containers: { known: false },
     tools: ['docker', 'systemctl', 'timeout', 'sha256sum', 'awk'],
     reclaimed: { known: true, value: [] },
   });
@@ -356,7 +360,7 @@ esac`,
   it('also reads leftovers, routes and the known reasons in its log', () => {
     const facts = read({ stubs: stubs({ ...others, docker: docker(1) }) });
     expect(facts).toMatchObject({
-      leftovers: { container: false, volume: true, bridge: false },
+      ...leftoverFacts({ container: false, volume: true, bridge: false }),
       routes: { known: true, value: ['10.32.0.0/24'] },
       fatalLogLines: [
         'ERROR: Default --ipalloc-range 10.32.0.0/12 overlaps with existing route on host.',

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { trafficPathOf } from '../../../source/host/host-facts.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { type ProbeOptions, readHostCommand } from '../../../source/remote/read-host.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
@@ -68,8 +69,13 @@ const read = ({
   const { stdout } = host.run(readHostCommand(peer, 's', given.options));
   const answer = readHostFacts(stdout);
   if (answer.kind !== 'facts') throw new Error(answer.why);
-  const { path, containers } = answer.facts;
-  return { path, containers, list: containers?.known ? containers.value : null, stdout };
+  const { containers } = answer.facts;
+  return {
+    path: trafficPathOf(answer.facts),
+    containers,
+    list: containers.known ? containers.value : null,
+    stdout,
+  };
 };
 
 describe('the bridge', () => {

@@ -1,6 +1,6 @@
 import { plural } from '../../../base/text/formatting.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
-import { isReadAsRoot } from '../../../host/gaps.ts';
+import { isReadAsRoot } from '../../../host/facts/account.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { isContainerId } from '../../../host/unattached-containers.ts';
 import { additionsFile } from '../../../remote/restore.ts';
@@ -74,8 +74,8 @@ export function findLeftovers(context: CheckContext, id: HostAddress): Leftovers
 
 function unreadableFileIssue(context: CheckContext, id: HostAddress, file: string) {
   const { facts } = lookUpHost(context, id);
-  const kept = facts?.keptAdditions;
-  if (!facts || !kept) return null;
+  if (!facts) return null;
+  const kept = facts.keptAdditions;
   const damaged = kept.known ? countDamagedLines(kept.value) : null;
   if (damaged === 0) return null;
   const what = msg`${damaged === null ? '' : `${plural(damaged, 'line')} of `}${file} on ${hostRef(id)} can't be read`;

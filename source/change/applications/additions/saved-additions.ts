@@ -100,8 +100,7 @@ export const countDamagedLines = memoize(
 /** Returns the additions in a host's own file, whichever change has written it. Null if that was not read. */
 export const keptOnHost = (context: CheckContext, id: HostAddress): Additions | null => {
   const { facts } = lookUpHost(context, id);
-  if (!facts?.keptAdditions) return facts && NO_ADDITIONS;
-  return facts.keptAdditions.known ? parseKept(facts.keptAdditions.value) : null;
+  return facts?.keptAdditions.known ? parseKept(facts.keptAdditions.value) : null;
 };
 
 /** Returns the additions of a host that the state of a change has. */

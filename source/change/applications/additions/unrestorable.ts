@@ -1,7 +1,7 @@
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
 import { rangesOverlap } from '../../../host/address.ts';
 import type { HostContainers } from '../../../host/containers.ts';
-import { gapIn, type HostGap } from '../../../host/gaps.ts';
+import { gapIn, type HostGap } from '../../../host/facts/fact-gaps.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import {
   type Check,

@@ -1,5 +1,5 @@
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
-import { isDockerDown, START_DOCKER } from '../../../host/host-facts.ts';
+import { hasDataVolume, isDockerDown, START_DOCKER } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { countOwnedAddresses, type PeerReport, ringEntries } from '../../../weave/peer-report.ts';
 import type { SavedState } from '../../saved-state.ts';
@@ -90,13 +90,13 @@ export const captureBeforeRestart = (
  */
 export const hasWeaveData = (id: HostAddress, others: readonly HostAddress[]): Check =>
   hostCheck(id, 'ring-kept', msg`${hostRef(id)} keeps its weave data`, (facts, context) => {
-    const { volume: hasDataVolume } = facts.leftovers;
-    if (hasDataVolume) return null;
+    const hasData = hasDataVolume(facts);
+    if (hasData) return null;
     if (isDockerDown(facts)) {
       const because = msg`Docker doesn't answer on ${hostRef(id)}, so whether it has its weave data (weavedb) is not known.`;
       return withCommands(inconclusive(because), id, [START_DOCKER]);
     }
-    if (hasDataVolume === null)
+    if (hasData === undefined)
       return inconclusive(msg`Whether ${hostRef(id)} has its weave data (weavedb) is not known.`);
     const owned = maxReportedAddressCount(context, id, others);
     if (owned === null)

@@ -155,11 +155,11 @@ export const earlierRmpeerDidNothing = (others: readonly HostAddress[]): Check =
     const executorHost = executor ?? UNKNOWN_HOST;
     const { report, facts } = lookUpHost(context, executorHost);
     // `facts.running` tells whether a command of a change still runs on the host.
-    if (name === null || report === null || facts === null || facts.running === null)
+    if (name === null || report === null || !facts?.running.known)
       return inconclusive(
         msg`rmpeer may have run on ${hostRef(executorHost)}, which can't be checked now. It is not sent again.`,
       );
-    if (facts.running)
+    if (facts.running.value)
       return msg`An rmpeer that was sent earlier is still running on ${hostRef(executorHost)}.`;
     const savedRanges = [...ownedRanges].sort().join();
     const changed = answeringPeerReports(context, others).filter(

@@ -2,6 +2,7 @@ import { listNames } from '../../../base/text/formatting.ts';
 import { consoleCommand, type Message, msg, shellRef } from '../../../base/text/message.ts';
 import { bridgeMtu } from '../../../cluster/traffic/path-faults.ts';
 import { isIpv4, isLoopback, rangesOverlap } from '../../../host/address.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import { referencedVariable } from '../../../host/files/unit-directives.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
@@ -86,13 +87,15 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
   const newPorts = next
     .map(({ port }) => port)
     .filter((port) => !old.some((listener) => listener.port === port));
-  const taken = newPorts.filter((port) => after.inUse?.sockets.some((socket) => socket.port === port));
+  const taken = newPorts.filter((port) =>
+    knownValue(after.inUse)?.sockets.some((socket) => socket.port === port),
+  );
   if (taken.length > 0)
     return fatalObstacle(
       (on) => msg`Another program on ${on} has port ${listNames(taken)}, so weave would exit.`,
       'Choose a free port. ss -lntup there names the program.',
     );
-  if (newPorts.length > 0 && !after.inUse)
+  if (newPorts.length > 0 && !after.inUse.known)
     return possibleObstacle(
       (on) => msg`Whether ${listNames(newPorts)} is free on ${on} is not known.`,
       msg`Check it with ${shellRef('ss -lntu')}.`,
@@ -104,7 +107,7 @@ const listenerObstacle = ({ before, after }: Edited): Obstacle | null => {
 const bridgeObstacle = ({ before, after }: Edited): Obstacle | null => {
   const bridge = nextOptions(after)('docker-bridge') ?? '';
   if (bridge === runningOptions(before)('docker-bridge')) return null;
-  const isKnownToBeMissing = after.inUse?.links.includes(bridge) === false;
+  const isKnownToBeMissing = knownValue(after.inUse)?.links.includes(bridge) === false;
   if (!isKnownToBeMissing) return null;
   return fatalObstacle(
     (on) => msg`Weave can't start on ${on}: ${bridge} is no bridge of Docker with an address there.`,
@@ -135,7 +138,7 @@ const mtuObstacle = ({ before, after }: Edited, otherPeerCount: number): Obstacl
   const usesSleeve = (facts: HostFacts) => nextOptions(facts)('no-fastdp') !== null;
   if (usesSleeve(before) === usesSleeve(after) || otherPeerCount === 0) return null;
   const [ofFastdp, ofSleeve] = DEFAULT_MTUS;
-  const current = before.path && bridgeMtu(before.path);
+  const current = bridgeMtu(before);
   const next = configuredMtu(after) ?? (usesSleeve(after) ? ofSleeve : ofFastdp);
   if (!current || !next || current === next) return null;
   const setMtu = consoleCommand('set', `WEAVE_MTU=${Math.min(current, next)}`);

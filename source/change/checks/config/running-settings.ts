@@ -27,9 +27,7 @@ const mtuIssue = (
   members: readonly HostAddress[],
 ): CheckIssue => {
   const { facts } = lookUpHost(context, source);
-  const running = mostCommon(
-    factsOfHosts(context, members).map(({ path }) => (path ? bridgeMtu(path) : null)),
-  );
+  const running = mostCommon(factsOfHosts(context, members).map((facts) => bridgeMtu(facts)));
   if (facts === null || running === null) return null;
   const wanted = configuredMtu(facts);
   const risk = `but the peers run with ${running}. Large packets to and from a new host could get lost.`;

@@ -7,6 +7,7 @@ import {
   type HostReport,
   type UnreachableOwner,
 } from '../../../cluster/ipam/owners.ts';
+import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { isPeerName } from '../../../remote/weave.ts';
 import { type PeerName, type PeerRef, ringEntries } from '../../../weave/peer-report.ts';
@@ -221,7 +222,7 @@ export const peerNameUnused = (name: PeerName, members: readonly HostAddress[]):
       return `${name} is in use, or owns no addresses any more. See the findings.`;
     const unidentified = members.find((id) => {
       const { name: memberName, facts } = lookUpHost(context, id);
-      const mayHaveWeaveData = facts !== null && facts.leftovers.volume !== false;
+      const mayHaveWeaveData = facts !== null && hasDataVolume(facts) !== false;
       return memberName === null && mayHaveWeaveData;
     });
     if (unidentified === undefined) return null;

@@ -1,7 +1,7 @@
 import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, msg } from '../../../base/text/message.ts';
 import { hasJoined } from '../../../cluster/members/signs.ts';
-import type { HostFacts } from '../../../host/host-facts.ts';
+import { type HostFacts, hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { NEWER_API_SINCE, NEWEST_VERSION } from '../../../host/release.ts';
 import {
@@ -191,8 +191,9 @@ export const hasNoOldWeaveData = (...hosts: readonly HostAddress[]): Check => {
     const { report } = lookUpHost(context, id);
     const runsWithoutAllocations = report !== null && !report.ipam?.entries.length;
     if (runsWithoutAllocations) return null;
-    return checkHostFacts(context, id, ({ leftovers: { volume } }) => {
-      if (volume === null)
+    return checkHostFacts(context, id, (facts) => {
+      const volume = hasDataVolume(facts);
+      if (volume === undefined)
         return inconclusive(msg`Whether ${hostRef(id)} has old weave data (weavedb) is not known.`);
       return volume ? msg`${hostRef(id)} has weave data (weavedb). ${resetAdvice(context, id)}` : null;
     });

@@ -2,6 +2,7 @@ import { listHosts } from '../../../base/text/formatting.ts';
 import { consoleCommand, hostRef, type Message, msg, shellRef } from '../../../base/text/message.ts';
 import { isGone } from '../../../cluster/members/queries.ts';
 import { hasRmpeerNeverStarted, locateTombstone } from '../../../cluster/members/removed-peers.ts';
+import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { Tombstone } from '../../../host/tombstone.ts';
 import { type PeerName, ringEntries } from '../../../weave/peer-report.ts';
@@ -204,7 +205,7 @@ export const notRemovedAsDead = (id: HostAddress): Check =>
     if (context.view.outdatedMarks.some(({ address }) => address === id)) return describeOutdatedMark(id);
     const mark = context.view.removed.find(({ address }) => address === id);
     if (mark === undefined) return null;
-    const isWeaveDataGone = lookUpHost(context, id).facts?.leftovers.volume === false;
+    const isWeaveDataGone = hasDataVolume(lookUpHost(context, id).facts) === false;
     if (isWeaveDataGone) return null;
     const advice = msg`Reset it first: ${consoleCommand('reset', hostRef(id))}.`;
     return msg`${hostRef(id)} was removed (${mark.run}), and its addresses belong to others now. ${advice}`;

@@ -3,6 +3,7 @@ import { allHostRefs, commandLines, type Message, msg } from '../../../base/text
 import { type Drop, predictedDrop } from '../../../cluster/traffic/drop.ts';
 import { type Repair, repairFor } from '../../../cluster/traffic/repair.ts';
 import { hostPart, isIpv4 } from '../../../host/address.ts';
+import { trafficPathOf } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -50,9 +51,9 @@ const repairTable = (name: string, repairIn: RepairBuilder): readonly Repair[] =
 const findRepairs = (context: CheckContext, { id, port, sources }: ClosedHost): readonly Repair[] => {
   const { facts } = lookUpHost(context, id);
   const peers = sources.map((entry) => facts?.file.resolved[entry] ?? hostPart(entry));
-  const networkFacts = facts?.path;
+  const networkFacts = facts && trafficPathOf(facts);
   // The firewall is read only where weave runs.
-  if (!networkFacts?.firewall?.known || !peers.every(isIpv4)) return [];
+  if (!networkFacts?.firewall.known || !peers.every(isIpv4)) return [];
   const repairIn: RepairBuilder = (firewall) => {
     // `repairFor` needs the rule that drops the packets. Assume that it is the policy of the INPUT chain.
     const assumedDrop = predictedDrop('link', { kind: 'policy' }, networkFacts);

@@ -6,6 +6,7 @@ import { listEntryFor } from '../../../cluster/members/list-entries.ts';
 import { predictedDrop } from '../../../cluster/traffic/drop.ts';
 import { repairFor } from '../../../cluster/traffic/repair.ts';
 import { findWeavePort, firewallPorts, udpPorts } from '../../../cluster/weave-port.ts';
+import { trafficPathOf } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { type Check, type CheckContext, checkOn, mergeIssues, warn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -33,7 +34,8 @@ const chooseProbers = memoize(({ reports }: ClusterView, members: readonly HostA
 const findClosedPorts = (context: CheckContext, members: readonly HostAddress[], id: HostAddress) => {
   const { view } = context;
   const prober = chooseProbers(view, members).get(id);
-  const network = lookUpHost(context, id).facts?.path;
+  const { facts } = lookUpHost(context, id);
+  const network = facts ? trafficPathOf(facts) : undefined;
   const proberFacts = prober ? lookUpHost(context, prober).facts : null;
   const reach = proberFacts?.reaches.get(listEntryFor(view, id)) ?? 'unknown';
   const rules = network?.droppedLinks.filter(({ protocol }) => protocol === 'udp' || reach !== 'open') ?? [];

@@ -2,6 +2,7 @@ import { listHosts } from '../../../base/text/formatting.ts';
 import { hostRef, joinMessages, msg } from '../../../base/text/message.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { isPartialMesh } from '../../../cluster/partial-mesh.ts';
+import { hasDataVolume } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import { hasRing } from '../../../weave/peer-report.ts';
@@ -29,7 +30,7 @@ export const rejoinsPartialMesh = (
   const reports = others.flatMap((other) => lookUpHost(context, other).report ?? []);
   const isPrimed = report ? hasRing(report) : reports.some(hasRing);
   if (!isPrimed || !facts) return false;
-  const isDataVolumeGone = facts.leftovers.volume === false;
+  const isDataVolumeGone = hasDataVolume(facts) === false;
   if (isDataVolumeGone) return false;
   const dials = resolvePeerList(context, launchPeers(facts) ?? []).some((host) => others.includes(host));
   return dials || reports.some(({ targets }) => resolvePeerList(context, targets).includes(id));

@@ -3,6 +3,7 @@ import { type Message, msg } from '../../../base/text/message.ts';
 import { addressHolders } from '../../../cluster/address-holders.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIpv4, rangesOverlap } from '../../../host/address.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { block, type Check, type CheckContext, type CheckIssue, checkOn, readsOn } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
@@ -10,7 +11,7 @@ import { lookUpHost } from '../host-lookup.ts';
 /** Returns the addresses in the weave network among those of a host's SSH connection and of its jump hosts. */
 function hopsInWeave(context: CheckContext, { address, host, jump }: HostConfig): readonly string[] {
   const range = lastKnownRange(context.view);
-  const { ends = [], weaveRoutes = [] } = lookUpHost(context, address).facts?.sshPath ?? {};
+  const { ends = [], weaveRoutes = [] } = knownValue(lookUpHost(context, address).facts?.sshPath) ?? {};
   const weaveRanges = range ? [...weaveRoutes, range] : weaveRoutes;
   return [host, ...jump.map((jumpHost) => jumpHost.host), ...ends].filter(
     (hop) => isIpv4(hop) && weaveRanges.some((cidr) => rangesOverlap(hop, cidr)),

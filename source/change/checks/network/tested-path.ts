@@ -1,11 +1,11 @@
 import { cutOffContainers } from '../../../cluster/traffic/path-faults.ts';
+import { trafficPathOf } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { CheckContext } from '../check.ts';
 import { lookUpHost } from '../host-lookup.ts';
 
 // A traffic test sends real packets between hosts, so a step may reuse an earlier result to save time. This file tells
-// whether anything on the path of those packets has changed since the test. `facts.path` is what was read of a host's
-// part of that path, such as its bridge and firewall.
+// whether anything on the path of those packets has changed since the test.
 
 /**
  * Returns what decides on a host whether packets get through, in a form to compare. Null if some of it is not
@@ -13,8 +13,8 @@ import { lookUpHost } from '../host-lookup.ts';
  */
 const pathFingerprint = (context: CheckContext, id: HostAddress): string | null => {
   const { report, facts } = lookUpHost(context, id);
-  if (report === null || facts?.path?.rulesDigest === undefined || !facts.path.bridge.known) return null;
-  const { rulesDigest, bridge, routerLinkFaults, downVxlan, unjudgedFilters } = facts.path;
+  if (report === null || facts?.path.rulesDigest === undefined || !facts.bridge.known) return null;
+  const { rulesDigest, bridge, routerLinkFaults, downVxlan, unjudgedFilters } = trafficPathOf(facts);
   // A link that was opened again, as after a restart of weave, has another port at its inbound end.
   const links = report.connections
     .filter(({ state }) => state === 'established')

@@ -1,6 +1,7 @@
 import { memoize } from '../../../base/memoize.ts';
 import { hostRef, msg } from '../../../base/text/message.ts';
 import { pathOnHost } from '../../../cluster/host-layout.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import type { Release } from '../../../host/release.ts';
@@ -22,7 +23,7 @@ export const scriptsInUse = (members: readonly HostAddress[]) =>
     members.flatMap((id) => {
       const { facts, report } = lookUpHost(context, id);
       if (!facts || nextVersion(facts) !== report?.version) return [];
-      return facts.upgrade?.scripts.installed ?? [];
+      return knownValue(facts.upgrade)?.scripts.installed ?? [];
     }),
   );
 
@@ -41,8 +42,8 @@ export const scriptDestination = (host: HostConfig, { setup }: HostFacts): strin
 export const usableScript = (host: HostConfig, facts: HostFacts): Release | undefined => {
   const destination = scriptDestination(host, facts);
   const currentPath = facts.setup?.script ?? destination;
-  if (currentPath !== destination || facts.upgrade?.isNotExecutable) return undefined;
-  return facts.upgrade?.scripts.installed;
+  if (currentPath !== destination || knownValue(facts.upgrade)?.isNotExecutable) return undefined;
+  return knownValue(facts.upgrade)?.scripts.installed;
 };
 
 /** Checks that the host can run the script with the checksum of this release. */

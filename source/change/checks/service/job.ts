@@ -1,10 +1,11 @@
 import { endSentence } from '../../../base/text/formatting.ts';
 import { hostRef, type Message, msg } from '../../../base/text/message.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import type { JobPart } from '../../../host/job.ts';
 import { lastErrorLine } from '../../../host/reasons.ts';
-import { runsOldWeave } from '../../outages/outages.ts';
-import { type Check, type CheckContext, checkOn, mergeIssues, readsOn } from '../check.ts';
+import { hasEndedOldWeave, runsOldWeave } from '../../outages/outages.ts';
+import { type Check, type CheckContext, checkOn, inconclusive, mergeIssues, readsOn } from '../check.ts';
 import { checkHostFacts, lookUpHost } from '../host-lookup.ts';
 
 // What the record of a job on a host says of the job's steps.
@@ -19,7 +20,7 @@ export function findJobPart(
   { change }: Pick<Job, 'change'>,
   step: string | undefined,
 ): JobPart | undefined {
-  const record = lookUpHost(context, id).facts?.job;
+  const record = knownValue(lookUpHost(context, id).facts?.job);
   return record?.change === change ? record.parts.find((part) => part.step === step) : undefined;
 }
 
@@ -30,11 +31,19 @@ export const hasReachedStart = (context: CheckContext, id: HostAddress, job: Job
     .slice(1, job.steps.indexOf(job.start))
     .every((step) => findJobPart(context, id, job, step)?.end?.code === 0);
 
+/** Says why the record of a host that answers can't be read; null if it can. */
+export function whyNoJobRecord(context: CheckContext, id: HostAddress): string | null {
+  const record = lookUpHost(context, id).facts?.job;
+  return record?.known === false ? record.because : null;
+}
+
 /** Says that the job still runs on the host; null if it doesn't. */
-const stillRuns = (context: CheckContext, id: HostAddress, job: Job): Message | null =>
-  findJobPart(context, id, job, job.steps[0]) && lookUpHost(context, id).facts?.running
+function stillRuns(context: CheckContext, id: HostAddress, job: Job): Message | null {
+  const mayHaveBegun = findJobPart(context, id, job, job.steps[0]) || whyNoJobRecord(context, id);
+  return mayHaveBegun && knownValue(lookUpHost(context, id).facts?.running)
     ? msg`${hostRef(id)} is still at its restart, which it finishes by itself.`
     : null;
+}
 
 /** Says how a job that has ended failed before its start; null if it didn't. */
 export function describeJobFailure(context: CheckContext, id: HostAddress, job: Job): Message | null {
@@ -65,7 +74,13 @@ export const stoppedByJob = (id: HostAddress, job: Job, whileStopped: readonly C
       if (unfinished) return unfinished;
       if (hasReachedStart(context, id, job) && runsOldWeave(context, id) === false) return null;
       const issue = mergeIssues(whileStopped.map((check) => check.run(context)));
-      return issue && (describeJobFailure(context, id, job) ?? issue);
+      const noRecord = whyNoJobRecord(context, id);
+      if (issue === null || noRecord === null)
+        return issue && (describeJobFailure(context, id, job) ?? issue);
+      if (hasEndedOldWeave(context, id, job.steps[0] ?? '')) return null;
+      return inconclusive(
+        msg`Whether weave was stopped on ${hostRef(id)} is not known. The record of its restart can't be read: ${noRecord}.`,
+      );
     },
   );
 

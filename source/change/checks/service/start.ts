@@ -4,7 +4,7 @@ import { render } from '../../../base/text/render.ts';
 import type { Millis } from '../../../base/time.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
-import { gapIn, unsupported } from '../../../host/gaps.ts';
+import { gapIn, unsupported } from '../../../host/facts/fact-gaps.ts';
 import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { reserveObstacle, roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
@@ -16,8 +16,15 @@ import { imageObstacle, scriptObstacle } from '../../../host/startup/install-obs
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
 import { iptablesObstacle, nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
-import { groupObstacles, isGap, type ObstacleResult } from '../../../host/startup/obstacle.ts';
+import {
+  groupObstacles,
+  isGap,
+  type Obstacle,
+  type ObstacleResult,
+  undecidedObstacle,
+} from '../../../host/startup/obstacle.ts';
 import { lastFailureGap, lastFailureObstacle, portObstacle } from '../../../host/startup/port-obstacles.ts';
+import { configGap, versionGap } from '../../../host/startup/setup-gaps.ts';
 import { launchPeers } from '../../../host/startup/startup.ts';
 import type { SavedState } from '../../saved-state.ts';
 import { changeState } from '../../saved-state.ts';
@@ -36,6 +43,7 @@ import {
   uncheckedFor,
   warn,
   warningsAs,
+  warnOfGap,
 } from '../check.ts';
 import {
   type CheckedHost,
@@ -52,39 +60,30 @@ import { endsAfterLaunch } from './service.ts';
 /** A function that returns the host whose environment file the others will get, or null if each keeps its own. */
 export type CopySourceLookup = (context: CheckContext) => HostAddress | null;
 
-/** Turns each host's result into an issue, shared by hosts with the same one. Fatal obstacles block, others warn. */
+const RESULT_BY_WEIGHT = { fatal: block, doubt: warn, unchecked: warnOfGap, undecided: inconclusive };
+
+/** Turns each host's result into an issue, shared by hosts with the same one. */
 export const obstaclesToIssues = (
   resultByHost: readonly (readonly [HostAddress, ObstacleResult])[],
 ): readonly CheckIssue[] => [
   ...groupObstacles(resultByHost.map(([host, result]) => [host, isGap(result) ? null : result])).map(
-    ({ because, remedy, weight, isUnchecked }) => {
-      const text = remedy ? msg`${because} ${remedy}` : because;
-      return weight === 'fatal' ? block(text) : { ...warn(text), isUnchecked };
-    },
+    ({ because, remedy, weight }) => RESULT_BY_WEIGHT[weight](remedy ? msg`${because} ${remedy}` : because),
   ),
   uncheckedFor(resultByHost.flatMap(([host, result]) => (isGap(result) ? { ...result, host } : []))),
 ];
 
-/** A function that returns a sentence about a fact that the host didn't report, or null if none is missing. */
-type DescribeMissingFact = (facts: HostFacts, id: HostAddress) => Message | null;
-
 /**
  * Runs `findObstacle` on each host for what would keep weave from starting, and returns one merged issue, or null. A
- * host that was not read, or for which `describeMissing` returns a sentence, gives an unknown result.
+ * host that was not read gives an unknown result.
  */
 export const checkObstacles = (
   hosts: readonly CheckedHost[],
   findObstacle: (facts: HostFacts, host: CheckedHost) => ObstacleResult,
-  describeMissing?: DescribeMissingFact,
 ): CheckIssue => {
   const obstacleIssues = obstaclesToIssues(
     hosts.map((host) => [host.id, host.facts === null ? null : findObstacle(host.facts, host)]),
   );
-  const unknownIssues = hosts.map((host) => {
-    if (host.facts === null) return unreadableHostIssue(host);
-    const missingFact = describeMissing?.(host.facts, host.id);
-    return missingFact ? inconclusive(missingFact) : null;
-  });
+  const unknownIssues = hosts.filter(({ facts }) => facts === null).map(unreadableHostIssue);
   return mergeIssues([...obstacleIssues, ...unknownIssues]);
 };
 
@@ -93,12 +92,7 @@ export const checkObstacles = (
  * judges each host as if it already had that host's files.
  */
 const obstacleCheck =
-  (
-    id: string,
-    title: string,
-    findObstacle: (facts: HostFacts, context: CheckContext) => ObstacleResult,
-    describeMissing?: DescribeMissingFact,
-  ) =>
+  (id: string, title: string, findObstacle: (facts: HostFacts, context: CheckContext) => ObstacleResult) =>
   (ids: readonly HostAddress[], copySource?: CopySourceLookup): Check =>
     // `starts` asks each host for the extra facts that decide whether weave can start.
     checkOn(readsOn(ids, 'starts'), id, title, (context) => {
@@ -109,7 +103,7 @@ const obstacleCheck =
       const source = sourceId ? lookUpHost(context, sourceId).facts : null;
       const obstacleOn = (facts: HostFacts) =>
         findObstacle(source ? withCopiedFiles(facts, source) : facts, context);
-      return checkObstacles(hosts, obstacleOn, describeMissing);
+      return checkObstacles(hosts, obstacleOn);
     });
 
 /** The id and title that the checks of an existing and of a copied environment file share. */
@@ -124,18 +118,18 @@ const dockerFitsWeave = obstacleCheck(...DOCKER_FITS_CHECK, dockerObstacle);
 const acceptsSettings = obstacleCheck(
   'settings-valid',
   'Weave takes its options and variables',
-  (facts) => launchObstacle(facts) ?? gapIn(facts, 'config') ?? gapIn(facts, 'script'),
+  (facts) => launchObstacle(facts) ?? configGap(facts) ?? versionGap(facts),
 );
 const usesHostIptables = obstacleCheck(
   ...IPTABLES_CHECK,
-  (facts) => iptablesObstacle(facts) ?? gapIn(facts, 'script'),
+  (facts) => iptablesObstacle(facts) ?? versionGap(facts) ?? gapIn(facts, 'iptables'),
 );
 const scriptPresent = obstacleCheck('script', 'The weave script is there', scriptObstacle);
 const imagesPresent = obstacleCheck('images', 'The images of weave are there', imageObstacle);
 const hasDiskSpace = obstacleCheck(
   'disk',
   'Docker has free disk space',
-  (facts) => roomObstacle(facts) ?? reserveObstacle(facts) ?? gapIn(facts, 'disk'),
+  (facts) => roomObstacle(facts) ?? reserveObstacle(facts) ?? gapIn(facts, 'shortages'),
 );
 const portsFree = obstacleCheck('ports-free', 'No other program has a port of weave', portObstacle);
 const noFailureKnown = obstacleCheck(
@@ -145,30 +139,25 @@ const noFailureKnown = obstacleCheck(
 );
 const systemdReadsWholeFile = obstacleCheck(
   ...FILE_READ_CHECK,
-  (facts) => fileObstacle(facts) ?? gapIn(facts, 'config'),
+  (facts) => fileObstacle(facts) ?? configGap(facts),
 );
 
-const noRouteOverlaps = obstacleCheck(
-  'range-free',
-  'No route overlaps the IP range',
-  (facts, { view }) => routeObstacle(facts, lastKnownRange(view)),
-  ({ routes }, id) =>
-    routes.known ? null : msg`The routes of ${hostRef(id)} are not known: ${routes.because}.`,
-);
+const noRouteOverlaps = obstacleCheck('range-free', 'No route overlaps the IP range', (facts, { view }) => {
+  const { routes } = facts;
+  if (routes.known) return routeObstacle(facts, lastKnownRange(view));
+  return undecidedObstacle((on) => msg`The routes of ${on} are not known: ${routes.because}.`);
+});
+
+function untestedNamesObstacle(facts: HostFacts): Obstacle | null {
+  const names = (launchPeers(facts) ?? []).filter((entry) => !isIp(entry) && !facts.file.resolved[entry]);
+  if (names.length === 0) return null;
+  return undecidedObstacle((on) => msg`Whether ${on} resolves ${listNames(names)} is not known.`);
+}
 
 const peerListResolves = obstacleCheck(
   'resolves',
   'Every entry of PEERS resolves',
-  (facts) => nameObstacle(facts.file.unresolved) ?? gapIn(facts, 'config'),
-  (facts, id) => {
-    const { resolved, unresolved } = facts.file;
-    const untestedNames = (launchPeers(facts) ?? []).filter(
-      (entry) => !isIp(entry) && !resolved[entry] && !unresolved.includes(entry),
-    );
-    return untestedNames.length === 0
-      ? null
-      : msg`Whether ${hostRef(id)} resolves ${listNames(untestedNames)} is not known.`;
-  },
+  (facts) => nameObstacle(facts.file.unresolved) ?? untestedNamesObstacle(facts) ?? configGap(facts),
 );
 
 /** Checks by a trial that the weave script runs on these hosts. A full disk has a check of its own, with better advice. */

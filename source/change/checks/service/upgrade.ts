@@ -7,13 +7,18 @@ import {
   msg,
   shellRef,
 } from '../../../base/text/message.ts';
+import { knownFact, knownValue } from '../../../host/facts/known.ts';
 import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
-import { knownFact } from '../../../host/probe-fields.ts';
 import { FORK_SINCE, imageNames, isOlderVersion, type Release } from '../../../host/release.ts';
 import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
 import { iptablesObstacle } from '../../../host/startup/network-obstacles.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle } from '../../../host/startup/obstacle.ts';
+import {
+  fatalObstacle,
+  type Obstacle,
+  possibleObstacle,
+  undecidedObstacle,
+} from '../../../host/startup/obstacle.ts';
 import { launchVariable } from '../../../host/startup/startup.ts';
 import { type ScriptPlace, scriptPlaces, type UpgradeFacts } from '../../../host/upgrade-facts.ts';
 import {
@@ -42,7 +47,7 @@ export type TargetRelease = Release & { readonly place: 'new' | 'old' };
 
 /** Returns what a host reported about its weave scripts and images, if that was read. */
 export const upgradeFactsOf = (context: CheckContext, id: HostAddress): UpgradeFacts | undefined =>
-  lookUpHost(context, id).facts?.upgrade;
+  knownValue(lookUpHost(context, id).facts?.upgrade);
 
 /**
  * Returns which of a host's weave scripts is the target release: `installed`, or else `target.place` (`weave.new` or
@@ -134,11 +139,11 @@ export const upgradeObstacleCheck = (
     checkObstacles(
       ids.map((host) => lookUpHost(context, host)),
       (facts, { report }) => {
-        if (!hasImageFacts(facts.upgrade)) return null;
-        return obstacle(facts.upgrade, facts, report?.version ?? facts.upgrade.scripts.installed?.version);
+        const upgrade = knownValue(facts.upgrade);
+        if (!hasImageFacts(upgrade))
+          return undecidedObstacle((on) => msg`Docker on ${on} doesn't list its images.`);
+        return obstacle(upgrade, facts, report?.version ?? upgrade.scripts.installed?.version);
       },
-      ({ upgrade }, on) =>
-        hasImageFacts(upgrade) ? null : msg`Docker on ${hostRef(on)} doesn't list its images.`,
     ),
   );
 
@@ -209,19 +214,15 @@ const ROOM_MIB = 512;
 
 /** Checks that every host that lacks images of the target release has the disk space to load them. */
 export const hasRoomForImages = (ids: readonly HostAddress[], images: ImageSet): Check =>
-  upgradeObstacleCheck(
-    'image-room',
-    'Docker has room for the images',
-    ids,
-    (upgradeFacts, { start: { disk } }) => {
-      if (disk === null || disk.freeKib >= ROOM_MIB * 1024) return null;
-      if (imagesMissingOnHost(upgradeFacts, images).length === 0) return null;
-      return fatalObstacle(
-        (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,
-        `Free ${ROOM_MIB} MiB there first.`,
-      );
-    },
-  );
+  upgradeObstacleCheck('image-room', 'Docker has room for the images', ids, (upgradeFacts, facts) => {
+    const disk = knownValue(facts.disk);
+    if (!disk || disk.freeKib >= ROOM_MIB * 1024) return null;
+    if (imagesMissingOnHost(upgradeFacts, images).length === 0) return null;
+    return fatalObstacle(
+      (on) => msg`The disk of ${disk.folder} on ${on} is too full for the images.`,
+      `Free ${ROOM_MIB} MiB there first.`,
+    );
+  });
 
 /** Checks that the target release works with each host's Docker, and that each unit will really launch that release. */
 export const targetReleaseWillStart = (

@@ -5,6 +5,7 @@ import { Secret } from '../../../base/text/secret.ts';
 import { UsageProblem } from '../../../base/text/usage-problem.ts';
 import type { ClusterView } from '../../../cluster/cluster-view.ts';
 import { fixedPeers } from '../../../cluster/members/queries.ts';
+import { knownValue } from '../../../host/facts/known.ts';
 import type { HostState } from '../../../host/host-state.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import {
@@ -164,7 +165,7 @@ const fromHosts = async (
       // An unreadable host is an error only if it is the only one. Otherwise it counts as having no scripts.
       if (reading.kind === 'none' && hosts.length === 1) throw new UsageProblem(reading.why.text);
       if (reading.kind !== 'facts') return { address, scripts: {} };
-      return { address, scripts: reading.facts.upgrade?.scripts ?? {} };
+      return { address, scripts: knownValue(reading.facts.upgrade)?.scripts ?? {} };
     }),
   );
   const release = choose(scriptsByHost.map(({ scripts }) => scripts));

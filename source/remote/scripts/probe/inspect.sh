@@ -22,7 +22,11 @@ emit_fence_state() {
 
 # Prints what job/run.sh has written down. It comes after the fence's state: if no command ran then, it is complete.
 emit_job() {
-  text=$($sudo head -c 65536 -- "$state_dir/job") && emit job "$text"
+  if text=$($sudo head -c 65536 -- "$state_dir/job"); then
+    # A job that could not write its first line has done nothing.
+    if [ -n "$text" ]; then emit job "$text"; else emit job-absent yes; fi
+  elif path_exists "$state_dir/job" || [ $? = 2 ]; then emit_unknown job unreadable "$state_dir/job"
+  else emit job-absent yes; fi
 }
 
 # Prints the contents of weave's unit file, its drop-ins and $more_unit_files, and whether each path or unit in $needs

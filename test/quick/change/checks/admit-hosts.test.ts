@@ -8,7 +8,7 @@ import { worldAt } from '../../../support/plans/steps.ts';
 
 const adviceFor = (firewall: Partial<BridgeFacts>, source = '10.77.0.16') => {
   const path = pathOf(firewall);
-  const context = worldAt('18-golden-add/0-before')({ hosts: { h1: { path }, h2: { path } } });
+  const context = worldAt('18-golden-add/0-before')({ hosts: { h1: path, h2: path } });
   return adviseToAdmit(
     context,
     ['h1', 'h2'].map((name) => ({ id: traceAddress(name), port: 6783, sources: [source] })),

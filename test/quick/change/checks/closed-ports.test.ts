@@ -27,13 +27,13 @@ const judge = (hosts: Record<string, Given>, change: Procedure = restart) => {
 };
 
 const drops = (...protocols: ('tcp' | 'udp')[]): Given => ({
-  path: pathOf({ droppedLinks: protocols.map((protocol) => ({ protocol, verdict: { kind: 'policy' } })) }),
+  ...pathOf({ droppedLinks: protocols.map((protocol) => ({ protocol, verdict: { kind: 'policy' } })) }),
 });
 const tried = (reach: PortReachability): Given => ({
   reaches: new Map([[traceAddress('h2'), reach]]),
 });
 const everywhere = (given: Given) => Object.fromEntries(five.map((name) => [name, given]));
-const firewalld: Given = { path: pathOf({ unjudgedFilters: [{ kind: 'firewalld' }] }) };
+const firewalld: Given = { ...pathOf({ unjudgedFilters: [{ kind: 'firewalld' }] }) };
 
 it.each<[string, Record<string, Given>, RegExp]>([
   ['passes if a new connection works', { h2: firewalld, h3: tried('open') }, /^pass/],

@@ -1,12 +1,14 @@
 import { expect, it } from 'vitest';
 import { sshAvoidsWeave } from '../../../../source/change/checks/network/ssh-path.ts';
-import type { HostFacts } from '../../../../source/host/host-facts.ts';
+import { knownIfParsed } from '../../../../source/host/facts/known.ts';
+import type { FactValue } from '../../../../source/host/facts/table.ts';
 import type { HostConfig } from '../../../../source/host/inventory.ts';
 import { containersOf } from '../../../support/cluster/containers.ts';
+import { known } from '../../../support/cluster/host-facts.ts';
 import { host, peer } from '../../../support/cluster/world.ts';
 import { changeOf, five, issues, maintenanceOf, worldAt } from '../../../support/plans/steps.ts';
 
-it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
+it.each<[string, Partial<HostConfig>, FactValue<'sshPath'> | undefined, string]>([
   ['beside weave', {}, { ends: ['10.77.0.1', host('h2')], weaveRoutes: ['10.32.0.0/12'] }, 'pass'],
   ["to an address in weave's range", { host: '10.40.0.1' }, undefined, 'block'],
   [
@@ -27,7 +29,7 @@ it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
   const readings = new Map(
     [...context.readings].map(([id, one]) => [
       id,
-      one.kind === 'facts' ? { ...one, facts: { ...one.facts, sshPath } } : one,
+      one.kind === 'facts' ? { ...one, facts: { ...one.facts, sshPath: knownIfParsed(sshPath) } } : one,
     ]),
   );
   expect(
@@ -36,7 +38,7 @@ it.each<[string, Partial<HostConfig>, HostFacts['sshPath'], string]>([
 });
 
 const healthy = worldAt('18-golden-add/0-before');
-const sshPath = { ends: ['10.32.0.9', '10.40.0.1'], weaveRoutes: [] };
+const sshPath = known({ ends: ['10.32.0.9', '10.40.0.1'], weaveRoutes: [] });
 const resultIn = (found: string) => /\w+ ssh-path(?: !)?/.exec(found)?.[0];
 
 it.each([

@@ -4,10 +4,11 @@ import { launchesLikeSource } from '../../../../source/change/checks/config/unit
 import { planPage } from '../../../../source/change/describe/plan.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import { commandOf, stepDiff } from '../../../../source/change/steps/step.ts';
-import type { FileFlaw, StartFacts } from '../../../../source/host/host-facts.ts';
+import type { FileFlaw } from '../../../../source/host/host-facts.ts';
 import { dockerObstacle } from '../../../../source/host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../../source/host/startup/docker-update.ts';
 import { iptablesObstacle } from '../../../../source/host/startup/network-obstacles.ts';
+import type { StartFacts } from '../../../support/cluster/host-facts.ts';
 import { containerFacts, known, startFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
@@ -44,7 +45,7 @@ const said = (change: Procedure, id: string, hosts: Record<string, Given>) =>
       ?.because,
   )?.replaceAll('10.77.0.1', 'h');
 
-const start = (given: Partial<StartFacts>): Given => ({ start: startFacts(given) });
+const start = (given: Partial<StartFacts>): Given => startFacts(given);
 const docker = (version: string, oldestApi: string, more: Partial<StartFacts> = {}) =>
   start({ docker: { version, oldestApi }, ...more });
 const file = (given: Parameters<typeof fileOf>[1]): Given => ({
@@ -319,13 +320,13 @@ it.each([
 ] as const)(
   'weave %s on nf_tables that needs its rules (%s) gets a warning: %s',
   (version, needsWeaveRules, warns) => {
-    const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'nft', needsWeaveRules }) };
+    const facts = { ...factsOf('h1'), ...startFacts({ iptables: { backend: 'nft', needsWeaveRules } }) };
     expect(iptablesObstacle(facts, version) !== null).toBe(warns);
   },
 );
 
 it('names the ways out for legacy iptables', () => {
-  const facts = { ...factsOf('h1'), start: startFacts({ iptables: 'legacy' }) };
+  const facts = { ...factsOf('h1'), ...startFacts({ iptables: { backend: 'legacy' } }) };
   expect(textOf(iptablesObstacle(facts, '2.9.0')?.remedy)).toBe(
     'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
   );
@@ -345,6 +346,6 @@ it.each<[string, StartFacts['trial'], string]>([
   ['passes', { kind: 'passed', hasAskedRouter: true }, 'warn disk'],
   ['fails', { kind: 'timed-out', subcommand: 'status' }, 'warn disk, block trial'],
 ])('a disk with room only for root leaves a removal to the trial, which %s', (_, trial, expected) => {
-  const h2 = start({ trial, onReserve: ['/var/lib/docker'] });
+  const h2 = start({ trial, shortages: [{ of: 'user-space', folder: '/var/lib/docker' }] });
   expect(issues(changeOf('remove-peer', five, 'h2'), 'preflight', world({ h2 }))).toBe(expected);
 });

@@ -3,6 +3,7 @@ import { planPage } from '../../../../source/change/describe/plan.ts';
 import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import { resumeRun } from '../../../../source/change/engine/open-run.ts';
 import { revealInput } from '../../../../source/remote/command.ts';
+import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
   type Given,
@@ -45,7 +46,7 @@ describe('before several hosts are added', () => {
     [
       'the second has old data',
       'block clean',
-      { h7: spare('h7', { leftovers: { container: false, volume: true, bridge: false } }) },
+      { h7: spare('h7', { ...leftoverFacts({ container: false, volume: true, bridge: false }) }) },
     ],
     [
       'two are clones of each other',

@@ -6,7 +6,7 @@ import { runPreconditions, stepCommand } from '../../../../source/change/engine/
 import { procedures } from '../../../../source/change/procedures/index.ts';
 import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { revealInput } from '../../../../source/remote/command.ts';
-import { startFacts } from '../../../support/cluster/host-facts.ts';
+import { leftoverFacts, startFacts } from '../../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import {
   factsOf,
@@ -80,7 +80,7 @@ describe('before a host is added', () => {
     [
       'Docker does not answer on the new host',
       'block docker',
-      spare({ leftovers: { container: null, volume: null, bridge: false } }),
+      spare({ ...leftoverFacts({ container: null, volume: null, bridge: false }) }),
     ],
     [
       'the new host has an older weave script, and no peer has one to copy',
@@ -95,12 +95,12 @@ describe('before a host is added', () => {
     [
       'the new host has a leftover weave volume and bridge',
       'block clean',
-      spare({ leftovers: { container: false, volume: true, bridge: true } }),
+      spare({ ...leftoverFacts({ container: false, volume: true, bridge: true }) }),
     ],
     [
       'it is unknown whether the new host has a leftover volume',
       'unknown clean',
-      spare({ leftovers: { container: false, volume: null, bridge: false } }),
+      spare({ ...leftoverFacts({ container: false, volume: null, bridge: false }) }),
     ],
     [
       'the new host has the machine ID of a peer',
@@ -117,13 +117,15 @@ describe('before a host is added', () => {
     [
       'Docker on the new host is too new for this weave',
       'block docker-fits',
-      spare({ start: startFacts({ docker: { version: '27.3.1', oldestApi: '1.24' } }) }),
+      spare({ ...startFacts({ docker: { version: '27.3.1', oldestApi: '1.24' } }) }),
     ],
-    ['the new host has no weave images yet', '', spare({ start: startFacts({ images: [] }) })],
+    ['the new host has no weave images yet', '', spare({ ...startFacts({ images: [] }) })],
     [
       'the new host uses legacy iptables and its unit pins weave 2.9.0',
       'warn iptables',
-      spare({ start: startFacts({ iptables: 'legacy', unitVariables: { WEAVE_VERSION: '2.9.0' } }) }),
+      spare({
+        ...startFacts({ iptables: { backend: 'legacy' }, unitVariables: { WEAVE_VERSION: '2.9.0' } }),
+      }),
     ],
     [
       'the environment file cannot be written on the new host',

@@ -8,6 +8,7 @@ import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { hostsToRead } from '../../../../source/change/steps/reads.ts';
 import { stepDiff } from '../../../../source/change/steps/step.ts';
 import { unitText } from '../../../../source/remote/unit.ts';
+import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import { inventoryPeer } from '../../../support/cluster/inventory-peer.ts';
 import {
   factsOf,
@@ -53,7 +54,7 @@ const bare = (name: string, facts: Parameters<typeof factsOf>[1] = {}, given: Gi
     facts: factsOf(name, { unit: noUnit, container: noContainer, ...facts }),
     file: noFile,
     unitFile: noUnitFile,
-    leftovers: { container: false, volume: false, bridge: false },
+    ...leftoverFacts({ container: false, volume: false, bridge: false }),
     reaches: new Map(ids.map((id) => [id, 'refused'])),
     ...given,
   });
@@ -91,7 +92,7 @@ describe('before a cluster is created', () => {
     [
       'one host runs a primed peer and another has a leftover volume',
       'block nothing-runs, block no-ring-data !, block clean',
-      { reports: { h1: primed.h1 ?? null }, hosts: { h4: bare('h4', {}, { leftovers: old }) } },
+      { reports: { h1: primed.h1 ?? null }, hosts: { h4: bare('h4', {}, { ...leftoverFacts(old) }) } },
     ],
     ['the unit is starting on a host', 'block nothing-runs', h2({ unit: unitOf({ active: 'activating' }) })],
     [
@@ -102,7 +103,7 @@ describe('before a cluster is created', () => {
     [
       'Docker does not answer on a host',
       'unknown nothing-runs, unknown no-ring-data !, block docker, unknown clean',
-      h2({ container: unknown }, { leftovers: { container: null, volume: null, bridge: false } }),
+      h2({ container: unknown }, { ...leftoverFacts({ container: null, volume: null, bridge: false }) }),
     ],
     ['a host cannot be reached over SSH', 'block host-reached', { hosts: { h5: notInspected('h5') } }],
     [
@@ -162,7 +163,7 @@ describe('before a cluster is created', () => {
   });
 
   it('nobody is told to reset a weave that runs', () => {
-    const hosts = each((name) => bare(name, {}, { leftovers: old }));
+    const hosts = each((name) => bare(name, {}, { ...leftoverFacts(old) }));
     const texts = (reports: Changes['reports']) =>
       runPreconditions(stepOf(create, 'preflight'), fresh({ reports, hosts })).map(({ because }) => because);
     expect(texts({}).map(textOf).join()).toContain('weave reset --force');
@@ -184,7 +185,7 @@ describe('before a cluster is created', () => {
     const odd = buildProcedure(procedures.bootstrap, [inventoryPeer({ address: '-h&6' })], null, 'r1');
     expect(issues(odd, 'preflight', fresh())).toContain('block plain-address !');
     const many = Array.from({ length: 9 }, (_, index) => `h${index + 1}`);
-    const context = fresh({ hosts: each((name) => bare(name, {}, { leftovers: old }), many) });
+    const context = fresh({ hosts: each((name) => bare(name, {}, { ...leftoverFacts(old) }), many) });
     const check = stepOf(changeOf('bootstrap', many), 'preflight').preconditions.find(
       ({ id }) => id === 'no-ring-data',
     );
@@ -282,7 +283,7 @@ describe('weave starts', () => {
       ready(file([peersLine(...five), 'WEAVE_MTU=1400'])),
     ],
     ['the host has no unit', 'block unit-loaded, block can-be-enabled', ready({}, { unit: noUnit })],
-    ['the host has a leftover weave volume', 'block no-ring-data', ready({ leftovers: old })],
+    ['the host has a leftover weave volume', 'block no-ring-data', ready({ ...leftoverFacts(old) })],
     [
       'the unit reads another environment file',
       'block unit-reads-list',

@@ -25,7 +25,7 @@ const added = (lines: string[]) => lines.map((line) => `+ ${line}`);
 type Setup = ReturnType<typeof on>;
 const on = (docker: keyof typeof dockers, lines: string[] | null = []) => ({
   scriptVersion: known('2.9.0'),
-  start: startFacts({ docker: dockers[docker], images: null, isApiPassed: /-e DOCKER_API/.test(`${lines}`) }),
+  ...startFacts({ docker: dockers[docker], images: null, isApiPassed: /-e DOCKER_API/.test(`${lines}`) }),
   file: lines === null ? noFile : fileOf([peersLine(...five), ...lines]),
 });
 const healthy = worldAt('18-golden-add/0-before');

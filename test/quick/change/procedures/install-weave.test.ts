@@ -7,9 +7,9 @@ import {
 } from '../../../../source/change/engine/open-run.ts';
 import { stepCommands } from '../../../../source/change/steps/step.ts';
 import { imageOwner, releaseImages } from '../../../../source/demo/releases.ts';
-import type { StartFacts } from '../../../../source/host/host-facts.ts';
-import { knownFact } from '../../../../source/host/probe-fields.ts';
+import { knownFact } from '../../../../source/host/facts/known.ts';
 import type { UpgradeFacts } from '../../../../source/host/upgrade-facts.ts';
+import type { StartFacts } from '../../../support/cluster/host-facts.ts';
 import { startFacts } from '../../../support/cluster/host-facts.ts';
 import { host, notInspected, spareOf } from '../../../support/cluster/world.ts';
 import { textOf } from '../../../support/plans/messages.ts';
@@ -49,12 +49,12 @@ const contextOf = ({ h6, start, h1 }: Site) => {
   const missingScript = version ? null : '/usr/local/bin/weave';
   return healthy({
     hosts: {
-      ...Object.fromEntries(five.map((name) => [name, { upgrade: complete }])),
-      h1: h1 === 'down' ? notInspected('h1') : { upgrade: { ...complete, ...h1 } },
+      ...Object.fromEntries(five.map((name) => [name, { upgrade: knownFact(complete) }])),
+      h1: h1 === 'down' ? notInspected('h1') : { upgrade: knownFact({ ...complete, ...h1 }) },
       h6: spareOf('h6', {
         scriptVersion,
-        upgrade,
-        start: startFacts({ missingScript, ...start }),
+        upgrade: knownFact(upgrade),
+        ...startFacts({ missingScript, ...start }),
       }),
     },
   });

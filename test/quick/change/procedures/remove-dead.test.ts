@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { CheckContext } from '../../../../source/change/checks/check.ts';
 import { runPreconditions, stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
+import { UNREPORTED } from '../../../../source/host/facts/known.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';
 import { weaveRmpeer } from '../../../../source/remote/tombstones.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
@@ -310,12 +311,12 @@ describe('rmpeer', () => {
     [
       'the first rmpeer is still running',
       'block did-nothing !',
-      { hosts: { h1: { ...marked.h1, running: true } } },
+      { hosts: { h1: { ...marked.h1, running: known(true) } } },
     ],
     [
       'it is unknown whether the first rmpeer still runs',
       'unknown did-nothing !',
-      { hosts: { h1: { ...marked.h1, running: null } } },
+      { hosts: { h1: { ...marked.h1, running: UNREPORTED } } },
     ],
     ['the executor times out', 'unknown did-nothing !', { reports: { h1: 'timeout' } }],
     [

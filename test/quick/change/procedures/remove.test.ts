@@ -6,6 +6,7 @@ import { runPreconditions, stepCommand } from '../../../../source/change/engine/
 import { removalState, type SavedState } from '../../../../source/change/saved-state.ts';
 import { captureConnectTargets, connectTargetsForPeer } from '../../../../source/change/steps/peer-lists.ts';
 import { container, containersOf } from '../../../support/cluster/containers.ts';
+import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
   fileOf,
@@ -123,8 +124,8 @@ describe('after its reset', () => {
   const reset = worldAt('19-golden-remove/5-after-reset', rest);
   const old = tracedAll('19-golden-remove/1-before', ...six);
   const clean = spareOf('h3');
-  const left = (leftovers: (typeof clean)['facts']['leftovers']) => ({
-    hosts: { h3: spareOf('h3', { leftovers }) },
+  const left = (leftovers: Parameters<typeof leftoverFacts>[0]) => ({
+    hosts: { h3: spareOf('h3', leftoverFacts(leftovers)) },
   });
 
   it.each<[string, string, Changes]>([

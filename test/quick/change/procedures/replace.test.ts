@@ -4,6 +4,7 @@ import { stepCommand } from '../../../../source/change/engine/evaluate-step.ts';
 import type { Procedure } from '../../../../source/change/procedure.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { revealInput } from '../../../../source/remote/command.ts';
+import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
   fileOf,
@@ -26,7 +27,7 @@ import {
 
 const healthy = worldAt('18-golden-add/0-before');
 type Changes = NonNullable<Parameters<typeof healthy>[0]>;
-const withData = { leftovers: { container: false, volume: true, bridge: false } };
+const withData = { ...leftoverFacts({ container: false, volume: true, bridge: false }) };
 const savedBy = (procedure: Procedure, context: CheckContext) =>
   stepOf(procedure, 'preflight').saveState?.(context) ?? {};
 const commandOf = (procedure: Procedure, id: string, context: CheckContext) => {

@@ -5,6 +5,7 @@ import type { Procedure } from '../../../../source/change/procedure.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';
 import type { PeerReport } from '../../../../source/weave/peer-report.ts';
 import { container, containersOf } from '../../../support/cluster/containers.ts';
+import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
   fileOf,
@@ -69,7 +70,7 @@ const stopped = ({ reports, hosts, ...given }: Changes = {}, world = healthy) =>
   back({ ...given, reports: { h5: 'refused', ...reports }, hosts: { h5: { facts: down }, ...hosts } }, world);
 const clean = inspectionOf('h5', {
   facts: { ...down, container: noContainer },
-  leftovers: { container: false, volume: false, bridge: false },
+  ...leftoverFacts({ container: false, volume: false, bridge: false }),
 });
 const name = healthy().view.peers.at(-1)?.host.lastReport?.report.name ?? '';
 const mark: Tombstone = {

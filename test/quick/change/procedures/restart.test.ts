@@ -4,6 +4,7 @@ import { buildChangeRecord } from '../../../../source/change/history/record.ts';
 import type { SavedState } from '../../../../source/change/saved-state.ts';
 import { readHostCommand } from '../../../../source/remote/read-host.ts';
 import { container as attached, containersOf, trafficTestOf } from '../../../support/cluster/containers.ts';
+import { leftoverFacts } from '../../../support/cluster/host-facts.ts';
 import {
   factsOf,
   fileOf,
@@ -113,11 +114,11 @@ describe('before a peer is stopped', () => {
     ['the weave script has a different version', 'warn version:h2', facts({ scriptVersion: known('2.8.0') })],
     ['containers are attached', 'warn containers', h2({ containers: containersOf([attached('web')]) })],
     ['the host clock is skewed', 'block clock', h2({ skew: 1_000_000 })],
-    ['the data volume is gone', 'block ring-kept', h2({ leftovers: lostData })],
+    ['the data volume is gone', 'block ring-kept', h2({ ...leftoverFacts(lostData) })],
     [
       'it is unknown whether the data volume exists',
       'unknown ring-kept',
-      h2({ leftovers: { ...lostData, volume: null } }),
+      h2({ ...leftoverFacts({ ...lostData, volume: null }) }),
     ],
     // The other peers.
     ['another host is unreachable', 'warn seen:h5', silent],
@@ -154,7 +155,7 @@ describe('before a peer is stopped', () => {
     expect(issues(one, 'stop', healthy({ reports }))).toBe('block others-own');
     expect(issues(one, 'stop', healthy({ reports: { ...reports, h2: 'timeout' } }))).toBe('block others-own');
     const empty = withIpam({ entries: [] });
-    const forgetful = { reports: { h1: empty, h2: empty }, ...h2({ leftovers: lostData }) };
+    const forgetful = { reports: { h1: empty, h2: empty }, ...h2({ ...leftoverFacts(lostData) }) };
     expect(issues(one, 'preflight', healthy(forgetful))).toContain('block ring-kept');
   });
 
@@ -193,7 +194,7 @@ describe('before a peer is stopped', () => {
   });
 
   it('a prime may wait for the very peer that is started', () => {
-    const clean = { leftovers: { container: false, volume: false, bridge: false } };
+    const clean = { ...leftoverFacts({ container: false, volume: false, bridge: false }) };
     const off = (name: string) => ({
       ...clean,
       facts: factsOf(name, { unit: unitOf({ active: '' }), container: noContainer }),
@@ -247,7 +248,7 @@ describe('a stopped peer', () => {
     const marked = eachOther({ reclaimed: known([{ ...mark, executor: host('h1'), begun: true }]) });
     expect(issues(one, 'start', stopped({ hosts: marked }))).toBe('block not-reclaimed');
     const leftovers = { container: false, volume: false, bridge: false };
-    const wiped = stopped({ hosts: { ...marked, h2: { facts: down, leftovers } } });
+    const wiped = stopped({ hosts: { ...marked, h2: { facts: down, ...leftoverFacts(leftovers) } } });
     expect(issues(one, 'start', wiped)).toBe('block ring-kept');
     expect(issues(one, 'start', stopped({ unlocked: new Map([[id, 'it is gone']]) }))).toBe('block locked !');
     expect(issues(one, 'work', healthy(), boot)).toBe('warn down');

@@ -10,10 +10,10 @@ import {
   upgradeParams,
 } from '../../../../source/change/procedures/params/upgrade.ts';
 import { imageOwner, releaseImages } from '../../../../source/demo/releases.ts';
-import type { StartFacts } from '../../../../source/host/host-facts.ts';
 import { describeReleaseDefaults, upgradeProgress } from '../../../../source/host/release.ts';
 import type { UpgradeFacts } from '../../../../source/host/upgrade-facts.ts';
-import { factsOf, host, peer, stepOf } from '../../../support/cluster/world.ts';
+import { known, type StartFacts, startFacts } from '../../../support/cluster/host-facts.ts';
+import { host, peer, stepOf } from '../../../support/cluster/world.ts';
 import { textOf } from '../../../support/plans/messages.ts';
 import { changeOf, five, issues, maintenanceOf, worldAt } from '../../../support/plans/steps.ts';
 
@@ -42,8 +42,8 @@ type Differences = Partial<UpgradeFacts> & { readonly start?: Partial<StartFacts
 const withH3 = ({ start, ...own }: Differences = {}, others = supplied) =>
   cluster({
     hosts: {
-      ...Object.fromEntries(five.map((name) => [name, { upgrade: others }])),
-      h3: { upgrade: { ...others, ...own }, start: { ...factsOf('h3').start, ...start } },
+      ...Object.fromEntries(five.map((name) => [name, { upgrade: known(others) }])),
+      h3: { upgrade: known({ ...others, ...own }), ...startFacts(start) },
     },
   });
 const disk = { folder: '/var/lib/docker', freeKib: 100_000 };
@@ -56,14 +56,14 @@ it.each<[string, string, Differences]>([
   ['preflight', 'block unit-follows', { start: { unitVariables: { WEAVE_VERSION: '2.8.1' } } }],
   ['preflight', 'block unit-follows', { owner: 'weaveworks' }],
   ['preflight', 'block unit-follows', { otherScript: '/opt/weave' }],
-  ['preflight', 'warn iptables', { start: { iptables: 'legacy' } }],
+  ['preflight', 'warn iptables', { start: { iptables: { backend: 'legacy' } } }],
   [
     'preflight',
     'warn iptables',
-    { start: { iptables: 'legacy', unitVariables: { IPTABLES_BACKEND: 'legacy' } } },
+    { start: { iptables: { backend: 'legacy' }, unitVariables: { IPTABLES_BACKEND: 'legacy' } } },
   ],
   ['preflight', 'warn iptables', { start: { iptables: null } }],
-  ['preflight', '', { start: { iptables: 'nft' } }],
+  ['preflight', '', { start: { iptables: { backend: 'nft' } } }],
   ['preflight', 'warn architectures', { architecture: 'arm64' }],
   ['preflight', 'block image-room', { images: new Map(), start: { disk } }],
   ['preflight', '', { start: { disk } }],
@@ -168,7 +168,7 @@ it.each([
   ['2.8.10', 'legacy', ''],
   ['2.9.0', 'nft', 'warn iptables'],
 ])('weave %s uses iptables %s', (version, backend, onLegacyHost) => {
-  const context = withH3({ start: { iptables: 'legacy' } });
+  const context = withH3({ start: { iptables: { backend: 'legacy' } } });
   expect(describeReleaseDefaults(release(version))).toContain(`iptables-${backend},`);
   expect(issues(upgrade({ release: release(version) }), 'preflight', context)).toBe(onLegacyHost);
 });

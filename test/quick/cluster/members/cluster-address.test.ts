@@ -4,6 +4,7 @@ import { buildView } from '../../../../source/cluster/build-view.ts';
 import { locateHosts } from '../../../../source/cluster/identity/locate-hosts.ts';
 import { findAddressIn, findClusterAddress } from '../../../../source/cluster/members/cluster-address.ts';
 import { chooseNewEntry, listEntryFor } from '../../../../source/cluster/members/list-entries.ts';
+import { knownIfParsed } from '../../../../source/host/facts/known.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import { withNewPeer } from '../../../../source/host/inventory.ts';
 import { readOwnAddresses } from '../../../../source/host/own-addresses.ts';
@@ -31,7 +32,9 @@ const sites = {
 
 const peersOf = (site: keyof typeof sites) => {
   const of = (text: string, at: number) => text.replaceAll('N', String(at + 1));
-  const own = Object.fromEntries([0, 1, 2].map((at) => [at, { addresses: owning(of(sites[site].own, at)) }]));
+  const own = Object.fromEntries(
+    [0, 1, 2].map((at) => [at, { addresses: knownIfParsed(owning(of(sites[site].own, at))) }]),
+  );
   return hosts(3, own).map((host, at) => ({
     ...host,
     peer: { ...host.peer, host: of(sites[site].login, at) },
@@ -43,7 +46,7 @@ const withNewHost = (site: keyof typeof sites, named: string, own: string | null
     ...bareHost,
     hostname: 'new',
     file: file(null),
-    addresses: own ? owning(own) : undefined,
+    addresses: knownIfParsed(own ? owning(own) : undefined),
   });
   const peer = inventoryPeer({ address: named, host });
   const spare = hostState(named, down, {
@@ -219,7 +222,7 @@ it('a peer that is down is also found by its number if PEERS has names', () => {
     const reading = facts(
       hostFacts({
         file: { ...file(['db1', 'db2', 'db3']), resolved },
-        addresses: owning(`192.168.0.${number}/24 10.0.0.${number}/24`),
+        addresses: knownIfParsed(owning(`192.168.0.${number}/24 10.0.0.${number}/24`)),
       }),
     );
     return hostState(`192.168.0.${number}`, down, {

@@ -6,7 +6,13 @@ import { hasStaleData } from '../../../../source/cluster/members/returned-peers.
 import { collectFindings, describeHealth } from '../../../../source/findings/index.ts';
 import type { HostState } from '../../../../source/host/host-state.ts';
 import type { Tombstone } from '../../../../source/host/tombstone.ts';
-import { containerFacts, file, known, unitFacts } from '../../../support/cluster/host-facts.ts';
+import {
+  containerFacts,
+  file,
+  known,
+  leftoverFacts,
+  unitFacts,
+} from '../../../support/cluster/host-facts.ts';
 import { facts, hostState, silent } from '../../../support/cluster/host-state.ts';
 import { address, all, hosts } from '../../../support/cluster/mesh.ts';
 import { traceAddress, traceWatches } from '../../../support/cluster/traces.ts';
@@ -140,7 +146,7 @@ describe('a removed peer that runs again', () => {
     return marked(host, null, {
       container: known(containerFacts({ status })),
       unit,
-      leftovers: { container: true, volume: true, bridge: false },
+      ...leftoverFacts({ container: true, volume: true, bridge: false }),
     });
   };
 

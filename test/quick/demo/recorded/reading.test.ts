@@ -51,10 +51,13 @@ describe.each(releases)('what real hosts with weave %s answered', (release) => {
       },
     ],
     ['restart-attached: probe', { containers: { value: { detached: [{ name: 'db-2' }] } } }],
-    ['flush: probe', { path: { firewall: { value: { kind: 'policy' } } } }],
-    ['bridge-down: probe', { path: { bridge: { value: { state: 'down' } } } }],
-    ['delete-bridge: inspect', { path: { bridge: { value: { state: 'missing' } } } }],
-    ['docker stopped: inspect', { container: { known: false }, start: { docker: null, images: null } }],
+    ['flush: probe', { firewall: { value: { kind: 'policy' } } }],
+    ['bridge-down: probe', { bridge: { value: { state: 'down' } } }],
+    ['delete-bridge: inspect', { bridge: { value: { state: 'missing' } } }],
+    [
+      'docker stopped: inspect',
+      { container: { known: false }, docker: { known: false }, images: { known: false } },
+    ],
   ])('is read: %s', (title, facts) => expect(factsOf(release, title)).toMatchObject(facts));
 
   it('shows a Docker and images that fit', () => {

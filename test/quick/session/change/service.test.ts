@@ -144,8 +144,7 @@ it.each([
 ])(
   'removes a host without weave only if addresses are left to take over: $owners owners',
   ({ owners, why }) => {
-    const leftovers = { container: false, volume: false, bridge: false };
-    const empty = facts({ ...bareHost, hostname: 'new', leftovers });
+    const empty = facts({ ...bareHost, hostname: 'new' });
     const spare = hostState(removed, down, {
       reading: empty,
       lastReading: empty.kind === 'facts' ? empty : null,

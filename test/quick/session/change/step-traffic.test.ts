@@ -28,7 +28,7 @@ const afterOneTest = async (
   const world = { looks, path: firstPath, answers: true, tests: 0 };
   const look = () => ({
     looks: { ...world.looks },
-    readings: five.map((name) => inspectionOf(name, { path: pathOf(world.path) })),
+    readings: five.map((name) => inspectionOf(name, { ...pathOf(world.path) })),
   });
   let known = look();
   const traffic = createStepTraffic({

@@ -1,0 +1,80 @@
+import { clean } from '../../base/text/clean.ts';
+import { type ProbeFields, parseInteger, splitFirstWord } from '../probe-fields.ts';
+import { readUpgradeFacts } from '../upgrade-facts.ts';
+import { isReadAsRoot, readAccount } from './account.ts';
+import { allOf, drop, keep } from './disguise.ts';
+import { container } from './docker.ts';
+import { readError } from './error-line.ts';
+import { defineFact, readFact } from './fact.ts';
+import { type Known, knownFact, knownIfParsed, UNREPORTED, unknownFact } from './known.ts';
+
+// The weave script, and the systemd that runs it.
+
+/** The version in the text of the weave script. */
+export const scriptVersion = defineFact({
+  subject: 'script',
+  readWhen: 'weave-runs',
+  fields: { 'script-version': keep },
+  example: ['script-version "2.8.1"'],
+  read: (fields) => {
+    const version = fields.text('script-version');
+    return version.known ? knownFact(version.value.replace(/^(["'])(.*)\1$/, '$2')) : version;
+  },
+});
+
+/** The result of running the host's weave script with a command that changes nothing. */
+export type Trial =
+  | { readonly kind: 'passed'; readonly hasAskedRouter: boolean }
+  | { readonly kind: 'timed-out'; readonly subcommand: string }
+  | { readonly kind: 'failed'; readonly subcommand: string; readonly error: string | null };
+
+/** The exit codes of a command that `timeout` has ended. */
+const TIMED_OUT = [124, 137, 143];
+
+function readTrial(fields: ProbeFields): Known<Trial> {
+  const runs = fields.all('trial').toSorted().map(splitFirstWord);
+  if (runs.length === 0) return UNREPORTED;
+  const [word, code] = runs.find(([, exitCode]) => exitCode !== '0') ?? [];
+  if (word === undefined)
+    return knownFact({ kind: 'passed', hasAskedRouter: runs.some(([one]) => one === 'status') });
+  const subcommand = clean(word, 40);
+  if (TIMED_OUT.includes(Number(code))) return knownFact({ kind: 'timed-out', subcommand });
+  // Each trial has another container. With its id, no two errors would be the same, and an override would not last.
+  const error =
+    readError(fields, 'trial-said')?.replace(/\b[0-9a-f]{64}\b|weave-console-trial-[\w-]+/g, 'ID') ?? null;
+  return knownFact({ kind: 'failed', subcommand, error });
+}
+
+export const trial = defineFact({
+  subject: 'trial',
+  readWhen: 'trial',
+  fields: allOf('trial trial-said trial-said-scrubbed', drop),
+  example: ['trial docker-bridge-ip 0', 'trial status 0'],
+  read: readTrial,
+  // The probe tries nothing without root, Docker or the script.
+  ifSilent: (fields) => {
+    if (!isReadAsRoot(readAccount(fields))) return unknownFact('that needs root', 'rights');
+    const needed = [readFact(container, fields), readFact(scriptVersion, fields)];
+    return needed.find((fact) => !fact.known) ?? UNREPORTED;
+  },
+});
+
+export const upgrade = defineFact({
+  subject: 'script',
+  readWhen: 'upgrade',
+  fields: allOf(
+    'upgrade script-installed script-new script-old not-executable architecture setting other-script image-for',
+    drop,
+  ),
+  example: ['upgrade yes', 'architecture amd64', 'image-for amd64 weaveworks/weave:2.8.1'],
+  read: (fields) => knownIfParsed(readUpgradeFacts(fields)),
+});
+
+/** The version of systemd. Polling reads it, too, if an environment file has flaws. */
+export const systemd = defineFact({
+  subject: 'config',
+  readWhen: 'starts',
+  fields: { systemd: keep },
+  example: ['systemd 252'],
+  read: (fields) => knownIfParsed(parseInteger(fields.first('systemd'))),
+});

@@ -1,0 +1,30 @@
+/** What may be left unchecked, with its name for people. JSON and metrics have the keys, so these never change. */
+export const GAP_SUBJECTS = {
+  host: 'config, containers and firewall',
+  config: 'config',
+  password: 'password in use',
+  docker: 'Docker',
+  containers: 'containers',
+  names: 'container names',
+  firewall: 'firewall',
+  bridge: 'bridge',
+  routes: 'routes',
+  addresses: 'host addresses',
+  lookups: 'names in PEERS',
+  disk: 'disk space',
+  clock: 'clock',
+  script: 'weave script',
+  removals: 'removed peers',
+  lock: 'lock',
+  // Only a change looks at these.
+  images: 'images',
+  ports: 'free ports',
+  log: 'last start',
+  trial: 'trial of the weave script',
+  writes: 'trial write',
+  units: 'units that depend on weave',
+  proxy: "clients of weave's proxy",
+  health: 'health of containers',
+  job: 'record of the restart',
+} as const;
+export type GapSubject = keyof typeof GAP_SUBJECTS;

@@ -1,0 +1,53 @@
+import type { ProbeFields } from '../probe-fields.ts';
+import { applications } from './applications.ts';
+import { clock } from './clock.ts';
+import { containerNames, containers } from './containers.ts';
+import { disk, shortages } from './disk.ts';
+import { container, docker, images, leftovers } from './docker.ts';
+import { type Fact, readFact } from './fact.ts';
+import type { Known } from './known.ts';
+import { addresses, inUse, routes, sshPath } from './network.ts';
+import { bridge, firewall, iptables, leftBridge } from './path.ts';
+import { changes, job, keptAdditions, reclaimed, running } from './records.ts';
+import { scriptVersion, systemd, trial, upgrade } from './script.ts';
+
+/** All facts about a host, by their names in `HostFacts`. Gaps are listed in this order. */
+export const factTable = {
+  container,
+  docker,
+  leftovers,
+  containers,
+  routes,
+  addresses,
+  disk,
+  shortages,
+  clock,
+  reclaimed,
+  changes,
+  firewall,
+  bridge,
+  leftBridge,
+  containerNames,
+  scriptVersion,
+  running,
+  images,
+  inUse,
+  iptables,
+  systemd,
+  trial,
+  upgrade,
+  sshPath,
+  keptAdditions,
+  job,
+  applications,
+};
+
+export type FactName = keyof typeof factTable;
+export type FactValue<Name extends FactName> =
+  (typeof factTable)[Name] extends Fact<infer Value> ? Value : never;
+export type DeclaredFacts = { readonly [Name in FactName]: Known<FactValue<Name>> };
+
+export const allFacts = Object.entries(factTable) as readonly (readonly [FactName, Fact<unknown>])[];
+
+export const readDeclaredFacts = (fields: ProbeFields): DeclaredFacts =>
+  Object.fromEntries(allFacts.map(([name, fact]) => [name, readFact(fact, fields)])) as DeclaredFacts;

@@ -1,0 +1,32 @@
+import type { Fact } from '../host/facts/fact.ts';
+import { UNASKED } from '../host/facts/known.ts';
+import { allFacts } from '../host/facts/table.ts';
+import type { HostFacts } from '../host/host-facts.ts';
+
+// A snapshot lists the facts that its probe knew of, so that a later release misses none of its own there.
+
+const keyOf = ({ fields }: Fact<unknown>): string => Object.keys(fields)[0] ?? '';
+
+export const ASKED_NOW: readonly string[] = allFacts.map(([, fact]) => keyOf(fact));
+
+/** The list for the releases up to 0.6.0, which stored none. It never grows. */
+const ASKED_UNTIL_0_6 =
+  `container docker left-volume containers routes address disk short-of clock-ms reclaimed change
+  firewall bridge left-bridge names script-version running images-known ports-known iptables systemd trial upgrade
+  ssh-connection kept job`.split(/\s+/);
+
+/** Returns the facts of a stored reading, with those that its release never asked for marked as such. */
+export function withoutUnaskedFacts(facts: HostFacts, stored?: readonly string[]): HostFacts {
+  // The first probes listed no addresses. They also described no setup, and nothing then rests on the addresses.
+  const asked =
+    stored ?? ASKED_UNTIL_0_6.filter((key) => key !== 'address' || facts.setup || facts.addresses.known);
+  const unasked = allFacts.filter(([, fact]) => !asked.includes(keyOf(fact)));
+  const isFromFirstFormat =
+    stored === undefined &&
+    [facts.bridge, facts.containers].every((fact) => !fact.known && fact.reason === 'unreported');
+  return {
+    ...facts,
+    ...Object.fromEntries(unasked.map(([name]) => [name, UNASKED])),
+    ...(isFromFirstFormat && { isFromFirstFormat }),
+  };
+}
