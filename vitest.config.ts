@@ -7,6 +7,14 @@ import { skipReporter } from './test/support/runner/skip-reporter.ts';
 /** The folders whose tests start real programs, built once before, and mostly wait. */
 const startsPrograms = ['smoke', 'system', 'crash'];
 
+/** The files in `test/system` that start no program, but only the site in memory. They share the workers of `slow`. */
+const inMemory = [
+  'advice/*',
+  'journeys/second-fault',
+  '{lock-schedules,settings}',
+  'full/{add-several,heal,remove-dead,reset,restart,waiting-prime,whole-question}',
+].map((files) => `test/system/${files}.test.ts`);
+
 const testsIn = (folder: string): string => `test/${folder}/**/*.test.{ts,tsx}`;
 
 const { PROPERTY_SEED = '1', TEST_DEPTH = 'full' } = process.env;
@@ -63,12 +71,16 @@ export default defineConfig({
           exclude: ['slow', ...startsPrograms].map(testsIn),
         },
       },
-      { extends: true, test: { name: 'slow', isolate: false, include: [testsIn('slow')] } },
+      {
+        extends: true,
+        test: { name: 'slow', isolate: false, include: [testsIn('slow'), ...inMemory], testTimeout: 600_000 },
+      },
       ...startsPrograms.map((name) => ({
         extends: true as const,
         test: {
           name,
           include: [testsIn(name)],
+          exclude: inMemory,
           globalSetup: 'test/support/runner/build-programs.ts',
           // A console polls for as long as its test takes, so more tests at a time are more work.
           maxConcurrency: 2,

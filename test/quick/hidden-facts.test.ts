@@ -11,7 +11,7 @@ import { findingChanges } from '../../source/findings/timeline/finding-events.ts
 import { summarizeCluster } from '../../source/session/overview/summary.ts';
 import { byFailure, byRights, hidings } from '../support/cluster/hidden-facts.ts';
 import { byDepth } from '../support/runner/depth.ts';
-import { carryOut, linesOf, openPlan, readPlan } from '../system/advice/changes.ts';
+import { linesOf, openPlan, readPlan, runPlan } from '../system/advice/changes.ts';
 import { type DefectName, defect, UNKNOWN_NAME, veil } from '../system/advice/defects.ts';
 import { openSite, type Site } from '../system/advice/site.ts';
 import { edit, option, restart } from '../system/advice/situations.ts';
@@ -211,7 +211,7 @@ describe('the end of a sync', () => {
       openPlan(site, { kind: 'align', target: site.configured[0] ?? null, reason: '' }),
     );
     if (typeof plan === 'string') throw new Error(plan);
-    await site.complete(carryOut(site, plan));
+    await site.complete(runPlan(site, plan));
     const lines = site.changes.flatMap((change) => linesOf(site, change));
     site.close();
     return lines.join('\n');

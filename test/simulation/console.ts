@@ -16,7 +16,7 @@ export type Console = ReturnType<typeof openConsole>;
 
 const unheard = { started: () => {}, ran: () => {}, answered: () => {} };
 
-type Parts = {
+export type ConsoleParts = {
   readonly who: string;
   readonly world: World;
   readonly random: Random;
@@ -29,11 +29,13 @@ type Parts = {
   readonly usesLogins?: boolean;
   /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
   readonly readsAuditLogs?: boolean;
+  /** Whether it calls hosts by their labels, as a console with screens does. */
+  readonly hasLabels?: boolean;
   readonly tapOf: (host: Host) => Tap;
   readonly onEntry?: (entry: JournalEntry) => void;
   /** Opens a journal that is kept, in place of `onEntry`. */
   readonly openJournal?: Parameters<typeof openChangeService>[0]['openJournal'];
-  readonly cluster?: string;
+  readonly cluster: string;
   /** How often it polls, in ms. Default: by chance. */
   readonly interval?: number;
 };
@@ -48,13 +50,14 @@ export const openConsole = ({
   loginOf = (address) => address,
   usesLogins,
   readsAuditLogs = false,
+  hasLabels,
   tapOf,
   onEntry = () => {},
   openJournal = () => ({ earlier: [], append: onEntry, close: () => {} }),
-  cluster = 'night',
+  cluster,
   // Slow polling costs less, and gives the checks older facts.
   interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000,
-}: Parts) => {
+}: ConsoleParts) => {
   const clock = new Process(world, random);
   const links = new Map(routes.map((route) => [route, new Ssh(route, clock, tapOf(route.host))]));
   const reachableAt = (host: Host) =>
@@ -69,6 +72,7 @@ export const openConsole = ({
   const session = openSession({
     inventory: { cluster, color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
+    hasLabels,
     // A bad day is mostly waiting, in which each view is like the last.
     idleInterval: readsAuditLogs ? 4_000 : undefined,
     pollerOf: (peer) => {
@@ -118,5 +122,13 @@ export const openConsole = ({
     clock.isAlive = false;
     for (const { connection } of routes) connection?.close();
   };
-  return { who, process: clock, session, service, kill, lockSession: () => lastName };
+  return {
+    who,
+    process: clock,
+    session,
+    service,
+    ports: { read: ssh, change: ssh, clock },
+    kill,
+    lockSession: () => lastName,
+  };
 };

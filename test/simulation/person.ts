@@ -7,7 +7,7 @@ import { followNewPeers } from '../../source/session/new-peers.ts';
 import { inventoryPeer } from '../support/cluster/inventory-peer.ts';
 import { type InOwnWords, LiteralOperator } from './bad-day/operator.ts';
 import type { Wish } from './changes.ts';
-import { type Console, openConsole } from './console.ts';
+import type { Console } from './console.ts';
 import { drive } from './drive.ts';
 import { reboot } from './faults.ts';
 import type { Turn } from './invariants/commands.ts';
@@ -16,7 +16,7 @@ import type { History } from './invariants/history.ts';
 import type { Log } from './log.ts';
 import { formerAddress } from './world/addresses.ts';
 import type { Cluster } from './world/cluster.ts';
-import { Route } from './world/connection.ts';
+import type { Route } from './world/connection.ts';
 import { addressOf, type Host } from './world/host.ts';
 import type { Style } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
@@ -64,7 +64,7 @@ export class Person {
 
   constructor(name: string, site: Site, random: Random) {
     this.name = name;
-    this.routes = site.hosts.map((host) => new Route(host));
+    this.routes = site.newRoutes();
     this.#site = site;
     this.#style = site.naming.configStyles.get(name) ?? 'address';
     this.#random = random;
@@ -137,15 +137,13 @@ export class Person {
   async #do(job: Job): Promise<void> {
     this.#jobs.push(job);
     if (this.console !== null) return;
-    const { world, history, isLiteral, tap, log, onEntry } = this.#site;
+    const { connect, history, isLiteral, tap, log, onEntry } = this.#site;
     const addresses = this.#knownAddresses();
     const knowsMove =
       this.name === 'cleo' ||
       (isLiteral && this.name === 'dora') ||
       [...history.granted].some(({ kind }) => kind === 'move-peer');
-    const console = openConsole({
-      who: this.name,
-      world,
+    const console = connect(this.name, {
       random: this.#random,
       routes: this.routes,
       configured: (knowsMove ? addresses : addresses.map(formerAddress)).map((one) => this.#wordFor(one)),

@@ -27,6 +27,7 @@ import { callsOf, type Host, isChange } from './world/host.ts';
 import { withoutKeeping } from './world/job-script.ts';
 import { describeNaming } from './world/naming.ts';
 import type { Tap } from './world/ssh.ts';
+import { runTime } from './world/time.ts';
 
 /** No console needs longer once the faults are over. */
 const LONGEST_WORK = 1_800_000;
@@ -34,9 +35,6 @@ const LONGEST_WORK = 1_800_000;
 const REST = 300_000;
 /** From a colleague's work to the next look at a console: weave has noticed a dead link by then. */
 const ROUND_REST = 70_000;
-
-/** Called from a promise, `nextTick` waits until no other promise can go on. */
-const settled = () => new Promise((resolve) => process.nextTick(resolve));
 
 /** Plays one schedule, and judges the world after every timer and every packet. */
 export const playSchedule = async (schedule: Schedule): Promise<Log> => {
@@ -186,16 +184,17 @@ export const playSchedule = async (schedule: Schedule): Promise<Log> => {
     (name, at) => new Person(name, site, seededRandom(seed + (at + 1) * 2 ** 28)),
   );
 
-  const runUntilCalm = async (rest = 0): Promise<void> => {
-    await settled();
-    while (log.violation === null && (world.now < calmAt + rest || people.some(({ console }) => console))) {
-      world.advance(world.timeline.nextAt() ?? calmAt + rest);
-      await settled();
-      for (const holds of invariants) holds(people, blindUntil);
-      if (world.now > calmAt + LONGEST_WORK * (site.isLiteral ? 4 : 1))
-        log.violate('resumable', 'A console never comes to an end.');
-    }
-  };
+  const runUntilCalm = (rest = 0): Promise<void> =>
+    runTime(world, {
+      goesOn: () =>
+        log.violation === null && (world.now < calmAt + rest || people.some(({ console }) => console)),
+      idleUntil: () => calmAt + rest,
+      afterEvent: () => {
+        for (const holds of invariants) holds(people, blindUntil);
+        if (world.now > calmAt + LONGEST_WORK * (site.isLiteral ? 4 : 1))
+          log.violate('resumable', 'A console never comes to an end.');
+      },
+    });
 
   const demandWaysOut = async (): Promise<void> => {
     await demandWayOut(people, site, runUntilCalm);

@@ -14,7 +14,7 @@ const three = addresses(3);
 const [h1, h2, h3, h4 = ''] = addresses(4);
 
 /** What the journal has for each step, in order. */
-const journalOf = ({ folder }: AnySite): Record<string, string> => {
+const journalOf = ({ folder }: { readonly folder: string }): Record<string, string> => {
   const [name = ''] = readdirSync(join(folder, 'anna'));
   const read = loadJournal(join(folder, 'anna'), name.replace(/\.jsonl$/, ''));
   expect(read).toMatchObject({ problems: [] });

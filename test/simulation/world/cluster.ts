@@ -1,44 +1,20 @@
 import { hostPaths } from '../../../source/demo/machine/files.ts';
-import { Machine } from '../../../source/demo/machine/machine.ts';
-import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
-import { Testbed } from '../../../source/demo/testbed.ts';
+import type { Machine } from '../../../source/demo/machine/machine.ts';
+import type { Testbed } from '../../../source/demo/testbed.ts';
 import { allocate, prime } from '../../../source/demo/world/ipam.ts';
-import { seededRandom } from '../../../source/demo/world/random.ts';
-import type { World } from '../../../source/demo/world/world.ts';
+import { type MemorySite, openMemorySite } from '../../support/change/memory-site.ts';
 import type { Setup } from '../schedule.ts';
-import { firstAddress, movedAddress } from './addresses.ts';
-import { MemoryFiles } from './files.ts';
-import { Host } from './host.ts';
+import { movedAddress } from './addresses.ts';
 import { drawNaming, type Naming } from './naming.ts';
-
-/** What runs there dies when the power fails. */
-class MortalMachine extends Machine {
-  override sleep(delay: number): Promise<void> {
-    const { bootId } = this.host;
-    return new Promise((resolve) => {
-      this.world.after(delay, () => this.host.up && this.host.bootId === bootId && resolve());
-    });
-  }
-}
 
 export const FIRST_PASSWORD = 'the-first-password-of-the-night';
 
-export type Cluster = { readonly world: World; readonly hosts: readonly Host[]; readonly naming: Naming };
+export type Cluster = MemorySite & { readonly naming: Naming };
 
-/** Healthy peers that all own addresses, and spare hosts. The traits of the run may say otherwise. */
-export const startCluster = async (setup: Setup): Promise<Cluster> => {
-  const { seed, peers, traits } = setup;
-  const naming = drawNaming(setup);
-  const testbed = new Testbed(seededRandom(seed), Date.UTC(2026, 0, 1), '');
+/** The scenario of a run: healthy peers that all own addresses. Its traits may say otherwise. */
+const setUpPeers = async (testbed: Testbed, { peers, traits }: Setup, naming: Naming): Promise<void> => {
   const { world } = testbed;
-  const machines = naming.hosts.map(({ id, hostname, aliases }, at) => {
-    const host = world.addHost(id, firstAddress(at + 1), [hostname, ...Object.values(aliases)]);
-    const machine = new MortalMachine(world, host, new MemoryFiles(''), '2.8.1');
-    machine.writeIds();
-    machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
-    if (at < peers && !traits.includes('new')) testbed.peers.push(machine);
-    return machine;
-  });
+  if (traits.includes('new')) testbed.spares.unshift(...testbed.peers.splice(0));
   const aliasesOf = (machine: Machine) => naming.hosts.find(({ id }) => id === machine.host.id)?.aliases;
   const entryOf = (machine: Machine) =>
     (naming.listStyle === 'name' && aliasesOf(machine)?.name) || machine.host.address;
@@ -70,5 +46,13 @@ export const startCluster = async (setup: Setup): Promise<Cluster> => {
   const { id, address } = world.host(`h${peers}`);
   if (traits.includes('moved')) world.move(id, movedAddress(address));
   world.advance(100_000);
-  return { world, naming, hosts: machines.map((machine) => new Host(machine, aliasesOf(machine))) };
+};
+
+/** Opens the site on which a schedule begins. */
+export const startCluster = async (setup: Setup): Promise<Cluster> => {
+  const { seed, peers, spares } = setup;
+  const naming = drawNaming(setup);
+  const names = Object.fromEntries(naming.hosts.map((host) => [host.id, host]));
+  const scenario = (testbed: Testbed) => setUpPeers(testbed, setup, naming);
+  return { ...(await openMemorySite({ scenario, seed, peers, spares, names })), naming };
 };

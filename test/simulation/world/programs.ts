@@ -33,3 +33,12 @@ export const passwordIn = (file: string | null): string | null =>
   (file?.includes('WEAVE_PASSWORD') &&
     parseEnvironmentFile(file).entries.findLast(({ name }) => name === 'WEAVE_PASSWORD')?.value) ||
   null;
+
+const changing =
+  /^(?:weave (?:launch|reset|prime|connect|forget|rmpeer|stop)|systemctl (?:enable|disable|start|stop|restart))\b/;
+
+/** Adds the call of a program to `done`, if it changes something. */
+export const noteProgram = (done: string[], on: string, name: string, args: readonly string[]): void => {
+  const words = [name, ...args].join(' ');
+  if (changing.test(words)) done.push(`${on} ${words}`);
+};

@@ -1,17 +1,18 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { loopbackAddress } from '../../../source/demo/testbed.ts';
 import { followNewPeers } from '../../../source/session/new-peers.ts';
-import { openMemorySite } from '../../support/change/memory-site.ts';
+import { memoryTest } from '../../support/change/memory-test.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
+
+const { openSite, openConsole } = memoryTest();
 
 it.each([
   ['in every PEERS', true],
   ['only linked', false],
 ])('an open console gives a row to a new peer that is %s', async (_, isDistributed) => {
-  const site = await openMemorySite({ peers: 3 });
-  onTestFinished(site.stop);
+  const site = await openSite({ peers: 3 });
   const { testbed } = site.demo;
-  const { session, service } = site.connect('anna', { configured: testbed.addresses });
+  const { session, service } = openConsole('anna', { configured: testbed.addresses });
   const asked: string[] = [];
   followNewPeers(session, async ({ entry }) => {
     asked.push(entry);

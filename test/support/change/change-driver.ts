@@ -34,6 +34,12 @@ export type Human = {
   readonly lookFor?: number;
   /** Where this check is among what stands in the way the person gives up at once. */
   readonly givesUpAt?: string;
+  /** Answers a blocked step, in place of the settings above. Nothing else is done meanwhile, and if it throws, the test fails. */
+  readonly onBlocked?: () => Promise<void>;
+  /** Whether a command that was not sent is tried again. By default it is. */
+  readonly resends?: boolean;
+  /** How long (ms) a step may take, even if it moves. */
+  readonly stepLimit?: number;
 };
 
 /** What came of it. */
@@ -129,12 +135,14 @@ export const confirm = async (
 /** Drives a change to its end, one confirmed step after the other. Throws, with the whole checklist, where a human would be stuck. */
 export const drive = (maintenance: ActiveChange, human: Human = {}, clock = systemClock): Promise<Driven> =>
   new Promise((resolve, reject) => {
-    const { expects = [], lookFor = 1_000, uncertain: onUncertain = 'retry' } = human;
+    const { expects = [], lookFor = 1_000, uncertain: onUncertain = 'retry', resends = true } = human;
     const uncertain = new Map<string, string>();
     const retried: string[] = [];
     let stuckAt = '';
     let stuckSince = clock.now();
+    let stepSince = clock.now();
     let told = '';
+    let isAnswering = false;
     let over = false;
     let unsent = 0;
     let lastBlock = 'none';
@@ -166,13 +174,25 @@ export const drive = (maintenance: ActiveChange, human: Human = {}, clock = syst
       reject(new Error(`${why}\n${screenText(maintenance.snapshot())}`));
     };
 
+    const answerBy = (answer: () => Promise<void>): void => {
+      isAnswering = true;
+      answer().then(
+        () => {
+          isAnswering = false;
+        },
+        (error: Error) => fail(error.message),
+      );
+    };
+
     const act = () => {
-      if (over) return;
+      if (over || isAnswering) return;
       const { run, steps } = maintenance.snapshot();
       const step = steps[run.at];
       const phase = run.phases[run.at];
       if (run.ended !== null || step === undefined || phase === undefined) return;
       const where = `${step.id} ${phase.phase}`;
+      if (!stuckAt.startsWith(`${step.id} `)) stepSince = clock.now();
+      if (clock.now() - stepSince > (human.stepLimit ?? Infinity)) return fail('The step takes too long.');
       if (where !== stuckAt) {
         stuckAt = where;
         stuckSince = clock.now();
@@ -203,6 +223,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}, clock = syst
           if (stuck) fail('It could not be confirmed.');
           return;
         case 'blocked': {
+          if (human.onBlocked) return stuck ? fail('It is blocked.') : answerBy(human.onBlocked);
           const all = unresolvedChecks(run, step, phase.checks);
           const [first] = all;
           lastBlock = `${step.id}, lock ${run.lock.kind}. ${textOf(first?.because ?? '')}`;
@@ -255,7 +276,12 @@ export const drive = (maintenance: ActiveChange, human: Human = {}, clock = syst
         }
         case 'failed':
           // A machine that stalled let the lease go: nothing was sent, so a person tries again.
-          if (phase.changed === 'no' && /^It was not sent/.test(render(phase.why)) && unsent < 20) {
+          if (
+            resends &&
+            phase.changed === 'no' &&
+            /^It was not sent/.test(render(phase.why)) &&
+            unsent < 20
+          ) {
             if (run.lock.kind === 'held') {
               unsent += 1;
               maintenance.send({ kind: 'retry' });
@@ -263,7 +289,7 @@ export const drive = (maintenance: ActiveChange, human: Human = {}, clock = syst
             return;
           }
           // Why it failed may be that the lock is gone, and then the run ends by itself.
-          if (run.lock.kind === 'held' || stuck) fail('It failed.');
+          if (run.lock.kind === 'held' || !resends || stuck) fail('It failed.');
           return;
         default:
           if (stuck) fail('It does not go on.');

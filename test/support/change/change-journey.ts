@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type DemoCluster, type DemoOptions, startDemo } from '../../../source/demo/cluster.ts';
 import { rootOf } from '../demo/demo-root.ts';
 import { startCli } from '../program/cli.ts';
-import { openScreen, type Screen } from '../program/pty.ts';
+import { type Keyboard, openScreen, type Screen } from '../program/pty.ts';
 
 const size = { columns: 140, rows: 44 };
 
@@ -42,7 +42,7 @@ export const boxOf = (text: string): { readonly title: string; readonly says: st
 const patience = 120_000;
 
 /** Types as a person does, behind what is asked: a word that comes in one piece counts as pasted, and answers nothing. */
-export const typeOut = async (screen: Screen, word: string): Promise<number> => {
+export const typeOut = async (screen: Keyboard, word: string): Promise<number> => {
   for (const [at, letter] of [...word].entries()) {
     screen.type(letter);
     await screen.until((now) => now.includes(`: ${word.slice(0, at + 1)}_`));

@@ -6,6 +6,7 @@ import { type DemoCluster, type DemoOptions, startDemo } from '../../../source/d
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { LOCK_TIMING } from '../../../source/lock/state.ts';
+import { noteProgram } from '../../simulation/world/programs.ts';
 import { filesOf, rootOf } from '../demo/demo-root.ts';
 import { type Ran, runCli } from '../program/cli.ts';
 import { built } from '../runner/programs.ts';
@@ -20,10 +21,9 @@ export const quickPace = {
   retryInterval: 400,
 };
 
-/** A demo cluster, over SSH or in memory, with what its hosts have done, and a folder for journals. */
+/** A demo cluster, over SSH or in memory, with what its hosts have done. */
 export type AnySite = {
   readonly demo: Pick<DemoCluster, 'testbed' | 'cluster' | 'faults'>;
-  readonly folder: string;
   /** `weave` and `systemctl` commands that change something, as `ADDRESS weave reset`. */
   readonly done: string[];
   /** What `status --json` says now. */
@@ -33,19 +33,12 @@ export type AnySite = {
 /** A site behind SSH servers, on which the real scripts run. */
 export type Site = AnySite & {
   readonly demo: DemoCluster;
+  /** A folder for journals. */
+  readonly folder: string;
   /** Command lines that came by SSH. */
   readonly heard: { readonly on: string; readonly line: string }[];
   readonly onCommand: Set<(on: string, line: string) => void>;
   readonly stop: () => Promise<void>;
-};
-
-const changing =
-  /^(?:weave (?:launch|reset|prime|connect|forget|rmpeer|stop)|systemctl (?:enable|disable|start|stop|restart))\b/;
-
-/** Adds the call of a program to `done`, if it changes something. */
-export const noteProgram = (done: string[], on: string, name: string, args: readonly string[]): void => {
-  const words = [name, ...args].join(' ');
-  if (changing.test(words)) done.push(`${on} ${words}`);
 };
 
 export const openSite = async (options: Partial<DemoOptions> = {}): Promise<Site> => {

@@ -1,4 +1,4 @@
-import type { Screen } from '../program/pty.ts';
+import type { Keyboard } from '../program/pty.ts';
 import { boxOf, typeOut } from './change-journey.ts';
 
 /** Something that happens once, as soon as it is due. It takes the place of the person's answer. */
@@ -64,7 +64,7 @@ const wordAsked = (text: string) => /Type (\S+) to [^:\n]+: _/.exec(text)?.[1];
  * Presses only the keys that the screens offer, until `isOver`. It never overrides a check, and never unlocks by force.
  * Resolves with every screen that it has answered.
  */
-export async function followScreens(screen: Screen, following: Following): Promise<readonly string[]> {
+export async function followScreens(screen: Keyboard, following: Following): Promise<readonly string[]> {
   const { twists = [], areDead = true, patience = 120_000, onAnswer } = following;
   const pending = [...twists];
   const answered: string[] = [];

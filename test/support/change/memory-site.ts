@@ -1,76 +1,94 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { statusExitCode } from '../../../source/cli/exit-code.ts';
 import { toDocument } from '../../../source/cli/status/read-status.ts';
 import { hostPaths } from '../../../source/demo/machine/files.ts';
-import type { Machine } from '../../../source/demo/machine/machine.ts';
-import { addPast } from '../../../source/demo/past.ts';
+import { Machine } from '../../../source/demo/machine/machine.ts';
+import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { setUpScenario } from '../../../source/demo/scenarios.ts';
-import { loopbackAddress } from '../../../source/demo/testbed.ts';
+import { Testbed } from '../../../source/demo/testbed.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
-import type { World } from '../../../source/demo/world/world.ts';
-import { openJournal } from '../../../source/disk/journal.ts';
-import { openConsole } from '../../simulation/console.ts';
+import { type ConsoleParts, openConsole } from '../../simulation/console.ts';
+import { firstAddress } from '../../simulation/world/addresses.ts';
 import { Route } from '../../simulation/world/connection.ts';
-import { Host, isChange, unwrap } from '../../simulation/world/host.ts';
-import { createMemoryFaults, createMemoryTestbed } from '../../simulation/world/memory-testbed.ts';
-import { Process } from '../../simulation/world/process.ts';
-import { watchPrograms } from '../../simulation/world/programs.ts';
+import { createMemoryFaults } from '../../simulation/world/fault-menu.ts';
+import { MemoryFiles } from '../../simulation/world/files.ts';
+import { type Host, isChange, unwrap } from '../../simulation/world/host.ts';
+import type { Aliases } from '../../simulation/world/naming.ts';
+import { noteProgram, watchPrograms } from '../../simulation/world/programs.ts';
 import type { Tap } from '../../simulation/world/ssh.ts';
-import { scaledClock, type TestConsole } from './change-console.ts';
-import { type AnySite, noteProgram } from './change-site.ts';
+import { complete, type Pause } from '../../simulation/world/time.ts';
+import { DefectiveHost } from '../../system/advice/defects.ts';
 
 export type MemorySite = Awaited<ReturnType<typeof openMemorySite>>;
 
-export type MemoryOptions = { readonly scenario?: ScenarioName; readonly peers?: number };
-
-export type MemoryConsoleParts = {
-  /** The addresses in this person's config. Default: all hosts. */
-  readonly configured?: readonly string[];
-  readonly readsAuditLogs?: boolean;
+export type MemoryOptions = {
+  /** A scenario of the demo, or the work that sets the hosts up. Default: `healthy`. */
+  readonly scenario?: ScenarioName | ((testbed: Testbed) => Promise<void>);
+  readonly peers?: number;
+  readonly spares?: number;
+  readonly seed?: number;
+  /** The name of the cluster in the configs. */
+  readonly cluster?: string;
+  /** Returns the address of the host `hN`. */
+  readonly addressOf?: (n: number) => string;
+  /** What hosts are called besides their addresses, by their ids. Any other is called by its id. */
+  readonly names?: Readonly<Record<string, { readonly hostname: string; readonly aliases?: Aliases }>>;
 };
 
-/** Lets simulated time jump from one event to the next, whenever all else waits. Returns what stops it. */
-const runTime = (world: World): (() => void) => {
-  const limit = world.now + 2 * 3_600_000;
-  const step = () => {
-    if (world.now > limit) throw new Error('Two hours have passed, and the test is not done.');
-    next = setImmediate(step);
-    world.advance(world.timeline.nextAt() ?? world.now);
-  };
-  let next = setImmediate(step);
-  return () => clearImmediate(next);
-};
+/** What runs there dies when the power fails. */
+class MortalMachine extends Machine {
+  override sleep(delay: number): Promise<void> {
+    const { bootId } = this.host;
+    return new Promise((resolve) => {
+      this.world.after(delay, () => this.host.up && this.host.bootId === bootId && resolve());
+    });
+  }
+}
 
-/** A host that keeps the record of its lock in the file of a real host, where tests read and forge it. */
-const hostWithLockFile = (machine: Machine): Host => {
-  const [host, { files }, path] = [new Host(machine), machine, `${hostPaths.stateDir}/lock.json`];
-  Object.defineProperty(host.lock, 'record', {
+/** Keeps the record of a host's lock in the file of a real host, where tests read and forge it. */
+const keepRecordInFile = ({ lock, machine: { files } }: Host): void => {
+  const path = `${hostPaths.stateDir}/lock.json`;
+  Object.defineProperty(lock, 'record', {
     get: () => files.read(path),
     set: (text: string | null) => (text === null ? files.remove(path) : files.write(path, text, 0o600)),
   });
-  return host;
 };
 
-/** The hosts of `openSite` with models for SSH and the scripts, in simulated time. Only the journals are on disk. */
-export const openMemorySite = async ({ scenario = 'healthy', peers = 5 }: MemoryOptions = {}) => {
-  const spares = scenario === 'fresh-hosts' ? 0 : 2;
-  const addressOf = (n: number) => loopbackAddress(`h${n}`);
-  const { testbed, machines, configured } = createMemoryTestbed({ seed: 7, peers, spares, addressOf });
-  await setUpScenario(scenario, testbed);
-  addPast(testbed);
+/** Creates the hosts, and plays their scenario. The stored schedules depend on the order of its random draws. */
+const createHosts = async ({
+  scenario = 'healthy',
+  peers = 5,
+  spares = scenario === 'fresh-hosts' ? 0 : 1,
+  seed = 8,
+  addressOf = firstAddress,
+  names = {},
+}: MemoryOptions) => {
+  const testbed = new Testbed(seededRandom(seed), Date.UTC(2026, 0, 1), '');
   const { world } = testbed;
-  const hosts = machines.map(hostWithLockFile);
-  const cluster = `demo-${scenario}`;
-  const folder = mkdtempSync(join(tmpdir(), 'weave-console-change-'));
-  const random = seededRandom(2);
-  // As over SSH, a console waits four times as fast as its person.
-  const personClock = scaledClock(new Process(world, random), 1 / 4);
+  const machines = Array.from({ length: peers + spares }, (_, at) => {
+    const id = `h${at + 1}`;
+    const { hostname = id, aliases = {} } = names[id] ?? {};
+    const host = world.addHost(id, addressOf(at + 1), [hostname, ...Object.values(aliases)]);
+    const machine = new MortalMachine(world, host, new MemoryFiles(''), '2.8.1');
+    machine.writeIds();
+    machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
+    (at < peers ? testbed.peers : testbed.spares).push(machine);
+    return machine;
+  });
+  // A config keeps these addresses if the scenario moves a host.
+  const configured = machines.map(({ host }) => host.address);
+  await (typeof scenario === 'string' ? setUpScenario(scenario, testbed) : scenario(testbed));
+  const hosts: readonly Host[] = machines.map(
+    (machine) => new DefectiveHost(machine, names[machine.host.id]?.aliases),
+  );
+  hosts.forEach(keepRecordInFile);
+  return { testbed, hosts, configured };
+};
 
+/** Notes what consoles send to the hosts, and what those run. */
+const watchHosts = (hosts: readonly Host[]) => {
   const [done, sent]: [string[], string[]] = [[], []];
-  for (const machine of machines)
+  for (const { machine } of hosts)
     watchPrograms(machine, (name, args) => noteProgram(done, machine.host.address, name, args));
   const onRunning = new Set<(host: Host, command: string) => void>();
   const tapOf =
@@ -83,47 +101,65 @@ export const openMemorySite = async ({ scenario = 'healthy', peers = 5 }: Memory
       };
       return { started, ran: () => {}, answered: () => {} };
     };
-
-  const allRoutes: Route[] = [];
-  const connect = (who: string, parts: MemoryConsoleParts = {}): TestConsole => {
-    const routes = hosts.map((host) => new Route(host));
-    allRoutes.push(...routes);
-    const { session, service, kill } = openConsole({
-      ...{ who, world, random, routes, configured, cluster, tapOf, ...parts },
-      interval: 2_000,
-      openJournal: (run) => openJournal(join(folder, who), run),
-    });
-    return { session, service, personClock, close: async () => kill() };
-  };
-
-  /** Asks a new console, which remembers nothing of the change. */
-  const status: AnySite['status'] = async () => {
-    const { session, service, close } = connect('status');
-    await service.prepare(null);
-    await session.readAgain(configured);
-    const lock = await service.lock();
-    const { view } = session.snapshot();
-    const document = toDocument({ view, lock, clock: new Process(world, random) });
-    await close();
-    return { code: statusExitCode(view, document.lock.state), stdout: JSON.stringify(document), stderr: '' };
-  };
-
-  const stopTime = runTime(world);
   return {
-    demo: { testbed, cluster, faults: createMemoryFaults(testbed, allRoutes) },
-    folder,
+    tapOf,
+    /** `weave` and `systemctl` commands that change something, as `ADDRESS weave reset`. */
     done,
     /** The commands that were sent to change the cluster, as `ADDRESS write-unit`. */
     sent,
     /** Are told of each such command when its fence has let it go. */
     onRunning,
-    personClock,
+  };
+};
+
+/**
+ * The hosts of the demo with models for SSH and the scripts, and any number of consoles on them. Nothing reaches a disk, a shell
+ * or a socket. Time is simulated, and stands still outside of `complete` and `pass`.
+ */
+export const openMemorySite = async (options: MemoryOptions = {}) => {
+  const { cluster = 'night' } = options;
+  const { testbed, hosts, configured } = await createHosts(options);
+  const { world } = testbed;
+  const { tapOf, ...watched } = watchHosts(hosts);
+  const random = seededRandom(2);
+
+  const allRoutes: Route[] = [];
+  const newRoutes = (): readonly Route[] => {
+    const routes = hosts.map((host) => new Route(host));
+    allRoutes.push(...routes);
+    return routes;
+  };
+  const connect = (who: string, { routes = newRoutes(), ...parts }: Partial<ConsoleParts> = {}) =>
+    openConsole({ who, world, random, routes, configured, cluster, tapOf, ...parts });
+
+  const status = async () => {
+    const { session, service, process: clock, kill } = connect('status', { interval: 2_000 });
+    await service.prepare(null);
+    await session.readAgain(configured);
+    const lock = await service.lock();
+    const { view } = session.snapshot();
+    const document = toDocument({ view, lock, clock });
+    kill();
+    return { code: statusExitCode(view, document.lock.state), stdout: JSON.stringify(document), stderr: '' };
+  };
+
+  return {
+    ...watched,
+    /** The parts that a demo over SSH has, too. */
+    demo: { testbed, cluster, faults: createMemoryFaults(testbed, allRoutes) },
+    world,
+    hosts,
+    /** The addresses in the config of a new console. */
+    configured,
+    /** Returns the ways from one more machine to the hosts. Its consoles share their faults. */
+    newRoutes,
+    /** Opens a console of this person. */
     connect,
+    /** What `status --json` says in a new console, which remembers nothing of a change. */
     status,
-    stop: (): void => {
-      stopTime();
-      rmSync(folder, { recursive: true, force: true });
-    },
+    complete: <T>(work: Promise<T>, pause?: Pause): Promise<T> => complete(world, work, pause),
+    pass: (time: number): Promise<void> =>
+      complete(world, new Promise((resolve) => world.after(time, resolve))),
   };
 };
 

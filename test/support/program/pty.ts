@@ -22,6 +22,9 @@ export type Screen = {
   kill(signal?: string): void;
 };
 
+/** What a person needs of any screen to answer it. */
+export type Keyboard = Pick<Screen, 'text' | 'type' | 'until'>;
+
 /** Environment of a person's terminal: no CI variable, UTF-8, 256 colours. */
 const personEnv = (extra: Record<string, string>): Record<string, string> => {
   const { PATH = '' } = process.env;

@@ -1,4 +1,3 @@
-import { PassThrough, Writable } from 'node:stream';
 import xterm from '@xterm/headless';
 import type { Faults } from '../../../source/ports.ts';
 import type { ChangeService } from '../../../source/session/change/model.ts';
@@ -8,45 +7,8 @@ import type { Questions } from '../../../source/ssh/login/questions.ts';
 import type { ChangeSources } from '../../../source/ui/hooks/use-change.ts';
 import { runConsole } from '../../../source/ui/run.tsx';
 import type { Opening } from '../../../source/ui/ui-state.ts';
+import { FakeInput, FakeOutput, linesOn } from './fake-terminal.ts';
 import { sampleSession, WALL } from './models.ts';
-
-/** A terminal's output end: everything written goes to the emulator and is kept. */
-class FakeOutput extends Writable {
-  readonly isTTY = true;
-  written = '';
-  columns: number;
-  rows: number;
-  readonly #terminal: InstanceType<typeof xterm.Terminal>;
-
-  constructor(terminal: InstanceType<typeof xterm.Terminal>) {
-    super({ decodeStrings: false });
-    this.#terminal = terminal;
-    this.columns = terminal.cols;
-    this.rows = terminal.rows;
-  }
-
-  override _write(chunk: string | Buffer, _encoding: string, done: () => void): void {
-    const text = chunk.toString();
-    this.written += text;
-    this.#terminal.write(text, done);
-  }
-}
-
-/** A terminal's input end, with raw mode to be looked at. */
-class FakeInput extends PassThrough {
-  readonly isTTY = true;
-  raw = false;
-  setRawMode(on: boolean): this {
-    this.raw = on;
-    return this;
-  }
-  ref(): this {
-    return this;
-  }
-  unref(): this {
-    return this;
-  }
-}
 
 export type Opened = {
   readonly session: ReturnType<typeof sampleSession>;
@@ -165,12 +127,7 @@ export function openScreen({
     input.write(keys);
     while (input.readableLength > 0) await new Promise((resolve) => setImmediate(resolve));
   };
-  const lines = (): readonly string[] => {
-    const buffer = terminal.buffer.active;
-    return Array.from({ length: terminal.rows }, (_, row) =>
-      (buffer.getLine(buffer.baseY + row)?.translateToString(true) ?? '').trimEnd(),
-    );
-  };
+  const lines = () => linesOn(terminal);
   const text = (): string => lines().join('\n');
   return {
     session,

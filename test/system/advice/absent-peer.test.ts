@@ -3,7 +3,7 @@ import { buildChangeRecord } from '../../../source/change/history/record.ts';
 import { statusPage } from '../../../source/cli/status/page.ts';
 import { withRunningChange } from '../../../source/cli/status/read-status.ts';
 import { aRecord } from '../../support/lock/lock-record.ts';
-import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
+import { openPlan, type Plan, readPlan, runPlan } from './changes.ts';
 import { adviceOfFinding, followAndWait } from './follow.ts';
 import { openSite, type Site } from './site.ts';
 import { changeByCommand } from './starts.ts';
@@ -19,7 +19,7 @@ const withoutPower = async (...hosts: readonly string[]): Promise<Site> => {
 const runChange = async (site: Site, command: string) => {
   const plan = (await site.complete(openPlan(site, changeByCommand(site, command)))) as Plan;
   expect(plan.blocks).toEqual([]);
-  const late = await site.complete(carryOut(site, plan));
+  const late = await site.complete(runPlan(site, plan));
   const record = buildChangeRecord(site.changes.at(-1)?.snapshot().log ?? []);
   return { warnings: [...plan.lines.filter((line) => line.startsWith('▲')), ...late], record };
 };

@@ -9,7 +9,7 @@ import { findingTable } from '../../../source/findings/table.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import { textOf } from '../../support/plans/messages.ts';
 import { sampleEvery } from '../../support/runner/depth.ts';
-import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
+import { openPlan, type Plan, readPlan, runPlan } from './changes.ts';
 import { adviceOfFinding, adviceOfPlan, followAndWait, unblock } from './follow.ts';
 import { mishaps } from './mishaps.ts';
 import { openSite, type Site } from './site.ts';
@@ -129,7 +129,7 @@ describe('if two peers are called web, a person accepts that in the plan, and th
     expect(plan.blocks).toEqual([]);
     const warnings = currentUnresolvedChecks(plan.change.snapshot().run);
     expect(warnings.map(({ check }) => check)).toContain('names-unique');
-    expect(await site.complete(carryOut(site, plan))).toEqual([]);
+    expect(await site.complete(runPlan(site, plan))).toEqual([]);
     site.close();
   });
 });

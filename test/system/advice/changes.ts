@@ -3,10 +3,11 @@ import type { CheckRecord } from '../../../source/change/checks/check.ts';
 import { describeChange } from '../../../source/change/describe/describe.ts';
 import { distinctReasons } from '../../../source/change/describe/reasons.ts';
 import { currentUnresolvedChecks } from '../../../source/change/engine/evaluate-step.ts';
-import { chooseKind, procedures } from '../../../source/change/procedures/index.ts';
+import { chooseKind } from '../../../source/change/procedures/index.ts';
 import { optionalReason } from '../../../source/change/steps/step.ts';
 import { describeLikelyCause } from '../../../source/findings/likely-cause.ts';
 import type { ActiveChange, ChangeRequest } from '../../../source/session/change/model.ts';
+import { drive, type Human } from '../../support/change/change-driver.ts';
 import { plainLines } from '../../support/plans/messages.ts';
 import { pasteAll } from './shell.ts';
 import type { Site } from './site.ts';
@@ -73,15 +74,12 @@ const accept = (site: Site, change: ActiveChange): readonly string[] =>
     return render(because);
   });
 
-/** How long a step may stay as it is before the person gives up, in ms. */
-const PATIENCE = 180_000;
-
 /**
  * Starts a plan and confirms each step. It pastes the commands that a warning has, reboots a host if it must, and never overrides
- * or retries. Throws with the box if the change doesn't finish, or if a warning of the plan comes again.
+ * or retries. Throws if the change doesn't finish, or if a warning of the plan comes again.
  * Returns the warnings that were not in the plan.
  */
-export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[]> => {
+export const runPlan = async (site: Site, plan: Plan): Promise<readonly string[]> => {
   const late: string[] = [];
   const accepted = accept(site, plan.change);
   const begun = await site.service.begin(plan.request, undefined, plan.change.snapshot().run);
@@ -89,37 +87,34 @@ export const carryOut = async (site: Site, plan: Plan): Promise<readonly string[
   if (!begun.ok) throw new Error(begun.why);
   const change = begun.maintenance;
   site.changes.push(change);
-  const fail = (why: string) =>
-    new Error([`${procedures[plan.request.kind].command}: ${why}`, ...linesOf(site, change)].join('\n'));
-  let [place, since] = ['', site.clock.now()];
-  while (change.snapshot().run.ended === null) {
-    await site.clock.sleep(500);
-    const { run, steps } = change.snapshot();
-    const [step, phase] = [steps[run.at], phaseOf(change)];
-    if (step === undefined || phase === undefined) continue;
-    if (place !== step.id) [place, since] = [step.id, site.clock.now()];
-    if (phase.phase === 'failed' || site.clock.now() - since > PATIENCE) throw fail('It does not go on.');
-    if (phase.phase === 'ready' && step.action.kind === 'human' && optionalReason(step, run.context) !== null)
-      change.send({ kind: 'skip', reason: 'not needed' });
-    else if (phase.phase === 'ready') {
-      const typed = step.confirmWord;
-      change.send({ kind: 'confirmed', confirmationId: phase.confirmationId, typed, group: true });
-      if (step.action.kind === 'human' && step.id.startsWith('work'))
-        site.testbed.peers.find(({ host }) => host.address === step.on)?.reboot();
-    }
-    const warnings = phase.phase === 'blocked' ? (panelOf(site, change).accepts ?? []) : [];
+
+  const answerWarnings = async (): Promise<void> => {
+    const warnings = panelOf(site, change).accepts ?? [];
     if (warnings.some(({ because, mandatory }) => !mandatory && accepted.includes(render(because))))
-      throw fail('A warning of the plan comes again.');
+      throw new Error('A warning of the plan comes again.');
     const lost = warnings.find(({ check, details }) => check === 'containers-back' && details);
-    if (lost === undefined) late.push(...accept(site, change));
-    else {
-      await pasteAll(site, plainLines(...(lost.details ?? [])));
-      await site.clock.sleep(15_000);
-      if (currentUnresolvedChecks(change.snapshot().run).some(({ details }) => details))
-        throw fail('Its commands did not help.');
-    }
-  }
-  await change.ended;
-  if (change.snapshot().run.ended?.how !== 'finished') throw fail('It is not finished.');
+    if (lost === undefined) return void late.push(...accept(site, change));
+    await pasteAll(site, plainLines(...(lost.details ?? [])));
+    await site.clock.sleep(15_000);
+    if (currentUnresolvedChecks(change.snapshot().run).some(({ details }) => details))
+      throw new Error('Its commands did not help.');
+  };
+  const rebootIfAsked = (): void => {
+    const { run, steps } = change.snapshot();
+    const step = steps[run.at];
+    if (step?.id.startsWith('work') && optionalReason(step, run.context) === null)
+      site.testbed.peers.find(({ host }) => host.address === step.on)?.reboot();
+  };
+  const person: Human = {
+    confirmsGroups: true,
+    skips: /^(?:work|trial)/,
+    uncertain: 'stop',
+    resends: false,
+    stepLimit: 180_000,
+    onReady: rebootIfAsked,
+    onBlocked: () => site.clock.sleep(500).then(answerWarnings),
+  };
+  const { how } = await drive(change, person, site.clock);
+  if (how !== 'finished') throw new Error(['It is not finished.', ...linesOf(site, change)].join('\n'));
   return late;
 };

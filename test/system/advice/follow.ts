@@ -6,7 +6,7 @@ import type { Finding } from '../../../source/findings/index.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
 import { byHand } from './by-hand.ts';
-import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
+import { openPlan, type Plan, readPlan, runPlan } from './changes.ts';
 import { commandsIn, pasteAll } from './shell.ts';
 import type { Site } from './site.ts';
 import { changeByCommand, changeByKey, printedCommand } from './starts.ts';
@@ -38,7 +38,7 @@ const toRun = (site: Site, request: ChangeRequest, waiting: readonly string[]): 
       throw new Error(
         `"${name}" is advised, but refused: ${typeof plan === 'string' ? plan : plan.lines.join('\n')}`,
       );
-    await site.complete(carryOut(site, plan));
+    await site.complete(runPlan(site, plan));
   };
   return { name, follow };
 };

@@ -4,7 +4,7 @@ import type { Testbed } from '../../../source/demo/testbed.ts';
 import { SLEEVE_MTU } from '../../../source/demo/world/host.ts';
 import { firstAddress } from '../../simulation/world/addresses.ts';
 import { MemoryFiles } from '../../simulation/world/files.ts';
-import { carryOut, openPlan, type Plan } from './changes.ts';
+import { openPlan, type Plan, runPlan } from './changes.ts';
 import { type DefectName, defect, UNKNOWN_NAME } from './defects.ts';
 import type { Site } from './site.ts';
 import { edit, type Mistake, on, primeHere, restart } from './situations.ts';
@@ -97,7 +97,7 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
   },
   'the stop of a peer by a change': {
     make: async (testbed, site) => {
-      void carryOut(site, (await openPlan(site, changeByCommand(site, 'restart h2'))) as Plan);
+      void runPlan(site, (await openPlan(site, changeByCommand(site, 'restart h2'))) as Plan);
       while (testbed.machine('h2').host.weaver?.running) await site.clock.sleep(100);
     },
     after: 0,

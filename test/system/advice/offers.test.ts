@@ -3,7 +3,7 @@ import { upgradeParams } from '../../../source/change/procedures/params/upgrade.
 import { hostPaths } from '../../../source/demo/machine/files.ts';
 import type { Machine } from '../../../source/demo/machine/machine.ts';
 import { modeOf } from '../../simulation/world/files.ts';
-import { carryOut, openPlan, type Plan, readPlan } from './changes.ts';
+import { openPlan, type Plan, readPlan, runPlan } from './changes.ts';
 import { openSite } from './site.ts';
 import { mistakes } from './situations.ts';
 import { changeByCommand } from './starts.ts';
@@ -67,7 +67,7 @@ it.each([
       expect.stringContaining(warning),
       `▲ The copy of h1's files has WEAVE_PASSWORD="(hidden)". What may be a secret is never shown, so read it on h1, and check that it suits every host.`,
     ]);
-    expect(await site.complete(carryOut(site, plan))).toEqual([]);
+    expect(await site.complete(runPlan(site, plan))).toEqual([]);
     expect(peers.map(({ files }) => modeOf(files, hostPaths.environmentFile))).toEqual(['600', '600', '600']);
     expect(await site.findings()).toMatchObject([
       { id: 'password-mismatch', fix: { kind: 'restart-together' } },

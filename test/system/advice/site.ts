@@ -1,79 +1,33 @@
 import { findSource, parseTarget, planConnection } from '../../../source/cluster/connection/request.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
-import { setUpScenario } from '../../../source/demo/scenarios.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
 import { reportConnection } from '../../../source/findings/connection/report.ts';
 import { collectFindings, type Finding } from '../../../source/findings/index.ts';
 import type { ActiveChange } from '../../../source/session/change/model.ts';
 import { testConnection } from '../../../source/session/traffic/test-connection.ts';
 import { createTrafficTester } from '../../../source/session/traffic/test-traffic.ts';
-import { openConsole } from '../../simulation/console.ts';
-import { firstAddress } from '../../simulation/world/addresses.ts';
-import { Route } from '../../simulation/world/connection.ts';
-import { createMemoryFaults, createMemoryTestbed } from '../../simulation/world/memory-testbed.ts';
-import { Ssh } from '../../simulation/world/ssh.ts';
-import { DefectiveHost } from './defects.ts';
+import { openMemorySite } from '../../support/change/memory-site.ts';
 
-export { MUTE_LASTS } from '../../simulation/world/memory-testbed.ts';
+export { MUTE_LASTS } from '../../simulation/world/fault-menu.ts';
 
 export type Site = Awaited<ReturnType<typeof openSite>>;
 
-const noTap = () => ({ started: () => {}, ran: () => {}, answered: () => {} });
-
-/** Called from a promise, `nextTick` waits until no other promise can go on. */
-const settled = () => new Promise((resolve) => process.nextTick(resolve));
-
-/** A scenario of the demo and a console on it, in memory and in simulated time. Nothing reaches a disk, a shell or a socket. */
+/** The site in memory as one person has it before them: a console, its findings, and what they have done about those. */
 export const openSite = async (
   scenario: ScenarioName,
   peers = 5,
   hostnames: Readonly<Record<string, string>> = {},
 ) => {
-  const spares = scenario === 'fresh-hosts' ? 0 : 1;
-  const { testbed, machines, configured } = createMemoryTestbed({
-    seed: 8,
-    peers,
-    spares,
-    addressOf: firstAddress,
-    hostnames,
-  });
-  const { world } = testbed;
-  await setUpScenario(scenario, testbed);
-  const routes = machines.map((machine) => new Route(new DefectiveHost(machine)));
+  const names = Object.fromEntries(Object.entries(hostnames).map(([id, hostname]) => [id, { hostname }]));
+  const shared = await openMemorySite({ scenario, peers, names });
+  const { complete } = shared;
+  const routes = shared.newRoutes();
   const connect = () => {
-    const {
-      process: clock,
-      session,
-      service,
-      kill,
-    } = openConsole({
-      who: 'anna',
-      world,
-      random: seededRandom(2),
+    const { process, session, service, ports, kill } = shared.connect('anna', {
       routes,
-      configured,
-      tapOf: () => noTap,
-      onEntry: () => {},
+      random: seededRandom(2),
     });
-    const shells = new Map(routes.map((route) => [route.host.address, new Ssh(route, clock, noTap)]));
-    const ssh = (address: string) =>
-      shells.get(address) ?? new Ssh(Route.cutForGood(routes[0] as Route), clock, noTap);
-    return { clock, session, service, close: kill, ports: { read: ssh, change: ssh, clock } };
-  };
-
-  /** Lets simulated time pass until `work` is done. */
-  const complete = async <T>(work: Promise<T>): Promise<T> => {
-    let isDone = false;
-    const done = work.finally(() => {
-      isDone = true;
-    });
-    done.catch(() => {});
-    const limit = world.now + 3_600_000;
-    for (await settled(); !isDone; await settled()) {
-      if (world.now > limit) throw new Error('An hour has passed, and it is not done.');
-      world.advance(world.timeline.nextAt() ?? limit + 1);
-    }
-    return done;
+    return { clock: process, session, service, ports, close: kill };
   };
 
   /** Returns the finding about the connection that is asked about. A missing path is the effect of another finding. */
@@ -95,18 +49,15 @@ export const openSite = async (
   };
 
   const site = {
+    ...shared,
+    ...shared.demo,
     ...connect(),
-    testbed,
-    configured,
-    complete,
-    pass: (time: number): Promise<void> => complete(site.clock.sleep(time)),
     /** The names of the advice that was followed here. */
     followed: [] as string[],
     /** The changes that were started here. */
     changes: [] as ActiveChange[],
     /** The connection that is tested whenever the findings are asked for. */
     connection: null as { readonly from: string; readonly to: string } | null,
-    faults: createMemoryFaults(testbed, routes),
     /** Ends the console, and starts another with the hosts that are `configured` now. */
     reopen: (): void => {
       site.close();

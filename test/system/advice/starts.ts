@@ -19,7 +19,7 @@ import type { Site } from './site.ts';
 
 /** Presses a key on a screen, and returns the change whose plan that opens. It takes the first entry of a menu, and Enter at a question. */
 const press = (
-  { session }: Site,
+  { session }: Pick<Site, 'session'>,
   key: string,
   screen: 'findings' | 'config',
   target: string | null,
@@ -55,7 +55,7 @@ export const changeByKey = (site: Site, finding: Finding) => {
 };
 
 /** Returns the change that a printed command starts, without its `weave-console`. Throws if the program would refuse the line. */
-export const changeByCommand = (site: Site, command: string): ChangeRequest => {
+export const changeByCommand = (site: Pick<Site, 'session'>, command: string): ChangeRequest => {
   const { inventory, view } = site.session.snapshot();
   const { input } = parseArgv(command.split(' '), '0.0.0');
   const { verb, hosts } = input as { readonly verb?: ChangeKind; readonly hosts: readonly string[] };

@@ -8,7 +8,6 @@ import type { TestConsole } from '../../support/change/change-console.ts';
 import { fileOn, folderOn } from '../../support/change/change-site.ts';
 import { expectDeadRemoved } from '../../support/change/change-state.ts';
 import { addresses, begin, changeTest, run, unfinished } from '../../support/change/change-test.ts';
-import type { MemorySite } from '../../support/change/memory-site.ts';
 import { memoryTest } from '../../support/change/memory-test.ts';
 import { aRecord } from '../../support/lock/lock-record.ts';
 import { runCli } from '../../support/program/cli.ts';
@@ -20,7 +19,7 @@ const [h1 = '', h2 = ''] = addresses(2);
 const removeDead: ChangeRequest = { kind: 'reclaim-peer', target: h2, reason: 'T-9' };
 const lockFile = 'var/lib/weave-console/lock.json';
 
-let site: MemorySite;
+let site: Awaited<ReturnType<typeof openSite>>;
 const recordOn = (host: string) => parseLockRecord(fileOn(site, host, lockFile));
 
 const refusal = async ({ service }: TestConsole, request = removeDead): Promise<Refusal> => {

@@ -1,12 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import type { DemoOptions } from '../../../source/demo/cluster.ts';
-import { environmentFile, healthy, openJourney, statusAfter } from '../../support/change/change-journey.ts';
+import { hostPaths } from '../../../source/demo/machine/files.ts';
+import { firstAddress } from '../../simulation/world/addresses.ts';
+import { healthy, summarizeStatus } from '../../support/change/change-journey.ts';
 import { boxText, followScreens } from '../../support/change/follow-screens.ts';
+import { type MemoryOptions, openMemorySite } from '../../support/change/memory-site.ts';
 import { sampleEvery } from '../../support/runner/depth.ts';
+import { openMemoryScreen } from '../../support/screens/memory-screen.tsx';
+import { changeByCommand } from '../advice/starts.ts';
 
 type Situation = {
   readonly name: string;
-  readonly demo?: DemoOptions;
+  readonly demo?: MemoryOptions;
   readonly command: string;
   /** What the screen shows, and the fault of the demo or the key that comes then. */
   readonly twists: readonly (readonly [when: RegExp, what: string])[];
@@ -87,7 +91,7 @@ const situations: readonly Situation[] = [
     command: 'remove-dead h5',
     twists: [[/your decision.*Reclaim h5/, 'off h1']],
     peers: [2, 3, 4],
-    says: [/so the change ends here/, /127\.77\.0\.11 was removed as dead\. Accept only if it stays off/],
+    says: [/so the change ends here/, /10\.0\.0\.1 was removed as dead\. Accept only if it stays off/],
   },
   {
     name: 'the new host of a replacement dies while PEERS is updated',
@@ -150,24 +154,33 @@ const situations: readonly Situation[] = [
   },
 ];
 
-describe.concurrent('the screens lead to a healthy cluster when', () => {
+describe('the screens lead to a healthy cluster when', () => {
   it.for(sampleEvery(6, situations))('$name', async (situation, { onTestFinished }) => {
-    const { demo: options = { scenario: 'healthy' }, command, twists, peers, says = [] } = situation;
-    const { demo, screen, end } = await openJourney(options, command.split(' '));
-    onTestFinished(end);
+    const { demo: options, command, twists, peers, says = [] } = situation;
+    const site = await openMemorySite(options);
+    const { testbed, faults } = site.demo;
+    const anna = site.connect('anna', { interval: 2_000, readsAuditLogs: true, hasLabels: true });
+    await site.complete(anna.service.prepare(null));
+    const screen = openMemoryScreen(site, anna, {
+      screen: 'change',
+      request: changeByCommand(anna, command),
+    });
+    onTestFinished(screen.close);
     const goal = new RegExp(`✔ healthy.* ${peers.length} of ${peers.length} .*lock free.*: actions`);
     const answered = await followScreens(screen, {
       isOver: (text) => goal.test(text),
       twists: twists.map(([when, what]) => ({
         isDue: (box) => when.test(box),
-        happens: () => (what.length === 1 ? screen.type(what) : demo.faults.run(what)),
+        happens: () => (what.length === 1 ? screen.type(what) : site.complete(faults.run(what))),
       })),
     });
 
-    const members = peers.map((host) => `127.77.0.1${host}`);
-    expect(await statusAfter(demo)).toMatchObject(healthy(members));
-    for (const address of members)
-      expect(environmentFile(demo, address)).toContain(`PEERS="${members.join(' ')}"\n`);
+    const members = peers.map(firstAddress);
+    expect(summarizeStatus(await site.complete(site.status()))).toMatchObject(healthy(members));
+    for (const n of peers)
+      expect(testbed.machine(`h${n}`).files.read(hostPaths.environmentFile)).toContain(
+        `PEERS="${members.join(' ')}"\n`,
+      );
     for (const sentence of says) expect(answered.map(boxText).join('\n')).toMatch(sentence);
   });
 });
