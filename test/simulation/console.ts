@@ -1,6 +1,7 @@
 import { resolveParams } from '../../source/cli/change/resolve-params.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
@@ -25,6 +26,8 @@ export type ConsoleParts = {
   readonly configured: readonly string[];
   /** The `host` of each address, if its config has one. */
   readonly loginOf?: (address: string) => string;
+  /** What else its config says of the host with this address. */
+  readonly settingsOf?: (address: string) => Partial<HostConfig> | undefined;
   /** Whether it is in the network for logins. It reaches only the addresses of one network. */
   readonly usesLogins?: boolean;
   /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
@@ -48,6 +51,7 @@ export const openConsole = ({
   routes,
   configured,
   loginOf = (address) => address,
+  settingsOf,
   usesLogins,
   readsAuditLogs = false,
   hasLabels,
@@ -68,7 +72,9 @@ export const openConsole = ({
     routes.find(({ host }) => reachableAt(host).includes(logins.get(address) ?? address));
   const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
   const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
-  const hosts = configured.map((address) => inventoryPeer({ address, host: loginOf(address) }));
+  const configOf = (address: string) =>
+    inventoryPeer({ address, host: loginOf(address), ...settingsOf?.(address) });
+  const hosts = configured.map(configOf);
   const session = openSession({
     inventory: { cluster, color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
@@ -110,7 +116,7 @@ export const openConsole = ({
     lockClient: (ports) => createLockClient(ports, clock, newName),
     read: ssh,
     change: ssh,
-    hostAt: async (address) => inventoryPeer({ address, host: loginOf(address) }),
+    hostAt: async (address) => configOf(address),
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read: ssh }),
     openJournal,
     who,

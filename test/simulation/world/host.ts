@@ -229,11 +229,15 @@ export class Host {
     watcher?.started();
     await machine.sleep(30);
     const call = { name, args, input: feed ? input + (await feed) : input };
-    const ended = await (name === JOB_NAME
-      ? runJob(machine, call, watcher?.ranInJob)
-      : runCall(machine, call));
+    const ended = await this.perform(command, call, watcher);
     if (claim !== null) lock.running = null;
     return ended;
+  }
+
+  /** Runs the script of a command that is past its fence. */
+  protected perform(_: Command, call: Call, watcher?: Watcher): Promise<Result> | Result {
+    const { machine } = this;
+    return call.name === JOB_NAME ? runJob(machine, call, watcher?.ranInJob) : runCall(machine, call);
   }
 }
 

@@ -14,7 +14,7 @@ export const addresses = (count: number): readonly string[] =>
 
 /** Starts a change, which takes the lock. Throws if it is refused. */
 export const begin = async (
-  { service }: TestConsole,
+  { service }: Pick<TestConsole, 'service'>,
   request: ChangeRequest,
   consent?: TypedConsent,
 ): Promise<ActiveChange> => {

@@ -1,12 +1,13 @@
 import { statusExitCode } from '../../../source/cli/exit-code.ts';
 import { toDocument } from '../../../source/cli/status/read-status.ts';
-import { hostPaths } from '../../../source/demo/machine/files.ts';
+import { type HostFiles, hostPaths } from '../../../source/demo/machine/files.ts';
 import { Machine } from '../../../source/demo/machine/machine.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import type { ScenarioName } from '../../../source/demo/scenario-names.ts';
 import { setUpScenario } from '../../../source/demo/scenarios.ts';
 import { Testbed } from '../../../source/demo/testbed.ts';
 import { seededRandom } from '../../../source/demo/world/random.ts';
+import type { HostConfig } from '../../../source/host/inventory.ts';
 import { type ConsoleParts, openConsole } from '../../simulation/console.ts';
 import { firstAddress } from '../../simulation/world/addresses.ts';
 import { Route } from '../../simulation/world/connection.ts';
@@ -21,6 +22,20 @@ import { DefectiveHost } from '../../system/advice/defects.ts';
 
 export type MemorySite = Awaited<ReturnType<typeof openMemorySite>>;
 
+/** Where hosts keep their files, and how they run commands. */
+export type HostKind = {
+  readonly filesOf: (id: string) => HostFiles;
+  readonly hostOf: (machine: Machine, aliases?: Aliases) => Host;
+  /** Returns what a config must say of such a host. */
+  readonly settingsOf?: (machine: Machine) => Partial<HostConfig>;
+  readonly pause?: Pause;
+};
+
+const modelled: HostKind = {
+  filesOf: () => new MemoryFiles(''),
+  hostOf: (machine, aliases) => new DefectiveHost(machine, aliases),
+};
+
 export type MemoryOptions = {
   /** A scenario of the demo, or the work that sets the hosts up. Default: `healthy`. */
   readonly scenario?: ScenarioName | ((testbed: Testbed) => Promise<void>);
@@ -33,6 +48,8 @@ export type MemoryOptions = {
   readonly addressOf?: (n: number) => string;
   /** What hosts are called besides their addresses, by their ids. Any other is called by its id. */
   readonly names?: Readonly<Record<string, { readonly hostname: string; readonly aliases?: Aliases }>>;
+  /** By default the scripts are models, and nothing reaches a disk or a shell. */
+  readonly kind?: HostKind;
 };
 
 /** What runs there dies when the power fails. */
@@ -62,6 +79,7 @@ const createHosts = async ({
   seed = 8,
   addressOf = firstAddress,
   names = {},
+  kind = modelled,
 }: MemoryOptions) => {
   const testbed = new Testbed(seededRandom(seed), Date.UTC(2026, 0, 1), '');
   const { world } = testbed;
@@ -69,7 +87,7 @@ const createHosts = async ({
     const id = `h${at + 1}`;
     const { hostname = id, aliases = {} } = names[id] ?? {};
     const host = world.addHost(id, addressOf(at + 1), [hostname, ...Object.values(aliases)]);
-    const machine = new MortalMachine(world, host, new MemoryFiles(''), '2.8.1');
+    const machine = new MortalMachine(world, host, kind.filesOf(id), '2.8.1');
     machine.writeIds();
     machine.files.write('bin/weave', standInScript('weave', '2.8.1'), 0o755);
     (at < peers ? testbed.peers : testbed.spares).push(machine);
@@ -78,9 +96,7 @@ const createHosts = async ({
   // A config keeps these addresses if the scenario moves a host.
   const configured = machines.map(({ host }) => host.address);
   await (typeof scenario === 'string' ? setUpScenario(scenario, testbed) : scenario(testbed));
-  const hosts: readonly Host[] = machines.map(
-    (machine) => new DefectiveHost(machine, names[machine.host.id]?.aliases),
-  );
+  const hosts = machines.map((machine) => kind.hostOf(machine, names[machine.host.id]?.aliases));
   hosts.forEach(keepRecordInFile);
   return { testbed, hosts, configured };
 };
@@ -113,11 +129,11 @@ const watchHosts = (hosts: readonly Host[]) => {
 };
 
 /**
- * The hosts of the demo with models for SSH and the scripts, and any number of consoles on them. Nothing reaches a disk, a shell
- * or a socket. Time is simulated, and stands still outside of `complete` and `pass`.
+ * The hosts of the demo behind a model of SSH, and any number of consoles on them. Time is simulated, and stands still outside
+ * of `complete` and `pass`.
  */
 export const openMemorySite = async (options: MemoryOptions = {}) => {
-  const { cluster = 'night' } = options;
+  const { cluster = 'night', kind = modelled } = options;
   const { testbed, hosts, configured } = await createHosts(options);
   const { world } = testbed;
   const { tapOf, ...watched } = watchHosts(hosts);
@@ -129,8 +145,10 @@ export const openMemorySite = async (options: MemoryOptions = {}) => {
     allRoutes.push(...routes);
     return routes;
   };
+  const settings = new Map(hosts.map(({ address, machine }) => [address, kind.settingsOf?.(machine)]));
+  const settingsOf = (address: string) => settings.get(address);
   const connect = (who: string, { routes = newRoutes(), ...parts }: Partial<ConsoleParts> = {}) =>
-    openConsole({ who, world, random, routes, configured, cluster, tapOf, ...parts });
+    openConsole({ who, world, random, routes, configured, cluster, settingsOf, tapOf, ...parts });
 
   const status = async () => {
     const { session, service, process: clock, kill } = connect('status', { interval: 2_000 });
@@ -157,9 +175,9 @@ export const openMemorySite = async (options: MemoryOptions = {}) => {
     connect,
     /** What `status --json` says in a new console, which remembers nothing of a change. */
     status,
-    complete: <T>(work: Promise<T>, pause?: Pause): Promise<T> => complete(world, work, pause),
+    complete: <T>(work: Promise<T>, pause = kind.pause): Promise<T> => complete(world, work, pause),
     pass: (time: number): Promise<void> =>
-      complete(world, new Promise((resolve) => world.after(time, resolve))),
+      complete(world, new Promise((resolve) => world.after(time, resolve)), kind.pause),
   };
 };
 

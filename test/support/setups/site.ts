@@ -1,19 +1,19 @@
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { UsageProblem } from '../../../source/base/text/usage-problem.ts';
 import { isPlanBlocked, planPage } from '../../../source/change/describe/plan.ts';
 import { preparePlan } from '../../../source/cli/change/prepare-plan.ts';
-import { connect } from '../../../source/cli/cluster/connect.ts';
 import { wantsLink } from '../../../source/demo/machine/files.ts';
 import { parseWeaverOptions } from '../../../source/demo/machine/launch.ts';
+import { setUpScenario } from '../../../source/demo/scenarios.ts';
+import { loopbackAddress, type Testbed } from '../../../source/demo/testbed.ts';
 import { allocate, prime } from '../../../source/demo/world/ipam.ts';
 import { collectFindings } from '../../../source/findings/index.ts';
 import type { ChangeRequest } from '../../../source/session/change/model.ts';
-import { pollOnce } from '../../../source/session/polling/poll-once.ts';
-import { inventoryAt, openConsole } from '../change/change-console.ts';
-import { openSite } from '../change/change-site.ts';
-import { addresses, run } from '../change/change-test.ts';
+import type { Console } from '../../simulation/console.ts';
+import { drive } from '../change/change-driver.ts';
+import { addresses, begin } from '../change/change-test.ts';
+import { openMemorySite } from '../change/memory-site.ts';
+import { openRealScripts } from '../change/real-scripts.ts';
 import { argumentsByHand, filesOf, listOf, type Setup } from './generate.ts';
 
 export const [h1 = '', h2 = '', h3 = '', h4 = ''] = addresses(4);
@@ -21,19 +21,11 @@ export const [h1 = '', h2 = '', h3 = '', h4 = ''] = addresses(4);
 export type Change = Omit<ChangeRequest, 'reason'>;
 type Files = (files: Record<string, string>, n: number) => Record<string, string>;
 
-/** Three peers that start weave in this way, and the spare h4. The config says nothing of unit, script or file. */
-export const siteWith = async (setup: Setup, change: Files = (files) => files) => {
-  const site = await openSite({ scenario: 'fresh-hosts', peers: 4, speed: 40, interval: 500 });
-  onTestFinished(site.stop);
-  const { testbed, configFile, cluster } = site.demo;
-  const config = JSON.parse(readFileSync(configFile, 'utf8'));
-  for (const host of config.clusters[cluster].hosts)
-    Object.assign(host, { weave: undefined, environmentFile: undefined });
-  writeFileSync(configFile, JSON.stringify(config));
-
+const startPeers = async (testbed: Testbed, setup: Setup, change: Files): Promise<void> => {
+  await setUpScenario('fresh-hosts', testbed);
   for (const { files } of testbed.peers) files.link('opt/bin', files.path('bin'));
   const [peers, all] = [testbed.peers.slice(0, 3), [h1, h2, h3]];
-  await Promise.all(
+  const started = Promise.all(
     peers.map(async (machine, at) => {
       if (setup.type === 'none')
         return testbed.world.launch(
@@ -49,29 +41,43 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
       return machine.start();
     }),
   );
+  await testbed.complete(started);
   for (const weaver of testbed.world.weavers()) {
-    await peers[0]?.sleep(8_000);
+    await testbed.pass(8_000);
     prime(testbed.world, weaver);
-    await peers[0]?.sleep(3_000);
+    await testbed.pass(3_000);
     allocate(testbed.world, weaver);
   }
-  await peers[0]?.sleep(20_000);
+  await testbed.pass(20_000);
+};
 
-  const inventory = inventoryAt(configFile);
-  const { parts, read } = await connect(inventory);
-  onTestFinished(parts.close);
-  const view = () => pollOnce({ ...parts, inventory }, [h4]);
+/** Three peers that start weave in this way, and the spare h4. Only the real scripts can read and edit such files. */
+export const siteWith = async (setup: Setup, change: Files = (files) => files) => {
+  const kind = openRealScripts();
+  onTestFinished(kind.close);
+  const site = await openMemorySite({
+    scenario: (testbed) => startPeers(testbed, setup, change),
+    peers: 4,
+    spares: 0,
+    addressOf: (n) => loopbackAddress(`h${n}`),
+    kind,
+  });
+  const { testbed } = site.demo;
+
+  /** Does some work in a new console, once that has read all hosts. */
+  const inConsole = async <T>(work: (console: Console) => T | Promise<T>): Promise<T> => {
+    const console = site.connect('anna', { interval: 2_000 });
+    const read = console.service.prepare(null).then(() => console.session.readAgain(site.configured));
+    return site.complete(read.then(() => work(console))).finally(console.kill);
+  };
+  const view = () => inConsole(({ session }) => session.snapshot().view);
 
   /** What `weave-console plan` prints. */
-  const plan = async ({ kind, target, args }: Change) => {
+  const planIn = async ({ session, ports }: Console, { kind, target, args }: Change) => {
+    const { inventory, view } = session.snapshot();
     try {
-      const { procedure, context } = await preparePlan(inventory, await view(), {
-        kind,
-        words: target === null ? [] : [target],
-        args,
-        read,
-        clock: parts.clock,
-      });
+      const words = target === null ? [] : [target];
+      const { procedure, context } = await preparePlan(inventory, view, { ...ports, kind, words, args });
       return { isRefused: isPlanBlocked(procedure, context), text: planPage(procedure, context).join('\n') };
     } catch (error) {
       if (error instanceof UsageProblem) return { isRefused: true, text: error.message };
@@ -80,33 +86,21 @@ export const siteWith = async (setup: Setup, change: Files = (files) => files) =
   };
 
   /** Runs a change if its plan passes, and accepts every warning. Throws unless it ends then. */
-  const attempt = async (request: Change) => {
-    const planned = await plan(request);
-    if (planned.isRefused) return { ...planned, log: [] };
-    const console = openConsole({
-      config: configFile,
-      journal: join(site.folder, 'anna'),
-      who: 'anna',
-      speed: 10,
-    });
-    try {
+  const attempt = (request: Change) =>
+    inConsole(async (console) => {
+      const planned = await planIn(console, request);
+      if (planned.isRefused) return { ...planned, log: [] };
       await console.service.prepare(request.target);
-      const { how, last } = await run(
-        console,
-        { ...request, reason: '' },
-        { expects: ['*'], skips: /^work/ },
-      );
+      const begun = await begin(console, { ...request, reason: '' });
+      const { how, last } = await drive(begun, { expects: ['*'], skips: /^work/ }, console.process);
       expect(how, planned.text).toBe('finished');
       return { ...planned, log: last.log };
-    } finally {
-      await console.close();
-    }
-  };
+    });
 
   return {
     site,
     view,
-    plan,
+    plan: (request: Change) => inConsole((console) => planIn(console, request)),
     attempt,
     findings: async () => collectFindings(await view()),
     machine: (address: string) => testbed.machine(`h${addresses(4).indexOf(address) + 1}`),

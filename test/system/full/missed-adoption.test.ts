@@ -13,7 +13,7 @@ const flat = ({ text }: { text: string }) => text.replace(/\s+/g, ' ');
 const adoptedWithoutH3 = async (setup: Setup) => {
   const site = await siteWith(setup);
   const { world, host } = site.machine(h3);
-  const settle = () => site.machine(h1).sleep(90_000);
+  const settle = () => site.site.pass(90_000);
   const complete = async (change: Change) => {
     const { isRefused, text } = await site.attempt(change);
     expect(isRefused, text).toBe(false);

@@ -32,10 +32,9 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
   async (seed, setup) => {
     const { site, attempt, findings, view, machine } = await siteWith(setup);
     const tried = async (change: Change) => {
-      const before = site.heard.length;
+      const before = site.sent.length;
       const { isRefused, text, log } = await attempt(change);
-      if (isRefused)
-        expect(site.heard.slice(before).filter(({ line }) => line.includes('fenced-'))).toEqual([]);
+      if (isRefused) expect(site.sent.slice(before)).toEqual([]);
       expect(text + JSON.stringify(log)).not.toContain(PASSWORD);
       return { isDone: !isRefused, text };
     };
@@ -72,7 +71,7 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
     expect(await alarms()).toEqual([]);
     if (other.kind === 'reclaim-peer' && added.isDone) {
       site.demo.testbed.world.powerOff('h2');
-      await machine(h1).sleep(120_000);
+      await site.pass(120_000);
     }
     if (isLast) await tried(other);
   },
@@ -90,7 +89,7 @@ it.each(seeds.map((seed) => [seed, randomSetup(seededRandom(seed))] as const))(
     const values = site.demo.testbed.world
       .weavers()
       .map(({ options }) => (seed % 2 === 0 ? options.password : options.mtu));
-    if (isRefused) expect(site.heard.filter(({ line }) => line.includes('fenced-'))).toEqual([]);
+    if (isRefused) expect(site.sent).toEqual([]);
     else expect(values).toEqual(Array(3).fill(seed % 2 === 0 ? 'another-one' : 1280));
     expect(text + JSON.stringify(log)).not.toMatch(new RegExp(`${PASSWORD}|another-one`));
   },
