@@ -1,6 +1,7 @@
 import { resolveParams } from '../../source/cli/change/resolve-params.ts';
 import type { Random } from '../../source/demo/world/random.ts';
 import type { World } from '../../source/demo/world/world.ts';
+import type { HostConfig } from '../../source/host/inventory.ts';
 import type { JournalEntry } from '../../source/journal/entry.ts';
 import { openChangeService } from '../../source/session/change/service.ts';
 import { createLockClient } from '../../source/session/lock/lock-client.ts';
@@ -16,7 +17,7 @@ export type Console = ReturnType<typeof openConsole>;
 
 const unheard = { started: () => {}, ran: () => {}, answered: () => {} };
 
-type Parts = {
+export type ConsoleParts = {
   readonly who: string;
   readonly world: World;
   readonly random: Random;
@@ -25,15 +26,19 @@ type Parts = {
   readonly configured: readonly string[];
   /** The `host` of each address, if its config has one. */
   readonly loginOf?: (address: string) => string;
+  /** What else its config says of the host with this address. */
+  readonly settingsOf?: (address: string) => Partial<HostConfig> | undefined;
   /** Whether it is in the network for logins. It reaches only the addresses of one network. */
   readonly usesLogins?: boolean;
   /** Whether it reads the peers' audit logs, as a console with a dashboard does. */
   readonly readsAuditLogs?: boolean;
+  /** Whether it calls hosts by their labels, as a console with screens does. */
+  readonly hasLabels?: boolean;
   readonly tapOf: (host: Host) => Tap;
   readonly onEntry?: (entry: JournalEntry) => void;
   /** Opens a journal that is kept, in place of `onEntry`. */
   readonly openJournal?: Parameters<typeof openChangeService>[0]['openJournal'];
-  readonly cluster?: string;
+  readonly cluster: string;
   /** How often it polls, in ms. Default: by chance. */
   readonly interval?: number;
 };
@@ -46,15 +51,17 @@ export const openConsole = ({
   routes,
   configured,
   loginOf = (address) => address,
+  settingsOf,
   usesLogins,
   readsAuditLogs = false,
+  hasLabels,
   tapOf,
   onEntry = () => {},
   openJournal = () => ({ earlier: [], append: onEntry, close: () => {} }),
-  cluster = 'night',
+  cluster,
   // Slow polling costs less, and gives the checks older facts.
   interval = random.next() < 0.1 && !readsAuditLogs ? 2_000 : 10_000,
-}: Parts) => {
+}: ConsoleParts) => {
   const clock = new Process(world, random);
   const links = new Map(routes.map((route) => [route, new Ssh(route, clock, tapOf(route.host))]));
   const reachableAt = (host: Host) =>
@@ -65,10 +72,13 @@ export const openConsole = ({
     routes.find(({ host }) => reachableAt(host).includes(logins.get(address) ?? address));
   const nowhere = new Ssh(Route.cutForGood(routes[0] as Route), clock, () => unheard);
   const ssh = (address: string) => links.get(routeTo(address) as Route) ?? nowhere;
-  const hosts = configured.map((address) => inventoryPeer({ address, host: loginOf(address) }));
+  const configOf = (address: string) =>
+    inventoryPeer({ address, host: loginOf(address), ...settingsOf?.(address) });
+  const hosts = configured.map(configOf);
   const session = openSession({
     inventory: { cluster, color: null, readOnly: false, interval, quiet: 0, hosts },
     clock,
+    hasLabels,
     // A bad day is mostly waiting, in which each view is like the last.
     idleInterval: readsAuditLogs ? 4_000 : undefined,
     pollerOf: (peer) => {
@@ -106,7 +116,7 @@ export const openConsole = ({
     lockClient: (ports) => createLockClient(ports, clock, newName),
     read: ssh,
     change: ssh,
-    hostAt: async (address) => inventoryPeer({ address, host: loginOf(address) }),
+    hostAt: async (address) => configOf(address),
     resolveParams: (kind, args) => resolveParams(kind, args, { ...session.snapshot(), read: ssh }),
     openJournal,
     who,
@@ -118,5 +128,13 @@ export const openConsole = ({
     clock.isAlive = false;
     for (const { connection } of routes) connection?.close();
   };
-  return { who, process: clock, session, service, kill, lockSession: () => lastName };
+  return {
+    who,
+    process: clock,
+    session,
+    service,
+    ports: { read: ssh, change: ssh, clock },
+    kill,
+    lockSession: () => lastName,
+  };
 };
