@@ -35,6 +35,7 @@ import {
 } from './membership/unresponsive-peers.ts';
 import { reportBlockedUdp } from './network/blocked-udp.ts';
 import { reportRefusedLinks, reportTcpFailures } from './network/broken-links.ts';
+import { reportClosedPorts } from './network/closed-ports.ts';
 import {
   reportDuplicateAddresses,
   reportLostExposures,
@@ -261,6 +262,16 @@ export const findingTable = {
   // Docker refuses this version of weave, which therefore [won't start again](starting.md). Remedy: [Upgrade
   // weave](changes/upgrade.md).
   'docker-mismatch': {},
+  // Weave runs, but its script is gone, or its files have options at which it [would exit](starting.md#the-next-reboot).
+  // Remedy: Correct that before the next reboot.
+  'start-will-fail': {},
+  // Containers talk only by a rule that weave won't write again, because it uses [the other kind of
+  // iptables](starting.md#iptables). It is a note if somebody has added that rule. Remedy: Switch the host's iptables, and
+  // reboot it.
+  'iptables-mixed': {},
+  // A link is older than [the firewalls at both ends](starting.md#a-firewall-that-was-closed-later), which would refuse a new
+  // one. Remedy: Run the commands in the finding.
+  'ports-closed': { suppressedBy: ['change'] },
   // Docker's disk or `/run` has no space or no inodes left, or Docker's own firewall rules are gone. Remedy: Make room, or
   // restart Docker.
   'no-new-containers': {},
@@ -352,6 +363,7 @@ export const latentFinders: readonly Finder[] = [
   reportDisputedPeers,
   (context) => reportDrift(context).filter(({ severity }) => severity !== 'critical'),
   reportStartObstacles,
+  reportClosedPorts,
   reportPendingMtu,
   reportPendingSettings,
   reportUnconfiguredPeers,

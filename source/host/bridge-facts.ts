@@ -68,6 +68,8 @@ export type PathDetails = {
   readonly hasFirewalldChains?: true;
   /** Set if the host may have rules in both backends of iptables. It names the one that host and Docker don't use. */
   readonly otherIptables?: { readonly backend: 'legacy' | 'nft'; readonly hasWeaveRules: boolean };
+  /** Set beside `otherIptables` if only one rule lets containers talk: that of a `weave`, or a copy that somebody `added`. */
+  readonly neededRule?: 'weave' | 'added';
   /** Set if the host's iptables-save omits parts of weave's rules, so that its output must never be loaded. */
   readonly misprintsRules?: true;
   /** A checksum of all rules, by which a change of them is noticed. */
@@ -188,6 +190,7 @@ const ROUTER_LINK = /^(vethwe-(?:bridge|pcap|datapath)) (down|off-bridge|missing
 export const readPathDetails = (fields: ProbeFields): PathDetails => {
   const [count, max] = splitFirstWord(fields.first('conntrack') ?? '').map(parseInteger);
   const digest = fields.first('firewall-digest');
+  const neededRule = fields.first('firewall-needs');
   return {
     ...readDroppedLookups(fields),
     droppedLinks: readDroppedLinks(fields),
@@ -201,6 +204,7 @@ export const readPathDetails = (fields: ProbeFields): PathDetails => {
     ...(fields.first('firewall-firewalld') === 'yes' && { hasFirewalldChains: true }),
     ...(fields.first('firewall-misprints') === 'yes' && { misprintsRules: true }),
     ...readOtherIptables(fields),
+    ...((neededRule === 'weave' || neededRule === 'added') && { neededRule }),
     ...(digest && { rulesDigest: clean(digest, 50) }),
     conntrack: count != null && max ? { count, max } : null,
   };

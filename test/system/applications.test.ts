@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { describeChange } from '../../source/change/describe/describe.ts';
+import { changePage } from '../../source/change/describe/record.ts';
+import { unpassedNote } from '../../source/change/describe/task-outcome.ts';
 import { applicationsInTheWay } from '../../source/change/describe/waiting.ts';
+import { buildTasks } from '../../source/change/engine/tasks.ts';
+import { buildChangeRecord, type ChangeRecord } from '../../source/change/history/record.ts';
 import { runReplica } from '../../source/demo/workload.ts';
 import type { ActiveChange } from '../../source/session/change/model.ts';
 import { addresses, begin, changeTest } from '../support/change/change-test.ts';
@@ -54,7 +58,16 @@ describe('in simulated time', () => {
     await asked(change, `stop:${h3}`);
     await drive(change, careless);
     expect(screenOf(change)).toMatch(
-      /^finished with problems.*systemctl start shop.service.*decided to go on.*shop.service not seen back/s,
+      /^finished with problems.*not everything is back.*systemctl start shop.service.*Restart weave on h1 h2 h3\n.*decided to go on/s,
+    );
+    expect(screenOf(change).match(/shop.service (?:on h2|not seen)/g)).toHaveLength(1);
+    const { run, log } = change.snapshot();
+    expect(buildTasks(run).flatMap((task) => unpassedNote(run, task) ?? [])).toEqual([
+      'accepted',
+      'problems',
+    ]);
+    expect(changePage(buildChangeRecord(log) as ChangeRecord).join()).toMatch(
+      /shop.service on h2 has failed.*decided to go on.*shop.service not seen back/,
     );
     expect((await site.status()).code).toBe(0);
   });

@@ -14,10 +14,12 @@ import { currentOutages } from '../outages/run-outages.ts';
 import { type Step, trafficOf } from '../steps/step.ts';
 import { blockedPanel, type LikelyCause } from './blocked.ts';
 import { endedPanel } from './ended.ts';
+import { noteFacts } from './note.ts';
 import { type DraftPanel, leaveAction, line, type Panel, panel, renderPanel } from './panel.ts';
 import { planPanel } from './plan.ts';
 import { failedPanel, runningPanel, uncertainPanel, verifyingPanel } from './progress.ts';
 import { questionPanel } from './question.ts';
+import { renderForRun } from './titles.ts';
 import { nextActions, withWaysOut } from './ways-out.ts';
 
 // Chooses the panel of the change screen. A run is only a plan until it takes the cluster's lock. `run.at` is the index
@@ -135,8 +137,11 @@ export const describeChange = (
     evidence = () => ({ lock: null, isWatched: true }),
   } = options;
   const record = run.ended && buildChangeRecord(log);
-  if (record !== null)
-    return renderPanel(run, endedPanel(reconcileRecord(record, evidence()), keepsLog, nextActions(run)));
+  if (record !== null) {
+    const current = reconcileRecord(record, evidence());
+    const facts = noteFacts(current, log, (text) => renderForRun(run, text));
+    return renderPanel(run, endedPanel(current, facts, keepsLog, nextActions(run)));
+  }
   const shown = withOpenOutages(run, withWaysOut(run, currentStepPanel(run, steps, now, options)));
   if (starting === null) return renderPanel(run, shown);
   // While a plan is being started, the progress replaces its last line. It offers no actions, so that it can't be

@@ -2,7 +2,7 @@ import { type Message, shellRef } from '../../base/text/message.ts';
 import { appendProse, formatLine, type TextLine } from '../../base/text/render.ts';
 import { titleWithoutAddresses } from '../history/logged-text.ts';
 import type { ChangeRecord } from '../history/record.ts';
-import { hasUndoToTell, noteFacts } from './note.ts';
+import { hasUndoToTell } from './note.ts';
 import {
   type DraftLine,
   type DraftPanel,
@@ -15,7 +15,7 @@ import {
   pastedLine,
   verbatimLine,
 } from './panel.ts';
-import { formatLabeledValue } from './record.ts';
+import { formatLabeledValue, type LabeledValue } from './record.ts';
 
 // Builds the last panel of a change from its record, which is a summary of this console's log. A change can be paused
 // and resumed on another console, so some of its steps may have run "elsewhere", and be missing in that log.
@@ -95,10 +95,11 @@ function resultLines({
 
 /**
  * Builds the panel of a change that has ended. After a pause, it is the handover text for whoever resumes the change.
- * `keepsLog` is false in a rehearsal, whose log is discarded.
+ * `facts` are its rows. `keepsLog` is false in a rehearsal, whose log is discarded.
  */
 export const endedPanel = (
   record: ChangeRecord,
+  facts: readonly LabeledValue[],
   keepsLog: boolean,
   next: readonly PanelAction[] = [],
 ): DraftPanel => {
@@ -118,7 +119,7 @@ export const endedPanel = (
   if (record.next.length > 0) lines.push('', ...textLines(record.next));
   // How to resume comes first, because long names may push the end of the panel to a second page.
   if (resume !== undefined) lines.push(...adviceLines, pastedLine(resume));
-  lines.push('', ...noteFacts(record).map(factLine));
+  lines.push('', ...facts.map(factLine));
   if (isDone && hasUndoToTell(record)) lines.push(...undoLines(record));
   lines.push(factLine(['Log', log]));
   if (resume === undefined) lines.push(...adviceLines);

@@ -44,7 +44,7 @@ export const warningFacts = (accepted: readonly string[]): readonly LabeledValue
 
 /**
  * Returns the summary rows that every view of a change record begins with: who, when, why, warnings and progress.
- * `isBrief` leaves out the rows that only say that there was no reason or no warning.
+ * `isBrief` leaves out the warnings, and a row that only says that there was no reason.
  */
 export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): readonly LabeledValue[] => {
   const { opened, endedAt, people, accepted, missing, handover } = record;
@@ -61,7 +61,7 @@ export const recordFacts = (record: ChangeRecord, { isBrief = false } = {}): rea
     ['When', `${isoDay(opened.at)}, ${times} UTC${earlierLogNote}`],
     ['Reason', opened.reason || (isBrief ? '' : 'none given')],
     ['Plan file', opened.plan ?? ''],
-    ...warningFacts(accepted.length > 0 || isBrief ? accepted : [noWarnings]),
+    ...(isBrief ? [] : warningFacts(accepted.length > 0 ? accepted : [noWarnings])),
     ['No majority', missingHostsNote],
     ...record.outages.map((text): LabeledValue => ['Outage', text]),
     ...record.downtimes.map((text): LabeledValue => ['Downtime', text]),

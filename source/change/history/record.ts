@@ -70,12 +70,7 @@ export type ChangeRecord = {
   /** What its final check could not look at or prove. */
   readonly notChecked: readonly string[];
   /** What is still wrong after its last step. */
-  readonly problems?: {
-    readonly kind: ProblemKind;
-    readonly lines: readonly TextLine[];
-    /** These fields of the record, without what `lines` say. */
-    readonly besides?: Pick<ChangeRecord, 'accepted' | 'downtimes'>;
-  };
+  readonly problems?: { readonly kind: ProblemKind; readonly lines: readonly TextLine[] };
   /** How long weave was down on each host, beside what was announced. */
   readonly outages: readonly string[];
   /** How long the applications of each host were away. */
@@ -131,12 +126,6 @@ export const buildChangeRecord = memoize((log: Log): ChangeRecord | null => {
     problems: closed?.problems && {
       ...closed.problems,
       lines: reader.lines(closed.problems.lines.map((line) => readLoggedText(names, line))),
-      besides: {
-        accepted: loggedAcceptances(log, closed.problems.kind),
-        downtimes: describeDowntimes(loggedDowntimes(log).filter(({ seconds }) => seconds !== null)).map(
-          reader.say,
-        ),
-      },
     },
     opened,
     epoch: sessions.at(-1)?.epoch,

@@ -26,7 +26,7 @@ import { fullMesh, linkedWithAllPeers, noPartition } from '../checks/network/lin
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { answeringPeerReports, checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, lockHeldOn, managedBySystemd, unitRuns } from '../checks/service/service.ts';
-import { captureVersions, willStart } from '../checks/service/start.ts';
+import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import type { Checklist, TargetedInput } from '../procedure.ts';
 import { defineProcedure } from '../procedure.ts';
 import type { SavedState } from '../saved-state.ts';
@@ -84,6 +84,7 @@ const buildChecklist = (plan: TargetedInput<{ readonly pauseForReboot: boolean }
         checkRule(settingsRule, all, { level: warn, doubt: warn }),
         clocksInSync(all),
         ...restartWarnings(id),
+        ...(pauseForReboot ? [trafficOutlastsReboot([id])] : []),
         warnOfContainersAtRestart([id], { mayReboot: pauseForReboot }),
       ],
       expects: { hosts: others, answer: 'weave' },

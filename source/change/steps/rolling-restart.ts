@@ -14,7 +14,7 @@ import { warnOfContainersAtRestart } from '../checks/network/containers.ts';
 import { warnOfOnlyRelay } from '../checks/network/partial-mesh.ts';
 import { checkRule } from '../checks/reports.ts';
 import { enabledAtBoot, restartsWithSameVersion } from '../checks/service/service.ts';
-import { captureVersions, willStart } from '../checks/service/start.ts';
+import { captureVersions, trafficOutlastsReboot, willStart } from '../checks/service/start.ts';
 import type { SavedState } from '../saved-state.ts';
 import {
   captureBeforeRestarts,
@@ -82,6 +82,7 @@ export const rollingRestart = (
       warnOfClosedPorts(all, all),
       warnOfOnlyRelay(all),
       ...all.flatMap(restartWarnings),
+      ...(pauseForReboot ? [trafficOutlastsReboot(all)] : []),
       warnOfContainersAtRestart(all, { mayReboot: pauseForReboot }),
       // One peer stands for all, since only one is stopped at a time.
       ...turns.slice(0, 1).map(({ peer, others }) => majorityRemainsWithout(peer.address, others)),

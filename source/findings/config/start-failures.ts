@@ -11,6 +11,9 @@ import {
 } from '../../host/startup/container-obstacles.ts';
 import { dockerObstacle } from '../../host/startup/docker-obstacles.ts';
 import { fileObstacle } from '../../host/startup/file-obstacles.ts';
+import { lostScriptObstacle } from '../../host/startup/install-obstacles.ts';
+import { leftoverRuleObstacle } from '../../host/startup/iptables-obstacles.ts';
+import { launchObstacle } from '../../host/startup/launch-obstacles.ts';
 import { nameObstacle, routeObstacle } from '../../host/startup/network-obstacles.ts';
 import {
   fatalObstacle,
@@ -48,6 +51,8 @@ const INSTALL_DOCKER = 'Install Docker there.';
 /** The title of each finding about obstacles, given the hosts that have them. */
 const TITLES = {
   'docker-mismatch': (who: Message) => msg`Weave won't start again on ${who}`,
+  'start-will-fail': (who: Message) => msg`Weave won't start again on ${who}`,
+  'iptables-mixed': (who: Message) => msg`A reboot will cut off ${who}`,
   'no-new-containers': (who: Message) => msg`New containers can't start on ${who}`,
   'file-misread': (who: Message) => msg`systemd misreads the config file on ${who}`,
   'range-overlap': (who: Message) => msg`A route on ${who} overlaps the IP range`,
@@ -143,11 +148,37 @@ const reportUnresolvableNames = (context: FindingContext) => {
 const containerObstacle = ({ facts }: AnyHost): Obstacle | null =>
   facts && (roomObstacle(facts) ?? dockerRulesObstacle(facts));
 
+/** Returns why a peer that runs could not start once more with its files. A failed start has a finding of its own. */
+const nextStartObstacle = (host: AnyHost): Obstacle | null =>
+  host.facts && 'state' in host && host.report
+    ? (lostScriptObstacle(host.facts) ?? launchObstacle(host.facts))
+    : null;
+
+/** Reports traffic that rests on a rule which weave won't write again. If the rule may be saved, that is a note. */
+function reportLeftoverRules(context: FindingContext) {
+  const ofWeight = (weight: Obstacle['weight']) => (host: AnyHost) => {
+    const obstacle = host.facts && leftoverRuleObstacle(host.facts);
+    return obstacle?.weight === weight ? obstacle : null;
+  };
+  const notes = reportObstacles(
+    context,
+    'iptables-mixed',
+    ofWeight('doubt'),
+    (who) => msg`A reboot may cut off ${who}`,
+  );
+  return [
+    ...reportObstacles(context, 'iptables-mixed', ofWeight('fatal')),
+    ...notes.map((note) => ({ ...note, severity: 'info' as const })),
+  ];
+}
+
 /** Reports what would stop weave from starting on a host, or make it start wrongly. */
 export const reportStartObstacles = (context: FindingContext) => {
   const range = context.space.range ?? lastKnownRange(context);
   return [
     ...reportObstacles(context, 'docker-mismatch', ({ facts }) => facts && ifFatal(dockerObstacle(facts))),
+    ...reportObstacles(context, 'start-will-fail', nextStartObstacle),
+    ...reportLeftoverRules(context),
     ...reportObstacles(context, 'no-new-containers', containerObstacle),
     ...reportObstacles(
       context,

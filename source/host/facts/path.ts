@@ -80,7 +80,7 @@ export const PATH_DETAIL_FIELDS: Disguises = {
   ...allOf('bridge-kind router-link vxlan-down conntrack', keep),
   ...allOf('sleeve-since macs-known container-mac firewall-dns-address', drop),
   ...allOf('firewall-digest firewall-ufw firewall-firewalld firewall-other', keep),
-  ...allOf('firewall-lacks-docker firewall-misprints', keep),
+  ...allOf('firewall-lacks-docker firewall-misprints firewall-needs', keep),
   'firewall-drops-link': wordsWhere(isOwnChain),
   // The first word is the name of Docker's bridge.
   'firewall-drops-dns': wordsWhere((word, at, words) =>

@@ -2,40 +2,9 @@ import { memoize } from '../../base/memoize.ts';
 import { listNames } from '../../base/text/formatting.ts';
 import { type Message, msg } from '../../base/text/message.ts';
 import { rangesOverlap } from '../address.ts';
-import { knownValue } from '../facts/known.ts';
 import type { HostFacts } from '../host-facts.ts';
-import { iptablesBackend, isVersion, LAST_WITH_LEGACY } from '../release.ts';
-import { nextVersion } from './next-version.ts';
-import { fatalObstacle, type Obstacle, possibleObstacle, uncheckedObstacle } from './obstacle.ts';
+import { fatalObstacle, type Obstacle, possibleObstacle } from './obstacle.ts';
 import { launchOption } from './startup.ts';
-
-/**
- * Returns an obstacle if this weave and its host use different kinds of iptables.
- * The router then puts its rules in other tables than Docker's, or dies at its start.
- */
-export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
-  const iptables = knownValue(facts.iptables);
-  if (!isVersion(weave)) return null;
-  if (iptablesBackend(weave) === 'legacy') {
-    if (!iptables?.needsWeaveRules) return null;
-    const risk = "Docker's policy may then drop all packets between containers.";
-    return possibleObstacle(
-      (on) => msg`iptables on ${on} uses nf_tables, and weave ${weave} writes legacy rules. ${risk}`,
-      'Switch the host to iptables-legacy and reboot it first, or use weave 2.9.0 or later.',
-    );
-  }
-  if (iptables === undefined)
-    return uncheckedObstacle(
-      (on) => msg`The iptables backend on ${on} is not known, and weave ${weave} needs nft.`,
-      'Check that iptables -V there says nf_tables.',
-    );
-  if (iptables.backend !== 'legacy') return null;
-  const risk = 'Weave may not start, or traffic may be dropped.';
-  return possibleObstacle(
-    (on) => msg`iptables on ${on} is legacy, and weave ${weave} always uses nft. ${risk}`,
-    `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
-  );
-};
 
 /** The address range that weave uses without `--ipalloc-range`. */
 export const DEFAULT_RANGE = '10.32.0.0/12';

@@ -33,6 +33,10 @@ const defects = {
     probe: (text) => text.replace(/(?<== clock-ms )\d+/, (time) => `${Number(time) + 120_000}`),
   },
   'route into the range': { probe: withField('route 10.40.0.0/16 dev tun0') },
+  'rules of an earlier weave': {
+    probe: withField('firewall-other iptables-legacy weave\n= firewall-needs weave'),
+  },
+  'closed port': { probe: withField('firewall-drops-link tcp policy') },
   'full /run': { probe: withField('short-of space /run') },
   'port of weave taken': { probe: replacing(/^= ports-known yes$/m, '$&\n= port-in-use tcp 1A7F 00000000') },
   'broken weave script': { probe: replacing(/^(= trial \S+) 0$/m, '$1 1') },

@@ -177,6 +177,20 @@ export const mishaps: Readonly<Record<string, Mistake>> = {
     make: onH2('old socket of Docker'),
     row: ['docker-lost: restart h2'],
   },
+  'an upgrade to a weave with the other iptables': {
+    make: onH2('rules of an earlier weave'),
+    row: ['iptables-mixed: switch iptables'],
+  },
+  'firewalls that were closed later': {
+    make: (testbed) => {
+      for (const id of ['h1', 'h2']) defect('closed port')(testbed.machine(id));
+    },
+    row: ['ports-closed: let the peers in'],
+  },
+  'a deleted weave script': {
+    make: on('h2', ({ files }) => files.remove('bin/weave')),
+    row: ['start-will-fail: copy the script'],
+  },
   'a pruned network': { make: onH2('pruned network'), row: ['docker-network-missing: create the network'] },
   'a pruned weavedb': { make: onH2('pruned weavedb'), row: ['weavedb-missing: create weavedb'] },
   'an exposed address after a reboot': { make: onH2('lost exposure'), row: ['expose-lost: expose the host'] },

@@ -382,6 +382,33 @@ describe('the firewall', () => {
     });
   });
 
+  describe('says which rule alone lets containers talk', () => {
+    const [ACCEPT, EXPOSE] = [
+      '-A FORWARD -i weave -o weave -j ACCEPT',
+      '-A FORWARD -o weave -j WEAVE-EXPOSE',
+    ];
+    it.each<[string, Given, string | undefined]>([
+      ["weave's own", { rules: [EXPOSE, ACCEPT] }, 'weave'],
+      [
+        "weave's own, on an exposed host",
+        { rules: [EXPOSE, ACCEPT, '-A WEAVE-EXPOSE -d 10.32.0.0/12 -j ACCEPT'] },
+        'weave',
+      ],
+      ['a copy by hand', { rules: [ACCEPT] }, 'added'],
+      ["a copy beside weave's own", { rules: [ACCEPT, EXPOSE, ACCEPT] }, 'added'],
+      ['a copy in DOCKER-USER', { rules: user('-i weave -o weave -j ACCEPT') }, 'added'],
+      ['none if the policy accepts', { rules: [EXPOSE, ACCEPT], policy: 'ACCEPT' }, undefined],
+      [
+        'none if the site accepts them',
+        { rules: ['-A FORWARD -i weave -j ACCEPT', EXPOSE, ACCEPT] },
+        undefined,
+      ],
+      ['none if they are cut off already', { rules: [] }, undefined],
+    ])('%s', (_, given, expected) => {
+      expect(read({ ...given, ...legacy() }).path.neededRule).toBe(expected);
+    });
+  });
+
   it('keeps its rules on the host', () => {
     expect(read({ rules: user('-m comment --comment "ticket 4711" -j DROP') }).stdout).not.toContain('4711');
   });

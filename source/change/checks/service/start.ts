@@ -5,7 +5,7 @@ import type { Millis } from '../../../base/time.ts';
 import { lastKnownRange } from '../../../cluster/cluster-view.ts';
 import { isIp } from '../../../host/address.ts';
 import { gapIn, unsupported } from '../../../host/facts/fact-gaps.ts';
-import { describeUnitFailure, type HostFacts } from '../../../host/host-facts.ts';
+import { describeUnitFailure, type HostFacts, isContainerRunning } from '../../../host/host-facts.ts';
 import type { HostAddress } from '../../../host/inventory.ts';
 import { reserveObstacle, roomObstacle, trialObstacle } from '../../../host/startup/container-obstacles.ts';
 import { withCopiedFiles } from '../../../host/startup/copied-files.ts';
@@ -13,8 +13,9 @@ import { dockerObstacle, releaseObstacle } from '../../../host/startup/docker-ob
 import { describeDockerUpdate } from '../../../host/startup/docker-update.ts';
 import { fileObstacle } from '../../../host/startup/file-obstacles.ts';
 import { imageObstacle, scriptObstacle } from '../../../host/startup/install-obstacles.ts';
+import { iptablesObstacle, leftoverRuleObstacle } from '../../../host/startup/iptables-obstacles.ts';
 import { launchObstacle } from '../../../host/startup/launch-obstacles.ts';
-import { iptablesObstacle, nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
+import { nameObstacle, routeObstacle } from '../../../host/startup/network-obstacles.ts';
 import { nextVersion } from '../../../host/startup/next-version.ts';
 import {
   groupObstacles,
@@ -167,6 +168,17 @@ export const scriptWorks = (ids: readonly HostAddress[]): Check => ({
   )(ids),
   reads: readsOn(ids, 'trial'),
 });
+
+/** Warns if a reboot of these hosts would cut their containers off. It never blocks: the cure needs a reboot, too. */
+export const trafficOutlastsReboot = obstacleCheck(
+  'reboot-traffic',
+  'No traffic rests on a rule that a reboot deletes',
+  (facts) => {
+    const obstacle = leftoverRuleObstacle(facts);
+    if (obstacle) return { ...obstacle, weight: 'doubt' };
+    return isContainerRunning(facts) ? gapIn(facts, 'firewall') : null;
+  },
+);
 
 /** Returns the checks that `weave reset` can run on the host. The usual facts are enough, without those of `starts`. */
 export const willReset = (id: HostAddress): readonly Check[] => [

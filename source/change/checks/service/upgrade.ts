@@ -12,7 +12,7 @@ import type { HostFacts } from '../../../host/host-facts.ts';
 import type { HostAddress, HostConfig } from '../../../host/inventory.ts';
 import { FORK_SINCE, imageNames, isOlderVersion, type Release } from '../../../host/release.ts';
 import { dockerObstacle } from '../../../host/startup/docker-obstacles.ts';
-import { iptablesObstacle } from '../../../host/startup/network-obstacles.ts';
+import { iptablesObstacle } from '../../../host/startup/iptables-obstacles.ts';
 import {
   fatalObstacle,
   type Obstacle,

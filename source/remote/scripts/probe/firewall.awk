@@ -14,6 +14,8 @@
 #            firewall-unjudged unread PROGRAM        if the program has failed to list its rules
 #            firewall-other TOOL [weave]             if the host has tables of both kinds of iptables; with `weave` if
 #                                                    weave's rules are in those that it doesn't use
+#            firewall-needs weave|added              beside firewall-other, if FORWARD would drop all packets of containers
+#                                                    without the rule of a weave, or without copies that somebody added
 #            firewall-firewalld yes                  if firewalld uses iptables
 #            firewall-misprints yes                  if the host's iptables-save omits parts of weave's rules
 #            firewall-ufw yes
@@ -32,6 +34,20 @@ function may_be_docker_bridge(link_name, address) {
   return address_share(address, range == "" ? "10.32.0.0/12" : range) == NONE
 }
 function report_drop(what, verdict) { if (drops_all(verdict)) print "= firewall-drops-" what, verdict }
+# Takes up to `count` rules out of a chain that accept all packets between containers. Returns whether FORWARD then drops them.
+function drops_without(chain, count,  at) {
+  for (at = rule_count[chain]; at > 0 && count > 0; at--)
+    if (rules[chain, at] == "-A " chain " -i weave -o weave -j ACCEPT") { rules[chain, at] = ""; count-- }
+  return drops_all(simulate("FORWARD", "weave", range, range))
+}
+
+# A weave that writes to the other kind of iptables won't renew its rules in this one. This spoils `rules`, so it comes last.
+function report_needed_rule() {
+  state = "NEW"
+  rule_count["WEAVE-EXPOSE"] = 0
+  if (has_weave_rules && drops_without("FORWARD", 1)) print "= firewall-needs weave"
+  else if (drops_without("FORWARD", 99) || drops_without("DOCKER-USER", 99)) print "= firewall-needs added"
+}
 
 # Each line of the input passes through five stages, and END then runs the simulation.
 #   filter   the firewall that the line belongs to: "iptables" (the host's default), "iptables-legacy", "iptables-nft",
@@ -77,9 +93,11 @@ table == "raw" && /^-A PREROUTING -d [0-9.]*\/32 ! -i [^ ]* -j DROP$/ && may_be_
 # Remove comments, whose words could be mistaken for options. Keep the one that identifies weave's own rule below.
 /^-A/ && !/Weave Net control port/ { $0 = without_texts($0) }
 
-# Stage 4: note three facts for later.
+# Stage 4: note some facts for later.
 # Weave has put its rules into the non-default iptables. `other_has` is the suffix of the line `firewall-other`.
 filter == other && /^-A FORWARD .*-o weave .*-j (WEAVE-|ACCEPT)/ && !/-i weave -o weave/ { other_has = " weave" }
+# This or an earlier weave has put its rules into the default iptables.
+filter == "iptables" && /^-A FORWARD .*-j WEAVE-EXPOSE$/ { has_weave_rules = 1 }
 # firewalld manages iptables: INPUT_direct is one of its chains.
 filter == "iptables" && /^-A INPUT .*-j INPUT_direct$/ { has_firewalld = 1 }
 # Some packets bypass connection tracking.
@@ -123,6 +141,7 @@ END {
   if (is_misprinted["iptables"]) print "= firewall-misprints yes"
   if (has_firewalld) print "= firewall-firewalld yes"
   if (other != "") print "= firewall-other", other other_has
+  if (other != "" && is_bridge_filtered == 1 && !drops_all(verdict)) report_needed_rule()
   fflush()
   close(digest)
 }

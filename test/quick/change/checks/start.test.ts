@@ -7,7 +7,7 @@ import { commandOf, stepDiff } from '../../../../source/change/steps/step.ts';
 import type { FileFlaw } from '../../../../source/host/host-facts.ts';
 import { dockerObstacle } from '../../../../source/host/startup/docker-obstacles.ts';
 import { describeDockerUpdate } from '../../../../source/host/startup/docker-update.ts';
-import { iptablesObstacle } from '../../../../source/host/startup/network-obstacles.ts';
+import { iptablesObstacle } from '../../../../source/host/startup/iptables-obstacles.ts';
 import type { StartFacts } from '../../../support/cluster/host-facts.ts';
 import { containerFacts, known, startFacts } from '../../../support/cluster/host-facts.ts';
 import {

@@ -125,3 +125,18 @@ it('gives each accepted warning a line of its own at the end', () => {
   const { lines } = describeChange(run, steps, now, { log: log.toSpliced(1, 0, ...accepted) });
   expect(lines.map(({ text }) => text).join('\n')).toContain('Warning 1     One.\nWarning 2     Two.\n');
 });
+
+it('ends with a note that has no row for what did not happen', () => {
+  const { run, steps, now, log } = playChange(procedureFor('add-peer', host('h6')))
+    .until('end', 'done')
+    .snapshot();
+  const rows = (entries: typeof log) =>
+    describeChange(run, steps, now, { log: entries }).lines.flatMap(({ label = '', indent }) =>
+      indent ? label.trim() : [],
+    );
+  const withoutUndo = log.map((entry) =>
+    entry.kind === 'closed' ? { ...entry, undo: 'Nothing to undo.', parts: undefined } : entry,
+  );
+  expect(rows(log)).toEqual(['Who', 'When', 'Reason', 'Steps run', 'Undo', 'Log']);
+  expect(rows(withoutUndo)).not.toContain('Undo');
+});
