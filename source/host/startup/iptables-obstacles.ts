@@ -20,12 +20,14 @@ function describeHarm(facts: HostFacts): string {
 export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): Obstacle | null => {
   const iptables = knownValue(facts.iptables);
   if (!isVersion(weave)) return null;
+  // A switch before the change would cut off the weave that runs now.
+  const when = isContainerRunning(facts) ? 'right after this change' : 'first';
   if (iptablesBackend(weave) === 'legacy') {
     if (!iptables?.needsWeaveRules) return null;
     return possibleObstacle(
       (on) =>
         msg`iptables on ${on} uses nf_tables, and weave ${weave} writes legacy rules. ${describeHarm(facts)}`,
-      'Switch the host to iptables-legacy and reboot it first, or use weave 2.9.0 or later.',
+      `Switch the host to iptables-legacy and reboot it ${when}, or use weave 2.9.0 or later.`,
     );
   }
   if (iptables === undefined)
@@ -37,7 +39,7 @@ export const iptablesObstacle = (facts: HostFacts, weave = nextVersion(facts)): 
   const harm = `${describeHarm(facts)} If the kernel lacks nft, weave doesn't start.`;
   return possibleObstacle(
     (on) => msg`iptables on ${on} is legacy, and weave ${weave} always uses nft. ${harm}`,
-    `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it first.`,
+    `Use weave ${LAST_WITH_LEGACY}, or switch the host to iptables-nft and reboot it ${when}.`,
   );
 };
 

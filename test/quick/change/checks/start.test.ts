@@ -325,10 +325,17 @@ it.each([
   },
 );
 
-it('names the ways out for legacy iptables', () => {
-  const facts = { ...factsOf('h1'), ...startFacts({ iptables: { backend: 'legacy' } }) };
+it.each([
+  ['running', 'right after this change'],
+  ['absent', 'first'],
+])('names the ways out for legacy iptables where weave is %s', (status, when) => {
+  const facts = {
+    ...factsOf('h1'),
+    ...startFacts({ iptables: { backend: 'legacy' } }),
+    container: known(containerFacts({ status })),
+  };
   expect(textOf(iptablesObstacle(facts, '2.9.0')?.remedy)).toBe(
-    'Use weave 2.8.10, or switch the host to iptables-nft and reboot it first.',
+    `Use weave 2.8.10, or switch the host to iptables-nft and reboot it ${when}.`,
   );
 });
 

@@ -22,7 +22,7 @@ it('a killed change that another machine finishes is one change on both', async 
   const other = openScreen(['resume', ...config], { columns: 140, rows: 44 }, ben);
   onTestFinished(() => other.kill());
   // The result of the last write is unknown until its host has been read.
-  await other.until(/┏━ (?:your decision|\d+ warning)/);
+  await other.until(/┏━ (?:your decision|(?:1 )?warning)/);
   await walk(other, { warning: /./ });
   await other.until(/lock free/);
   const undos = [];
