@@ -8,6 +8,8 @@ import { hostPaths } from '../../source/demo/machine/files.ts';
 import type { Machine } from '../../source/demo/machine/machine.ts';
 import type { ScenarioName } from '../../source/demo/scenario-names.ts';
 import { findingChanges } from '../../source/findings/timeline/finding-events.ts';
+import { isPolled } from '../../source/host/facts/fact.ts';
+import { allFacts } from '../../source/host/facts/table.ts';
 import { summarizeCluster } from '../../source/session/overview/summary.ts';
 import { byFailure, byRights, hidings } from '../support/cluster/hidden-facts.ts';
 import { byDepth } from '../support/runner/depth.ts';
@@ -50,6 +52,23 @@ const unknownName = planted(({ testbed }, h2) => {
   defect('unknown name')(h2);
 });
 
+async function removedAsDead(): Promise<Site> {
+  const site = await planted(({ testbed }) => testbed.world.powerOff('h2'), 'healthy')();
+  const h2 = site.testbed.machine('h2');
+  await site.pass(120_000);
+  await site.findings();
+  const plan = await site.complete(
+    openPlan(site, { kind: 'reclaim-peer', target: h2.host.address, reason: '' }),
+  );
+  if (typeof plan === 'string') throw new Error(plan);
+  await site.complete(runPlan(site, plan));
+  h2.files.remove(hostPaths.wants);
+  await site.complete(site.faults.run('boot h2'));
+  await site.pass(60_000);
+  h2.files.write(hostPaths.wants, '');
+  return site;
+}
+
 const faulty = {
   ...named(scenario, [
     'drift',
@@ -73,6 +92,7 @@ const faulty = {
   ]),
   ...named(withDefect, ['route into the range', 'full /run', 'name server gone', 'old socket of Docker']),
   'a short PEERS': shortList,
+  'a removed host that would start with its old data': removedAsDead,
   'a name that does not resolve': unknownName,
   'a unit that is not enabled': planted((_, h2) => h2.files.remove(hostPaths.wants)),
   'an option that is not in use yet': planted(({ testbed }) => testbed.peers.map(option('--conn-limit=50'))),
@@ -95,7 +115,7 @@ const HOST_SETS = [['h2'], ['h1', 'h2', 'h3'], ['h1', 'h3']];
 
 /** Hides something on these hosts and nothing on the others, and returns what the console then says. */
 async function look(site: Site, hiding = '', hosts: readonly string[] = []) {
-  for (const machine of site.testbed.peers)
+  for (const machine of [...site.testbed.peers, ...site.testbed.spares])
     veil(machine, (hosts.includes(machine.host.id) && hidings[hiding]) || ((output) => output));
   await site.findings();
   const { view } = site.session.snapshot();
@@ -188,6 +208,18 @@ describe('on a healthy cluster', () => {
     const { page, code, nagios } = await look(site, hiding, ['h2']);
     expect([code, nagios.code], page).toEqual([8, 3]);
     expect(page).toMatch(/^\S+: h2 not fully checked\n.*Not checked on h2: /s);
+    site.close();
+  });
+
+  it('a failed reading of any fact that polling reads is unknown, on a peer and on a spare', async () => {
+    const site = await scenario('healthy')();
+    for (const [name, fact] of allFacts.filter(([, one]) => isPolled(one))) {
+      const hosts = { always: ['h2', 'h4'], 'weave-runs': ['h2'] }[fact.readWhen as string] ?? ['h4'];
+      for (const id of hosts) {
+        const { page, code } = await look(site, `a failed reading of ${name}`, [id]);
+        expect.soft(code, `${name} on ${id}: ${page}`).toBe(8);
+      }
+    }
     site.close();
   });
 

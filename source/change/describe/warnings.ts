@@ -1,7 +1,7 @@
 import { groupsBy, largestFirst } from '../../base/majority.ts';
 import { plural } from '../../base/text/formatting.ts';
 import { allHostRefs, hostsIn, msg } from '../../base/text/message.ts';
-import { type CheckRecord, resultKey, resultTexts } from '../checks/check.ts';
+import { type CheckRecord, describeUncheckedResults, resultKey, resultTexts } from '../checks/check.ts';
 import { currentUnresolvedChecks } from '../engine/evaluate-step.ts';
 import type { Run } from '../engine/run.ts';
 import { detailLines } from './effects.ts';
@@ -77,6 +77,7 @@ export const openWarningsKey = (run: Run): string =>
 const warningLines = ({ shown, alsoOf }: Warning) => [
   line(shown.because, { tone: 'warning', label: '▲ ' }),
   ...detailLines(shown.details),
+  ...detailLines(describeUncheckedResults([shown])),
   ...(alsoOf.length === 0 ? [] : [indentedLine(msg`The same is true of ${allHostRefs(alsoOf)}.`)]),
 ];
 

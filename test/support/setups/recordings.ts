@@ -3,6 +3,7 @@ import { buildView } from '../../../source/cluster/build-view.ts';
 import type { HostState } from '../../../source/host/host-state.ts';
 import { startSettings } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
+import { withoutUnaskedFacts } from '../../../source/snapshot/asked-facts.ts';
 import { told } from '../cluster/host-state.ts';
 import { inventoryPeer } from '../cluster/inventory-peer.ts';
 import { reportOf } from '../cluster/traces.ts';
@@ -22,7 +23,8 @@ export const recording = (name: string): Recording =>
 const readingOf = (stdout: string) => {
   const read = readHostFacts(stdout, unconfigured('').environmentFile);
   if (read.kind !== 'facts') throw new Error(read.why);
-  return { ...read, at: 1000, skew: 0 };
+  // The recordings are older than later facts, as a snapshot may be.
+  return { ...read, facts: withoutUnaskedFacts(read.facts), at: 1000, skew: 0 };
 };
 
 /** The cluster as polling shows it, and as a change reads it. `answers` replaces the recording. */

@@ -7,6 +7,7 @@ import { type Release, releaseImages, releases } from '../../../source/demo/rele
 import { loginEnvironment } from '../../../source/demo/sandbox/sandbox.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import { runWorkload } from '../../../source/demo/workload.ts';
+import { allFacts } from '../../../source/host/facts/table.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import * as connection from '../../../source/remote/connection.ts';
 import { outcomeInJob, outcomeOfPart } from '../../../source/remote/job.ts';
@@ -18,6 +19,7 @@ import { parseDrops } from '../../../source/remote/trace.ts';
 import * as traffic from '../../../source/remote/traffic.ts';
 import * as unit from '../../../source/remote/unit.ts';
 import * as weave from '../../../source/remote/weave.ts';
+import { isModelled } from '../../simulation/world/example-answers.ts';
 import { inventoryPeer } from '../../support/cluster/inventory-peer.ts';
 import { rootOf } from '../../support/demo/demo-root.ts';
 import { formOf, withoutFields } from '../../support/recorded/form.ts';
@@ -49,7 +51,7 @@ const simulated = async (release: Release): Promise<Hosts> => {
   };
 };
 
-/** Fields of the probe that real hosts were not asked for yet, such as `kernel`. The comparison leaves them out. */
+/** Fields of the probe that real hosts were not asked for yet. The comparison leaves them out. */
 const notRecordedYet: readonly string[] = [
   'timed-out',
   'ports-known',
@@ -59,6 +61,12 @@ const notRecordedYet: readonly string[] = [
   'name-servers',
   'unattached-container',
   'route-source',
+  // A new fact is compared as soon as a recording has it.
+  ...allFacts
+    .flatMap(([name, { fields }]) => (isModelled(name) ? [] : Object.keys(fields)))
+    .filter((field) =>
+      releases.every((release) => !JSON.stringify(recorded(release)).includes(`= ${field} `)),
+    ),
 ];
 
 const forms = (answers: Answers) =>

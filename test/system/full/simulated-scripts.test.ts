@@ -7,6 +7,7 @@ import { releaseImages } from '../../../source/demo/releases.ts';
 import { standInScript } from '../../../source/demo/sandbox/scripts.ts';
 import { runReplica } from '../../../source/demo/workload.ts';
 import { systemClock } from '../../../source/disk/clock.ts';
+import { allFacts } from '../../../source/host/facts/table.ts';
 import type { HostConfig } from '../../../source/host/inventory.ts';
 import { readHostFacts } from '../../../source/host/read-host-facts.ts';
 import { downloadUrl } from '../../../source/host/release.ts';
@@ -32,6 +33,7 @@ import * as upgrade from '../../../source/remote/upgrade.ts';
 import * as weave from '../../../source/remote/weave.ts';
 import { createFleet } from '../../../source/ssh/fleet.ts';
 import { changeScripts } from '../../simulation/world/change-scripts.ts';
+import { isModelled } from '../../simulation/world/example-answers.ts';
 import { Host } from '../../simulation/world/host.ts';
 import { sha256 } from '../../simulation/world/programs.ts';
 import { inventoryAt } from '../../support/change/change-console.ts';
@@ -52,6 +54,8 @@ const LOCAL = [
   'inactiveAt',
   'checks',
   'health',
+  // The simulation answers these with their examples.
+  ...allFacts.map(([name]) => name).filter((name) => !isModelled(name)),
 ];
 
 const isKnown = (value: unknown): value is { value: { digest: unknown } } =>
